@@ -10,6 +10,7 @@
 #include "resources/central/rollout.h"
 #include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/resources.h"
 #include "resources/works.h"
 
 namespace kiln::engine {

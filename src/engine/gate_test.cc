@@ -6,6 +6,7 @@
 #include "engine/fakes_for_test.h"
 #include "pki/authority.h"
 #include "resources/ovs/rows.h"
+#include "resources/resources.h"
 
 namespace kiln::engine::gate_test {
 namespace {

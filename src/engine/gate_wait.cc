@@ -6,6 +6,7 @@
 
 #include "engine/gate.h"
 #include "engine/look.h"
+#include "resources/resources.h"
 
 namespace kiln::engine {
 namespace {

@@ -7,8 +7,8 @@
 #include "model/lease.h"
 #include "model/silence.h"
 #include "planner/planner.h"
-#include "resources/kinds.h"
 #include "resources/nb/deployment.h"
+#include "resources/resources.h"
 
 namespace kiln::engine {
 

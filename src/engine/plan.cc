@@ -5,7 +5,7 @@
 #include "engine/pending.h"
 #include "engine/settle.h"
 #include "planner/planner.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 
 namespace kiln::engine {
 Result<Planned> plan(const Desired& desired, Seams& seams, const Limits& limits) {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "resources/context.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 #include "resources/works.h"
 
 namespace kiln::engine {

@@ -3,7 +3,7 @@
 #include "engine/pending.h"
 #include "engine/propagate.h"
 #include "engine/prove.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 
 namespace kiln::engine {
 

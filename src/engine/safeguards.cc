@@ -9,8 +9,8 @@
 #include "resources/central/trace.h"
 #include "resources/central/upgrade.h"
 #include "resources/host/authority.h"
-#include "resources/kinds.h"
 #include "resources/nb/deployment.h"
+#include "resources/resources.h"
 
 namespace kiln::engine {
 namespace {

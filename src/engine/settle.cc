@@ -1,7 +1,7 @@
 #include "engine/settle.h"
 
 #include "engine/runner.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 #include "resources/works.h"
 
 namespace kiln::engine {

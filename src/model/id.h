@@ -31,7 +31,7 @@ struct ResourceId {
 /// The inverse of ResourceId::text(); nothing where no kind is named.
 std::optional<ResourceId> read_resource_id(std::string_view text);
 
-/// Kinds of which there are rules elsewhere than in their own files. resources/kind.cc has all of them.
+/// Kinds of which there are rules elsewhere than in their own files. resources/kinds.cc has all of them.
 inline constexpr const char* kAuthorityKind = "authority";
 inline constexpr const char* kBridgeKind = "bridge";
 inline constexpr const char* kCertificateKind = "certificate";

@@ -11,8 +11,8 @@
 #include "planner/merge.h"
 #include "planner/resource_for_test.h"
 #include "resources/context.h"
-#include "resources/kinds.h"
 #include "resources/nb/rows.h"
+#include "resources/resources.h"
 
 namespace kiln::planner::batch_test {
 namespace {

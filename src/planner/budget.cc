@@ -4,7 +4,7 @@
 #include <set>
 
 #include "resources/kind.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 
 namespace kiln::planner {
 namespace {

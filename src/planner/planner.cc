@@ -15,6 +15,7 @@
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
+#include "resources/resources.h"
 #include "resources/works.h"
 
 namespace kiln::planner {

@@ -9,7 +9,7 @@
 #include "model/fact.h"
 #include "model/plan.h"
 #include "model/spec.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 
 /// From differences to an ordered plan. Pure: no host is touched, and the same input and random bytes give
 /// the same plan.

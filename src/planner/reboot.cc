@@ -11,6 +11,7 @@
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/ovs/lost_chassis.h"
+#include "resources/resources.h"
 #include "resources/steps.h"
 
 namespace kiln::planner {

@@ -10,6 +10,7 @@
 #include "planner/covers.h"
 #include "planner/fingerprint.h"
 #include "planner/planner.h"
+#include "resources/resources.h"
 
 namespace kiln::planner {
 namespace {

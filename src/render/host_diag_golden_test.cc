@@ -9,10 +9,10 @@
 #include "model/slugs.h"
 #include "render/diag.h"
 #include "render/golden_for_test.h"
-#include "resources/kinds.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
+#include "resources/resources.h"
 
 /// tests/golden/diag-hosts/<slug>: what is said about a file that does not fit its hosts.
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -12,7 +11,8 @@
 #include "resources/central/membership.h"
 #include "resources/host/authority.h"
 #include "resources/host/mark.h"
-#include "resources/kinds.h"
+#include "resources/ids.h"
+#include "resources/placement.h"
 #include "resources/resource.h"
 
 namespace kiln::resources {
@@ -76,75 +76,5 @@ const Span& place_of_services(const NodeSpec& node);
 std::string bracketed(const std::string& address);
 /// "ssl:10.0.0.1:6643"
 std::string ssl_address(const std::string& address, int port);
-
-/// One line of the table of kinds: adds this kind's resources, and its removals.
-using MakeKind = std::function<void(const Context& context, Resources& resources)>;
-
-void make_marks(const Context& context, Resources& resources);
-void make_packages(const Context& context, Resources& resources);
-void make_package_files(const Context& context, Resources& resources);
-void make_openvswitch_packages(const Context& context, Resources& resources);
-void make_authority(const Context& context, Resources& resources);
-void make_trust(const Context& context, Resources& resources);
-void make_certificates(const Context& context, Resources& resources);
-void make_reach(const Context& context, Resources& resources);
-void make_databases(const Context& context, Resources& resources);
-void make_listeners(const Context& context, Resources& resources);
-void make_election_timers(const Context& context, Resources& resources);
-void make_schemas(const Context& context, Resources& resources);
-void make_northd(const Context& context, Resources& resources);
-void make_clients(const Context& context, Resources& resources);
-void make_openvswitch(const Context& context, Resources& resources);
-void make_bridges(const Context& context, Resources& resources);
-void make_chassis(const Context& context, Resources& resources);
-void make_workloads(const Context& context, Resources& resources);
-void make_nodes(const Context& context, Resources& resources);
-void make_deployment(const Context& context, Resources& resources);
-
-/// What of a kind is on a node, also where the file no longer has it: Kind::marks_on. Of the packages these
-/// are the conditions that keep their daemons from making a database.
-std::vector<Probe> marks_of_packages(const HostName& node);
-std::vector<Probe> marks_of_package_files(const HostName& node);
-std::vector<Probe> marks_of_certificates(const HostName& node);
-std::vector<Probe> marks_of_reach(const HostName& node);
-std::vector<Probe> marks_of_northd(const HostName& node);
-std::vector<Probe> marks_of_client(const HostName& node);
-std::vector<Probe> marks_of_openvswitch(const HostName& node);
-std::vector<Probe> marks_of_chassis(const HostName& node);
-std::vector<Probe> marks_of_logging(const HostName& node);
-std::vector<Probe> marks_of_workloads(const HostName& node);
-
-/// A uuid made from the ownership mark, so that a row is inserted under the same uuid however often it is
-/// tried: a second insert is refused by the server and changes nothing.
-Uuid row_uuid(const std::string& mark);
-
-/// Names of resources, spelt once.
-ResourceId mark_id(const std::string& node);
-ResourceId packages_id(const std::string& node);
-ResourceId package_files_id(const std::string& node);
-ResourceId openvswitch_package_id(const std::string& node);
-ResourceId authority_id(const std::string& cluster);
-ResourceId trust_id(const std::string& node);
-ResourceId certificate_id(const std::string& node, const std::string& daemon);
-ResourceId reach_id(const std::string& node);
-ResourceId database_id(const std::string& node, Database database);
-ResourceId listener_id(Database database);
-ResourceId election_timer_id(Database database);
-ResourceId schema_id(Database database);
-ResourceId northd_id(const std::string& node);
-ResourceId client_id(const std::string& node);
-ResourceId openvswitch_id(const std::string& node);
-ResourceId bridge_id(const std::string& node, const std::string& bridge);
-ResourceId chassis_id(const std::string& node);
-ResourceId row_id(const RowSpec& row);
-ResourceId logical_switch_id(const std::string& name);
-ResourceId logical_switch_port_id(const std::string& key);
-ResourceId workload_id(const std::string& name);
-ResourceId node_id(const std::string& name);
-ResourceId deployment_id(const std::string& cluster);
-/// Of one that is on a host where the file no longer has it.
-ResourceId lost_workload_id(const std::string& name, const HostName& host);
-/// The name of the workload that it is, whether lost or not; "" of other kinds.
-std::string workload_of(const ResourceId& id);
 
 }  // namespace kiln::resources

@@ -5,6 +5,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 namespace kiln::resources {
 namespace {

@@ -1,12 +1,15 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "resources/context.h"
+#include "resources/resource.h"
 
 namespace kiln::resources {
+
+struct Context;
 
 /// Which databases have to have a majority before something of a kind can be changed: those that it is
 /// written to, or whose members it is told.
@@ -25,7 +28,8 @@ struct Kind {
   std::string what;   ///< one sentence
   std::string from;   ///< tables and keys of the file
   std::string holds;  ///< rows, keys, files and units that it manages
-  MakeKind make;
+  /// Adds its resources: those of the file, and those that the file no longer wants.
+  std::function<void(const Context& context, Resources& resources)> make;
   /// Looks at a node that tell what of the kind is there, also where the file no longer has it. Null where
   /// the looks of another kind do, or nothing of it outlives its node's others.
   std::vector<Probe> (*marks_on)(const HostName& node) = nullptr;

@@ -1,206 +1,285 @@
-#include "resources/kinds.h"
+#include "resources/kind.h"
 
 #include <algorithm>
-#include <functional>
+#include <cctype>
+#include <iterator>
+#include <map>
+#include <string_view>
 
-#include "model/silence.h"
-#include "resources/central/central.h"
-#include "resources/central/membership.h"
-#include "resources/central/upgrade.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
 #include "resources/context.h"
-#include "resources/host/authority.h"
 #include "resources/host/logging.h"
-#include "resources/kind.h"
-#include "resources/nb/roster.h"
+#include "resources/kinds.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
-#include "resources/works.h"
+#include "resources/rows/rows.h"
 
 namespace kiln::resources {
+
 namespace {
 
-/// Every node runs everything that it might turn out to run.
-Placement widest(const Desired& desired) {
-  Placement placement;
-  for (const NodeSpec* node : desired.nodes_in_file_order()) {
-    std::set<std::string>& services = placement.services[node->name];
-    if (!node->auto_services)
-      services = {node->services.begin(), node->services.end()};
-    else if (desired.cluster.central_ips.empty())
-      services = {"central", "chassis", "switch"};
-    else
-      services = {"chassis", "switch"};
-    if (services.contains("central")) placement.centrals.push_back(node->name);
-  }
-  return placement;
+/// A central that leaves is guarded by the gates of its databases, whose rows live on with the others; keys
+/// and certificates are made again for the asking, and levels of a log are set again; Open vSwitch and br-int
+/// go with the chassis, which counts.
+bool any(const ResourceId& /*id*/) {
+  return true;
 }
 
-/// What tells who is central, and whether the host answers.
-std::vector<Probe> probes_of_placement(const Desired& desired) {
-  std::vector<Probe> probes;
-  // Whom the file no longer has: nodes that it once had are in the roster.
-  if (desired.cluster.central_ips.empty()) probes.push_back({kCluster, roster_look()});
-  // Whether the authority in [ca] dir is that of the hosts.
-  for (Probe& probe : probes_of_trust(desired)) probes.push_back(std::move(probe));
-  // Which deployment it is.
-  for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kMarkPath}});
-  for (const auto& [name, node] : desired.dead) probes.push_back({name, HostLook{}});
-  for (const NodeSpec* node : desired.nodes_in_file_order()) {
-    probes.push_back({node->name, HostLook{}});
-    for (const Database database : {Database::northbound, Database::southbound})
-      probes.push_back({node->name, DatabaseFileLook{database}});
-    for (Probe& probe : marks_of_client(node->name)) probes.push_back(std::move(probe));
-    if (!desired.cluster.central_ips.empty()) continue;
-    // Who is a member, and who was central and no longer is.
-    for (const Database database : {Database::northbound, Database::southbound}) {
-      probes.push_back({node->name, RaftLook{database}});
-      probes.push_back({node->name, UnitLook{std::string(server_unit(database))}});
-    }
-    for (Probe& probe : marks_of_northd(node->name)) probes.push_back(std::move(probe));
-  }
-  return probes;
+std::vector<Kind> kinds_by_hand() {
+  return {
+      {.name = kMarkKind,
+       .ids = "mark/NODE",
+       .what = "Of which deployment a host is: a uuid that the first plan draws, as a name is not one of its "
+               "own.",
+       .from = "`[cluster] name`",
+       .holds = "`/etc/kiln/deployment`.",
+       .make = make_marks,
+       .no_loss = any},
+      {.name = "package-files",
+       .ids = "package-files/NODE",
+       .what = "Debian packages that kiln brings to a host, for its apt to find.",
+       .from = "`[packages] files`",
+       .holds = "`/var/cache/kiln/packages`; `/etc/apt/sources.list.d/kiln.list`.",
+       .make = make_package_files,
+       .marks_on = marks_of_package_files,
+       .no_loss = any},
+      {.name = "packages",
+       .ids = "packages/NODE",
+       .what =
+           "OVN's packages and the few tools that kiln needs on a host; upgraded one node after the other "
+           "while all daemons go on.",
+       .from = "`[packages]`, `[rollout]`, `[nodes.NAME] services`",
+       .holds = "Debian packages; drop-ins `40-kiln-condition.conf`, by which a database unit starts only a "
+                "database that kiln has made.",
+       .make = make_packages,
+       .marks_on = marks_of_packages,
+       .no_loss = any},
+      {.name = "authority",
+       .ids = "authority/CLUSTER",
+       .what = "The certificate authority, on the machine that kiln runs on.",
+       .from = "`[ca]`",
+       .holds = "`ca.pem` and `ca.key` (encrypted) in `[ca] dir`.",
+       .make = make_authority},
+      {.name = "trust",
+       .ids = "trust/NODE",
+       .what = "What the daemons of a node trust.",
+       .from = "`[ca]`",
+       .holds = "`/etc/kiln/pki/ca.pem`.",
+       .make = make_trust,
+       .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, FileLook{kTrustPath}}}; },
+       .no_loss = any},
+      {.name = "certificate",
+       .ids = "certificate/NODE/DAEMON",
+       .what = "One leaf for each daemon, ECDSA P-384, its key made on the node; renewed when a third of its "
+               "life is left.",
+       .from = "`[ca] leaf-lifetime-days`",
+       .holds = "`/etc/kiln/pki/DAEMON/key.pem` and `cert.pem`, switched together.",
+       .make = make_certificates,
+       .marks_on = marks_of_certificates,
+       .no_loss = any},
+      {.name = "reach",
+       .ids = "reach/NODE",
+       .what = "Whether a central reaches the ports of the others, which is tried before their first "
+               "database is made.",
+       .from = "`[nodes.NAME] address`",
+       .holds = "Unit `kiln-reach`, which listens on those ports for the moment.",
+       .make = make_reach,
+       .marks_on = marks_of_reach},
+      {.name = kDatabaseKind,
+       .ids = "database/NODE/nb` and `database/NODE/sb",
+       .what = "One member of the RAFT cluster of OVN_Northbound or OVN_Southbound (ovsdb-server(7)).",
+       .from = "`[central]`",
+       .holds = "`/var/lib/ovn/ovnnb_db.db` and `ovnsb_db.db`; `/etc/kiln/ovn-nb.env` and `ovn-sb.env`; "
+                "units `ovn-ovsdb-server-nb` and `ovn-ovsdb-server-sb`, with a drop-in.",
+       .make = make_databases,
+       .no_loss = any,
+       .loss_with_node = true},
+      {.name = "listener",
+       .ids = "listener/nb` and `listener/sb",
+       .what = "How clients reach a database: TLS on port 6641 or 6642.",
+       .from = "`[central] inactivity-probe-ms`",
+       .holds = "The row of Connection: `target`, `inactivity_probe`.",
+       .make = make_listeners,
+       .majority = Majority::its_own},
+      {.name = "election-timer",
+       .ids = "election-timer/nb` and `election-timer/sb",
+       .what = "The RAFT election timer of a database that is there: raised by doubling, on the leader; "
+               "lowered at once.",
+       .from = "`[central] election-timer-ms`",
+       .holds = "What the cluster has agreed on (`cluster/status`, ovsdb-server(1)).",
+       .make = make_election_timers,
+       .majority = Majority::its_own},
+      {.name = kSchemaKind,
+       .ids = "schema/nb` and `schema/sb",
+       .what = "The schema of a database that is served: it follows the packages of the centrals, once every "
+               "member has reported that it understands it.",
+       .from = "`[packages] ovn`",
+       .holds = "What ovsdb-client(1), convert, changes.",
+       .make = make_schemas,
+       .majority = Majority::its_own},
+      {.name = kNorthdKind,
+       .ids = "northd/NODE",
+       .what =
+           "ovn-northd on each central: one is active, the others stand by; masked on a node in maintenance.",
+       .from = "`[nodes.NAME] services`, `state`",
+       .holds = "`/etc/kiln/ovn-northd.env`; unit `ovn-northd`, with a drop-in; `ovn-central`.",
+       .make = make_northd,
+       .marks_on = marks_of_northd,
+       .no_loss = any,
+       .majority = Majority::both},
+      {.name = "client",
+       .ids = "client/NODE",
+       .what = "Plain `ovn-nbctl`, `ovn-sbctl` and `ovn-trace` on a node.",
+       .from = "`[nodes.NAME] client`",
+       .holds = "`/etc/kiln/ovn.env`, `/usr/local/bin/ovn-nbctl`, `ovn-sbctl` and `ovn-trace`.",
+       .make = make_clients,
+       .marks_on = marks_of_client,
+       .no_loss = any,
+       .majority = Majority::both},
+      {.name = "openvswitch",
+       .ids = "openvswitch/NODE",
+       .what = "ovsdb-server and ovs-vswitchd of a node.",
+       .from = "`[nodes.NAME] services`",
+       .holds = "`/etc/openvswitch/system-id.conf`; `/etc/kiln/openvswitch`, which says that kiln made it "
+                "run; units `openvswitch-switch`, `ovsdb-server`, `ovs-vswitchd`.",
+       .make = make_openvswitch,
+       .marks_on = marks_of_openvswitch,
+       .no_loss = any},
+      {.name = "openvswitch-package",
+       .ids = "openvswitch-package/NODE",
+       .what =
+           "The release of Open vSwitch on a node, and that its daemons run it: upgraded one node after the "
+           "other, once the databases are converted.",
+       .from = "`[packages] ovs`, `[rollout]`",
+       .holds = "Debian packages `openvswitch-common` and `openvswitch-switch`.",
+       .make = make_openvswitch_packages,
+       .no_loss = any},
+      {.name = kBridgeKind,
+       .ids = "bridge/NODE/NAME",
+       .what = "A bridge of Open vSwitch: OVN's br-int, and those of the file.",
+       .from = "`[nodes.NAME.bridges.NAME]`, `[nodes.NAME] datapath`",
+       .holds = "The row of Bridge: `datapath_type`, `fail_mode`, its port; unit `kiln-bridge-NAME`, which "
+                "brings port and address up and tells the neighbours at which MAC the address is.",
+       .make = make_bridges,
+       .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, bridges_look()}}; },
+       .no_loss = [](const ResourceId& id) { return id.own_name() == kIntegrationBridge; },
+       .telling = {"port", "address"}},
+      {.name = kChassisKind,
+       .ids = "chassis/NODE",
+       .what = "ovn-controller, and what it is told (ovn-controller(8)); masked on a node in maintenance.",
+       .from = "`[nodes.NAME] encap`, `datapath`, `state`",
+       .holds = "Open_vSwitch `external_ids`: `system-id`, `ovn-remote`, `ovn-encap-type`, `ovn-encap-ip`, "
+                "`ovn-bridge-datapath-type`, `kiln-centrals`; its row of Chassis; "
+                "`/etc/kiln/ovn-controller.env`; units `ovn-controller` (with a drop-in) and `ovn-host`.",
+       .make = make_chassis,
+       .marks_on = marks_of_chassis,
+       .marks_in_databases = [] { return std::vector<RowsLook>{chassis_look(), chassis_private_look()}; },
+       .telling = {"external_ids:ovn-encap-ip"},
+       .majority = Majority::southbound},
+      {.name = "logging",
+       .ids = "logging/NODE/DAEMON",
+       .what =
+           "What a daemon logs, and where: set while it runs (`vlog/set`, ovs-appctl(8)) and at every start.",
+       .from = "`[logging.DAEMON]`, `[nodes.NAME.logging.DAEMON]`",
+       .holds = "Levels of the daemon's modules (`vlog/list`); `/etc/kiln/log-DAEMON.env` and a drop-in "
+                "`60-kiln-logging.conf` of its unit.",
+       .make = make_logging,
+       .marks_on = marks_of_logging,
+       .no_loss = any},
+      {.name = kWorkloadKind,
+       .ids = "workload/NAME",
+       .what = "A network namespace wired to a logical port.",
+       .from = "`[workloads.NAME]`",
+       .holds = "Unit `kiln-workload-NAME`, the namespace with its `eth0`; rows of Port and Interface "
+                "`w-NAME` with `external_ids:iface-id`.",
+       .make = make_workloads,
+       .marks_on = marks_of_workloads,
+       .telling = {"address", "iface-id"}},
+      {.name = kNodeKind,
+       .ids = "node/NAME",
+       .what = "Where a node is, kept where the deployment's other rows are, so that one that is no longer "
+               "in the file can be asked to leave; forgotten when nothing of it is left.",
+       .from = "`[nodes.NAME] address`",
+       .holds = "NB_Global `external_ids:kiln-node-NAME`: the address.",
+       .make = make_nodes,
+       .no_loss = any,
+       .majority = Majority::northbound},
+      {.name = kDeploymentKind,
+       .ids = "deployment/CLUSTER",
+       .what = "What the northbound remembers of the deployment as a whole.",
+       .from = "`[ca] dir`, `include`",
+       .holds = "NB_Global `external_ids`: `kiln-deployment`, its uuid; `kiln-authority`, where the "
+                "authority was made, for whoever has to sign and does not have it; `kiln-include-PATTERN`, "
+                "how many files each pattern of `include` matched.",
+       .make = make_deployment},
+  };
 }
 
-/// What the file no longer has is found by its marks.
-std::vector<Probe> probes_of_marks(const Desired& desired, const Placement& placement) {
-  std::vector<Probe> probes;
-  for (const NodeSpec* node : desired.nodes_in_file_order())
-    for (Probe& probe : probes_of_marks_on(node->name)) probes.push_back(std::move(probe));
-  if (placement.centrals.empty()) return probes;
-  for (const Kind& kind : kinds())
-    if (kind.marks_in_databases)
-      for (RowsLook& look : kind.marks_in_databases()) probes.push_back({kCluster, std::move(look)});
-  return probes;
+/// "[switches.NAME.ports.NAME]"
+std::string block_of(const RowKind& kind) {
+  return (kind.parent ? block_of(kind.parent()) + '.' : "") + std::string(kind.block.name) + ".NAME";
 }
 
-std::string named(const HostName& host) {
-  return host == kCluster ? "in the databases of OVN" : "on " + host;
+std::string columns_of(const RowKind& kind) {
+  std::vector<std::string> columns;
+  if (kind.name_column[0] != '\0') columns.push_back(kind.name_column);
+  for (const RowKey& key : kind.keys)
+    if (std::string_view(key.column) != kind.name_column) columns.push_back(key.column);
+  std::vector<std::string> marks{kOwnerKey, kProtectKey};
+  if (std::ranges::any_of(kind.keys, [](const RowKey& key) { return key.is_map() && !key.whole; }))
+    marks.emplace_back(kKeysKey);
+  for (const std::string& key : marks) columns.push_back("external_ids:" + key);
+  return '`' + join(columns, "`, `") + '`';
 }
 
-/// What to do about a node that is to leave and does not answer.
-std::string how_to_bury(const NodeSpec& node) {
-  std::string dead = "; if it will never come back, say `state = \"dead\"`";
-  if (!node.former) return dead;
-  return dead + ": [nodes." + node.name + "] address = \"" + node.address + "\", state = \"dead\"";
+/// "PORT-GROUP/"
+std::string parent_in_ids(const RowKind& row) {
+  if (!row.parent) return "";
+  std::string text = std::string(row.on) + '/';
+  std::ranges::transform(text, text.begin(),
+                         [](unsigned char c) { return c == ' ' ? '-' : std::toupper(c); });
+  return text;
 }
 
-enum class Which { all, not_seen_by_marks };
-
-void make(const Desired& desired, const Placement& placement, Which which,
-          const std::function<void(const Resource&)>& use) {
-  const Facts none;
-  const Context context(desired, placement, none);
-  Resources resources;
-  for (const Kind& kind : kinds())
-    if (which == Which::all || !kind.seen_by_marks) kind.make(context, resources);
-  for (const auto& resource : resources) use(*resource);
-}
-
-/// Resources wherever the centrals turn out to be; of one id there may be several. Each central knows all
-/// others: of a thousand nodes that may become one, those that know a thousand would take all memory. So each
-/// is made alone, and all nodes beside one central, which is another the second time.
-void make_wherever(const Desired& desired, const Placement& widest, Which which,
-                   const std::function<void(const Resource&)>& use) {
-  if (std::ssize(widest.centrals) <= desired.central.count) return make(desired, widest, which, use);
-  Desired alone = desired;
-  alone.rows.clear();
-  alone.workloads.clear();
-  Placement beside = widest;
-  for (const HostName& name : widest.centrals) {
-    beside.services[name].erase("central");
-    alone.nodes = {{name, desired.nodes.at(name)}};
-    make(alone, {.services = {{name, widest.services.at(name)}}, .centrals = {name}}, which, use);
-  }
-  for (const HostName& name : {widest.centrals.front(), widest.centrals.back()}) {
-    Placement placement = beside;
-    placement.services[name].insert("central");
-    placement.centrals = {name};
-    make(desired, placement, which, use);
-  }
-}
-
-std::vector<Probe> each_once(std::vector<Probe> probes) {
-  std::ranges::sort(probes);
-  const auto twice = std::ranges::unique(probes);
-  probes.erase(twice.begin(), twice.end());
-  return probes;
+Kind kind_of(const RowKind& row) {
+  return {
+      .name = row.name,
+      .ids = std::string(row.name) + '/' + parent_in_ids(row) + "NAME",
+      .what = row.what,
+      .from = "`[" + block_of(row) + "]`",
+      .holds = "The row of " + std::string(row.table) + ": " + columns_of(row) + '.',
+      .make = [&row](const Context& context, Resources& resources) { make_rows(context, row, resources); },
+      .marks_in_databases = [&row] { return std::vector<RowsLook>{look_of(row)}; },
+      .seen_by_marks = true,
+      .telling = {row.telling.begin(), row.telling.end()},
+      .majority = Majority::northbound};
 }
 
 }  // namespace
 
-std::vector<Probe> probes_of_marks_on(const HostName& node) {
-  std::vector<Probe> probes;
-  for (const Kind& kind : kinds())
-    if (kind.marks_on)
-      for (Probe& probe : kind.marks_on(node)) probes.push_back(std::move(probe));
-  return probes;
+const std::vector<Kind>& kinds() {
+  static const std::vector<Kind> kKinds = [] {
+    std::vector<Kind> all = kinds_by_hand();
+    std::vector<Kind> rows;
+    for (const RowKind* row : catalog::row_kinds()) rows.push_back(kind_of(*row));
+    // Workloads are wired to ports, and a node is forgotten after all that is of it.
+    const auto workloads = std::ranges::find(all, kWorkloadKind, &Kind::name);
+    all.insert(workloads, std::make_move_iterator(rows.begin()), std::make_move_iterator(rows.end()));
+    return all;
+  }();
+  return kKinds;
 }
 
-Resources make_resources(const Desired& desired, const Placement& placement, const Facts& facts) {
-  const Context context(desired, placement, facts);
-  Resources resources;
-  for (const Kind& kind : kinds()) kind.make(context, resources);
-  return resources;
-}
-
-std::vector<Probe> all_probes(const Desired& desired) {
-  const Placement placement = widest(desired);
-  std::vector<Probe> probes = probes_of_placement(desired);
-  make_wherever(desired, placement, Which::not_seen_by_marks, [&](const Resource& resource) {
-    for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
-  });
-  for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));
-  for (Probe& probe : probes_of_host_checks(desired)) probes.push_back(std::move(probe));
-  for (Probe& probe : probes_of_works(desired, placement)) probes.push_back(std::move(probe));
-  for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
-  return each_once(std::move(probes));
-}
-
-std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>& ids) {
-  const Placement placement = widest(desired);
-  std::vector<Probe> probes = probes_of_placement(desired);
-  std::set<ResourceId> found;
-  make_wherever(desired, placement, Which::all, [&](const Resource& resource) {
-    if (!ids.contains(resource.id())) return;
-    found.insert(resource.id());
-    for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
-  });
-  // Whose turn it is on the way to another release depends on all nodes.
-  if (std::ranges::any_of(ids, [](const ResourceId& id) {
-        return id == packages_id(id.name) || id.kind == kNorthdKind || id.kind == kSchemaKind;
-      }))
-    for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
-  // The others are no longer in the file, and are found by their marks.
-  if (found.size() < ids.size())
-    for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));
-  return each_once(std::move(probes));
-}
-
-std::vector<std::string> unread_marks(const Desired& desired, const Placement& placement,
-                                      const Facts& facts) {
-  std::map<HostName, std::string> unread;
-  for (const Probe& probe : probes_of_marks(desired, placement))
-    if (auto why = facts.unknown(probe.host, probe.look)) unread.emplace(probe.host, std::move(*why));
-  const std::string begin = "what the file no longer has ";
-  const std::string end = " is not known, and stays";
-  std::vector<std::string> texts;
-  std::vector<HostName> silent;  // why they are is told by itself
-  for (const auto& [host, why] : unread) {
-    const auto node = desired.nodes.find(host);
-    if (node != desired.nodes.end() && node->second.out_of_reach)
-      continue;  // told by itself, with what to do
-    if (node != desired.nodes.end() && !node->second.stays())
-      texts.push_back(begin + named(host) + end + ": " + why + how_to_bury(node->second));
-    else if (node != desired.nodes.end() && !why_silent(facts, host).empty())
-      silent.push_back(host);
-    else
-      texts.push_back(begin + named(host) + end + ": " + why);
-  }
-  if (!silent.empty()) texts.push_back(begin + named(hosts_in_short(silent)) + end);
-  return texts;
+const Kind* find_kind(std::string_view name) {
+  static const std::map<std::string_view, const Kind*> kByName = [] {
+    std::map<std::string_view, const Kind*> by_name;
+    for (const Kind& kind : kinds()) by_name.emplace(kind.name, &kind);
+    return by_name;
+  }();
+  const auto found = kByName.find(name);
+  return found == kByName.end() ? nullptr : found->second;
 }
 
 }  // namespace kiln::resources

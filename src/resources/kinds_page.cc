@@ -5,7 +5,7 @@ namespace kiln::resources {
 std::string kinds_page() {
   std::string text =
       "# Kinds of resources\n\n"
-      "Made from the table of kinds in `src/resources/kind.cc`. A plan names resources by these "
+      "Made from the table of kinds in `src/resources/kinds.cc`. A plan names resources by these "
       "ids. What "
       "kiln makes carries its mark: rows `external_ids:kiln-owner = \"CLUSTER:KIND/NAME\"`, files a first "
       "line. "

@@ -1,11 +1,12 @@
-#include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/resources.h"
 
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
 
+#include "resources/context.h"
 #include "resources/kind.h"
 #include "resources/nb/roster.h"
 #include "resources/resource_for_test.h"

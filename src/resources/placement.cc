@@ -1,9 +1,10 @@
+#include "resources/placement.h"
+
 #include <algorithm>
 
 #include "model/silence.h"
 #include "resources/central/membership.h"
 #include "resources/context.h"
-#include "resources/kinds.h"
 
 namespace kiln::resources {
 namespace {

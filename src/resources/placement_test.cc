@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "resources/kinds.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 namespace kiln::resources {
 namespace {

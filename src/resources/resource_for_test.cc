@@ -7,6 +7,7 @@
 #include "pki/workbench_for_test.h"
 #include "resources/daemon.h"
 #include "resources/operation_text_for_test.h"
+#include "resources/resources.h"
 
 namespace kiln::resources {
 

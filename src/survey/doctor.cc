@@ -9,6 +9,7 @@
 #include "model/silence.h"
 #include "resources/central/trace.h"
 #include "resources/host/mark.h"
+#include "resources/resources.h"
 #include "resources/works.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"

@@ -12,6 +12,7 @@
 #include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/resources.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"
 

@@ -4,7 +4,7 @@
 
 #include "resources/central/rollout.h"
 #include "resources/context.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 #include "survey/status.h"
 
 /// read_status in parts: what each looks at, and what it makes of the facts.

@@ -9,6 +9,7 @@
 #include "ovsdb/reply.h"
 #include "planner/planner.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 #include "transport/parse.h"
 
 // The file spelled one way, hosts and servers answering in another: what means the same is no change, and

@@ -13,6 +13,7 @@
 #include "pki/authority.h"
 #include "pki/issue.h"
 #include "pki/openssl.h"
+#include "resources/kinds.h"
 #include "support/seams.h"
 
 namespace kiln::test {

@@ -17,7 +17,7 @@
 #include "planner/planner.h"
 #include "planner/reboot.h"
 #include "planner/recover.h"
-#include "resources/kinds.h"
+#include "resources/resources.h"
 
 namespace kiln::test {
 

@@ -1,6 +1,7 @@
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 #include "resources/trusted.h"

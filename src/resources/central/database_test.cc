@@ -2,6 +2,7 @@
 
 #include "pki/workbench_for_test.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 namespace kiln::resources::database_test {
 namespace {

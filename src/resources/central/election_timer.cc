@@ -1,5 +1,6 @@
 #include "resources/central/central.h"
 #include "resources/context.h"
+#include "resources/kinds.h"
 #include "resources/steps.h"
 
 // Kind `election-timer/<nb|sb>`: the RAFT election timer of a database that is there (a new one is created

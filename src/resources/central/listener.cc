@@ -1,6 +1,7 @@
 #include "base/text.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 

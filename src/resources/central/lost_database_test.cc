@@ -1,5 +1,6 @@
 #include "resources/central/central.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 // A member on a node that the file no longer makes a central.
 

@@ -5,7 +5,9 @@
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/resources.h"
 #include "resources/steps.h"
 #include "resources/works.h"
 

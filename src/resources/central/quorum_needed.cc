@@ -1,5 +1,6 @@
 #include "resources/central/quorum_needed.h"
 
+#include "resources/context.h"
 #include "resources/kind.h"
 
 namespace kiln::resources {

@@ -2,6 +2,7 @@
 
 #include "resources/central/central.h"
 #include "resources/central/trace.h"
+#include "resources/kinds.h"
 #include "resources/steps.h"
 
 // Kind `reach/<node>`: before the first member of a database is made, every central tries the ports of the

@@ -6,6 +6,7 @@
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
+#include "resources/kinds.h"
 #include "resources/steps.h"
 
 // Kind `schema/<nb|sb>`: the schema of a database that is served. It follows the packages of the centrals,

@@ -5,6 +5,7 @@
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 

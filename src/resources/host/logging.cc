@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 

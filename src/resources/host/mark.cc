@@ -6,6 +6,7 @@
 #include "base/uuid.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
+#include "resources/kinds.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"

@@ -3,6 +3,7 @@
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 namespace kiln::resources::mark_test {
 namespace {

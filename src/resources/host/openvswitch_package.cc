@@ -6,6 +6,7 @@
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
 #include "resources/host/apt.h"
+#include "resources/kinds.h"
 #include "resources/ovs/lost_bridge.h"
 #include "resources/ovs/rows.h"
 #include "resources/steps.h"

@@ -4,6 +4,7 @@
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 

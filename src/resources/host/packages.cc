@@ -6,6 +6,7 @@
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
+#include "resources/kinds.h"
 #include "resources/ovs/lost_chassis.h"
 #include "resources/paths.h"
 #include "resources/steps.h"

@@ -4,6 +4,7 @@
 #include "pki/certificate.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
+#include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/uuid.h"
 #include "resources/context.h"
+#include "resources/kinds.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/steps.h"

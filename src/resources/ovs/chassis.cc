@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/kinds.h"
 #include "resources/ovs/cms_options.h"
 #include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"

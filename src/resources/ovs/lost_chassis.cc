@@ -1,6 +1,7 @@
 #include "resources/ovs/lost_chassis.h"
 
 #include "resources/daemon.h"
+#include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/cms_options.h"
 #include "resources/ovs/rows.h"

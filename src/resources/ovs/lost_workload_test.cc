@@ -1,4 +1,5 @@
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 // What is left of workloads on hosts where the file no longer has them.
 

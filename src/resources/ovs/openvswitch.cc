@@ -1,6 +1,7 @@
 #include "base/text.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/lost_bridge.h"
 #include "resources/ovs/lost_chassis.h"

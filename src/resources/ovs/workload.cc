@@ -5,11 +5,13 @@
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/resources.h"
 #include "resources/rows/owned.h"
 #include "resources/steps.h"
 

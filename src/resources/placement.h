@@ -1,0 +1,26 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/fact.h"
+#include "model/spec.h"
+
+namespace kiln::resources {
+
+/// Which services each node runs: what the file says, and for services = "auto" what placement chose.
+struct Placement {
+  std::map<std::string, std::set<std::string>> services;  ///< by node: central, chassis, switch
+  std::vector<std::string> centrals;  ///< in the order in which they join; the first creates
+
+  bool has(const std::string& node, const std::string& service) const;
+  bool operator==(const Placement&) const = default;
+};
+
+/// Who is central stays; free places of `[central] count` are filled in the order of the file, a zone that
+/// has fewest centrals first. Unknown nodes keep whatever place they may have: `problems` says so.
+Placement place(const Desired& desired, const Facts& facts, std::vector<std::string>& problems);
+
+}  // namespace kiln::resources

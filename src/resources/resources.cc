@@ -1,0 +1,207 @@
+#include "resources/resources.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "model/silence.h"
+#include "resources/central/central.h"
+#include "resources/central/membership.h"
+#include "resources/central/upgrade.h"
+#include "resources/context.h"
+#include "resources/host/authority.h"
+#include "resources/host/logging.h"
+#include "resources/kind.h"
+#include "resources/kinds.h"
+#include "resources/nb/roster.h"
+#include "resources/nb/rows.h"
+#include "resources/ovs/lost_bridge.h"
+#include "resources/ovs/lost_chassis.h"
+#include "resources/ovs/rows.h"
+#include "resources/paths.h"
+#include "resources/works.h"
+
+namespace kiln::resources {
+namespace {
+
+/// Every node runs everything that it might turn out to run.
+Placement widest(const Desired& desired) {
+  Placement placement;
+  for (const NodeSpec* node : desired.nodes_in_file_order()) {
+    std::set<std::string>& services = placement.services[node->name];
+    if (!node->auto_services)
+      services = {node->services.begin(), node->services.end()};
+    else if (desired.cluster.central_ips.empty())
+      services = {"central", "chassis", "switch"};
+    else
+      services = {"chassis", "switch"};
+    if (services.contains("central")) placement.centrals.push_back(node->name);
+  }
+  return placement;
+}
+
+/// What tells who is central, and whether the host answers.
+std::vector<Probe> probes_of_placement(const Desired& desired) {
+  std::vector<Probe> probes;
+  // Whom the file no longer has: nodes that it once had are in the roster.
+  if (desired.cluster.central_ips.empty()) probes.push_back({kCluster, roster_look()});
+  // Whether the authority in [ca] dir is that of the hosts.
+  for (Probe& probe : probes_of_trust(desired)) probes.push_back(std::move(probe));
+  // Which deployment it is.
+  for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kMarkPath}});
+  for (const auto& [name, node] : desired.dead) probes.push_back({name, HostLook{}});
+  for (const NodeSpec* node : desired.nodes_in_file_order()) {
+    probes.push_back({node->name, HostLook{}});
+    for (const Database database : {Database::northbound, Database::southbound})
+      probes.push_back({node->name, DatabaseFileLook{database}});
+    for (Probe& probe : marks_of_client(node->name)) probes.push_back(std::move(probe));
+    if (!desired.cluster.central_ips.empty()) continue;
+    // Who is a member, and who was central and no longer is.
+    for (const Database database : {Database::northbound, Database::southbound}) {
+      probes.push_back({node->name, RaftLook{database}});
+      probes.push_back({node->name, UnitLook{std::string(server_unit(database))}});
+    }
+    for (Probe& probe : marks_of_northd(node->name)) probes.push_back(std::move(probe));
+  }
+  return probes;
+}
+
+/// What the file no longer has is found by its marks.
+std::vector<Probe> probes_of_marks(const Desired& desired, const Placement& placement) {
+  std::vector<Probe> probes;
+  for (const NodeSpec* node : desired.nodes_in_file_order())
+    for (Probe& probe : probes_of_marks_on(node->name)) probes.push_back(std::move(probe));
+  if (placement.centrals.empty()) return probes;
+  for (const Kind& kind : kinds())
+    if (kind.marks_in_databases)
+      for (RowsLook& look : kind.marks_in_databases()) probes.push_back({kCluster, std::move(look)});
+  return probes;
+}
+
+std::string named(const HostName& host) {
+  return host == kCluster ? "in the databases of OVN" : "on " + host;
+}
+
+/// What to do about a node that is to leave and does not answer.
+std::string how_to_bury(const NodeSpec& node) {
+  std::string dead = "; if it will never come back, say `state = \"dead\"`";
+  if (!node.former) return dead;
+  return dead + ": [nodes." + node.name + "] address = \"" + node.address + "\", state = \"dead\"";
+}
+
+enum class Which { all, not_seen_by_marks };
+
+void make(const Desired& desired, const Placement& placement, Which which,
+          const std::function<void(const Resource&)>& use) {
+  const Facts none;
+  const Context context(desired, placement, none);
+  Resources resources;
+  for (const Kind& kind : kinds())
+    if (which == Which::all || !kind.seen_by_marks) kind.make(context, resources);
+  for (const auto& resource : resources) use(*resource);
+}
+
+/// Resources wherever the centrals turn out to be; of one id there may be several. Each central knows all
+/// others: of a thousand nodes that may become one, those that know a thousand would take all memory. So each
+/// is made alone, and all nodes beside one central, which is another the second time.
+void make_wherever(const Desired& desired, const Placement& widest, Which which,
+                   const std::function<void(const Resource&)>& use) {
+  if (std::ssize(widest.centrals) <= desired.central.count) return make(desired, widest, which, use);
+  Desired alone = desired;
+  alone.rows.clear();
+  alone.workloads.clear();
+  Placement beside = widest;
+  for (const HostName& name : widest.centrals) {
+    beside.services[name].erase("central");
+    alone.nodes = {{name, desired.nodes.at(name)}};
+    make(alone, {.services = {{name, widest.services.at(name)}}, .centrals = {name}}, which, use);
+  }
+  for (const HostName& name : {widest.centrals.front(), widest.centrals.back()}) {
+    Placement placement = beside;
+    placement.services[name].insert("central");
+    placement.centrals = {name};
+    make(desired, placement, which, use);
+  }
+}
+
+std::vector<Probe> each_once(std::vector<Probe> probes) {
+  std::ranges::sort(probes);
+  const auto twice = std::ranges::unique(probes);
+  probes.erase(twice.begin(), twice.end());
+  return probes;
+}
+
+}  // namespace
+
+std::vector<Probe> probes_of_marks_on(const HostName& node) {
+  std::vector<Probe> probes;
+  for (const Kind& kind : kinds())
+    if (kind.marks_on)
+      for (Probe& probe : kind.marks_on(node)) probes.push_back(std::move(probe));
+  return probes;
+}
+
+Resources make_resources(const Desired& desired, const Placement& placement, const Facts& facts) {
+  const Context context(desired, placement, facts);
+  Resources resources;
+  for (const Kind& kind : kinds()) kind.make(context, resources);
+  return resources;
+}
+
+std::vector<Probe> all_probes(const Desired& desired) {
+  const Placement placement = widest(desired);
+  std::vector<Probe> probes = probes_of_placement(desired);
+  make_wherever(desired, placement, Which::not_seen_by_marks, [&](const Resource& resource) {
+    for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
+  });
+  for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));
+  for (Probe& probe : probes_of_host_checks(desired)) probes.push_back(std::move(probe));
+  for (Probe& probe : probes_of_works(desired, placement)) probes.push_back(std::move(probe));
+  for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
+  return each_once(std::move(probes));
+}
+
+std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>& ids) {
+  const Placement placement = widest(desired);
+  std::vector<Probe> probes = probes_of_placement(desired);
+  std::set<ResourceId> found;
+  make_wherever(desired, placement, Which::all, [&](const Resource& resource) {
+    if (!ids.contains(resource.id())) return;
+    found.insert(resource.id());
+    for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
+  });
+  // Whose turn it is on the way to another release depends on all nodes.
+  if (std::ranges::any_of(ids, [](const ResourceId& id) {
+        return id == packages_id(id.name) || id.kind == kNorthdKind || id.kind == kSchemaKind;
+      }))
+    for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
+  // The others are no longer in the file, and are found by their marks.
+  if (found.size() < ids.size())
+    for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));
+  return each_once(std::move(probes));
+}
+
+std::vector<std::string> unread_marks(const Desired& desired, const Placement& placement,
+                                      const Facts& facts) {
+  std::map<HostName, std::string> unread;
+  for (const Probe& probe : probes_of_marks(desired, placement))
+    if (auto why = facts.unknown(probe.host, probe.look)) unread.emplace(probe.host, std::move(*why));
+  const std::string begin = "what the file no longer has ";
+  const std::string end = " is not known, and stays";
+  std::vector<std::string> texts;
+  std::vector<HostName> silent;  // why they are is told by itself
+  for (const auto& [host, why] : unread) {
+    const auto node = desired.nodes.find(host);
+    if (node != desired.nodes.end() && node->second.out_of_reach)
+      continue;  // told by itself, with what to do
+    if (node != desired.nodes.end() && !node->second.stays())
+      texts.push_back(begin + named(host) + end + ": " + why + how_to_bury(node->second));
+    else if (node != desired.nodes.end() && !why_silent(facts, host).empty())
+      silent.push_back(host);
+    else
+      texts.push_back(begin + named(host) + end + ": " + why);
+  }
+  if (!silent.empty()) texts.push_back(begin + named(hosts_in_short(silent)) + end);
+  return texts;
+}
+
+}  // namespace kiln::resources
