@@ -8,8 +8,8 @@
 #include "pki/certificate.h"
 #include "resources/central/central.h"
 #include "resources/central/rollout.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/resources.h"
 #include "resources/works.h"
 

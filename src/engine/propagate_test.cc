@@ -4,7 +4,7 @@
 
 #include "engine/fakes_for_test.h"
 #include "engine/settle.h"
-#include "resources/ovs/lost_chassis.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/works.h"
 
 namespace kiln::engine::propagate_test {

@@ -10,7 +10,7 @@
 #include "planner/fingerprint.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
-#include "resources/ovs/lost_chassis.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
 

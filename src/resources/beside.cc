@@ -11,8 +11,8 @@
 #include "catalog/catalog.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_bridge.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
 #include "resources/rows/map_keys.h"
 #include "resources/works_parts.h"
 

@@ -7,9 +7,9 @@
 #include "resources/context.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/resources.h"
 #include "resources/rows/owned.h"
@@ -147,7 +147,7 @@ void check_kernel_datapath(const NodeSpec& node, bool chassis, const HostSeen& h
 void check_encap_stays(const NodeSpec& node, const std::string& ip, const LinkSeen& link,
                        const Context& context, Diags& diags) {
   const std::string given = address_in_unit(context.facts, node.name, link.name);
-  const bool goes = lost_bridges(context, node).contains(link.name);
+  const bool goes = unwanted_bridges(context, node).contains(link.name);
   if (!goes && given.substr(0, given.find('/')) != ip) return;
   diags
       .error("address-not-on-node", node.places.at(node.encap_key()),
@@ -226,8 +226,8 @@ void check_moved(const NodeSpec& node, const Facts& facts, Diags& diags) {
 void check_renamed(const Context& context, Diags& diags) {
   for (const RowKind* kind : catalog::row_kinds()) {
     const OwnedRows& rows = context.rows(*kind);
-    if (rows.lost.empty()) continue;
-    const std::string& lost = rows.lost.begin()->first;
+    if (rows.unwanted.empty()) continue;
+    const std::string& lost = rows.unwanted.begin()->first;
     for (const auto& [key, row] : context.desired.rows_of(*kind))
       if (!row.moved.empty() && !row_of(context, row))
         diags

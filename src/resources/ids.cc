@@ -87,7 +87,7 @@ ResourceId node_id(const std::string& name) {
 ResourceId deployment_id(const std::string& cluster) {
   return {kDeploymentKind, cluster};
 }
-ResourceId lost_workload_id(const std::string& name, const HostName& host) {
+ResourceId unwanted_workload_id(const std::string& name, const HostName& host) {
   return {kWorkloadKind, name + '@' + host};
 }
 std::string workload_of(const ResourceId& id) {

@@ -38,8 +38,8 @@ ResourceId workload_id(const std::string& name);
 ResourceId node_id(const std::string& name);
 ResourceId deployment_id(const std::string& cluster);
 /// Of one that is on a host where the file no longer has it.
-ResourceId lost_workload_id(const std::string& name, const HostName& host);
-/// The name of the workload that it is, whether lost or not; "" of other kinds.
+ResourceId unwanted_workload_id(const std::string& name, const HostName& host);
+/// The name of the workload that it is, whether wanted or not; "" of other kinds.
 std::string workload_of(const ResourceId& id);
 
 }  // namespace kiln::resources

@@ -14,9 +14,9 @@
 #include "resources/kinds.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/works.h"
 

@@ -10,9 +10,9 @@
 #include "resources/central/upgrade.h"
 #include "resources/nb/rows.h"
 #include "resources/opens.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/works_parts.h"
 

@@ -2,9 +2,9 @@
 #include <set>
 
 #include "base/text.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/works.h"
 #include "resources/works_parts.h"
 

@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "resources/central/central.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/works.h"
 #include "resources/works_parts.h"
 

@@ -3,9 +3,9 @@
 #include <functional>
 
 #include "resources/central/central.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/resource_for_test.h"
 
 namespace kiln::resources::works_test {

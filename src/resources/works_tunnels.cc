@@ -4,9 +4,9 @@
 
 #include "base/address.h"
 #include "base/text.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/works_parts.h"
 
 // ovn-controller makes a tunnel to each endpoint of every other chassis that is registered, whatever it

@@ -3,8 +3,8 @@
 #include "base/text.h"
 #include "model/silence.h"
 #include "resources/central/central.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "survey/status_parts.h"
 
 // Nodes and their services; chassis as the southbound has them.

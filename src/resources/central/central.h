@@ -60,6 +60,6 @@ ResourceId stranger_id(const Context& context, const Membership& members, const 
                        Database database);
 
 /// Members of nodes that the file no longer makes centrals.
-void make_lost_databases(const Context& context, Resources& resources);
+void make_unwanted_databases(const Context& context, Resources& resources);
 
 }  // namespace kiln::resources

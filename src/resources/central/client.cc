@@ -112,9 +112,9 @@ class Client : public Resource {
 
 /// On a node that is no central any more and has no client: its list would name members that are gone. What
 /// somebody has put in the place of a program stays.
-class LostClient : public Resource {
+class UnwantedClient : public Resource {
  public:
-  LostClient(const Context& context, const NodeSpec& node)
+  UnwantedClient(const Context& context, const NodeSpec& node)
       : Resource(client_id(node.name), node.name, place_of_services(node)),
         cluster_(context.desired.cluster.name) {}
   std::vector<Probe> probes() const override { return marks_of_client(host()); }
@@ -160,7 +160,7 @@ void make_clients(const Context& context, Resources& resources) {
       continue;  // its databases are there, and whoever works there finds them
     else if (is_ours(context.facts, node->name, kEndpointsPath, context.desired.cluster.name) &&
              (context.desired.cluster.central_ips.empty() || !is_client_of_own(context, node->name)))
-      resources.push_back(std::make_unique<LostClient>(context, *node));
+      resources.push_back(std::make_unique<UnwantedClient>(context, *node));
   }
 }
 

@@ -500,7 +500,7 @@ void make_databases(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.nodes_with("central"))
     for (const auto& [database, members] : context.memberships)
       resources.push_back(std::make_unique<DatabaseMember>(context, *node, database, members));
-  make_lost_databases(context, resources);
+  make_unwanted_databases(context, resources);
 }
 
 }  // namespace kiln::resources

@@ -218,9 +218,9 @@ class Northd : public Resource {
 
 /// On a node that the file no longer makes a central. Its environment file goes last: it marks what is to be
 /// done.
-class LostNorthd : public Resource {
+class UnwantedNorthd : public Resource {
  public:
-  LostNorthd(const Context& context, const NodeSpec& node)
+  UnwantedNorthd(const Context& context, const NodeSpec& node)
       : Resource(northd_id(node.name), node.name, place_of_services(node)),
         drop_in_(northd_daemon(context, node).drop_in()) {
     for (const NodeSpec* central : context.nodes_with("central"))
@@ -284,7 +284,7 @@ void make_northd(const Context& context, Resources& resources) {
       resources.push_back(std::make_unique<Northd>(context, *node));
     else if (context.desired.cluster.central_ips.empty() &&
              context.facts.seen<FileSeen>(node->name, FileLook{northd_environment_path()}))
-      resources.push_back(std::make_unique<LostNorthd>(context, *node));
+      resources.push_back(std::make_unique<UnwantedNorthd>(context, *node));
   }
 }
 

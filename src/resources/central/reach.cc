@@ -111,9 +111,9 @@ class Reach : public Resource {
 };
 
 /// A run that was killed, or one that found a port closed, has left its listener.
-class LostReach : public Resource {
+class UnwantedReach : public Resource {
  public:
-  explicit LostReach(const NodeSpec& node)
+  explicit UnwantedReach(const NodeSpec& node)
       : Resource(reach_id(node.name), node.name, node.places.at("address")) {}
   std::vector<Probe> probes() const override { return {{host(), FileLook{unit_path(kReachUnit)}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -158,7 +158,7 @@ void make_reach(const Context& context, Resources& resources) {
     if (tried && std::ranges::find(centrals, node) != centrals.end())
       resources.push_back(std::make_unique<Reach>(context, *node, centrals));
     else if (context.facts.seen(node->name, FileLook{unit_path(kReachUnit)}))
-      resources.push_back(std::make_unique<LostReach>(*node));
+      resources.push_back(std::make_unique<UnwantedReach>(*node));
 }
 
 }  // namespace kiln::resources

@@ -11,7 +11,7 @@
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
-#include "resources/ovs/lost_chassis.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/works.h"
 
 namespace kiln::resources {

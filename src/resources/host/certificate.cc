@@ -152,9 +152,9 @@ class CertificateResource : public Resource {
 };
 
 /// Of a daemon that the node no longer has: nothing that can be used stays behind.
-class LostCertificate : public Resource {
+class UnwantedCertificate : public Resource {
  public:
-  LostCertificate(const NodeSpec& node, std::string daemon)
+  UnwantedCertificate(const NodeSpec& node, std::string daemon)
       : Resource(certificate_id(node.name, daemon), node.name, place_of_services(node)),
         daemon_(std::move(daemon)) {}
   std::vector<Probe> probes() const override { return {{host(), FileLook{certificate_path(daemon_)}}}; }
@@ -219,7 +219,7 @@ void make_certificates(const Context& context, Resources& resources) {
       const bool goes_on = daemon == kClientName && context.lingers(node->name);
       if (!owners.contains(daemon) && !left_alone && !goes_on &&
           context.facts.seen<FileSeen>(node->name, FileLook{certificate_path(daemon)}))
-        resources.push_back(std::make_unique<LostCertificate>(*node, daemon));
+        resources.push_back(std::make_unique<UnwantedCertificate>(*node, daemon));
     }
   }
 }

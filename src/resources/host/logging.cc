@@ -227,9 +227,9 @@ class Logging : public Resource {
 };
 
 /// Of a daemon that the file no longer says anything of: all goes back to how its package starts it.
-class LostLogging : public Resource {
+class UnwantedLogging : public Resource {
  public:
-  LostLogging(const Context& context, const NodeSpec& node, const LoggedDaemon& daemon)
+  UnwantedLogging(const Context& context, const NodeSpec& node, const LoggedDaemon& daemon)
       : Resource(logging_id(node.name, daemon.name), node.name,
                  context.desired.logging.places.self.known() ? context.desired.logging.places.self
                                                              : context.desired.cluster.places.self),
@@ -334,7 +334,7 @@ void make_logging(const Context& context, Resources& resources) {
       }
       const auto* file = context.facts.seen<FileSeen>(node->name, FileLook{levels_path(daemon.name)});
       if (file && file->content.starts_with(file_mark(context.desired.cluster.name)))
-        resources.push_back(std::make_unique<LostLogging>(context, *node, daemon));
+        resources.push_back(std::make_unique<UnwantedLogging>(context, *node, daemon));
     }
 }
 

@@ -84,9 +84,9 @@ class Mark : public Resource {
 };
 
 /// Of a node that is to leave: until nothing else is left it says whose host that is.
-class LostMark : public Resource {
+class UnwantedMark : public Resource {
  public:
-  explicit LostMark(const NodeSpec& node)
+  explicit UnwantedMark(const NodeSpec& node)
       : Resource(mark_id(node.name), node.name, place_of_services(node)) {}
 
   std::vector<Probe> probes() const override { return {{host(), FileLook{kMarkPath}}}; }
@@ -161,7 +161,7 @@ void make_marks(const Context& context, Resources& resources) {
       resources.push_back(std::make_unique<Mark>(context, *node));
     const FileSeen* file = mark_on(node->name, context.facts);
     if (!node->stays() && cluster_of(file) == context.desired.cluster.name)
-      resources.push_back(std::make_unique<LostMark>(*node));
+      resources.push_back(std::make_unique<UnwantedMark>(*node));
   }
 }
 

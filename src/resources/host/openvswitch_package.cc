@@ -7,8 +7,8 @@
 #include "resources/context.h"
 #include "resources/host/apt.h"
 #include "resources/kinds.h"
-#include "resources/ovs/lost_bridge.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
 #include "resources/steps.h"
 
 // Kind `openvswitch-package/<node>`: Open vSwitch at the release that the file names. It follows OVN, by

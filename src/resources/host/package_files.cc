@@ -78,9 +78,9 @@ class PackageFiles : public Resource {
 };
 
 /// The file brings none any more. What was installed stays.
-class LostPackageFiles : public Resource {
+class UnwantedPackageFiles : public Resource {
  public:
-  explicit LostPackageFiles(const NodeSpec& node)
+  explicit UnwantedPackageFiles(const NodeSpec& node)
       : Resource(package_files_id(node.name), node.name, node.places.self) {}
   std::vector<Probe> probes() const override { return marks_of_package_files(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -110,7 +110,7 @@ void make_package_files(const Context& context, Resources& resources) {
     if (node->stays() && !context.desired.packages.brought.empty())
       resources.push_back(std::make_unique<PackageFiles>(context, *node));
     else if (!packages_there(context.facts, node->name).empty())
-      resources.push_back(std::make_unique<LostPackageFiles>(*node));
+      resources.push_back(std::make_unique<UnwantedPackageFiles>(*node));
   }
 }
 

@@ -7,7 +7,7 @@
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
 #include "resources/kinds.h"
-#include "resources/ovs/lost_chassis.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 
@@ -217,9 +217,9 @@ class Packages : public Resource {
 
 /// On a node that leaves: the packages stay, as others may use them; their daemons are stopped and disabled
 /// by now, and what kept them from making a database goes.
-class LostConditions : public Resource {
+class UnwantedConditions : public Resource {
  public:
-  explicit LostConditions(const NodeSpec& node)
+  explicit UnwantedConditions(const NodeSpec& node)
       : Resource(packages_id(node.name), node.name, place_of_services(node)) {}
   std::vector<Probe> probes() const override { return marks_of_packages(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -275,8 +275,8 @@ void make_packages(const Context& context, Resources& resources) {
       resources.push_back(std::make_unique<Packages>(context, *node));
       continue;
     }
-    if (!LostConditions::remains(context.facts, node->name).empty())
-      resources.push_back(std::make_unique<LostConditions>(*node));
+    if (!UnwantedConditions::remains(context.facts, node->name).empty())
+      resources.push_back(std::make_unique<UnwantedConditions>(*node));
   }
 }
 

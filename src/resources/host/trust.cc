@@ -130,9 +130,9 @@ class Trust : public Resource {
 };
 
 /// Of a node that is to leave, as the last thing there. One that does not answer is put off by this.
-class LostTrust : public Resource {
+class UnwantedTrust : public Resource {
  public:
-  explicit LostTrust(const NodeSpec& node)
+  explicit UnwantedTrust(const NodeSpec& node)
       : Resource(trust_id(node.name), node.name, place_of_services(node)) {}
   std::vector<Probe> probes() const override { return {{host(), FileLook{kTrustPath}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -167,7 +167,7 @@ void make_trust(const Context& context, Resources& resources) {
     if (node->stays())
       resources.push_back(std::make_unique<Trust>(context, *node));
     else if (!context.facts.absent(node->name, FileLook{kTrustPath}))
-      resources.push_back(std::make_unique<LostTrust>(*node));
+      resources.push_back(std::make_unique<UnwantedTrust>(*node));
 }
 
 }  // namespace kiln::resources

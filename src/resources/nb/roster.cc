@@ -90,9 +90,9 @@ class Node : public Resource {
 };
 
 /// Of a node that leaves, or is dead: forgotten when nothing of it is left.
-class LostNode : public Resource {
+class UnwantedNode : public Resource {
  public:
-  LostNode(const NodeSpec& node, std::vector<Need> needs)
+  UnwantedNode(const NodeSpec& node, std::vector<Need> needs)
       : Resource(node_id(node.name), kCluster, place_of_services(node)),
         node_(node),
         needs_(std::move(needs)) {}
@@ -219,7 +219,7 @@ void make_nodes(const Context& context, Resources& resources) {
     if (!entry_for(context.facts, node.name)) return;
     // Where all centrals go, the northbound goes with them; whom nobody else knows has to be gone before.
     if (!served && !node.former) return;
-    resources.push_back(std::make_unique<LostNode>(node, all_of(node.name, resources)));
+    resources.push_back(std::make_unique<UnwantedNode>(node, all_of(node.name, resources)));
   };
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     if (!node->stays())

@@ -6,9 +6,9 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_bridge.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 
@@ -32,7 +32,7 @@ class Bridge : public Resource {
         cluster_(context.desired.cluster.name),
         adopts_(context.desired.cluster.adopt),
         needs_{{openvswitch_id(host()), "Open vSwitch makes the bridge"}} {
-    for (const auto& [name, row] : lost_bridges(context, node)) {
+    for (const auto& [name, row] : unwanted_bridges(context, node)) {
       if (!hands_over(context.facts, host(), row, spec_)) continue;
       before_.push_back(name);
       // One that cannot go, such as for a port of somebody's, keeps what it has.
@@ -410,7 +410,7 @@ void make_bridges(const Context& context, Resources& resources) {
     integration.places.self = node->places.at("datapath");
     resources.push_back(std::make_unique<Bridge>(context, *node, integration, true));
   }
-  make_lost_bridges(context, resources);
+  make_unwanted_bridges(context, resources);
 }
 
 }  // namespace kiln::resources

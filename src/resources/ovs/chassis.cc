@@ -4,8 +4,8 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/ovs/cms_options.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 #include "resources/trusted.h"
@@ -281,7 +281,7 @@ std::set<std::string> elements_of(const std::string& text) {
 }
 
 void make_chassis(const Context& context, Resources& resources) {
-  make_lost_chassis(context, resources);
+  make_unwanted_chassis(context, resources);
   if (context.nodes_with("central").empty() && context.desired.cluster.central_ips.empty()) return;
   for (const NodeSpec* node : context.nodes_with("chassis"))
     resources.push_back(std::make_unique<Chassis>(context, *node));

@@ -46,7 +46,7 @@ Bench leaving() {
   return bench;
 }
 
-TEST(LostChassis, exits_is_taken_out_of_the_southbound_and_forgets_what_it_was_told) {
+TEST(UnwantedChassis, exits_is_taken_out_of_the_southbound_and_forgets_what_it_was_told) {
   Bench bench = leaving();
   EXPECT_EQ(bench.verdict(kChassis), "not wanted");
   EXPECT_EQ(bench.steps(kChassis),
@@ -66,7 +66,7 @@ TEST(LostChassis, exits_is_taken_out_of_the_southbound_and_forgets_what_it_was_t
             "  remove /etc/kiln/ovn-controller.env\n");
 }
 
-TEST(LostChassis, forgets_the_preferred_endpoint_and_the_card_and_leaves_what_others_wrote) {
+TEST(UnwantedChassis, forgets_the_preferred_endpoint_and_the_card_and_leaves_what_others_wrote) {
   Bench bench = leaving();
   bench.see_rows(
       "n2", Database::open_vswitch, "Open_vSwitch",
@@ -80,7 +80,7 @@ TEST(LostChassis, forgets_the_preferred_endpoint_and_the_card_and_leaves_what_ot
 }
 
 // By then ovn-controller is stopped, and nothing else would tell.
-TEST(LostChassis, whose_rows_are_left_is_found_by_them) {
+TEST(UnwantedChassis, whose_rows_are_left_is_found_by_them) {
   Bench bench = leaving();
   bench.lack("n2", kControllerOptions);
   EXPECT_EQ(bench.verdict(kChassis), "not wanted");
@@ -89,7 +89,7 @@ TEST(LostChassis, whose_rows_are_left_is_found_by_them) {
   EXPECT_EQ(bench.find(kChassis), nullptr);
 }
 
-TEST(LostChassis, waits_for_the_southbound_unless_it_is_somebody_elses) {
+TEST(UnwantedChassis, waits_for_the_southbound_unless_it_is_somebody_elses) {
   Bench bench = leaving();
   bench.expect_unknown_for_each_probe(kChassis);
   bench.desired.cluster.central_ips = {"203.0.113.1"};
@@ -98,7 +98,7 @@ TEST(LostChassis, waits_for_the_southbound_unless_it_is_somebody_elses) {
   EXPECT_EQ(bench.steps(kChassis).find("OVN_Southbound"), std::string::npos);
 }
 
-TEST(LostBridge, goes_when_the_controller_has_and_its_link_is_seen_to_go) {
+TEST(UnwantedBridge, goes_when_the_controller_has_and_its_link_is_seen_to_go) {
   Bench bench = leaving();
   EXPECT_EQ(bench.needs(kBridge), "chassis/n2\n");
   EXPECT_EQ(bench.steps(kBridge),
@@ -112,14 +112,14 @@ TEST(LostBridge, goes_when_the_controller_has_and_its_link_is_seen_to_go) {
             "  until link br-int gone on n2\n");
 }
 
-TEST(LostBridge, with_ports_of_somebody_else_stays) {
+TEST(UnwantedBridge, with_ports_of_somebody_else_stays) {
   Bench bench = leaving();
   see_ports(bench, {{row(6), {{"name", "vnet0"}, {"external_ids", ids({})}}}});
   EXPECT_EQ(bench.verdict(kBridge),
             "foreign: bridge br-int on n2 has ports that are not kiln's: vnet0; take them out first");
 }
 
-TEST(LostBridge, of_the_file_goes_when_the_file_no_longer_has_it) {
+TEST(UnwantedBridge, of_the_file_goes_when_the_file_no_longer_has_it) {
   Bench bench = leaving();
   bench.placement.services["n2"] = {"central", "chassis", "switch"};
   EXPECT_EQ(bench.verdict(kBridge).find("not wanted"), std::string::npos);
@@ -129,7 +129,7 @@ TEST(LostBridge, of_the_file_goes_when_the_file_no_longer_has_it) {
   EXPECT_EQ(bench.verdict({"bridge", "n2/br-phys"}), "not wanted");
 }
 
-TEST(LostOpenVswitch, stops_after_everything_that_is_in_it) {
+TEST(UnwantedOpenVswitch, stops_after_everything_that_is_in_it) {
   Bench bench = leaving();
   EXPECT_EQ(bench.needs(kSwitch), "chassis/n2\nbridge/n2/br-int\n");
   EXPECT_EQ(bench.steps(kSwitch),
@@ -142,20 +142,20 @@ TEST(LostOpenVswitch, stops_after_everything_that_is_in_it) {
             "  remove /etc/kiln/openvswitch\n");
 }
 
-TEST(LostOpenVswitch, with_a_bridge_of_somebody_else_goes_on) {
+TEST(UnwantedOpenVswitch, with_a_bridge_of_somebody_else_goes_on) {
   Bench bench = leaving();
   bench.see("n2", HostLook{}, HostSeen{});
   bench.see_rows("n2", Database::open_vswitch, "Bridge", {{row(3), {{"name", "br-ex"}}}});
   EXPECT_EQ(bench.verdict(kSwitch), "foreign: bridge br-ex on n2 is not kiln's, so Open vSwitch goes on");
 }
 
-TEST(LostOpenVswitch, that_kiln_has_not_made_run_is_not_kilns) {
+TEST(UnwantedOpenVswitch, that_kiln_has_not_made_run_is_not_kilns) {
   Bench bench = leaving();
   bench.lack("n2", kSwitchMark);
   EXPECT_EQ(bench.find(kSwitch), nullptr);
 }
 
-TEST(LostCertificate, goes_after_its_daemon) {
+TEST(UnwantedCertificate, goes_after_its_daemon) {
   Bench bench = leaving();
   const ResourceId id{"certificate", "n2/ovn-controller"};
   EXPECT_EQ(bench.find(id), nullptr);
@@ -164,7 +164,7 @@ TEST(LostCertificate, goes_after_its_daemon) {
   EXPECT_EQ(bench.steps(id), "certificate/n2/ovn-controller:remove\n  remove /etc/kiln/pki/ovn-controller\n");
 }
 
-TEST(LostTrust, goes_only_from_a_node_that_is_to_be_absent) {
+TEST(UnwantedTrust, goes_only_from_a_node_that_is_to_be_absent) {
   Bench bench = leaving();
   bench.see("n2", FileLook{"/etc/kiln/pki/ca.pem"}, file("…"));
   const ResourceId id{"trust", "n2"};
@@ -179,7 +179,7 @@ TEST(LostTrust, goes_only_from_a_node_that_is_to_be_absent) {
   EXPECT_EQ(bench.find(id), nullptr);
 }
 
-TEST(LostConditions, go_last_and_are_read_away) {
+TEST(UnwantedConditions, go_last_and_are_read_away) {
   Bench bench = leaving();
   const ResourceId id{"packages", "n2"};
   const std::string folder = "/etc/systemd/system/ovn-ovsdb-server-";

@@ -3,9 +3,9 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_bridge.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 
@@ -83,15 +83,15 @@ class OpenVswitch : public Resource {
 };
 
 /// On a node that the file no longer gives a switch. Its mark goes last.
-class LostOpenVswitch : public Resource {
+class UnwantedOpenVswitch : public Resource {
  public:
-  LostOpenVswitch(const Context& context, const NodeSpec& node)
+  UnwantedOpenVswitch(const Context& context, const NodeSpec& node)
       : Resource(openvswitch_id(node.name), node.name, place_of_services(node)),
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller goes before the switch that it works on"});
-    for (const auto& [bridge, row] : lost_bridges(context, node))
+    for (const auto& [bridge, row] : unwanted_bridges(context, node))
       needs_.push_back({bridge_id(node.name, bridge), "the datapath is given back first"});
-    for (ResourceId& id : lost_workloads(context, node.name))
+    for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "its port is in the switch"});
   }
   std::vector<Probe> probes() const override { return marks_of_openvswitch(host()); }
@@ -119,7 +119,7 @@ class LostOpenVswitch : public Resource {
     std::vector<Step> steps;
     // Its row may be gone and the daemon not have removed the link yet, if kiln was killed in between.
     Step wait = make_step(change, "wait", "");
-    if (lost_link_remains(facts))
+    if (unwanted_link_remains(facts))
       wait.gates.push_back({host(), LinkGone{kIntegrationBridge}, Duration{20000}});
     add_step(steps, std::move(wait));
     Step step = make_step(change, "stop", "stop Open vSwitch, and do not start it at boot");
@@ -135,7 +135,7 @@ class LostOpenVswitch : public Resource {
   }
 
  private:
-  bool lost_link_remains(const Facts& facts) const {
+  bool unwanted_link_remains(const Facts& facts) const {
     const auto* seen = facts.seen<HostSeen>(host(), HostLook{});
     const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look());
     return seen && seen->find_link(kIntegrationBridge) && bridges &&
@@ -163,7 +163,7 @@ void make_openvswitch(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
     if (!context.placement.has(node->name, "switch") &&
         context.facts.seen<FileSeen>(node->name, FileLook{kSwitchMarkPath}))
-      resources.push_back(std::make_unique<LostOpenVswitch>(context, *node));
+      resources.push_back(std::make_unique<UnwantedOpenVswitch>(context, *node));
 }
 
 }  // namespace kiln::resources

@@ -305,11 +305,11 @@ class Workload : public Resource {
 };
 
 /// A workload of ours on a host where the file no longer has it.
-class LostWorkload : public Resource {
+class UnwantedWorkload : public Resource {
  public:
   /// `next`: the same workload where it moves, else who gets its port, or "".
-  LostWorkload(const std::string& name, const HostName& node, Uuid port, const std::string& next)
-      : Resource(lost_workload_id(name, node), node, {}),
+  UnwantedWorkload(const std::string& name, const HostName& node, Uuid port, const std::string& next)
+      : Resource(unwanted_workload_id(name, node), node, {}),
         name_(name),
         port_(port),
         next_(next),
@@ -388,9 +388,9 @@ bool has_link(const Facts& facts, const HostName& host, const std::string& workl
 
 /// Makes those of a node that the file no longer has there, and notes in `elsewhere`, by workload, who comes
 /// after them.
-void make_lost_workloads(const Context& context, const HostName& node,
-                         const std::map<std::string, std::string>& by_port, Resources& resources,
-                         std::map<std::string, Elsewhere>& elsewhere) {
+void make_unwanted_workloads(const Context& context, const HostName& node,
+                             const std::map<std::string, std::string>& by_port, Resources& resources,
+                             std::map<std::string, Elsewhere>& elsewhere) {
   const auto* ports = context.facts.seen<RowsSeen>(node, ports_look());
   if (!ports) return;
   std::map<std::string, std::string> claims = claims_of(context, node);
@@ -404,7 +404,7 @@ void make_lost_workloads(const Context& context, const HostName& node,
       if (heir->second != name) next.push_back(heir->second);
       if (has_link(context.facts, node, name)) elsewhere[heir->second].runs = true;
     }
-    auto lost = std::make_unique<LostWorkload>(name, node, port, next.empty() ? "" : next.front());
+    auto lost = std::make_unique<UnwantedWorkload>(name, node, port, next.empty() ? "" : next.front());
     for (const std::string& workload : next)
       elsewhere[workload].lets_go.push_back(
           {.resource = lost->id(),
@@ -430,7 +430,7 @@ void make_workloads(const Context& context, Resources& resources) {
   const std::map<std::string, std::string> by_port = workloads_by_port(context.desired);
   std::map<std::string, Elsewhere> elsewhere;
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
-    make_lost_workloads(context, node->name, by_port, resources, elsewhere);
+    make_unwanted_workloads(context, node->name, by_port, resources, elsewhere);
   if (context.placement.centrals.empty()) return;  // nobody binds their ports
   const std::vector<Silent> silent = silent_hosts(context);
   const std::map<std::string, std::string>& held = context.ports_in_use().out_of_reach;

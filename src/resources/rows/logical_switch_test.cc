@@ -20,7 +20,7 @@ Bench with_switches(ovsdb::Table switches, ovsdb::Table ports = {}) {
 }
 
 /// A switch of ours that the file does not have, with port #2.
-Bench with_lost_switch(const std::string& owner_of_port) {
+Bench with_unwanted_switch(const std::string& owner_of_port) {
   ovsdb::Row lost = named("ls9", "edge:logical-switch/ls9");
   lost["ports"] = ovsdb::Value(row(2));
   ovsdb::Row port{{"name", "p"}};
@@ -138,7 +138,7 @@ TEST(LogicalSwitch, what_is_protected_stays_though_its_block_is_gone) {
 }
 
 TEST(LogicalSwitch, what_the_file_no_longer_has_is_deleted_after_its_ports) {
-  Bench bench = with_lost_switch("edge:logical-switch-port/ls9/p");
+  Bench bench = with_unwanted_switch("edge:logical-switch-port/ls9/p");
   EXPECT_EQ(bench.verdict(kLost), "not wanted");
   EXPECT_EQ(bench.steps(kLost),
             "logical-switch/ls9:remove (risk data-plane, pool rows)\n"
@@ -153,16 +153,16 @@ TEST(LogicalSwitch, what_the_file_no_longer_has_is_deleted_after_its_ports) {
 }
 
 TEST(LogicalSwitch, is_not_removed_with_ports_of_others) {
-  EXPECT_EQ(with_lost_switch("").steps(kLost),
+  EXPECT_EQ(with_unwanted_switch("").steps(kLost),
             "refused: it has 1 logical switch ports that are not kiln's; they would be lost with it");
 }
 
 TEST(LogicalSwitch, is_not_removed_with_ports_of_another_cluster_of_kiln) {
-  EXPECT_EQ(with_lost_switch("other:logical-switch-port/ls9/p").steps(kLost).substr(0, 9), "refused: ");
+  EXPECT_EQ(with_unwanted_switch("other:logical-switch-port/ls9/p").steps(kLost).substr(0, 9), "refused: ");
 }
 
 TEST(LogicalSwitch, is_not_removed_while_its_ports_are_unknown) {
-  Bench bench = with_lost_switch("edge:logical-switch-port/ls9/p");
+  Bench bench = with_unwanted_switch("edge:logical-switch-port/ls9/p");
   bench.hide(kCluster, bench.rows_look(Database::northbound, "Logical_Switch_Port"));
   EXPECT_EQ(bench.steps(kLost).substr(0, 9), "refused: ");
 }
@@ -179,7 +179,7 @@ TEST(LogicalSwitch, only_marks_of_this_cluster_and_kind_are_removed) {
 }
 
 TEST(LogicalSwitch, nothing_is_lost_while_the_table_is_unknown_or_not_there) {
-  Bench bench = with_lost_switch("");
+  Bench bench = with_unwanted_switch("");
   bench.hide(kCluster, bench.rows_look(Database::northbound, "Logical_Switch"));
   EXPECT_EQ(bench.all_of(catalog::logical_switch().name), "{ls1}");
   bench.lack(kCluster, bench.rows_look(Database::northbound, "Logical_Switch"));

@@ -120,7 +120,7 @@ OwnedRows owned_rows(const Context& context, const RowKind& kind) {
     if (const RowSpec* owner = owners.owner_of(key, rows->rows().at(at->second)))
       found.wanted[owner->key()].push_back(at->second);
     else
-      found.lost.emplace(key, at->second);
+      found.unwanted.emplace(key, at->second);
   }
   return found;
 }

@@ -20,7 +20,7 @@ struct Context;
 /// The rows of a kind that have a mark of this deployment.
 struct OwnedRows {
   std::map<std::string, std::vector<Uuid>> wanted;  ///< by key of the file; several: a mark was copied
-  std::map<std::string, Uuid> lost;                 ///< of none of the file; by the key in their mark
+  std::map<std::string, Uuid> unwanted;             ///< of none of the file; by the key in their mark
   std::vector<std::pair<Uuid, Uuid>> held;          ///< every row and a parent that has it, sorted
 
   std::vector<Uuid> holders_of(const Uuid& row) const;

@@ -19,8 +19,9 @@ std::unique_ptr<const Resource> wanted_row(const Context& context, const RowSpec
 /// Whose rows are: those with a mark of this deployment, as the file has them by now.
 using KeysOfRows = std::map<Uuid, ResourceId>;
 /// `key`: that in its mark. `below`: of kinds that stand in its block.
-std::unique_ptr<const Resource> lost_row(const Context& context, const RowKind& kind, const std::string& key,
-                                         const Uuid& row, const KeysOfRows& below);
+std::unique_ptr<const Resource> unwanted_row(const Context& context, const RowKind& kind,
+                                             const std::string& key, const Uuid& row,
+                                             const KeysOfRows& below);
 
 /// Takes the row from every parent that has it.
 ovsdb::Transaction take_from_parents(const Context& context, const RowKind& kind, const Uuid& row);

@@ -385,15 +385,15 @@ void make_rows(const Context& context, const RowKind& kind, Resources& resources
   if (context.placement.centrals.empty()) return;  // nobody serves them
   for (const auto& [key, spec] : context.desired.rows_of(kind))
     resources.push_back(wanted_row(context, spec));
-  const std::map<std::string, Uuid>& lost = context.rows(kind).lost;
-  if (lost.empty()) return;
+  const std::map<std::string, Uuid>& unwanted = context.rows(kind).unwanted;
+  if (unwanted.empty()) return;
   KeysOfRows below;  // few edits take a row away that holds others
   for (const RowKind* each : catalog::kinds_in(kind)) {
     for (const auto& [key, rows] : context.rows(*each).wanted)
       for (const Uuid& row : rows) below[row] = {each->name, key};
-    for (const auto& [key, row] : context.rows(*each).lost) below[row] = {each->name, key};
+    for (const auto& [key, row] : context.rows(*each).unwanted) below[row] = {each->name, key};
   }
-  for (const auto& [key, row] : lost) resources.push_back(lost_row(context, kind, key, row, below));
+  for (const auto& [key, row] : unwanted) resources.push_back(unwanted_row(context, kind, key, row, below));
 }
 
 }  // namespace kiln::resources

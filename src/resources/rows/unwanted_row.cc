@@ -17,10 +17,10 @@
 namespace kiln::resources {
 namespace {
 
-class LostRow : public Resource {
+class UnwantedRow : public Resource {
  public:
-  LostRow(const Context& context, const RowKind& kind, const std::string& key, const Uuid& uuid,
-          const KeysOfRows& below)
+  UnwantedRow(const Context& context, const RowKind& kind, const std::string& key, const Uuid& uuid,
+              const KeysOfRows& below)
       : Resource({kind.name, key}, kCluster, {}),
         kind_(kind),
         uuid_(uuid),
@@ -81,9 +81,9 @@ class LostRow : public Resource {
   /// Where the block of a protected row went with all that was in it, nothing of it goes.
   void keep_with(const Context& context, const Uuid& holder) {
     const RowKind& parent = kind_.parent();
-    const std::map<std::string, Uuid>& lost = context.rows(parent).lost;
-    const auto found = std::ranges::find(lost, holder, [](const auto& named) { return named.second; });
-    if (found == lost.end() || protection(rows_seen(context.facts, parent)->rows().at(holder)).empty())
+    const std::map<std::string, Uuid>& unwanted = context.rows(parent).unwanted;
+    const auto found = std::ranges::find(unwanted, holder, [](const auto& named) { return named.second; });
+    if (found == unwanted.end() || protection(rows_seen(context.facts, parent)->rows().at(holder)).empty())
       return;
     kept_with_ = "its " + std::string(parent.called) + ' ' + found->first + " is protected and stays";
   }
@@ -128,9 +128,10 @@ class LostRow : public Resource {
 
 }  // namespace
 
-std::unique_ptr<const Resource> lost_row(const Context& context, const RowKind& kind, const std::string& key,
-                                         const Uuid& row, const KeysOfRows& below) {
-  return std::make_unique<LostRow>(context, kind, key, row, below);
+std::unique_ptr<const Resource> unwanted_row(const Context& context, const RowKind& kind,
+                                             const std::string& key, const Uuid& row,
+                                             const KeysOfRows& below) {
+  return std::make_unique<UnwantedRow>(context, kind, key, row, below);
 }
 
 }  // namespace kiln::resources

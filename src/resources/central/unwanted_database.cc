@@ -11,12 +11,12 @@
 namespace kiln::resources {
 namespace {
 
-class LostDatabase : public Resource {
+class UnwantedDatabase : public Resource {
   static constexpr const char* kLeave = "leave";
 
  public:
-  LostDatabase(const Context& context, const NodeSpec& node, Database database, const Membership& members,
-               const std::optional<ResourceId>& before)
+  UnwantedDatabase(const Context& context, const NodeSpec& node, Database database, const Membership& members,
+                   const std::optional<ResourceId>& before)
       : Resource(database_id(node.name, database), node.name, place_of_services(node)),
         database_(database),
         members_(members),
@@ -279,7 +279,7 @@ ResourceId stranger_id(const Context& context, const Membership& members, const 
   return database_id(alone ? digits : digits + '@' + address.substr(address.find(':') + 1), database);
 }
 
-void make_lost_databases(const Context& context, Resources& resources) {
+void make_unwanted_databases(const Context& context, Resources& resources) {
   // Nobody's centrals but ours: with central-ips the databases are somebody else's affair.
   if (!context.desired.cluster.central_ips.empty()) return;
   make_dead_members(context, resources);
@@ -289,7 +289,7 @@ void make_lost_databases(const Context& context, Resources& resources) {
     for (const auto& [database, members] : context.memberships) {
       const auto* file = context.facts.seen<DatabaseFileSeen>(node->name, DatabaseFileLook{database});
       if (!file || !file->clustered) continue;
-      resources.push_back(std::make_unique<LostDatabase>(context, *node, database, members, before));
+      resources.push_back(std::make_unique<UnwantedDatabase>(context, *node, database, members, before));
       before = resources.back()->id();
     }
   }

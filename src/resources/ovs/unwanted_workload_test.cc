@@ -3,7 +3,7 @@
 
 // What is left of workloads on hosts where the file no longer has them.
 
-namespace kiln::resources::lost_workload_test {
+namespace kiln::resources::unwanted_workload_test {
 namespace {
 
 /// n1 and n2; port #4 of the workload `mark` is on n2's bridge #1 beside #5.
@@ -24,7 +24,7 @@ void want_on(Bench& bench, const std::string& node) {
 }
 const ResourceId kLost{"workload", "vm1@n2"};
 
-TEST(LostWorkload, unit_file_and_port_go_and_nothing_else) {
+TEST(UnwantedWorkload, unit_file_and_port_go_and_nothing_else) {
   Bench bench = with_port("edge:workload/vm1");
   EXPECT_EQ(bench.verdict(kLost), "not wanted");
   std::set<std::string> actions;
@@ -39,7 +39,7 @@ TEST(LostWorkload, unit_file_and_port_go_and_nothing_else) {
   EXPECT_TRUE(actions.contains("  in Open_vSwitch\n    mutate Bridge #1: ports delete #4\n"));
 }
 
-TEST(LostWorkload, only_marks_of_this_cluster_and_kind_are_lost) {
+TEST(UnwantedWorkload, only_marks_of_this_cluster_and_kind_are_lost) {
   EXPECT_EQ(with_port("other:workload/vm1").all_of("workload"), "{}");
   EXPECT_EQ(with_port("edge:workloads/vm1").all_of("workload"), "{}");
   EXPECT_EQ(with_port("edge:bridge/n2/br-phys").all_of("workload"), "{}");
@@ -47,13 +47,13 @@ TEST(LostWorkload, only_marks_of_this_cluster_and_kind_are_lost) {
   EXPECT_EQ(with_port("edge:workload/vm1").all_of("workload"), "{vm1@n2}");
 }
 
-TEST(LostWorkload, what_is_wanted_there_is_not_lost) {
+TEST(UnwantedWorkload, what_is_wanted_there_is_not_lost) {
   Bench bench = with_port("edge:workload/vm1");
   want_on(bench, "n2");
   EXPECT_EQ(bench.all_of("workload"), "{vm1}");
 }
 
-TEST(LostWorkload, what_moves_is_made_before_its_old_host_lets_it_go_and_plugged_after_that) {
+TEST(UnwantedWorkload, what_moves_is_made_before_its_old_host_lets_it_go_and_plugged_after_that) {
   Bench bench = with_port("edge:workload/vm1");
   want_on(bench, "n1");
   EXPECT_EQ(bench.all_of("workload"), "{vm1, vm1@n2}");
@@ -74,7 +74,7 @@ TEST(LostWorkload, what_moves_is_made_before_its_old_host_lets_it_go_and_plugged
                                            "workload/vm1:namespace", "workload/vm1:port"}));
 }
 
-TEST(LostWorkload, its_port_is_free_before_another_workload_gets_it) {
+TEST(UnwantedWorkload, its_port_is_free_before_another_workload_gets_it) {
   Bench bench = with_port("edge:workload/old");
   bench.see_rows("n2", Database::open_vswitch, "Interface",
                  {{row(3),
@@ -88,7 +88,7 @@ TEST(LostWorkload, its_port_is_free_before_another_workload_gets_it) {
   EXPECT_FALSE(bench.needs({"workload", "vm1"}).starts_with("workload/old@n2\n"));
 }
 
-TEST(LostWorkload, what_is_protected_stays_but_may_move) {
+TEST(UnwantedWorkload, what_is_protected_stays_but_may_move) {
   Bench bench = with_port("edge:workload/vm1");
   bench.see_rows("n2", Database::open_vswitch, "Port",
                  {{row(4),
@@ -101,18 +101,18 @@ TEST(LostWorkload, what_is_protected_stays_but_may_move) {
   EXPECT_TRUE(moves(kLost, bench.desired));
 }
 
-TEST(LostWorkload, nothing_is_lost_while_the_ports_are_unknown) {
+TEST(UnwantedWorkload, nothing_is_lost_while_the_ports_are_unknown) {
   Bench bench = with_port("edge:workload/vm1");
   bench.hide("n2", bench.rows_look(Database::open_vswitch, "Port"));
   EXPECT_EQ(bench.all_of("workload"), "{}");
 }
 
 // It would be reported as removed while its port is still there.
-TEST(LostWorkload, is_not_removed_while_the_bridges_are_unknown) {
+TEST(UnwantedWorkload, is_not_removed_while_the_bridges_are_unknown) {
   Bench bench = with_port("edge:workload/vm1");
   bench.hide("n2", bench.rows_look(Database::open_vswitch, "Bridge"));
   EXPECT_EQ(bench.verdict(kLost), "unknown: table Bridge of Open_vSwitch: does not answer");
 }
 
 }  // namespace
-}  // namespace kiln::resources::lost_workload_test
+}  // namespace kiln::resources::unwanted_workload_test

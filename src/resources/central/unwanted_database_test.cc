@@ -4,7 +4,7 @@
 
 // A member on a node that the file no longer makes a central.
 
-namespace kiln::resources::lost_database_test {
+namespace kiln::resources::unwanted_database_test {
 namespace {
 
 const ResourceId kNb{"database", "n3/nb"};
@@ -55,7 +55,7 @@ void n1_leads(Bench& bench, Database database) {
   bench.see("n1", RaftLook{database}, leader);
 }
 
-TEST(LostDatabase, leaves_and_its_file_goes_last) {
+TEST(UnwantedDatabase, leaves_and_its_file_goes_last) {
   Bench bench = three();
   EXPECT_EQ(bench.verdict(kNb), "not wanted");
   EXPECT_EQ(bench.steps(kNb),
@@ -74,7 +74,7 @@ TEST(LostDatabase, leaves_and_its_file_goes_last) {
 }
 
 // In a split, or where an old machine comes back: its rows are others, unless kiln recover has replaced them.
-TEST(LostDatabase, of_another_cluster_is_let_go_only_if_a_recovery_replaced_that) {
+TEST(UnwantedDatabase, of_another_cluster_is_let_go_only_if_a_recovery_replaced_that) {
   Bench bench = three();
   for (const char* node : {"n1", "n2"})
     bench.see(node, RaftLook{Database::northbound}, well(Database::northbound, {1, 2}));
@@ -94,7 +94,7 @@ TEST(LostDatabase, of_another_cluster_is_let_go_only_if_a_recovery_replaced_that
 }
 
 // kiln was killed between its join and its server's start, and the file says again what it said before.
-TEST(LostDatabase, one_that_was_about_to_join_has_nothing_to_leave) {
+TEST(UnwantedDatabase, one_that_was_about_to_join_has_nothing_to_leave) {
   Bench bench = three();
   DatabaseFileSeen file = member_file(3, Database::northbound);
   file.cluster_id.clear();
@@ -109,7 +109,7 @@ TEST(LostDatabase, one_that_was_about_to_join_has_nothing_to_leave) {
 }
 
 // Ids are listed by four digits: one in 65,536 pairs of servers share them.
-TEST(LostDatabase, a_server_is_let_go_though_another_has_the_same_short_id) {
+TEST(UnwantedDatabase, a_server_is_let_go_though_another_has_the_same_short_id) {
   Bench bench = three();
   RaftSeen raft = well(Database::northbound, {1, 2});
   raft.servers.back().server_id = "0003";
@@ -121,7 +121,7 @@ TEST(LostDatabase, a_server_is_let_go_though_another_has_the_same_short_id) {
 }
 
 // As after a join by hand under the address of a server that the others still list, in either order.
-TEST(LostDatabase, a_server_that_is_listed_twice_at_its_address_has_not_been_let_go) {
+TEST(UnwantedDatabase, a_server_that_is_listed_twice_at_its_address_has_not_been_let_go) {
   for (const bool first : {true, false}) {
     Bench bench = three();
     RaftSeen raft = well(Database::northbound, {1, 2, 3});
@@ -137,7 +137,7 @@ TEST(LostDatabase, a_server_that_is_listed_twice_at_its_address_has_not_been_let
 }
 
 // ovn-central.service stops both servers when it stops.
-TEST(LostDatabase, the_southbound_goes_after_the_northbound_and_stops_the_whole) {
+TEST(UnwantedDatabase, the_southbound_goes_after_the_northbound_and_stops_the_whole) {
   Bench bench = three();
   EXPECT_NE(bench.needs(kSb).find("database/n3/nb\n"), std::string::npos);
   EXPECT_EQ(bench.steps(kNb).find("stop ovn-central.service"), std::string::npos);
@@ -146,20 +146,20 @@ TEST(LostDatabase, the_southbound_goes_after_the_northbound_and_stops_the_whole)
       << bench.steps(kSb);
 }
 
-TEST(LostDatabase, those_that_stay_are_there_and_known_to_everybody_first) {
+TEST(UnwantedDatabase, those_that_stay_are_there_and_known_to_everybody_first) {
   EXPECT_EQ(three().needs(kNb),
             "database/n1/nb\nnorthd/n1\ndatabase/n2/nb\nnorthd/n2\nlistener/nb\nelection-timer/nb\nnorthd/"
             "n3\nchassis/n1\nclient/n1\nchassis/n2\nclient/n2\nchassis/n3\nclient/n3\n");
 }
 
-TEST(LostDatabase, one_member_leaves_after_the_other) {
+TEST(UnwantedDatabase, one_member_leaves_after_the_other) {
   Bench bench = three();
   bench.placement.services["n2"] = {"chassis", "switch"};
   bench.placement.centrals = {"n1"};
   EXPECT_NE(bench.needs(kNb).find("database/n2/sb\n"), std::string::npos);
 }
 
-TEST(LostDatabase, what_has_left_is_only_put_aside) {
+TEST(UnwantedDatabase, what_has_left_is_only_put_aside) {
   Bench bench = three();
   bench.see("n1", RaftLook{Database::northbound}, well(Database::northbound, {1, 2}));
   bench.see("n2", RaftLook{Database::northbound}, well(Database::northbound, {1, 2}));
@@ -168,7 +168,7 @@ TEST(LostDatabase, what_has_left_is_only_put_aside) {
   EXPECT_TRUE(bench.steps(kNb).starts_with("database/n3/nb:retire\n")) << bench.steps(kNb);
 }
 
-TEST(LostDatabase, whose_server_refuses_its_file_is_let_go_by_the_others) {
+TEST(UnwantedDatabase, whose_server_refuses_its_file_is_let_go_by_the_others) {
   Bench bench = three();
   n1_leads(bench, Database::northbound);
   bench.lack("n3", RaftLook{Database::northbound});
@@ -185,7 +185,7 @@ TEST(LostDatabase, whose_server_refuses_its_file_is_let_go_by_the_others) {
   EXPECT_NE(steps.find("  move /var/lib/ovn/ovnnb_db.db"), std::string::npos) << steps;
 }
 
-TEST(LostDatabase, a_server_that_is_down_is_started_to_leave) {
+TEST(UnwantedDatabase, a_server_that_is_down_is_started_to_leave) {
   Bench bench = three();
   bench.see("n3", UnitLook{"ovn-ovsdb-server-nb.service"}, in_state(running(), "inactive"));
   EXPECT_NE(bench.steps(kNb).find("  start ovn-ovsdb-server-nb.service\n  leave OVN_Northbound\n"),
@@ -193,7 +193,7 @@ TEST(LostDatabase, a_server_that_is_down_is_started_to_leave) {
       << bench.steps(kNb);
 }
 
-TEST(LostDatabase, nobody_leaves_while_a_member_is_not_well) {
+TEST(UnwantedDatabase, nobody_leaves_while_a_member_is_not_well) {
   struct Case {
     std::function<void(Bench& bench)> make;
     const char* why;
@@ -221,7 +221,7 @@ TEST(LostDatabase, nobody_leaves_while_a_member_is_not_well) {
   }
 }
 
-TEST(LostDatabase, the_last_one_is_put_aside_where_the_file_says_that_this_is_meant) {
+TEST(UnwantedDatabase, the_last_one_is_put_aside_where_the_file_says_that_this_is_meant) {
   Bench bench = three();
   bench.placement.centrals.clear();
   bench.desired.safety.allow_last_central_removal = true;
@@ -460,7 +460,7 @@ TEST(DatabaseMember, whose_server_refuses_its_file_joins_anew_while_a_majority_i
 }
 
 // It may lead, and ovn-northd works with nobody but the leader.
-TEST(LostDatabase, that_cannot_leave_now_stays_in_everybodys_list) {
+TEST(UnwantedDatabase, that_cannot_leave_now_stays_in_everybodys_list) {
   Bench bench = three();
   const auto list = [&] {
     bench.lack_all({"client", "n1"});
@@ -543,7 +543,7 @@ TEST(Endpoints, go_on_naming_a_central_that_does_not_answer) {
   EXPECT_EQ(told(bench).substr(0, 6), "11 12 ");
 }
 
-TEST(LostDatabase, stays_while_somebody_is_left_out_who_has_to_know_who_stays) {
+TEST(UnwantedDatabase, stays_while_somebody_is_left_out_who_has_to_know_who_stays) {
   Bench bench = moving();
   bench.desired.scope.but = {"n5"};
   EXPECT_EQ(
@@ -565,7 +565,7 @@ TEST(Northd, waits_for_the_servers_of_its_node_unless_they_run) {
   EXPECT_FALSE(only_orders());
 }
 
-TEST(LostDatabase, nothing_of_ours_is_lost_beside_somebody_elses_centrals) {
+TEST(UnwantedDatabase, nothing_of_ours_is_lost_beside_somebody_elses_centrals) {
   Bench bench = three();
   bench.desired.cluster.central_ips = {"192.0.2.101"};
   bench.placement.centrals.clear();
@@ -575,7 +575,7 @@ TEST(LostDatabase, nothing_of_ours_is_lost_beside_somebody_elses_centrals) {
 
 const ResourceId kNorthd{"northd", "n3"};
 
-TEST(LostNorthd, stops_once_the_others_are_there_and_leaves_the_servers_running) {
+TEST(UnwantedNorthd, stops_once_the_others_are_there_and_leaves_the_servers_running) {
   Bench bench = three();
   EXPECT_EQ(bench.all_of("northd"), "{n1, n2}");
   bench.see("n3", FileLook{"/etc/kiln/ovn-northd.env"}, file("x"));
@@ -603,7 +603,7 @@ TEST(LostNorthd, stops_once_the_others_are_there_and_leaves_the_servers_running)
 
 const ResourceId kClient{"client", "n3"};
 
-TEST(LostClient, goes_and_what_is_not_kilns_stays) {
+TEST(UnwantedClient, goes_and_what_is_not_kilns_stays) {
   Bench bench = three();
   const FileLook kEndpoints{"/etc/kiln/ovn.env"};
   const FileSeen ours = file("# made by kiln for edge:client/n3; …\n");
@@ -619,4 +619,4 @@ TEST(LostClient, goes_and_what_is_not_kilns_stays) {
 }
 
 }  // namespace
-}  // namespace kiln::resources::lost_database_test
+}  // namespace kiln::resources::unwanted_database_test

@@ -26,7 +26,7 @@ std::optional<Uuid> port_of_bridge(const Facts& facts, const HostName& host, con
 bool hands_over(const Facts& facts, const HostName& host, const Uuid& bridge, const BridgeSpec& to);
 
 /// Bridges of ours on a node that the file no longer has there: name and row.
-std::map<std::string, Uuid> lost_bridges(const Context& context, const NodeSpec& node);
-void make_lost_bridges(const Context& context, Resources& resources);
+std::map<std::string, Uuid> unwanted_bridges(const Context& context, const NodeSpec& node);
+void make_unwanted_bridges(const Context& context, Resources& resources);
 
 }  // namespace kiln::resources

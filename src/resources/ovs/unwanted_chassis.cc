@@ -1,4 +1,4 @@
-#include "resources/ovs/lost_chassis.h"
+#include "resources/ovs/unwanted_chassis.h"
 
 #include "resources/daemon.h"
 #include "resources/kinds.h"
@@ -34,13 +34,13 @@ std::optional<std::string> add_rows(const Facts& facts, const std::string& chass
   return std::nullopt;
 }
 
-class LostChassis : public Resource {
+class UnwantedChassis : public Resource {
  public:
-  LostChassis(const Context& context, const NodeSpec& node)
+  UnwantedChassis(const Context& context, const NodeSpec& node)
       : Resource(chassis_id(node.name), node.name, place_of_services(node)),
         has_rows_(context.desired.cluster.central_ips.empty() && !context.placement.centrals.empty()) {
     needs_ = context.needs_of_members(Database::southbound, "its rows are taken out of the southbound");
-    for (ResourceId& id : lost_workloads(context, node.name))
+    for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "its ports are let go by the ovn-controller that holds them"});
   }
 
@@ -196,11 +196,11 @@ Step forget_step(const Change& change, const Facts& facts, const std::string& ch
   return step;
 }
 
-std::vector<ResourceId> lost_workloads(const Context& context, const HostName& host) {
+std::vector<ResourceId> unwanted_workloads(const Context& context, const HostName& host) {
   std::vector<ResourceId> ids;
   if (const auto* ports = context.facts.seen<RowsSeen>(host, ports_look()))
     for (const auto& [name, uuid] : owned_names(*ports, context.desired.cluster.name, kWorkloadKind))
-      ids.push_back(lost_workload_id(name, host));
+      ids.push_back(unwanted_workload_id(name, host));
   return ids;
 }
 
@@ -211,7 +211,7 @@ std::vector<Probe> marks_of_chassis(const HostName& host) {
           {host, open_vswitch_look()}};
 }
 
-void make_lost_chassis(const Context& context, Resources& resources) {
+void make_unwanted_chassis(const Context& context, Resources& resources) {
   const bool ours = context.desired.cluster.central_ips.empty();
   const bool none =
       ours && context.placement.centrals.empty() && context.desired.safety.allow_last_central_removal;
@@ -224,7 +224,7 @@ void make_lost_chassis(const Context& context, Resources& resources) {
       continue;
     }
     if (made || (ours && is_registered(context.facts, node->name)))
-      resources.push_back(std::make_unique<LostChassis>(context, *node));
+      resources.push_back(std::make_unique<UnwantedChassis>(context, *node));
   }
   if (!ours) return;
   for (const auto& [name, node] : context.desired.dead)

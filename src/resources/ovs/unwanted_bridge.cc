@@ -1,11 +1,11 @@
-#include "resources/ovs/lost_bridge.h"
+#include "resources/ovs/unwanted_bridge.h"
 
 #include <algorithm>
 
 #include "base/text.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/lost_chassis.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 
@@ -15,16 +15,16 @@
 namespace kiln::resources {
 namespace {
 
-class LostBridge : public Resource {
+class UnwantedBridge : public Resource {
  public:
-  LostBridge(const Context& context, const NodeSpec& node, const std::string& name, Uuid row)
+  UnwantedBridge(const Context& context, const NodeSpec& node, const std::string& name, Uuid row)
       : Resource(bridge_id(node.name, name), node.name,
                  node.stays() ? node.places.self : place_of_services(node)),
         name_(name),
         row_(row),
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller no longer works with it"});
-    for (ResourceId& id : lost_workloads(context, node.name))
+    for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "its ports go first"});
     if (!context.placement.has(node.name, "switch")) return;  // nobody takes anything over
     for (const auto& [other, bridge] : node.bridges)
@@ -128,7 +128,7 @@ bool hands_over(const Facts& facts, const HostName& host, const Uuid& bridge, co
   return link && std::ranges::find(link->addresses, to.address) != link->addresses.end();
 }
 
-std::map<std::string, Uuid> lost_bridges(const Context& context, const NodeSpec& node) {
+std::map<std::string, Uuid> unwanted_bridges(const Context& context, const NodeSpec& node) {
   const auto* rows = context.facts.seen<RowsSeen>(node.name, bridges_look());
   if (!rows) return {};
   std::map<std::string, Uuid> lost;
@@ -144,10 +144,10 @@ std::map<std::string, Uuid> lost_bridges(const Context& context, const NodeSpec&
   return lost;
 }
 
-void make_lost_bridges(const Context& context, Resources& resources) {
+void make_unwanted_bridges(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
-    for (const auto& [name, row] : lost_bridges(context, *node))
-      resources.push_back(std::make_unique<LostBridge>(context, *node, name, row));
+    for (const auto& [name, row] : unwanted_bridges(context, *node))
+      resources.push_back(std::make_unique<UnwantedBridge>(context, *node, name, row));
 }
 
 }  // namespace kiln::resources
