@@ -105,4 +105,14 @@ bool natural_less(std::string_view left, std::string_view right) {
   return left.size() < right.size();
 }
 
+std::string hexadecimal(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text;
+  for (const char c : bytes) {
+    text += kDigits[(static_cast<unsigned char>(c) >> 4) & 15];
+    text += kDigits[static_cast<unsigned char>(c) & 15];
+  }
+  return text;
+}
+
 }  // namespace kiln

@@ -31,4 +31,7 @@ bool natural_less(std::string_view left, std::string_view right);
 /// "1 step", "3 steps".
 std::string count_of(std::size_t count, std::string_view singular, std::string_view plural);
 
+/// Two lower-case digits for each byte.
+std::string hexadecimal(std::string_view bytes);
+
 }  // namespace kiln

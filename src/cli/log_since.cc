@@ -1,19 +1,15 @@
 #include "cli/log_since.h"
 
-#include <charconv>
 #include <chrono>
 
+#include "base/number.h"
 #include "base/time_span.h"
 
 namespace kiln::cli {
 namespace {
 
 std::optional<std::int64_t> number(std::string_view text) {
-  std::int64_t value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || rest != end || text.empty() || value < 0) return std::nullopt;
-  return value;
+  return text.starts_with('-') ? std::nullopt : number_in<std::int64_t>(text);
 }
 
 /// "2026-11-21", with "T21:10", ":08" and ".908" behind it as far as they are there, and "Z".

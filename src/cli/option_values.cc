@@ -1,7 +1,8 @@
 #include "cli/option_values.h"
 
-#include <charconv>
 #include <map>
+
+#include "base/number.h"
 
 namespace kiln::cli {
 namespace {
@@ -11,10 +12,8 @@ constexpr std::size_t kMostDeleted = 1'000'000;
 }  // namespace
 
 std::string take_number(std::size_t& taken, const std::string& value, std::size_t most) {
-  std::size_t number = 0;
-  const char* const end = value.data() + value.size();
-  const auto [rest, error] = std::from_chars(value.data(), end, number);
-  if (error != std::errc() || rest != end || number == 0 || number > most)
+  const std::size_t number = number_in<std::size_t>(value).value_or(0);
+  if (number == 0 || number > most)
     return "`" + value + "` is not a number from 1 to " + std::to_string(most);
   taken = number;
   return "";

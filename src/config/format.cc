@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <vector>
 
 #include "base/address.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/time_span.h"
 #include "model/id.h"
@@ -397,10 +397,8 @@ bool is_normal(Format format, std::string_view text) {
 }
 
 bool is_in_range(const Field& field, std::string_view text) {
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() && number >= field.minimum &&
-         number <= field.maximum;
+  const std::optional<int> number = number_in<int>(text);
+  return number && *number >= field.minimum && *number <= field.maximum;
 }
 
 bool may_be_value(const Field& field, std::string_view text) {

@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <expected>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "config/format.h"
 
@@ -21,11 +21,8 @@ constexpr std::size_t kOctetsOfAValue = 64;
 
 /// At most `kMostDigits` digits and nothing else.
 std::optional<int> number_of(std::string_view text) {
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool whole = error == std::errc() && end == text.data() + text.size();
-  if (!whole || text.size() > kMostDigits || text.front() == '-') return std::nullopt;
-  return number;
+  if (text.size() > kMostDigits || text.starts_with('-')) return std::nullopt;
+  return number_in<int>(text);
 }
 
 /// "vm[01-20]".

@@ -1,7 +1,7 @@
 #include <algorithm>
-#include <charconv>
 
 #include "base/address.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/format.h"
@@ -19,12 +19,6 @@ namespace kiln::survey {
 namespace {
 
 using resources::kIntegrationBridge;
-
-int number_in(const std::string& text, int otherwise) {
-  int number = otherwise;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
 
 /// The word after `before` in a text, or "".
 std::string word_after(const std::string& text, const std::string& before) {
@@ -108,14 +102,15 @@ class Host {
     constexpr std::string_view kThreads = "--n-threads=";
     for (const std::string& argument : unit->command_line)
       if (argument.starts_with(kThreads))
-        to_.desired.central.northd_threads = number_in(argument.substr(kThreads.size()), 1);
+        to_.desired.central.northd_threads = number_in<int>(argument.substr(kThreads.size())).value_or(1);
   }
 
   void read_external_ids(const ovsdb::Value& ids) {
     if (const auto id = ids.at("system-id"); id && *id != node_.name)
       notes_.push_back("Its system-id is `" + *id + "`; apply makes that " + node_.name +
                        ", and it registers as another chassis.");
-    if (const auto probe = ids.at("ovn-remote-probe-interval")) take_probe(number_in(*probe, 0), to_);
+    if (const auto probe = ids.at("ovn-remote-probe-interval"))
+      take_probe(number_in<int>(*probe).value_or(0), to_);
     if (const auto bridge = ids.at("ovn-bridge"); bridge && *bridge != kIntegrationBridge)
       notes_.push_back("TODO: its integration bridge is " + *bridge + "; kiln works with br-int.");
     if (const auto mappings = ids.at("ovn-bridge-mappings"))
@@ -290,7 +285,7 @@ void import_workloads(const ImportSource& source, Imported& to) {
       workload.node = source.names.at(host->name);
       workload.port = port->second;
       workload.ip = word_after(unit->content, "address replace ");
-      workload.mtu = number_in(word_after(unit->content, " mtu "), workload.mtu);
+      workload.mtu = number_in<int>(word_after(unit->content, " mtu ")).value_or(workload.mtu);
       workload.protect = column(ports->rows().at(uuid), "external_ids").at(kProtectKey) == "true";
     }
   }

@@ -1,6 +1,6 @@
 #include "transport/action_script.h"
 
-#include <charconv>
+#include <fmt/format.h>
 
 #include "base/assert.h"
 #include "base/quote.h"
@@ -14,15 +14,9 @@ std::string script(const std::string& body) {
   return std::string("{\n") + shell::environment + "set -eu\n" + body + "\nexit 0\n}\n";
 }
 
-/// As stat(1) tells it.
-std::string octal(unsigned mode) {
-  char digits[12] = {};
-  return {digits, std::to_chars(digits, digits + sizeof digits, mode, 8).ptr};
-}
-
 std::string write_body(const std::string& path, const std::string& content, unsigned mode) {
   return std::string(shell::write_file) + "write_file" +
-         quote_words({path, octal(mode), escape_for_printf(content)});
+         quote_words({path, fmt::format("{:o}", mode), escape_for_printf(content)});
 }
 
 std::string install_packages(const InstallPackages& action) {

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "base/address.h"
+#include "base/number.h"
 #include "base/quote.h"
 #include "base/text.h"
 
@@ -99,13 +100,6 @@ std::int64_t integer(std::string_view text) {
   return value;
 }
 
-std::optional<std::int64_t> number(std::string_view text) {
-  std::int64_t value = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (read.ec != std::errc{} || read.ptr != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 std::string last_line(const std::string& text) {
   std::string last;
   for (const std::string& line : split(text, '\n'))
@@ -143,14 +137,14 @@ Fact read_host(const std::string& output, int code) {
   auto links = parse_links(pairs["links"]);
   if (code != 0) return unknown(output, code);
   if (!links) return Unknown{links.error().text()};
-  const auto time_ms = number(pairs["time_ms"]);
+  const auto time_ms = number_in<std::int64_t>(pairs["time_ms"]);
   if (!time_ms) return Unknown{"`date` there tells no time"};
   HostSeen seen;
   seen.hostname = pairs["hostname"];
   seen.os_id = pairs["os_id"];
   seen.os_codename = pairs["os_codename"];
   seen.time_ms = *time_ms;
-  if (const auto free_kib = number(pairs["free"])) seen.free_bytes = bytes_of_kib(*free_kib);
+  if (const auto free_kib = number_in<std::int64_t>(pairs["free"])) seen.free_bytes = bytes_of_kib(*free_kib);
   seen.boot_id = pairs["boot_id"];
   seen.machine_id = pairs["machine_id"];
   for (const char* word : {"loaded", "loadable", "missing"})
@@ -368,9 +362,10 @@ Fact read_ping(const std::string& output, int code) {
     // "3 packets transmitted, 3 received, 0% packet loss, time 402ms"
     if (line.find("packets transmitted") == std::string::npos) continue;
     const std::vector<std::string> words = words_of(line);
-    seen.sent = static_cast<int>(number(words[0]).value_or(0));
+    seen.sent = static_cast<int>(number_in<std::int64_t>(words[0]).value_or(0));
     for (std::size_t i = 1; i < words.size(); ++i)
-      if (const auto received = number(words[i - 1]); received && words[i].starts_with("received")) {
+      if (const auto received = number_in<std::int64_t>(words[i - 1]);
+          received && words[i].starts_with("received")) {
         seen.received = static_cast<int>(*received);
         counted = true;
       }

@@ -1,9 +1,9 @@
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "base/number.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/logging.h"
@@ -16,14 +16,6 @@ namespace kiln::transport {
 namespace {
 
 constexpr std::string_view kSyslogPrefix = "ovs|";  // of vlog's pattern for syslog (ovs-appctl(8))
-
-template <typename Number>
-std::optional<Number> number_in(std::string_view text) {
-  Number number{};
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
-  return error == std::errc() && rest == end && !text.empty() ? std::optional(number) : std::nullopt;
-}
 
 /// Of a file, in one look (look_script.cc).
 constexpr std::int64_t kMostOfFile = 1048576;

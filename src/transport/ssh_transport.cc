@@ -32,16 +32,6 @@
 namespace kiln::transport {
 namespace {
 
-std::string hexadecimal(const std::string& bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  for (const char c : bytes) {
-    text += kDigits[(static_cast<unsigned char>(c) >> 4) & 15];
-    text += kDigits[static_cast<unsigned char>(c) & 15];
-  }
-  return text;
-}
-
 /// What a command on a host said when it failed, or that it said nothing.
 std::string why_failed(const std::string& said, int exit_code) {
   const std::string_view why = trim(said);

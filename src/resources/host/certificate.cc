@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 
@@ -90,7 +92,7 @@ class CertificateResource : public Resource {
     const auto certificate = pki::read_certificate(file->content);
     if (!certificate) return State{{"issuer", "unreadable: " + certificate.error().text()}};
     State state = describe(certificate->shape);
-    state["key.pem"] = mode_text(key->mode) + ' ' + key->owner;
+    state["key.pem"] = fmt::format("{:04o} {}", key->mode, key->owner);
     const auto* seen_host = facts.seen<HostSeen>(host(), HostLook{});
     if (!seen_host) return Unknown{host() + " has not told its time"};
     const TimePoint now{Duration{seen_host->time_ms}};
@@ -117,13 +119,6 @@ class CertificateResource : public Resource {
             {"organizational unit", shape.organizational_unit},
             {"subject alternative names", names},
             {"extended key usage", usage_names(shape.usages)}};
-  }
-
-  static std::string mode_text(unsigned mode) {
-    std::string text = "0000";
-    for (std::size_t digit = 0; digit < 4; ++digit)
-      text[3 - digit] = static_cast<char>('0' + ((mode >> (3 * digit)) & 7));
-    return text;
   }
 
   std::string renewal(const pki::Certificate& certificate, TimePoint now) const {

@@ -1,8 +1,8 @@
 #include "resources/nb/deployment.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/number.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "base/uuid.h"
@@ -186,10 +186,7 @@ std::map<std::string, std::size_t> include_record(const Facts& facts) {
   if (!ids) return record;
   for (const auto& [key, value] : ids->as_string_map()) {
     if (!key.starts_with(kIncludePrefix)) continue;
-    std::size_t count = 0;
-    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), count);
-    if (error == std::errc{} && end == value.data() + value.size())
-      record[key.substr(kIncludePrefix.size())] = count;
+    if (const auto count = number_in<std::size_t>(value)) record[key.substr(kIncludePrefix.size())] = *count;
   }
   return record;
 }
