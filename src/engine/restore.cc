@@ -2,7 +2,7 @@
 
 #include "base/version.h"
 #include "engine/cluster.h"
-#include "planner/fingerprint.h"
+#include "planner/draft.h"
 #include "resources/works.h"
 
 namespace kiln::engine {
@@ -59,13 +59,10 @@ Result<ovsdb::Tables> rows_now(Database database, const ovsdb::Standalone& backu
 }
 
 Step rows_step(Database database, ovsdb::Transaction transaction) {
-  Step step;
-  step.id = "restore/" + std::string(short_name(database)) + ":rows";
-  step.host = kCluster;
-  step.title = "put the backup's rows into " + std::string(schema_name(database));
-  step.why = {"they differ from the backup's"};
+  Step step = planner::draft_step("restore/" + std::string(short_name(database)) + ":rows", kCluster,
+                                  "put the backup's rows into " + std::string(schema_name(database)),
+                                  "they differ from the backup's", Risk::data_plane);
   step.actions.push_back(Transact{database, std::move(transaction)});
-  step.risk = Risk::data_plane;
   step.irreversible = true;
   step.deadline = kDeadline;
   return step;
@@ -79,14 +76,11 @@ void add_recompute(const Desired& desired, const std::string& after, Seams& seam
   for (const HostName& host : possible_centrals(desired)) {
     const Facts facts = seams.transport.look(host, {status}, limits.look_timeout);
     if (!facts.seen(host, status)) continue;
-    Step step;
-    step.id = "restore/sb:recompute-" + host;
-    step.host = host;
-    step.title = "let ovn-northd compute the southbound anew";
-    step.why = {"rows of the southbound are the backup's"};
+    Step step = planner::draft_step("restore/sb:recompute-" + host, host,
+                                    "let ovn-northd compute the southbound anew",
+                                    "rows of the southbound are the backup's", Risk::control_plane);
     step.actions.push_back(Appctl{"ovn-northd", {"inc-engine/recompute"}});
     step.needs.push_back({after, "the rows come first"});
-    step.risk = Risk::control_plane;
     steps.push_back(std::move(step));
   }
 }
@@ -110,7 +104,6 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
                                  const Limits& limits) {
   Cluster cluster(desired, seams.transport, limits.look_timeout);
   RestorePlan restore;
-  restore.plan.cluster = desired.cluster.name;
   for (const Database database : databases) {
     KILN_TRY_ASSIGN(const ovsdb::Standalone then, read_rows(backup, database, files));
     KILN_TRY_ASSIGN(const std::string version, running_version(database, cluster, seams, limits));
@@ -128,7 +121,7 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
     restore.plan.steps.push_back(std::move(step));
     if (database == Database::southbound) add_recompute(desired, id, seams, limits, restore.plan.steps);
   }
-  restore.plan.id = planner::fingerprint(restore.plan);
+  planner::finish_draft(restore.plan, desired.cluster.name);
   return restore;
 }
 

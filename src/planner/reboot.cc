@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "planner/fingerprint.h"
+#include "planner/draft.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -32,8 +32,7 @@ class RebootPlanning {
     if (!reboot_.refusals.empty()) return std::move(reboot_);
     find_what_works();
     for (const HostName& name : reboot_.order) add_node(context_.node(name));
-    reboot_.plan.cluster = desired_.cluster.name;
-    reboot_.plan.id = fingerprint(reboot_.plan);
+    finish_draft(reboot_.plan, desired_.cluster.name);
     return std::move(reboot_);
   }
 
@@ -89,12 +88,7 @@ class RebootPlanning {
   }
 
   Step step(const HostName& node, const std::string& what, std::string title, std::string why) const {
-    Step step;
-    step.id = "reboot/" + node + ':' + what;
-    step.host = node;
-    step.title = std::move(title);
-    step.why = {std::move(why)};
-    return step;
+    return draft_step("reboot/" + node + ':' + what, node, std::move(title), std::move(why));
   }
 
   void add(Step step) {

@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "base/text.h"
-#include "planner/fingerprint.h"
+#include "planner/draft.h"
 #include "resources/context.h"
 #include "resources/works.h"
 
@@ -59,8 +59,7 @@ class RecoveryPlanning {
     find_holders();
     if (recovery_.refusals.empty()) decide();
     if (!recovery_.refusals.empty()) recovery_.plan = {};
-    recovery_.plan.cluster = desired_.cluster.name;
-    recovery_.plan.id = fingerprint(recovery_.plan);
+    finish_draft(recovery_.plan, desired_.cluster.name);
     return std::move(recovery_);
   }
 
@@ -285,18 +284,12 @@ class RecoveryPlanning {
   }
 
   Step step(const std::string& what, const HostName& host, std::string title, std::string why) const {
-    Step step;
-    step.id = "recover/" + std::string(short_name(database_)) + ':' + what;
-    step.host = host;
-    step.title = std::move(title);
-    step.why = {std::move(why)};
-    step.risk = Risk::quorum;
-    return step;
+    return draft_step("recover/" + std::string(short_name(database_)) + ':' + what, host, std::move(title),
+                      std::move(why), Risk::quorum);
   }
 
   void add(Step step, const std::vector<std::string>& after, const std::string& reason) {
-    for (const std::string& id : after) step.needs.push_back({id, reason});
-    std::ranges::sort(step.needs, {}, &StepNeed::step);
+    wait_for(step, after, reason);
     recovery_.plan.steps.push_back(std::move(step));
   }
 
