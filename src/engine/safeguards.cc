@@ -6,11 +6,6 @@
 
 #include "engine/authority_store.h"
 #include "planner/budget.h"
-#include "resources/central/trace.h"
-#include "resources/central/upgrade.h"
-#include "resources/host/authority.h"
-#include "resources/nb/deployment.h"
-#include "resources/resources.h"
 
 namespace kiln::engine {
 namespace {
@@ -28,24 +23,18 @@ bool signs(const Plan& plan) {
   return has_any<CreateAuthority, WriteTrust, IssueCertificate>(plan);
 }
 
-bool says(const std::string& text, const char* part) {
-  return text.find(part) != std::string::npos;
-}
-
-/// With it nothing of the plan is done.
-bool keeps_all_from_beginning(const Change& change) {
-  return says(change.why, resources::kMadeBefore) || says(change.why, resources::kLostFiles);
+std::optional<Refusal> refusal_for(const Plan& plan, Reason reason) {
+  const auto found = std::ranges::find(plan.hindrances, reason, &Hindrance::reason);
+  if (found == plan.hindrances.end()) return std::nullopt;
+  return Refusal{Ending::refused, found->why};
 }
 
 }  // namespace
 
 std::optional<Refusal> check_last_central(const Plan& plan) {
-  for (const Change& change : plan.changes) {
-    if (change.verb != Verb::defer) continue;
-    for (const char* why : {resources::kLastCentral, resources::kOnlyCentral})
-      if (says(change.why, why)) return Refusal{Ending::refused, change.host + ": " + why};
-    if (keeps_all_from_beginning(change)) return Refusal{Ending::refused, change.why};
-  }
+  for (const Change& change : plan.changes)
+    if (!change.waits && (change.is_put_off(Reason::last_central) || change.is_put_off(Reason::seems_lost)))
+      return Refusal{Ending::refused, change.why};
   return std::nullopt;
 }
 
@@ -61,9 +50,7 @@ std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, st
 }
 
 std::optional<Refusal> check_history(const Plan& plan) {
-  for (const std::string& warning : plan.warnings)
-    if (warning.ends_with(resources::kAllowOlder)) return Refusal{Ending::refused, warning};
-  return std::nullopt;
+  return refusal_for(plan, Reason::older_commit);
 }
 
 std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authority) {
@@ -75,8 +62,7 @@ std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authori
 
 std::optional<Refusal> check_replacement(const Plan& plan, const Desired& desired, Observer& observer) {
   if (!desired.new_authority) return std::nullopt;
-  for (const std::string& warning : plan.warnings)
-    if (says(warning, resources::kSignsNothing)) return Refusal{Ending::refused, warning};
+  if (auto refusal = refusal_for(plan, Reason::cannot_sign)) return refusal;
   if (!signs(plan))
     observer.tell(
         "--new-authority replaces nothing: the hosts trust the authority in `[ca] dir`. To replace that one, "
@@ -91,14 +77,13 @@ bool makes_databases(const Plan& plan) {
 bool waits_for_members(const Plan& plan) {
   return std::ranges::any_of(plan.changes, [](const Change& change) {
     return change.verb == Verb::defer &&
-           (change.id.kind == kSchemaKind || says(change.why, resources::kSoak));
+           (change.id.kind == kSchemaKind || change.reason == Reason::gate_closed);
   });
 }
 
 const Change* refused_change(const Plan& plan) {
   const auto found = std::ranges::find_if(plan.changes, [](const Change& change) {
-    return change.verb == Verb::defer &&
-           (keeps_all_from_beginning(change) || says(change.why, resources::kSignsNothing));
+    return change.is_put_off(Reason::seems_lost) || change.is_put_off(Reason::cannot_sign);
   });
   return found == plan.changes.end() ? nullptr : &*found;
 }

@@ -63,8 +63,9 @@ struct Plan {
   std::size_t left_out = 0;     ///< changes that it would have besides, if it were of all
   std::vector<Step> steps;      ///< in an order that respects `needs`
   std::vector<std::string> warnings;
-  std::vector<Trouble> troubles;  ///< what is as wanted and does not work: nothing that steps would mend
-  std::vector<Beside> beside;     ///< what others have, sorted by kind and text; no part of the plan's id
+  std::vector<Hindrance> hindrances;  ///< those of the warnings that may keep a run from beginning
+  std::vector<Trouble> troubles;      ///< what is as wanted and does not work: nothing that steps would mend
+  std::vector<Beside> beside;         ///< what others have, sorted by kind and text; no part of the plan's id
   std::vector<ReleaseNote> release_notes;  ///< of the way to another release; no part of its id either
   bool operator==(const Plan&) const = default;
 

@@ -62,10 +62,7 @@ std::string why_not_looked_at(const std::map<HostName, std::string>& silent, con
 }
 
 bool rests_on(const std::map<HostName, std::string>& silent, const Change& change) {
-  return silent.contains(change.node()) || std::ranges::any_of(silent, [&](const auto& host) {
-           return change.why.ends_with(host.second) &&
-                  change.why.ends_with(why_not_looked_at(silent, host.first));
-         });
+  return silent.contains(change.node()) || change.reason == Reason::silent_host;
 }
 
 }  // namespace kiln

@@ -37,16 +37,17 @@ TEST(Silence, is_told_once_for_each_cause) {
 
 TEST(Silence, is_what_a_change_there_rests_on_and_one_that_waits_for_it) {
   const std::map<HostName, std::string> silent = {{"n2", "it is off"}};
-  const auto rests = [&](const HostName& host, const std::string& why) {
+  const auto rests = [&](const HostName& host, Reason reason) {
     Change change;
     change.host = host;
-    change.why = why;
+    change.why = "n2 cannot be looked at: it is off";
+    change.reason = reason;
     return rests_on(silent, change);
   };
-  EXPECT_TRUE(rests("n2", "whatever"));
-  EXPECT_TRUE(rests("n1", "waits for database/n2/nb: n2 cannot be looked at: it is off"));
-  EXPECT_FALSE(rests("n1", "somebody else's row"));
-  EXPECT_FALSE(rests("n1", "its card: it is off")) << "the same words of another thing";
+  EXPECT_TRUE(rests("n2", Reason::not_possible));
+  EXPECT_TRUE(rests("n1", Reason::silent_host));
+  EXPECT_FALSE(rests("n1", Reason::not_kilns));
+  EXPECT_FALSE(rests("n1", Reason::unknown)) << "the same words of another thing";
   Change row;
   row.id = {"node", "n2"};
   EXPECT_TRUE(rests_on(silent, row)) << "what the northbound remembers of it";

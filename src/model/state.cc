@@ -3,6 +3,22 @@
 #include <algorithm>
 
 namespace kiln {
+namespace {
+
+constexpr std::string_view kAtBoot = " at boot";
+
+}  // namespace
+
+AttributeKind attribute_kind(std::string_view path) {
+  if (path.starts_with('/')) return AttributeKind::file;
+  if (path.contains(':')) return AttributeKind::key;
+  if (path.ends_with(kAtBoot)) return AttributeKind::unit_at_boot;
+  return path.ends_with(".service") ? AttributeKind::unit_runs : AttributeKind::column;
+}
+
+std::string at_boot(std::string_view unit) {
+  return std::string(unit).append(kAtBoot);
+}
 
 std::string to_text(const AttributeValue& value) {
   struct Text {

@@ -10,6 +10,7 @@
 
 #include "base/diag.h"
 #include "model/id.h"
+#include "model/reason.h"
 
 /// Wanted and observed have one form, so that there is one diff: attributes by path. A path that is not in
 /// the wanted state is not managed and never compared.
@@ -19,6 +20,18 @@ namespace kiln {
 using AttributeValue = std::variant<bool, std::int64_t, std::string, std::set<std::string>>;
 /// By path in the field's terms: "external_ids:ovn-encap-ip", "unit ovn-northd.service", "addresses".
 using State = std::map<std::string, AttributeValue>;
+
+/// What an attribute is about. Its path tells, and nobody else takes one apart.
+enum class AttributeKind {
+  unit_runs,     ///< "ovn-northd.service"
+  unit_at_boot,  ///< at_boot()
+  file,          ///< "/etc/kiln/ovn.env"
+  key,           ///< of a map: "external_ids:ovn-encap-ip"
+  column         ///< or what else has a plain name
+};
+AttributeKind attribute_kind(std::string_view path);
+/// The path of whether the unit is enabled.
+std::string at_boot(std::string_view unit);
 
 /// For people: "10.0.1.11", "3", "true", "{a, b}".
 std::string to_text(const AttributeValue& value);
@@ -46,11 +59,14 @@ struct Change {
   std::vector<AttributeChange> attributes;  ///< sorted by path; empty for none and defer
   std::string why;                          ///< for defer: what is not known or not possible
   Span span;
+  Reason reason = {};  ///< for defer
+  bool waits = false;  ///< for defer: it needs another that is put off, and has that one's reason
   bool operator==(const Change&) const = default;
 
   /// The node that it is about: also of what the northbound remembers of a node, though that is a row of the
   /// cluster's.
   const HostName& node() const { return id.kind == kNodeKind ? id.name : host; }
+  bool is_put_off(Reason because) const { return verb == Verb::defer && reason == because; }
   /// True if this attribute is among those that differ.
   bool touches(const std::string& path) const;
 };

@@ -121,6 +121,7 @@ Canonical& Canonical::add(const Step& step) {
 
 Canonical& Canonical::add(const Change& change) {
   add(change.id.text()).add(change.host).add(change.verb).add(change.why).add(change.attributes.size());
+  if (change.verb == Verb::defer) add(change.reason).add(change.waits);
   for (const AttributeChange& attribute : change.attributes) {
     add(attribute.path);
     add_side(*this, attribute.from);

@@ -24,7 +24,7 @@ Result<Plan> compose(const resources::Resources& resources, const Facts& facts, 
   if (why_not)
     for (Change& change : plan.changes)
       if (change.verb != Verb::none)
-        if (std::string why = why_not(change); !why.empty()) defer(change, std::move(why));
+        if (auto hindrance = why_not(change)) defer(change, std::move(*hindrance));
   // Nor is what cannot be done now.
   StepsOfResources asked = ask_for_steps(graph, facts, random, plan.changes);
   // Steps belong to changes that can be made now; whatever needs a deferred change is deferred as well.

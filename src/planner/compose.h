@@ -1,7 +1,7 @@
 #pragma once
 
 #include <functional>
-#include <string>
+#include <optional>
 
 #include "base/error.h"
 #include "model/fact.h"
@@ -12,9 +12,9 @@ namespace kiln::planner {
 
 /// The second half of make_plan: changes and steps of resources that are made already. Cluster, revision,
 /// warnings and id are left to the caller.
-/// `why_not`, where there is one, says why a change cannot be made now, or ""; of one that is put off it may
+/// `why_not`, where there is one, says why a change cannot be made now; of one that is put off it may
 /// say a better reason.
-using WhyNot = std::function<std::string(const Change&)>;
+using WhyNot = std::function<std::optional<Hindrance>(const Change&)>;
 Result<Plan> compose(const resources::Resources& resources, const Facts& facts, Random& random,
                      const Scope& scope = {}, const WhyNot& why_not = {});
 

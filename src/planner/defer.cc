@@ -6,9 +6,10 @@ namespace kiln::planner {
 namespace {
 
 /// The reason at the root, not a chain of "waits for".
-std::string root_of(const Change& needed) {
-  return needed.why.starts_with("waits for ") ? needed.why
-                                              : "waits for " + needed.id.text() + ": " + needed.why;
+void defer_behind(Change& change, const Change& needed) {
+  defer(change,
+        {needed.reason, needed.waits ? needed.why : "waits for " + needed.id.text() + ": " + needed.why});
+  change.waits = true;
 }
 
 const Change* deferred_need(const std::vector<Edge>& needs, const std::vector<Change>& changes) {
@@ -25,7 +26,7 @@ void take_back(const ResourceGraph& graph, std::vector<Change>& changes, StepsOf
       if (steps[at].empty()) continue;
       const Change* needed = deferred_need(graph.needs[at], changes);
       if (!needed) continue;
-      defer(changes[at], root_of(*needed));
+      defer_behind(changes[at], *needed);
       steps[at].clear();
       again = true;
     }
@@ -34,10 +35,11 @@ void take_back(const ResourceGraph& graph, std::vector<Change>& changes, StepsOf
 
 }  // namespace
 
-void defer(Change& change, std::string why) {
+void defer(Change& change, Hindrance hindrance) {
   change.verb = Verb::defer;
   change.attributes.clear();
-  change.why = std::move(why);
+  change.why = std::move(hindrance.why);
+  change.reason = hindrance.reason;
 }
 
 StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, Random& random,
@@ -48,14 +50,14 @@ StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, R
     KILN_ASSERT(change.id == graph.resources[at]->id());
     if (change.verb == Verb::none || change.verb == Verb::defer) continue;
     if (const Change* needed = deferred_need(graph.needs[at], changes)) {
-      defer(change, root_of(*needed));
+      defer_behind(change, *needed);
       continue;
     }
-    Result<std::vector<Step>> asked = graph.resources[at]->steps(change, facts, random);
+    resources::Steps asked = graph.resources[at]->steps(change, facts, random);
     if (asked)
       steps[at] = std::move(*asked);
     else
-      defer(change, asked.error().text());
+      defer(change, std::move(asked).error());
   }
   take_back(graph, changes, steps);
   return steps;

@@ -10,7 +10,7 @@
 namespace kiln::planner {
 
 /// Puts a change off, and says why.
-void defer(Change& change, std::string why);
+void defer(Change& change, Hindrance hindrance);
 
 /// The steps of each resource, by its index in the graph; none where nothing changes or the change is
 /// deferred.

@@ -25,10 +25,12 @@ struct Compare {
   void operator()(const Unknown& unknown) const {
     change.verb = Verb::defer;
     change.why = unknown.why;
+    change.reason = Reason::unknown;
   }
   void operator()(const resources::Foreign& foreign) const {
     change.verb = Verb::defer;
     change.why = foreign.why;
+    change.reason = foreign.reason;
   }
   void operator()(const Absent&) const {
     if (!wanted) return;

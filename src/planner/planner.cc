@@ -70,6 +70,33 @@ std::set<std::string> staying_unforeseen(const Plan& plan, const resources::Cont
   return nodes;
 }
 
+void add_warnings(Plan& plan, const resources::Context& context, std::vector<std::string> problems) {
+  const Desired& desired = context.desired;
+  const Facts& facts = context.facts;
+  const auto hinder = [&](Reason reason, const std::string& why) {
+    if (why.empty()) return;
+    plan.hindrances.emplace_back(reason, why);
+    plan.warnings.push_back(why);
+  };
+  plan.warnings = former_nodes(desired);
+  hinder(Reason::older_commit, resources::why_older(desired, facts));
+  for (std::string& fewer : resources::shrunk_includes(desired, facts))
+    plan.warnings.push_back(std::move(fewer));
+  hinder(Reason::cannot_sign, context.authority->elsewhere);
+  if (context.authority->rotates()) {
+    plan.goes_on = true;
+    plan.warnings.emplace_back(
+        "the authority is replaced: hosts trust the one before it, too, until no daemon has a certificate of "
+        "it; the round after that, or another apply, ends that");
+  }
+  for (std::string& problem : problems) plan.warnings.push_back(std::move(problem));
+  for (std::string& unread : resources::unread_marks(desired, context.placement, facts))
+    plan.warnings.push_back(std::move(unread));
+  if (const Deletions lost = deletions(plan, desired); lost.over())
+    plan.warnings.push_back(to_text(lost) +
+                            ": apply wants --allow-delete=" + std::to_string(lost.lost.size()));
+}
+
 }  // namespace
 
 std::set<std::string> staying(const Plan& plan) {
@@ -92,10 +119,14 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
   // Every wanted thing is a resource, and so is everything of ours that is no longer wanted.
   const resources::Context context(desired, placement, facts);
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);
-  const auto why_not = [&](const Change& change) -> std::string {
+  const auto why_not = [&](const Change& change) -> std::optional<Hindrance> {
     // Of a host that is half known what is seen as missing may be there.
-    if (std::string why = why_not_looked_at(silent, change.host); !why.empty()) return why;
-    return change.verb == Verb::defer ? "" : resources::why_no_quorum(context, change.id);
+    if (std::string why = why_not_looked_at(silent, change.host); !why.empty())
+      return Hindrance(Reason::silent_host, why);
+    if (change.verb == Verb::defer) return std::nullopt;
+    if (std::string why = resources::why_no_quorum(context, change.id); !why.empty())
+      return Hindrance(Reason::no_quorum, why);
+    return std::nullopt;
   };
   KILN_TRY_ASSIGN(Plan plan, compose(resources, facts, random, desired.scope, why_not));
   if (const auto more = staying_unforeseen(plan, context); !more.empty()) {
@@ -105,24 +136,7 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
   }
   // Changes are sorted by id, steps are in an order that respects their needs.
   plan.cluster = desired.cluster.name;
-  plan.warnings = former_nodes(desired);
-  if (std::string older = resources::why_older(desired, facts); !older.empty())
-    plan.warnings.push_back(std::move(older));
-  for (std::string& fewer : resources::shrunk_includes(desired, facts))
-    plan.warnings.push_back(std::move(fewer));
-  if (!context.authority->elsewhere.empty()) plan.warnings.push_back(context.authority->elsewhere);
-  if (context.authority->rotates()) {
-    plan.goes_on = true;
-    plan.warnings.emplace_back(
-        "the authority is replaced: hosts trust the one before it, too, until no daemon has a certificate of "
-        "it; the round after that, or another apply, ends that");
-  }
-  for (std::string& problem : problems) plan.warnings.push_back(std::move(problem));
-  for (std::string& unread : resources::unread_marks(desired, placement, facts))
-    plan.warnings.push_back(std::move(unread));
-  if (const Deletions lost = deletions(plan, desired); lost.over())
-    plan.warnings.push_back(to_text(lost) +
-                            ": apply wants --allow-delete=" + std::to_string(lost.lost.size()));
+  add_warnings(plan, context, std::move(problems));
   if (desired.purge) add_purge(plan, desired, facts);
   plan.id = fingerprint(plan);
   // The id is that of the content: the same plan has it again.

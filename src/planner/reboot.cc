@@ -78,10 +78,7 @@ class RebootPlanning {
 
   /// What works on each host, as the file has it.
   void find_what_works() {
-    for (const auto& resource : resources::make_resources(desired_, context_.placement, facts_))
-      for (const auto& [attribute, value] : resource->wanted().value_or(State{}))
-        if (attribute.ends_with(".service") && value == AttributeValue("active"))
-          units_[resource->host()].insert(attribute);
+    units_ = resources::units_to_run(desired_, context_.placement, facts_);
     for (const auto& [name, workload] : desired_.workloads)
       if (const RowSpec* port = desired_.find(catalog::logical_switch_port(), workload.port))
         ports_[workload.node].push_back(port->row_name());

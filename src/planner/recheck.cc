@@ -183,7 +183,7 @@ class Judge {
   void judge_actions(const Change& planned, const Change& now, Verdict& verdict) const {
     const auto steps = by_id_.at(planned.id)->steps(now, facts_, random_);
     if (!steps) {
-      verdict.stale.push_back(stale(planned, "whether it can be done", "possible", steps.error().text()));
+      verdict.stale.push_back(stale(planned, "whether it can be done", "possible", steps.error().why));
       return;
     }
     for (const Step& fresh : *steps)

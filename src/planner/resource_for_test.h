@@ -26,7 +26,7 @@ class FakeResource : public resources::Resource {
   std::optional<State> wanted() const override { return wanted_state; }
   resources::Observation observe(const Facts&) const override { return observation; }
   std::vector<resources::Need> needs() const override { return stated_needs; }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  resources::Steps steps(const Change& change, const Facts&, Random&) const override {
     if (!refuses.empty()) return fail(ErrorCode::failed, refuses);
     if (!stated_steps.empty()) return stated_steps;
     return std::vector<Step>{step("do", change.host)};

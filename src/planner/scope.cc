@@ -75,7 +75,8 @@ std::size_t limit(const Scope& scope, const ResourceGraph& graph, std::vector<Ch
     if (!stays[at] || changes[at].verb == Verb::defer) continue;
     for (const Edge& need : graph.needs[at])
       if (counts(scope, need, changes) && !stays[need.to] && changes[need.to].verb != Verb::none)
-        defer(changes[at], "needs " + changes[need.to].id.text() + ", which is left out of this run");
+        defer(changes[at],
+              {Reason::left_out, "needs " + changes[need.to].id.text() + ", which is left out of this run"});
   }
   std::size_t left_out = 0;
   for (std::size_t at = 0; at < changes.size(); ++at) {

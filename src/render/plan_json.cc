@@ -70,8 +70,11 @@ json to_json(const Change& change) {
                           {"from", value_json(attribute.from)},
                           {"to", value_json(attribute.to)},
                           {"span", to_json(attribute.span)}});
-  return {{"resource", change.id.text()},        {"host", change.host}, {"verb", to_string(change.verb)},
-          {"attributes", std::move(attributes)}, {"why", change.why},   {"span", to_json(change.span)}};
+  json object{{"resource", change.id.text()},        {"host", change.host}, {"verb", to_string(change.verb)},
+              {"attributes", std::move(attributes)}, {"why", change.why},   {"span", to_json(change.span)}};
+  if (change.verb == Verb::defer)
+    object.update({{"reason", to_string(change.reason)}, {"waits", change.waits}});
+  return object;
 }
 
 json to_json(const Step& step) {
@@ -101,17 +104,21 @@ json to_json(const Step& step) {
 }
 
 json frame_json(const Plan& plan, const Answers& answers) {
-  return {{"format_version", kPlanFormat},
-          {"cluster", plan.cluster},
-          {"plan_id", plan.id},
-          {"revision", plan.revision},
-          {"hosts", {{"total", answers.total}, {"answered", answers.answered()}, {"silent", answers.silent}}},
-          {"part", plan.part},
-          {"summary", summary_json(plan)},
-          {"warnings", plan.warnings},
-          {"troubles", troubles_json(plan.troubles)},
-          {"beside", beside_json(plan.beside)},
-          {"release_notes", release_notes_json(plan.release_notes)}};
+  json frame{
+      {"format_version", kPlanFormat},
+      {"cluster", plan.cluster},
+      {"plan_id", plan.id},
+      {"revision", plan.revision},
+      {"hosts", {{"total", answers.total}, {"answered", answers.answered()}, {"silent", answers.silent}}},
+      {"part", plan.part},
+      {"summary", summary_json(plan)},
+      {"warnings", plan.warnings},
+      {"troubles", troubles_json(plan.troubles)},
+      {"beside", beside_json(plan.beside)},
+      {"release_notes", release_notes_json(plan.release_notes)}};
+  for (const Hindrance& one : plan.hindrances)
+    frame["hindrances"].push_back({{"reason", to_string(one.reason)}, {"why", one.why}});
+  return frame;
 }
 
 json plan_json(const Plan& plan, const Answers& answers) {

@@ -132,6 +132,7 @@ TEST(PutOffText, tells_of_each_host_the_cause_and_not_what_waits_for_it) {
     change.host = "n1";
     change.verb = Verb::defer;
     change.why = why;
+    change.waits = change.id.kind == kNorthdKind;
     plan.changes.push_back(std::move(change));
   }
   EXPECT_EQ(put_off_text(plan, utf8(120)),

@@ -24,8 +24,7 @@ std::string put_off_text(const Plan& plan, const Style& style) {
   std::vector<PutOff> together;
   for (const auto& [host, changes] : by_host) {
     // What waits for another says nothing that is not said of that one.
-    const auto cause = std::ranges::find_if(
-        changes, [](const Change* change) { return !change->why.starts_with("waits for "); });
+    const auto cause = std::ranges::find_if(changes, [](const Change* change) { return !change->waits; });
     const Change* const first = cause == changes.end() ? changes.front() : *cause;
     auto same = std::ranges::find(together, first->why, [](const PutOff& other) { return other.first->why; });
     if (same == together.end()) same = together.insert(same, {{}, 0, first});

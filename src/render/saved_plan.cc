@@ -43,6 +43,10 @@ ResourceId read_id(const Fields& fields) {
   return std::move(*id);
 }
 
+Reason read_reason(const Fields& fields) {
+  return fields.at("reason").word<Reason>(kReasons);
+}
+
 Change read_change(const Fields& fields) {
   using enum Verb;
   Change change;
@@ -50,6 +54,10 @@ Change read_change(const Fields& fields) {
   change.host = fields.at("host").line();
   change.verb = fields.at("verb").word<Verb>({none, create, update, replace, remove, defer});
   change.why = fields.at("why").text();
+  if (change.verb == defer) {
+    change.reason = read_reason(fields);
+    change.waits = fields.at("waits").flag();
+  }
   change.span = read_span(fields.at("span"));
   for (const Fields& attribute : fields.at("attributes").items())
     change.attributes.push_back({attribute.at("path").text(), read_value(attribute.at("from")),
@@ -143,6 +151,9 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
   plan.id = fields.at("plan_id").line();
   plan.revision = fields.at("revision").line();
   plan.warnings = fields.at("warnings").texts();
+  if (fields.has("hindrances"))
+    for (const Fields& one : fields.at("hindrances").items())
+      plan.hindrances.emplace_back(read_reason(one), one.at("why").text());
   plan.unchanged = static_cast<std::size_t>(fields.at("summary").at("unchanged").number());
   plan.part = fields.at("part").line();
   plan.left_out = static_cast<std::size_t>(fields.at("summary").at("left_out").number());

@@ -143,14 +143,14 @@ bool is_masked(const UnitSeen* unit) {
 }
 
 void add_enabled(State& wanted, const std::string& unit) {
-  wanted[unit + " at boot"] = std::string("enabled");
+  wanted[at_boot(unit)] = std::string("enabled");
 }
 
 std::optional<std::string> add_enabled_seen(const Facts& facts, const HostName& host, const std::string& unit,
                                             State& observed) {
   if (auto why = facts.unknown(host, UnitLook{unit})) return why;
   if (const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit}))
-    observed[unit + " at boot"] = seen->file_state;
+    observed[at_boot(unit)] = seen->file_state;
   return std::nullopt;
 }
 

@@ -18,6 +18,7 @@ namespace kiln::resources {
 /// What the facts say of one resource.
 struct Foreign {  ///< it is there, but not ours, and may not be touched
   std::string why;
+  Reason reason = Reason::not_kilns;
 };
 using Observation = std::variant<Unknown, Absent, Foreign, State>;
 
@@ -37,8 +38,11 @@ struct Need {
   bool mutual = false;
 };
 
+/// What carries a change out, or why it cannot be planned.
+using Steps = std::expected<std::vector<Step>, Hindrance>;
+
 /// One wanted thing (or, for removal, one thing no longer wanted). Immutable. A kind of resource is one file
-/// in host/, central/, ovs/, bgp/ or nb/ and one line in kinds.cc.
+/// in host/, central/, ovs/ or nb/ and an entry in kinds.cc; one of rows is a value in catalog/.
 class Resource {
  public:
   Resource(ResourceId id, HostName host, Span span)
@@ -57,8 +61,8 @@ class Resource {
   virtual Observation observe(const Facts& facts) const = 0;
   virtual std::vector<Need> needs() const { return {}; }
   /// The steps that carry out `change` (create, update, replace or remove), to be run in this order; ids
-  /// are unique and begin with id().text(). An error says why it cannot be planned: the change is deferred.
-  virtual Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random& random) const = 0;
+  /// are unique and begin with id().text(). Where there are none to be had the change is deferred.
+  virtual Steps steps(const Change& change, const Facts& facts, Random& random) const = 0;
   /// A change of this attribute cannot be made in place: the old thing goes first, then the new one comes.
   virtual bool replaces(const AttributeChange& /*attribute*/) const { return false; }
   /// Where an attribute was asked for.

@@ -98,7 +98,7 @@ std::string Bench::verdict(const ResourceId& id) {
 
 std::string Bench::steps(const ResourceId& id) {
   const auto made = try_plan(id);
-  if (!made) return "refused: " + made.error().text();
+  if (!made) return "refused: " + made.error().why;
   std::string text;
   for (const Step& step : *made) text += step_text(step, names);
   return text;
@@ -106,7 +106,7 @@ std::string Bench::steps(const ResourceId& id) {
 
 std::vector<Step> Bench::planned(const ResourceId& id) {
   auto made = try_plan(id);
-  EXPECT_TRUE(made.has_value()) << made.error().text();
+  EXPECT_TRUE(made.has_value()) << made.error().why;
   return made ? *made : std::vector<Step>{};
 }
 
@@ -152,7 +152,7 @@ Change Bench::change_of(const Resource& resource, const Observation& observation
   return change;
 }
 
-Result<std::vector<Step>> Bench::try_plan(const ResourceId& id) {
+Steps Bench::try_plan(const ResourceId& id) {
   FixedRandom random;
   const Resource& resource = made(id);
   auto steps = resource.steps(change_of(resource, resource.observe(facts)), facts, random);

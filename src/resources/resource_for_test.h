@@ -100,7 +100,7 @@ class Bench {
   Change change_of(const Resource& resource, const Observation& observation) const;
 
   /// Checks what resource.h promises of every step.
-  Result<std::vector<Step>> try_plan(const ResourceId& id);
+  Steps try_plan(const ResourceId& id);
 
   Resources resources_;
 };

@@ -147,6 +147,18 @@ Resources make_resources(const Desired& desired, const Placement& placement, con
   return resources;
 }
 
+std::map<HostName, std::set<std::string>> units_to_run(const Desired& desired, const Placement& placement,
+                                                       const Facts& facts) {
+  std::map<HostName, std::set<std::string>> units;
+  for (const auto& resource : make_resources(desired, placement, facts)) {
+    if (resource->host() == kCluster) continue;
+    for (const auto& [path, value] : resource->wanted().value_or(State{}))
+      if (attribute_kind(path) == AttributeKind::unit_runs && value == AttributeValue("active"))
+        units[resource->host()].insert(path);
+  }
+  return units;
+}
+
 std::vector<Probe> all_probes(const Desired& desired) {
   const Placement placement = widest(desired);
   std::vector<Probe> probes = probes_of_placement(desired);

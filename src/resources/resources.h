@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,6 +21,10 @@ std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>&
 
 /// Every wanted resource, and every resource of ours in the facts that is no longer wanted. In no order.
 Resources make_resources(const Desired& desired, const Placement& placement, const Facts& facts);
+
+/// Units that the file wants to run, by node: those of OVN, and kiln's own.
+std::map<HostName, std::set<std::string>> units_to_run(const Desired& desired, const Placement& placement,
+                                                       const Facts& facts);
 
 /// Why the databases stay on a node where nobody else would have them; part of why their change is put off.
 inline constexpr const char* kLastCentral =

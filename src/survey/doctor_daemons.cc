@@ -30,17 +30,6 @@ const UnitSeen* active(const Patient& patient, const HostName& host, const std::
   return seen && seen->active_state == "active" ? seen : nullptr;
 }
 
-/// Units that the file wants to run, by node: those of OVN, and kiln's own.
-std::map<HostName, std::set<std::string>> wanted_units(const Patient& patient) {
-  std::map<HostName, std::set<std::string>> units;
-  for (const auto& resource :
-       resources::make_resources(patient.desired(), patient.placement(), patient.facts()))
-    for (const auto& [attribute, value] : resource->wanted().value_or(State{}))
-      if (attribute.ends_with(".service") && value == AttributeValue("active"))
-        units[resource->host()].insert(attribute);
-  return units;
-}
-
 void judge_wanted(const Patient& patient, const HostName& host, const std::string& unit, Examination& found) {
   if (note_unknown(patient, host, UnitLook{unit}, found) || active(patient, host, unit)) return;
   const auto* seen = patient.facts().seen<UnitSeen>(host, UnitLook{unit});
@@ -280,7 +269,8 @@ void judge_unattended(const Patient& patient, const HostName& host, Examination&
 
 void judge_units(const Patient& patient, Examination& found) {
   std::size_t count = 0;
-  for (const auto& [host, units] : wanted_units(patient)) {
+  for (const auto& [host, units] :
+       resources::units_to_run(patient.desired(), patient.placement(), patient.facts())) {
     for (const std::string& unit : units) judge_wanted(patient, host, unit, found);
     if (patient.facts().seen<HostSeen>(host, HostLook{})) count += units.size();
   }

@@ -95,7 +95,7 @@ class Client : public Resource {
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (change.touches(kEndpointsPath)) KILN_TRY(foreign_centrals_.check(host(), facts));
     Step step = make_step(change, "write", "ovn-nbctl, ovn-sbctl and ovn-trace find the databases");
     for (const ManagedFile& file : files_)
@@ -125,7 +125,7 @@ class UnwantedClient : public Resource {
     if (facts.absent(host(), FileLook{kEndpointsPath})) return Absent{};
     return State{{kEndpointsPath, std::string("current")}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     Step step = make_step(change, "remove", "ovn-nbctl, ovn-sbctl and ovn-trace are the package's again");
     for (const char* program : kPrograms)
       if (is_ours(facts, host(), wrapper_path(program), cluster_))

@@ -185,7 +185,7 @@ class DatabaseMember : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     const auto* file = facts.seen<DatabaseFileSeen>(host(), DatabaseFileLook{database_});
     if (file && !file->refused.empty() && !members_.left.contains(host()))
@@ -200,7 +200,7 @@ class DatabaseMember : public Resource {
                                               std::string(schema_name(database_)) +
                                               "; one is made a cluster only when every node has answered");
     if (!members_join() && !why_not_anew_.empty() && (!file || standalone))
-      return fail(ErrorCode::precondition, why_not_anew_);
+      return hindered(Reason::seems_lost, why_not_anew_);
     // Whoever joins gets all of the database: without room it would be let go for nothing.
     if (const std::string why = why_no_room(facts, host()); !why.empty() && change.touches("database"))
       return fail(ErrorCode::precondition, why + ": make room there first");
@@ -316,11 +316,12 @@ class DatabaseMember : public Resource {
   }
 
   /// The member at the old address goes. On one machine it cannot join anew before that.
-  Result<> add_move(const Change& change, const Facts& facts, std::vector<Step>& steps) const {
+  std::expected<void, Hindrance> add_move(const Change& change, const Facts& facts,
+                                          std::vector<Step>& steps) const {
     const std::string name(schema_name(database_));
     const std::string& old = members_.addresses.at(host());
     if (members_.addresses.size() < 2)
-      return fail(ErrorCode::precondition, host() + " does not move to its new address: " + kOnlyCentral);
+      return hindered(Reason::last_central, host() + " does not move to its new address: " + kOnlyCentral);
     if (members_.moved.front() != host())
       return fail(ErrorCode::precondition, "one member of " + name + " after the other moves: " +
                                                members_.moved.front() + " is first");

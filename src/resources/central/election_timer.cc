@@ -31,7 +31,7 @@ class Timer : public Resource {
     return State{{kTimer, raft->election_timer_ms}};
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database_});
     if (!raft || raft->election_timer_ms <= 0)
       return fail(ErrorCode::failed, "its election timer is not known");

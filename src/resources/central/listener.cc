@@ -74,7 +74,7 @@ class Listener : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     Step step = make_step(change, "write", "listen on " + target_);
     // A new database has no such row yet: ovn-northd would make it, but it comes later. A lease makes it,
     // too.

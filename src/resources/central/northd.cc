@@ -139,7 +139,7 @@ class Northd : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     if (turn_ == Turn::hold) return only(hold_step(change, facts));
     Step configure = make_step(change, "configure", "options of " + daemon_.unit);
@@ -156,7 +156,7 @@ class Northd : public Resource {
       run.gates.push_back({host(), NorthdActive{others_}, kAgreement});
     else if (!run.actions.empty())
       run.gates.push_back({host(), NorthdRunning{}, kAgreement});
-    if (change.touches(std::string(kCentralUnit) + " at boot"))
+    if (change.touches(at_boot(kCentralUnit)))
       run.actions.push_back(UnitAction{kCentralUnit, UnitVerb::enable});
     if (change.touches(kCentralUnit)) run.actions.push_back(UnitAction{kCentralUnit, UnitVerb::start});
     run.risk = Risk::control_plane;
@@ -239,8 +239,8 @@ class UnwantedNorthd : public Resource {
     if (auto why = add_enabled_seen(facts, host(), kCentralUnit, state)) return Unknown{*why};
     return state;
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
-    if (!why_not_.empty()) return fail(ErrorCode::precondition, why_not_);
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    if (!why_not_.empty()) return hindered(Reason::last_central, host() + ": " + why_not_);
     Step step = make_step(change, "stop", "stop ovn-northd, and do not start it at boot");
     // Not ovn-central.service itself: that would stop the database servers, which have yet to leave.
     step.actions = {UnitAction{kCentralUnit, UnitVerb::disable}, UnitAction{kNorthdUnit, UnitVerb::stop}};

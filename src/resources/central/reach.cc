@@ -88,7 +88,7 @@ class Reach : public Resource {
     return Absent{};  // nobody knows before it was tried
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step listen = make_step(change, kListen, "listen on the ports of OVN's databases for a moment");
     listen.actions = {WriteFile{unit_path(kReachUnit), listener_text(cluster_, id(), ports_), 0644},
                       // One of a run before may be there, with other ports.
@@ -123,7 +123,7 @@ class UnwantedReach : public Resource {
     if (!facts.seen<FileSeen>(host(), look)) return Absent{};
     return State{{look.path, std::string("there")}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, kClose, "leave the ports to the databases");
     step.actions = close_actions();
     return only(std::move(step));

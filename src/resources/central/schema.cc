@@ -62,9 +62,9 @@ class Schema : public Resource {
     return Unknown{"no member tells the schema of " + std::string(schema_name(database_))};
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     if (std::string why = upgrade_.why_not_converted(database_); !why.empty())
-      return fail(ErrorCode::precondition, std::move(why));
+      return hindered(Reason::gate_closed, std::move(why));
     const std::string schema = wanted_schema();
     Step step =
         make_step(change, "convert", fmt::format("convert {} to schema {}", schema_name(database_), schema));

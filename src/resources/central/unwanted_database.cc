@@ -71,14 +71,15 @@ class UnwantedDatabase : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const auto* file = facts.seen<DatabaseFileSeen>(host(), DatabaseFileLook{database_});
     const std::string name(schema_name(database_));
     const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()});
     const bool runs = seen && seen->active_state == "active";
     std::vector<Step> steps;
     if (!left_ && !why_not_.empty())
-      return fail(ErrorCode::precondition, host() + " does not leave " + name + ": " + why_not_);
+      return hindered(survivors_.empty() ? Reason::last_central : Reason::not_possible,
+                      host() + " does not leave " + name + ": " + why_not_);
     // It cannot be started to leave, and once its file is gone nothing here tells of its server.
     if (!file->refused.empty() && members_.servers.contains(file->local_address)) {
       KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, file->local_address, quorum_));
@@ -176,7 +177,7 @@ class DeadMember : public Resource {
   Observation observe(const Facts& facts) const override {
     return observe_listed(facts, host(), database_, address_, "");
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (const std::string why = why_not_dead(facts, node_); dead_ && !why.empty())
       return fail(ErrorCode::precondition, why);
     KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, address_, quorum_));
@@ -229,7 +230,7 @@ class Stranger : public Resource {
   Observation observe(const Facts& facts) const override {
     return observe_listed(facts, host(), database_, address_, ", of no node of the file");
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, address_, quorum_));
     kick.title = "let " + std::string(schema_name(database_)) + " go on without the server at " + address_ +
                  ", which is of no node of the file";

@@ -73,8 +73,8 @@ std::string why_it_soaks(const Upgrade& upgrade, const Report& node, const std::
     if (!longest || soaks.left > longest->left) longest = &soaks;
   }
   if (!longest) return "";
-  return fmt::format("those before it have to run OVN {} well for a while ({}), and {}", upgrade.release,
-                     kSoak, longest->why);
+  return fmt::format("those before it have to run OVN {} well for a while (`soak` in [rollout]), and {}",
+                     upgrade.release, longest->why);
 }
 
 /// One that fails, or does not answer, is what the others are to be kept from.
@@ -97,24 +97,27 @@ std::string why_refused(const Context& context, const Report& node) {
   return others ? "" : others.error().text();
 }
 
-std::string why_put_off(const Context& context, const Upgrade& upgrade, const Report& node,
-                        const std::vector<Report>& then) {
+/// Without words where nothing keeps the node.
+Hindrance why_put_off(const Context& context, const Upgrade& upgrade, const Report& node,
+                      const std::vector<Report>& then) {
   const Schemas& served = upgrade.served;
   if (upgrade.goes_back(node)) {
     if (upgrade.has_databases && !is_ahead(node.brings, served) && !is_ahead(node.controls, served))
-      return fmt::format(
-          "the databases have the schema of OVN {}: nothing converts them back, and OVN {} would miss what "
-          "they hold; the way back is a deployment that is made anew, and `kiln restore` of the backup from "
-          "before the conversion",
-          node.version(), upgrade.release);
-    return why_refused(context, node);
+      return {Reason::not_possible, fmt::format("the databases have the schema of OVN {}: nothing converts "
+                                                "them back, and OVN {} would miss what "
+                                                "they hold; the way back is a deployment that is made anew, "
+                                                "and `kiln restore` of the backup from "
+                                                "before the conversion",
+                                                node.version(), upgrade.release)};
+    return {Reason::not_possible, why_refused(context, node)};
   }
   std::string why;
   if (upgrade.has_databases && !node.is_at(upgrade.release))
     why = why_not_upgraded(then, node.node, upgrade.release);
   if (why.empty()) why = why_canaries_first(upgrade, node, then);
   if (why.empty()) why = why_it_soaks(upgrade, node, then);
-  return why.empty() ? why_refused(context, node) : why;
+  if (!why.empty()) return {Reason::gate_closed, why};
+  return {Reason::not_possible, why_refused(context, node)};
 }
 
 /// Whoever is put off stays as it is for those that come after it.
@@ -122,8 +125,8 @@ void put_off_some(const Context& context, Upgrade& upgrade) {
   std::vector<Report> then = upgrade.reports;
   for (const HostName& node : upgrade.order) {
     Report& report = *std::ranges::find(then, node, &Report::node);
-    if (std::string why = why_put_off(context, upgrade, report, then); !why.empty()) {
-      upgrade.put_off[node] = std::move(why);
+    if (Hindrance kept = why_put_off(context, upgrade, report, then); !kept.why.empty()) {
+      upgrade.put_off.emplace(node, std::move(kept));
       continue;
     }
     report.packages = {upgrade.release};

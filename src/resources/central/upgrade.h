@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "model/reason.h"
 #include "model/spec.h"
 #include "model/trouble.h"
 #include "resources/central/rollout.h"
@@ -39,7 +40,7 @@ struct Upgrade {
   std::ptrdiff_t batch = 1;     ///< chassis at a time: whoever does not answer has a place, too, but the last
   std::map<HostName, Soaking> soaking;
   /// Why the packages of some of `order` are not changed in this plan, though they answer.
-  std::map<HostName, std::string> put_off;
+  std::map<HostName, Hindrance> put_off;
 
   /// The packages of these are changed.
   void put_in_order(std::vector<const Report*> nodes);
@@ -56,9 +57,6 @@ struct Upgrade {
   /// Why the database does not get its next schema in this plan, or "".
   std::string why_not_converted(Database database) const;
 };
-
-/// Part of why a node's packages are put off: others have to run the release for a while first.
-inline constexpr const char* kSoak = "`soak` in [rollout]";
 
 /// What tells of the way to another release, on all nodes: who may do what next depends on each.
 std::vector<Probe> probes_of_upgrade(const Desired& desired, const Placement& placement);

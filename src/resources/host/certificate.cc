@@ -101,8 +101,8 @@ class CertificateResource : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
-    if (!authority_->elsewhere.empty()) return fail(ErrorCode::precondition, authority_->elsewhere);
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     Step step = make_step(change, "issue",
                           "issue the certificate of " + daemon_ + " (" + usage_names(shape_.usages) + ")");
     step.actions.push_back(
@@ -168,7 +168,7 @@ class UnwantedCertificate : public Resource {
     if (facts.absent(host(), look)) return Absent{};
     return State{{"certificate", daemon_}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "remove key and certificate of " + daemon_);
     step.actions.push_back(RemoveCertificate{certificate_directory(daemon_)});
     return only(std::move(step));

@@ -172,7 +172,7 @@ class Logging : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const auto* list = facts.seen<TextSeen>(host(), list_look(daemon_));
     const Listed modules = list ? listed(list->text) : Listed{};
     if (list) KILN_TRY(check_modules(modules));
@@ -253,7 +253,7 @@ class UnwantedLogging : public Resource {
     return State{{path_, texts_of(levels_in(file->content))}};
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     Step step =
         make_step(change, "levels", "what " + std::string(daemon_.name) + " logs, as its package has it");
     const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{std::string(daemon_.unit)});

@@ -70,7 +70,7 @@ class Mark : public Resource {
                                       : "of " + cluster)};
     return State{{kMarkAttribute, id_in(file)}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "write", "mark " + host() + " as a host of " + cluster_);
     step.actions.push_back(WriteFile{
         kMarkPath, file_header(cluster_, id().text()) + std::string(kIdVariable) + deployment_ + '\n', 0644});
@@ -100,7 +100,7 @@ class UnwantedMark : public Resource {
     const FileSeen* file = mark_on(host(), facts);
     return file ? Observation(State{{kMarkAttribute, id_in(file)}}) : Observation(Absent{});
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "take the mark from " + host());
     step.actions.push_back(RemoveFile{kMarkPath});
     return only(std::move(step));

@@ -90,7 +90,7 @@ class OpenVswitchPackage : public Resource {
     return State{{kSwitchPackage, version}, {kOlderUnits, older_units(facts, host())}};
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (is_left_behind_) return fail(ErrorCode::precondition, "this run leaves it behind");
     if (!why_not_.empty()) return fail(ErrorCode::precondition, why_not_);
     std::vector<Step> steps;

@@ -53,7 +53,7 @@ class PackageFiles : public Resource {
     return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     std::vector<std::string> names;
     for (const PackageFile& file : files_) names.push_back(file.name);
     Step step = make_step(change, "copy", "let apt find " + join(names, ", "));
@@ -89,7 +89,7 @@ class UnwantedPackageFiles : public Resource {
     State state = packages_there(facts, host());
     return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     Step step = make_step(change, "remove", "remove the packages that kiln has brought");
     for (const auto& [package, sha256] : packages_there(facts, host()))
       step.actions.push_back(RemoveFile{path_of(package)});

@@ -79,7 +79,7 @@ class Packages : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<std::string> missing;
     bool upgrades = false;
     for (const std::string& package : packages_) {
@@ -123,7 +123,8 @@ class Packages : public Resource {
     const Report& report = upgrade.of(node.name);
     const bool is_central = upgrade.has_databases && context.placement.has(node.name, "central");
     comes_between_ = is_central && upgrade.goes_on();
-    if (context.desired.convert_without.contains(node.name)) why_not_ = "this run leaves it behind";
+    if (context.desired.convert_without.contains(node.name))
+      why_not_.emplace(Reason::left_out, "this run leaves it behind");
     if (std::ranges::find(upgrade.order, node.name) == upgrade.order.end()) return;
     after_ = upgrade.before(node.name);
     if (std::ranges::find(packages_, "ovn-common") == packages_.end()) packages_.emplace_back("ovn-common");
@@ -141,9 +142,8 @@ class Packages : public Resource {
   /// The units are masked while their packages change, so that all daemons go on as they are, but for
   /// ovn-controller: Debian's preinst stops it, in a way that leaves its flows. An ovn-northd of the new
   /// release could not write to databases of the old one, after a reboot either.
-  Result<std::vector<Step>> upgrade(const Change& change, const Facts& facts,
-                                    std::vector<std::string> packages) const {
-    if (!why_not_.empty()) return fail(ErrorCode::precondition, why_not_);
+  Steps upgrade(const Change& change, const Facts& facts, std::vector<std::string> packages) const {
+    if (why_not_) return std::unexpected(*why_not_);
     Step step = make_step(
         change, "upgrade",
         updates_.empty() ? title_of_upgrade(from_, spec_.ovn) : "update OVN to " + updates_.begin()->second);
@@ -208,7 +208,7 @@ class Packages : public Resource {
   bool holds_northd_ = false;   ///< its ovn-northd could not write until the databases are converted
   bool comes_between_ = false;  ///< the databases are on their way while it becomes a central
   bool has_controller_ = false;
-  std::string why_not_;
+  std::optional<Hindrance> why_not_;
   MayUpgrade guard_;
   /// Drop-ins by path, there before the packages are: the units of the database servers are enabled by their
   /// package, and would make a standalone database at the next boot. They only run one that is there.
@@ -235,10 +235,10 @@ class UnwantedConditions : public Resource {
     State state = remains(facts, host());
     return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     Step step = make_step(change, "release", "leave the packages to themselves");
     for (const auto& [left, how] : remains(facts, host()))
-      if (left.starts_with('/')) step.actions.push_back(RemoveFile{left});
+      if (attribute_kind(left) == AttributeKind::file) step.actions.push_back(RemoveFile{left});
     step.actions.push_back(DaemonReload{});
     return only(std::move(step));
   }

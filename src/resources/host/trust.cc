@@ -36,11 +36,11 @@ class AuthorityResource : public Resource {
     if (key) state["key"] = std::string("there");
     if (!certificate) return state;
     if (const std::string why = why_unfit(certificate->content, facts); !why.empty())
-      return Foreign{authority_look(ca_).path + ": " + why + ": " + kSignsNothing};
+      return Foreign{authority_look(ca_).path + ": " + why + ": " + kSignsNothing, Reason::cannot_sign};
     state["certificate"] = std::string("of an authority");
     return state;
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     if (ca_.mode == "provided")
       return fail(ErrorCode::failed, "`[ca] mode` is provided, but " + ca_.dir + " lacks ca.pem or ca.key");
     if (change.verb == Verb::update && change.touches("key"))
@@ -96,8 +96,8 @@ class Trust : public Resource {
     if (!trusted) return Absent{};
     return State{{"trusted authority", told(trusted->content)}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
-    if (!authority_->elsewhere.empty()) return fail(ErrorCode::precondition, authority_->elsewhere);
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     if (!authority_->silent.empty())
       return fail(
           ErrorCode::unreachable,
@@ -147,7 +147,7 @@ class UnwantedTrust : public Resource {
     if (facts.absent(host(), FileLook{kTrustPath})) return Absent{};
     return State{{"trusted authority", std::string("one")}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "trust nobody");
     step.actions.push_back(RemoveFile{kTrustPath});
     return only(std::move(step));

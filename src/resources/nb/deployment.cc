@@ -77,11 +77,11 @@ class Deployment : public Resource {
     if (state.empty() && !keys_.empty()) return Absent{};
     return state;
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!lost_.empty())
-      return fail(ErrorCode::precondition,
-                  "include of " + join(lost_, ", ") + " " + kLostFiles +
-                      ": bring the files back; if it is meant to be empty: kiln apply" + allowing_);
+      return hindered(Reason::seems_lost,
+                      "include of " + join(lost_, ", ") + " " + kLostFiles +
+                          ": bring the files back; if it is meant to be empty: kiln apply" + allowing_);
     Step step = make_step(change, "keys", "remember what the deployment is");
     step.pool = kRows;
     std::vector<ovsdb::Mutation> mutations;

@@ -61,7 +61,7 @@ class Node : public Resource {
     return state_of(*seen);
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "key", "remember where " + id().name + " is");
     step.pool = kRows;
     ovsdb::Mutation insert{"external_ids", "insert",
@@ -117,7 +117,7 @@ class UnwantedNode : public Resource {
     return state_of(*seen);
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (const std::string why = why_not_dead(facts, node_.name); node_.state == "dead" && !why.empty())
       return fail(ErrorCode::precondition, why);
     Step step = make_step(change, "key", "forget " + node_.name + ": nothing of it is left");

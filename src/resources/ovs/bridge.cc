@@ -99,7 +99,7 @@ class Bridge : public Resource {
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     const std::optional<Holder> holder = holder_of_port(facts);
     Step rows = make_step(change, "rows", rows_title(holder));
@@ -367,7 +367,7 @@ class Bridge : public Resource {
       step.actions.push_back(WriteFile{path, unit_text(), 0644});
       step.actions.push_back(DaemonReload{});
     }
-    if (change.touches(unit() + " at boot")) step.actions.push_back(UnitAction{unit(), UnitVerb::enable});
+    if (change.touches(at_boot(unit()))) step.actions.push_back(UnitAction{unit(), UnitVerb::enable});
     if (change.touches(path) || change.touches(unit()) || change.touches("address") ||
         change.touches("port") || change.touches("datapath_type"))
       step.actions.push_back(

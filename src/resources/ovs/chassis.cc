@@ -132,7 +132,7 @@ class Chassis : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (change.touches(kKeyPrefix + "ovn-remote")) KILN_TRY(foreign_centrals_.check(host(), facts));
     std::vector<Step> steps;
     const std::string other = change.verb == Verb::replace ? external_id(facts, kSystemId) : "";
@@ -169,8 +169,7 @@ class Chassis : public Resource {
     if ((leaves || !other.empty()) && run.actions.empty())
       run.actions.push_back(UnitAction{kControllerUnit, UnitVerb::start});
     const bool registers = !run.actions.empty() || !keys.actions.empty() || change.touches(kSouthbound);
-    if (change.touches(std::string(kHostUnit) + " at boot"))
-      run.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
+    if (change.touches(at_boot(kHostUnit))) run.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
     if (change.touches(kHostUnit)) run.actions.push_back(UnitAction{kHostUnit, UnitVerb::start});
     // One that runs and is not registered may wait for a cluster that is no more, whose rows were newer than
     // any that the new one has (ovn-controller(8), sb-cluster-state-reset). It costs others nothing.
@@ -209,8 +208,7 @@ class Chassis : public Resource {
   void add_drain(const Change& change, const Facts& facts, std::vector<Step>& steps) const {
     Step drain = make_step(change, "drain", "stop ovn-controller, also after a reboot");
     drain.actions = daemon_.run(change);
-    if (change.touches(std::string(kHostUnit) + " at boot"))
-      drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
+    if (change.touches(at_boot(kHostUnit))) drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
     if (change.touches(kHostUnit)) drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::start});
     drain.risk = Risk::data_plane;
     add_step(steps, std::move(drain));

@@ -56,7 +56,7 @@ class OpenVswitch : public Resource {
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     std::vector<Step> steps;
     Step name = make_step(change, "system-id", "name the chassis " + system_id_);
     if (change.touches(kSwitchMarkPath)) name.actions.push_back(WriteFile{kSwitchMarkPath, mark_, 0644});
@@ -65,7 +65,7 @@ class OpenVswitch : public Resource {
     add_step(steps, std::move(name));
 
     Step run = make_step(change, "run", "run Open vSwitch");
-    if (change.touches(std::string(kOpenVswitchUnit) + " at boot"))
+    if (change.touches(at_boot(kOpenVswitchUnit)))
       run.actions.push_back(UnitAction{kOpenVswitchUnit, UnitVerb::enable});
     // The oneshot may be active while a daemon of it is not: start each.
     for (const char* unit : {kSwitchServerUnit, kSwitchUnit, kOpenVswitchUnit})
@@ -115,7 +115,7 @@ class UnwantedOpenVswitch : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     // Its row may be gone and the daemon not have removed the link yet, if kiln was killed in between.
     Step wait = make_step(change, "wait", "");

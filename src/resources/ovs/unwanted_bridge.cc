@@ -54,7 +54,7 @@ class UnwantedBridge : public Resource {
     return State{{"bridge", name_}};
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (const auto* seen = facts.seen<HostSeen>(host(), HostLook{}))
       if (seen->links_below(seen->ssh_address).contains(name_))
         return fail(ErrorCode::precondition, name_ + " has " + seen->ssh_address +

@@ -66,7 +66,7 @@ class UnwantedChassis : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     Step exit = make_step(change, "exit", "stop ovn-controller, and do not start it at boot");
     exit.actions = {UnitAction{kHostUnit, UnitVerb::disable}, UnitAction{kControllerUnit, UnitVerb::stop}};
@@ -128,7 +128,7 @@ class DeadChassis : public Resource {
     if (auto why = add_rows(facts, node_, state)) return Unknown{*why};
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (const std::string why = why_not_dead(facts, node_); !why.empty())
       return fail(ErrorCode::precondition, why);
     return only(forget_step(change, facts, node_));
@@ -163,7 +163,7 @@ class ChassisOfNone : public Resource {
     const auto remote = external_ids ? external_ids->at("ovn-remote") : std::nullopt;
     return State{{kRemote, remote.value_or("of no database")}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "external-ids", "tell ovn-controller of no database");
     step.actions.push_back(Transact{
         Database::open_vswitch,

@@ -120,7 +120,7 @@ class Workload : public Resource {
     return Absent{};
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const std::string path = unit_path(unit());
     std::vector<Step> steps;
     Step link = make_step(change, kMakeStep, "network namespace " + spec_.name);
@@ -131,7 +131,7 @@ class Workload : public Resource {
       link.actions.push_back(WriteFile{path, unit_text(), 0644});
       link.actions.push_back(DaemonReload{});
     }
-    if (change.touches(unit() + " at boot")) link.actions.push_back(UnitAction{unit(), UnitVerb::enable});
+    if (change.touches(at_boot(unit()))) link.actions.push_back(UnitAction{unit(), UnitVerb::enable});
     const bool again =
         std::ranges::any_of(std::initializer_list<const char*>{"address", "mac", "mtu", kLinkState},
                             [&](const char* attribute) { return change.touches(attribute); });
@@ -335,7 +335,7 @@ class UnwantedWorkload : public Resource {
     if (std::string why = protection(row); !why.empty() && !moves_) return Foreign{std::move(why)};
     return State{{"port", column(row, "name").as_string().value_or("")}};
   }
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     // The unit goes first and the row last: while the row is there, a killed run is found and finished. The
     // unit's end removes the link, and OVN unbinds the port.
     Step release = make_step(change, kReleaseStep, "stop workload " + name_);

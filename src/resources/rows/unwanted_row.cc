@@ -64,7 +64,7 @@ class UnwantedRow : public Resource {
     return state;
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (kind_.parent && taken_.empty())
       return fail(ErrorCode::failed, "no " + std::string(kind_.parent().called) + " refers to it");
     if (!in_use_.empty()) return fail(ErrorCode::precondition, in_use_);

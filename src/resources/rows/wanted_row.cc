@@ -161,7 +161,8 @@ class WantedRow : public Resource {
       if (auto why = facts.unknown(kCluster, probe.look)) return Unknown{*why};
     const RowsSeen* rows = rows_seen(facts, kind_);
     if (!rows) return Absent{};
-    if (std::string why = missing_column(spec_, *rows); !why.empty()) return Foreign{std::move(why)};
+    if (std::string why = missing_column(spec_, *rows); !why.empty())
+      return Foreign{std::move(why), Reason::not_possible};
     if (copied_)
       return Foreign{"more than one row of " + std::string(kind_.table) + " holds the mark " + mark_};
     const ovsdb::Row* row = row_ && rows->rows().contains(*row_) ? &rows->rows().at(*row_) : nullptr;
@@ -170,7 +171,7 @@ class WantedRow : public Resource {
     return state_of(*row, facts);
   }
 
-  Result<std::vector<Step>> steps(const Change& change, const Facts& facts, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!row_ && change.verb != Verb::create) return fail(ErrorCode::failed, "it has no row");
     if (has_name() && change.touches("name") && !keeps_name_.empty())
       return fail(ErrorCode::precondition, keeps_name_);
