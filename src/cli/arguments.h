@@ -19,11 +19,11 @@ namespace kiln::cli {
 struct Arguments {
   std::string command;  ///< its name
   std::string file = "kiln.toml";
-  std::vector<std::string> files;      ///< of a command that takes several; if none, `file`
-  std::string step;                    ///< to explain; or a finding's slug
-  std::string word;                    ///< the shell of completion, the command of man
-  std::string out;                     ///< where plan saves what it made, or ""
-  std::string json_into;               ///< where the result goes as JSON, or ""
+  std::vector<std::string> files;                   ///< of a command that takes several; if none, `file`
+  std::string step;                                 ///< to explain; or a finding's slug
+  std::string word;                                 ///< the shell of completion, the command of man
+  std::string out;                                  ///< where plan saves what it made, or ""
+  std::string json_into;                            ///< where the result goes as JSON, or ""
   std::size_t most_bytes = render::kMarkdownBytes;  ///< of Markdown
   bool markdown = false;
   std::string graph;                   ///< "dot", "mermaid" or ""

@@ -39,7 +39,8 @@ Result<Secret> from_file(const std::string& path, const std::string& what, const
   return secret;
 }
 
-/// popen(3), unbuffered so that nothing stays in stdio's memory.
+/// popen(3), unbuffered so that nothing stays in stdio's memory. It does not fork (glibc spawns), and unlike
+/// the transport's children the command keeps our terminal, to ask for a PIN.
 Result<Secret> from_command(const std::string& command, const std::string& what) {
   std::FILE* const pipe = ::popen(command.c_str(), "re");
   if (!pipe)

@@ -42,7 +42,7 @@ Result<T> explained(Result<T> result, const std::string& user) {
 
 class LocalLink : public HostLink {
  public:
-  explicit LocalLink(bool sudo) : sudo_(sudo) {}
+  LocalLink(bool sudo, Hidden hidden) : sudo_(sudo), hidden_(std::move(hidden)) {}
 
   Result<Ended> run(const std::string& script, Duration timeout) override {
     return run(script, timeout, given_up_);
@@ -72,10 +72,12 @@ class LocalLink : public HostLink {
   }
 
   Result<std::unique_ptr<Shell>> start() const {
-    return sudo_ ? Shell::start({"sudo", "-n", "--", "sh", "-s"}) : Shell::start({"sh", "-s"});
+    return sudo_ ? Shell::start({"sudo", "-n", "--", "sh", "-s"}, hidden_)
+                 : Shell::start({"sh", "-s"}, hidden_);
   }
 
   bool sudo_;
+  Hidden hidden_;
   const std::atomic<bool>* given_up_ = nullptr;
   std::vector<std::unique_ptr<Shell>> relays_;
 };
@@ -145,7 +147,7 @@ class SshLink : public HostLink {
     ++counters_.sessions;
     auto command = arguments({});
     command.push_back(shell_command());
-    return told(Shell::start(command));
+    return told(Shell::start(command, target_.hidden));
   }
 
   template <typename T>
@@ -241,7 +243,7 @@ class SshLink : public HostLink {
     ++counters_.sessions;
     auto command = arguments({"-o", "ControlMaster=yes"});
     command.push_back(shell_command());
-    KILN_TRY_ASSIGN(shell_, told(Shell::start(command)));
+    KILN_TRY_ASSIGN(shell_, told(Shell::start(command, target_.hidden)));
     const auto greeting = shell_->greeting(Duration{20000}, given_up_);
     if (!greeting) return told(Result<>(std::unexpected(why_no_greeting(greeting.error()))));
     connection_ = connection_in(*greeting);
@@ -257,7 +259,7 @@ class SshLink : public HostLink {
       command.insert(command.end(),
                      {"-L", forwarded_socket(database) + ':' + std::string(socket_path(database))});
     command.insert(command.end(), {"--", target_.address});
-    const auto ended = run_process(command, "", Duration{10000});
+    const auto ended = run_process(command, "", Duration{10000}, target_.hidden);
     return ended && ended->exit_code == 0;
   }
 
@@ -291,8 +293,8 @@ class SshLink : public HostLink {
 
 }  // namespace
 
-std::unique_ptr<HostLink> make_local_link(const SshSpec& ssh) {
-  return std::make_unique<LocalLink>(ssh.become == "sudo");
+std::unique_ptr<HostLink> make_local_link(const SshSpec& ssh, const Hidden& hidden) {
+  return std::make_unique<LocalLink>(ssh.become == "sudo", hidden);
 }
 
 std::unique_ptr<HostLink> make_ssh_link(Target target, std::string directory, FileIo& files,

@@ -35,7 +35,7 @@ class HostLink {
 };
 
 /// The machine that kiln runs on.
-std::unique_ptr<HostLink> make_local_link(const SshSpec& ssh);
+std::unique_ptr<HostLink> make_local_link(const SshSpec& ssh, const Hidden& hidden = {});
 
 struct LinkCounters {
   std::atomic<std::uint64_t> connections{0};

@@ -14,7 +14,6 @@
 #include <boost/asio/writable_pipe.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/process/v2/process.hpp>
-#include <boost/process/v2/stdio.hpp>
 #include <cerrno>
 #include <charconv>
 #include <csignal>
@@ -22,10 +21,8 @@
 #include <exception>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <random>
-#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -69,10 +66,6 @@ Result<std::string> program_path(const std::string& name) {
   return fail(ErrorCode::not_found, "there is no program `" + name + "` on this machine");
 }
 
-std::vector<std::string> after_first(const std::vector<std::string>& arguments) {
-  return {arguments.begin() + 1, arguments.end()};
-}
-
 std::unexpected<Error> cannot_start(const std::string& name, const std::exception& error) {
   const auto* const refused = dynamic_cast<const boost::system::system_error*>(&error);
   const bool missing = refused && refused->code() == boost::system::errc::no_such_file_or_directory;
@@ -92,53 +85,14 @@ Error too_much(std::size_t most) {
   return {ErrorCode::failed, "the answer is larger than " + std::to_string(most >> 20) + " MiB"};
 }
 
-/// What all starts of children share: one is made at a time, as Boost's launcher has a pipe of its own that
-/// another thread's child could inherit.
-struct Starts {
-  std::mutex mutex;
-  std::set<std::string, std::less<>> hidden;  ///< variables of our environment
-};
-Starts& starts() {
-  static Starts all;
-  return all;
-}
-
-/// What a child of ours gets: a process group of its own, so that a Ctrl-C at our terminal does not end it
-/// before we say so; our environment without what is hidden, as a passphrase is nobody else's to read; and no
-/// descriptor but its three, as who reads a pipe that we inherited would wait for a child that lives long.
-class ChildSetup {
- public:
-  explicit ChildSetup(const std::set<std::string, std::less<>>& hidden) {
-    for (char** variable = ::environ; *variable; ++variable) {
-      const std::string_view text = *variable;
-      const std::string_view name = text.substr(0, text.find('='));
-      if (!name.starts_with("KILN_") && !hidden.contains(name)) environment_.push_back(*variable);
-    }
-    environment_.push_back(nullptr);
-  }
-  template <typename Launcher, typename Path, typename Words>
-  boost::system::error_code on_setup(Launcher& launcher, const Path&, Words&) const {
-    launcher.env = environment_.data();
-    return {};
-  }
-  template <typename Launcher, typename Path, typename Words>
-  boost::system::error_code on_exec_setup(Launcher&, const Path&, Words&) const {
-    ::setpgid(0, 0);
-    // Boost closes only what is above its own pipe. A kernel before 5.11 says no; what we open ourselves
-    // closes on exec there too.
-    static_cast<void>(::close_range(3, ~0U, CLOSE_RANGE_CLOEXEC));
-    return {};
-  }
-
- private:
-  std::vector<const char*> environment_;
-};
-
+/// Boost's launchers fork: all of a large process, or by vfork(2) in a way that other threads do not live
+/// through.
 process::process spawn(asio::io_context& context, const std::string& program,
-                       const std::vector<std::string>& arguments, int in, int out, int errors) {
-  const std::lock_guard lock(starts().mutex);
-  return process::process(context, program, after_first(arguments), process::process_stdio{in, out, errors},
-                          ChildSetup(starts().hidden));
+                       const std::vector<std::string>& arguments, const Hidden& hidden,
+                       const Streams& streams) {
+  const std::expected<pid_t, int> child = start_child(program, arguments, hidden, streams);
+  if (!child) throw boost::system::system_error(child.error(), boost::system::system_category());
+  return process::process(context.get_executor(), *child);
 }
 
 struct Pipe {
@@ -315,12 +269,13 @@ class RunningShell : public Shell {
   };
 
  public:
-  RunningShell(const std::string& program, const std::vector<std::string>& arguments, Descriptor& ours,
-               const Descriptor& theirs, Pipe& errors)
+  RunningShell(const std::string& program, const std::vector<std::string>& arguments, const Hidden& hidden,
+               Descriptor& ours, const Descriptor& theirs, Pipe& errors)
       : name_(arguments.front()),
         socket_(context_, Protocol(), ours.release()),
         errors_(context_, errors.read.release()),
-        child_(spawn(context_, program, arguments, theirs.get(), theirs.get(), errors.write.get())) {
+        child_(
+            spawn(context_, program, arguments, hidden, {theirs.get(), theirs.get(), errors.write.get()})) {
     child_.async_wait([this](const auto&, int) { ended_ = true; });
   }
   ~RunningShell() override { end(); }
@@ -500,13 +455,8 @@ class RunningShell : public Shell {
 
 }  // namespace
 
-void hide_from_children(const std::string& variable) {
-  const std::lock_guard lock(starts().mutex);
-  starts().hidden.insert(variable);
-}
-
 Result<Ended> run_process(const std::vector<std::string>& arguments, const std::string& input,
-                          Duration timeout) {
+                          Duration timeout, const Hidden& hidden) {
   KILN_TRY_ASSIGN(const std::string program, program_path(arguments.front()));
   Pipe in;
   Pipe out;
@@ -518,7 +468,7 @@ Result<Ended> run_process(const std::vector<std::string>& arguments, const std::
     asio::readable_pipe from_child(context, out.read.release());
     asio::readable_pipe said(context, errors.read.release());
     process::process child =
-        spawn(context, program, arguments, in.read.get(), out.write.get(), errors.write.get());
+        spawn(context, program, arguments, hidden, {in.read.get(), out.write.get(), errors.write.get()});
     in.read.reset();
     out.write.reset();
     errors.write.reset();
@@ -534,7 +484,7 @@ Result<Ended> run_process(const std::vector<std::string>& arguments, const std::
   }
 }
 
-Result<std::unique_ptr<Shell>> Shell::start(const std::vector<std::string>& arguments) {
+Result<std::unique_ptr<Shell>> Shell::start(const std::vector<std::string>& arguments, const Hidden& hidden) {
   KILN_TRY_ASSIGN(const std::string program, program_path(arguments.front()));
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return no_pipe();
@@ -543,7 +493,7 @@ Result<std::unique_ptr<Shell>> Shell::start(const std::vector<std::string>& argu
   Pipe errors;
   if (!open_pipe(errors)) return no_pipe();
   try {
-    return std::make_unique<RunningShell>(program, arguments, ours, theirs, errors);
+    return std::make_unique<RunningShell>(program, arguments, hidden, ours, theirs, errors);
   } catch (const std::exception& error) {
     return cannot_start(arguments.front(), error);
   }

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "transport/child.h"
 
 namespace kiln::transport {
 
@@ -17,15 +18,11 @@ struct Ended {
   std::string errors;
 };
 
-/// From now on no child gets this variable of our environment, as it holds a secret; of those named KILN_…
-/// none ever gets any.
-void hide_from_children(const std::string& variable);
-
 /// Runs a program to its end, in a process group of its own: no shell, `input` on its stdin. timed_out: it
 /// was killed. failed: so it was, as it said more than 128 MiB. not_found: no such program. The caller
 /// ignores SIGPIPE.
 Result<Ended> run_process(const std::vector<std::string>& arguments, const std::string& input,
-                          Duration timeout);
+                          Duration timeout, const Hidden& hidden = {});
 
 /// Why a shell that has just been started has failed: one of its outputs leads elsewhere.
 inline constexpr const char* kHalfHeard = "only one of its shell's outputs comes here";
@@ -42,7 +39,8 @@ inline constexpr const char* kHalfHeard = "only one of its shell's outputs comes
 /// with these last words.
 class Shell {
  public:
-  static Result<std::unique_ptr<Shell>> start(const std::vector<std::string>& arguments);
+  static Result<std::unique_ptr<Shell>> start(const std::vector<std::string>& arguments,
+                                              const Hidden& hidden = {});
   virtual ~Shell() = default;
 
   /// What it says before it runs scripts; waits for that if nobody has yet.

@@ -172,11 +172,11 @@ TEST_F(Process, ends_what_says_something_for_ever) {
 }
 
 TEST_F(Process, gives_a_child_the_environment_without_secrets) {
-  hide_from_children("PASS_OF_AUTHORITY");
+  const Hidden hidden{"PASS_OF_AUTHORITY"};
   for (const char* name : {"PASS_OF_AUTHORITY", "KILN_CA_PASSPHRASE", "PASS_OF_AUTHORITY_NOT"})
     ::setenv(name, "open sesame", 1);
-  const auto ended = run_process({"env"}, "", kLong);
-  const auto kept = (*Shell::start({"sh", "-c", "env; exec sh -s"}))->greeting(kLong);
+  const auto ended = run_process({"env"}, "", kLong, hidden);
+  const auto kept = (*Shell::start({"sh", "-c", "env; exec sh -s"}, hidden))->greeting(kLong);
   for (const char* name : {"PASS_OF_AUTHORITY", "KILN_CA_PASSPHRASE", "PASS_OF_AUTHORITY_NOT"})
     ::unsetenv(name);
   ASSERT_TRUE(ended && kept);

@@ -121,12 +121,12 @@ Result<std::string> pinned_known_hosts(const Target& target, const std::string& 
   if (!target.ssh.jump.empty()) return "/dev/null";
   const std::string port = std::to_string(target.ssh.port);
   KILN_TRY_ASSIGN(const Ended scan, run_process({"ssh-keyscan", "-T", "10", "-p", port, "--", target.address},
-                                                "", Duration{20000}));
+                                                "", Duration{20000}, target.hidden));
   std::string shown;
   for (const std::string& line : split(scan.output, '\n')) {
     if (line.empty() || line.starts_with('#')) continue;
     KILN_TRY_ASSIGN(const Ended print,
-                    run_process({"ssh-keygen", "-l", "-f", "-"}, line + '\n', Duration{5000}));
+                    run_process({"ssh-keygen", "-l", "-f", "-"}, line + '\n', Duration{5000}, target.hidden));
     const std::vector<std::string> words = split(print.output, ' ');  // "256 SHA256:… host (ED25519)"
     if (words.size() < 2) continue;
     shown += (shown.empty() ? "" : ", ") + words[1];

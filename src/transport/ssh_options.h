@@ -7,6 +7,7 @@
 #include "base/seams.h"
 #include "model/id.h"
 #include "model/spec.h"
+#include "transport/child.h"
 
 namespace kiln::transport {
 
@@ -16,6 +17,7 @@ struct Target {
   std::string address;  ///< to connect to
   SshSpec ssh;
   std::string config = {};  ///< ssh_config(5) that is read in place of the user's, or "": see with_files
+  Hidden hidden = {};
 };
 
 /// The target as ssh is to see it, with what that takes in files in `directory`, which is private. Links

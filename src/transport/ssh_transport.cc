@@ -59,7 +59,7 @@ class RealTransport : public Transport {
                 const std::vector<std::string>& places)
       : places_(places), directory_(places), signer_(signer), files_(files), clock_(clock), random_(random) {
     const SecretReference& passphrase = desired.ca.passphrase;
-    if (passphrase.source == SecretReference::Source::environment) hide_from_children(passphrase.value);
+    if (passphrase.source == SecretReference::Source::environment) hidden_.push_back(passphrase.value);
     for (const auto* nodes : {&desired.nodes, &desired.dead})
       for (const auto& [name, node] : *nodes) RealTransport::add(node);
   }
@@ -69,16 +69,16 @@ class RealTransport : public Transport {
   }
 
   void add(const NodeSpec& node) override {
-    std::unique_lock lock(hosts_mutex_);
-    Host& host = hosts_[node.name];
-    lock.unlock();
-    if (host.link) return;
+    const std::lock_guard lock(hosts_mutex_);
+    const auto [place, is_new] = hosts_.try_emplace(node.name);
+    if (!is_new) return;
+    Host& host = place->second;
     host.ssh = node.ssh;
     if (host.ssh.host.empty()) host.ssh.host = node.address;
     const std::string folder = folder_of_next();
-    const Target target{node.name, host.ssh.host, node.ssh};
+    const Target target{.name = node.name, .address = host.ssh.host, .ssh = node.ssh, .hidden = hidden_};
     host.link = folder.empty()   ? make_no_link(Error(ErrorCode::failed, no_folder()))
-                : node.ssh.local ? make_local_link(node.ssh)
+                : node.ssh.local ? make_local_link(node.ssh, hidden_)
                                  : make_ssh_link(target, folder, files_, links_);
   }
 
@@ -247,9 +247,9 @@ class RealTransport : public Transport {
     return facts;
   }
 
-  static std::string why_unreached(const Host& host, const Error& error) {
+  std::string why_unreached(const Host& host, const Error& error) const {
     const bool locked =
-        may_be_locked(error) && !host.ssh.identity_file.empty() && is_locked(host.ssh.identity_file);
+        may_be_locked(error) && !host.ssh.identity_file.empty() && is_locked(host.ssh.identity_file, hidden_);
     return transport::why_unreached(error, host.ssh, locked);
   }
 
@@ -523,6 +523,7 @@ class RealTransport : public Transport {
   }
 
   const std::vector<std::string> places_;
+  Hidden hidden_;
   PrivateDirectory directory_;
   std::atomic<int> folders_{0};
   std::optional<Fence> fence_;

@@ -96,8 +96,7 @@ class Transport {
     return fail(ErrorCode::failed, "no lease can be kept there");
   }
 
-  /// A node that was not among those of the file: from now on it is reached too. Before anybody asks it; not
-  /// while other calls run.
+  /// A node that was not among those of the file: from now on it is reached too. Also while other calls run.
   virtual void add(const NodeSpec& /*node*/) {}
 };
 

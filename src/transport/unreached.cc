@@ -106,13 +106,13 @@ std::string why_unreached(const Error& error, const SshSpec& ssh, bool locked) {
   return said;
 }
 
-bool is_locked(const std::string& identity_file) {
+bool is_locked(const std::string& identity_file, const Hidden& hidden) {
   // Its public half is made from the key itself: with no passphrase, if it has none.
-  const auto opened = run_process({"ssh-keygen", "-y", "-P", "", "-f", identity_file}, "", kPatience);
+  const auto opened = run_process({"ssh-keygen", "-y", "-P", "", "-f", identity_file}, "", kPatience, hidden);
   if (!opened || opened->exit_code == 0 || opened->errors.find("passphrase") == std::string::npos)
     return false;
-  const auto print = run_process({"ssh-keygen", "-l", "-f", identity_file}, "", kPatience);
-  const auto held = run_process({"ssh-add", "-l"}, "", kPatience);
+  const auto print = run_process({"ssh-keygen", "-l", "-f", identity_file}, "", kPatience, hidden);
+  const auto held = run_process({"ssh-add", "-l"}, "", kPatience, hidden);
   const std::vector<std::string> words =
       split(print ? print->output : "", ' ');  // "256 SHA256:… name (ED25519)"
   return !held || words.size() < 2 || held->output.find(words[1]) == std::string::npos;

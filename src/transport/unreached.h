@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "model/spec.h"
+#include "transport/child.h"
 
 namespace kiln::transport {
 
@@ -14,7 +15,7 @@ namespace kiln::transport {
 std::string why_unreached(const Error& error, const SshSpec& ssh, bool locked);
 
 /// Whether ssh had to leave out the key because of its passphrase. Asks ssh-keygen(1) and ssh-add(1).
-bool is_locked(const std::string& identity_file);
+bool is_locked(const std::string& identity_file, const Hidden& hidden = {});
 
 /// The error is one that a locked key has, too.
 bool may_be_locked(const Error& error);
