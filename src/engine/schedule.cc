@@ -8,10 +8,7 @@
 namespace kiln::engine {
 
 Schedule::Schedule(const Plan& plan)
-    : plan_(plan),
-      dependents_(plan.steps.size()),
-      open_needs_(plan.steps.size()),
-      skipped_(plan.steps.size()) {
+    : plan_(plan), dependents_(plan.steps.size()), open_needs_(plan.steps.size()), taken_(plan.steps.size()) {
   std::unordered_map<std::string, std::size_t> places;
   for (std::size_t at = 0; at < plan.steps.size(); ++at) {
     for (const StepNeed& need : plan.steps[at].needs) {
@@ -23,56 +20,54 @@ Schedule::Schedule(const Plan& plan)
     open_needs_[at] = plan.steps[at].needs.size();
     const bool fresh = places.emplace(plan.steps[at].id, at).second;
     KILN_ASSERT(fresh);
-    if (open_needs_[at] == 0) make_ready(at);
+    if (open_needs_[at] == 0) ready_.insert(at);
   }
-}
-
-void Schedule::make_ready(std::size_t step) {
-  const std::string& pool = plan_.steps[step].pool;
-  if (!pool.empty() && busy_pools_.contains(pool))
-    waiting_for_pool_[pool].insert(step);
-  else
-    ready_.insert(step);
 }
 
 std::optional<std::size_t> Schedule::next() {
   while (!ready_.empty()) {
-    const std::size_t step = *ready_.begin();
-    ready_.erase(ready_.begin());
-    const std::string& pool = plan_.steps[step].pool;
-    if (pool.empty()) return step;
-    if (busy_pools_.insert(pool).second) return step;
-    waiting_for_pool_[pool].insert(step);
+    const std::size_t at = ready_.extract(ready_.begin()).value();
+    if (taken_[at]) continue;
+    const Step& step = plan_.steps[at];
+    Pool& pool = pools_[step.pool];
+    if (!step.pool.empty() && pool.running >= step.pool_limits.depth) {
+      pool.waiting.insert(at);
+      continue;
+    }
+    ++pool.running;
+    taken_[at] = true;
+    return at;
   }
   return std::nullopt;
 }
 
 std::vector<Schedule::Skipped> Schedule::end(std::size_t step, bool done) {
-  const std::string& pool = plan_.steps[step].pool;
-  if (!pool.empty()) {
-    busy_pools_.erase(pool);
-    // All of them: the next one of the pool is the first in the order of the plan.
-    ready_.merge(waiting_for_pool_[pool]);
-    waiting_for_pool_.erase(pool);
+  const Step& ended = plan_.steps[step];
+  Pool& pool = pools_[ended.pool];
+  --pool.running;
+  // The next one of the pool is the first in the order of the plan.
+  ready_.merge(pool.waiting);
+  if (done) {
+    for (const std::size_t dependent : dependents_[step])
+      if (--open_needs_[dependent] == 0) ready_.insert(dependent);
+    return {};
   }
-  if (!done) return skip_dependents_of(step);
-  for (const std::size_t dependent : dependents_[step])
-    if (--open_needs_[dependent] == 0 && !skipped_[dependent]) make_ready(dependent);
-  return {};
+  std::vector<std::size_t> kept = dependents_[step];
+  if (const auto& most = ended.pool_limits.max_failed; most && ++pool.failed > *most)
+    for (std::size_t at = 0; at < plan_.steps.size(); ++at)
+      if (plan_.steps[at].pool == ended.pool) kept.push_back(at);
+  return skip(std::move(kept), step);
 }
 
-std::vector<Schedule::Skipped> Schedule::skip_dependents_of(std::size_t failed) {
+std::vector<Schedule::Skipped> Schedule::skip(std::vector<std::size_t> steps, std::size_t because) {
   std::vector<Skipped> skipped;
-  std::vector<std::size_t> ahead{failed};
-  while (!ahead.empty()) {
-    const std::size_t step = ahead.back();
-    ahead.pop_back();
-    for (const std::size_t dependent : dependents_[step]) {
-      if (skipped_[dependent]) continue;
-      skipped_[dependent] = true;
-      skipped.push_back({dependent, failed});
-      ahead.push_back(dependent);
-    }
+  while (!steps.empty()) {
+    const std::size_t step = steps.back();
+    steps.pop_back();
+    if (taken_[step]) continue;
+    taken_[step] = true;
+    skipped.push_back({step, because});
+    steps.insert(steps.end(), dependents_[step].begin(), dependents_[step].end());
   }
   std::ranges::sort(skipped, {}, &Skipped::step);
   return skipped;

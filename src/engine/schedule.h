@@ -21,28 +21,33 @@ class Schedule {
  public:
   explicit Schedule(const Plan& plan);
 
-  /// Takes the first step of the plan that is ready and whose pool is free; it is running from now on.
+  /// Takes the first step of the plan that is ready and whose pool has a place; it is running from now on.
   std::optional<std::size_t> next();
 
   struct Skipped {
     std::size_t step;
     std::size_t because;  ///< the step that failed, perhaps steps away
   };
-  /// Ends a running step and gives its pool back. After a failure: every step that can no longer run.
+  /// Ends a running step and gives its pool back. After a failure: every step that can no longer run, as it
+  /// needs this one or its pool has had too many.
   std::vector<Skipped> end(std::size_t step, bool done);
 
  private:
-  std::vector<Skipped> skip_dependents_of(std::size_t failed);
+  struct Pool {
+    int running = 0;
+    int failed = 0;
+    std::set<std::size_t> waiting;  ///< ready but for a place
+  };
+
+  /// These, unless they have begun, and all that need them.
+  std::vector<Skipped> skip(std::vector<std::size_t> steps, std::size_t because);
 
   const Plan& plan_;
   std::vector<std::vector<std::size_t>> dependents_;
   std::vector<std::size_t> open_needs_;
-  std::vector<bool> skipped_;
-  std::set<std::size_t> ready_;  ///< with no pool, or with one that is free
-  std::map<std::string, std::set<std::size_t>> waiting_for_pool_;
-  std::set<std::string> busy_pools_;
-
-  void make_ready(std::size_t step);
+  std::vector<bool> taken_;  ///< begun or skipped
+  std::set<std::size_t> ready_;
+  std::map<std::string, Pool> pools_;
 };
 
 }  // namespace kiln::engine

@@ -53,5 +53,26 @@ TEST(Schedule, names_the_step_that_failed_for_all_that_can_no_longer_run) {
   EXPECT_EQ(schedule.next(), std::nullopt);
 }
 
+TEST(Schedule, a_pool_runs_as_many_as_it_is_deep_until_too_many_have_failed) {
+  Plan plan;
+  for (const char* id : {"a", "b", "c", "d", "e"}) {
+    Step& step = plan.steps.emplace_back();
+    step.id = id;
+    step.pool = "rollout";
+    step.pool_limits = {.depth = 2, .max_failed = 1};
+  }
+  Schedule schedule(plan);
+  EXPECT_EQ(schedule.next(), 0U);
+  EXPECT_EQ(schedule.next(), 1U);
+  EXPECT_EQ(schedule.next(), std::nullopt);
+  EXPECT_TRUE(schedule.end(0, false).empty());
+  EXPECT_EQ(schedule.next(), 2U);
+  const auto skipped = schedule.end(2, false);
+  ASSERT_EQ(skipped.size(), 2U) << "what runs comes to its end";
+  EXPECT_EQ(skipped.front().step, 3U);
+  schedule.end(1, true);
+  EXPECT_EQ(schedule.next(), std::nullopt);
+}
+
 }  // namespace
 }  // namespace kiln::engine

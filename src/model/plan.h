@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,13 @@ struct StepNeed {
   bool operator==(const StepNeed&) const = default;
 };
 
+/// The same for all steps of a pool.
+struct PoolLimits {
+  int depth = 1;                       ///< so many run at a time
+  std::optional<int> max_failed = {};  ///< once more have failed no other begins; unset: the others go on
+  bool operator==(const PoolLimits&) const = default;
+};
+
 struct Step {
   std::string id;                     ///< unique in the plan: "database/n1/nb:create"
   std::vector<ResourceId> resources;  ///< what it is for: one, or many where rows are written in batches
@@ -44,7 +52,8 @@ struct Step {
   std::vector<Action> actions;    ///< may be empty: then it only waits
   std::vector<Gate> gates;        ///< waited for in order after the actions
   std::vector<StepNeed> needs;    ///< sorted by step
-  std::string pool;               ///< steps of one pool run one at a time; "" = no limit
+  std::string pool;               ///< steps of one pool take turns; "" = no limit
+  PoolLimits pool_limits = {};
   Risk risk = Risk::none;
   bool irreversible = false;
   Duration deadline{120000};  ///< for each action

@@ -116,6 +116,8 @@ Canonical& Canonical::add(const Step& step) {
   add(step.id).add(step.host).add(step.title).add_all(step.guards);
   add_all(step.actions).add_all(step.gates);
   for (const StepNeed& need : step.needs) add(need.step).add(need.reason);
+  if (step.pool_limits != PoolLimits{})
+    add(step.pool_limits.depth).add(step.pool_limits.max_failed.value_or(-1));
   return add(step.pool).add(step.deadline.count()).add(step.risk).add(step.irreversible);
 }
 

@@ -97,7 +97,10 @@ std::string step_explained(const Plan& plan, const std::string& id) {
   text += entry("risk", fmt::format("{}{}", to_string(step.risk), step.irreversible ? ", irreversible" : ""));
   text += causes_of(plan, step);
   for (const StepNeed& need : step.needs) text += entry("after", need.step + ": " + need.reason);
-  if (!step.pool.empty()) text += entry("alone in", step.pool + ": one step of it at a time");
+  if (step.pool_limits.depth > 1)
+    text += entry("in", step.pool + ": " + std::to_string(step.pool_limits.depth) + " steps of it at a time");
+  else if (!step.pool.empty())
+    text += entry("alone in", step.pool + ": one step of it at a time");
   for (const Gate& guard : step.guards) text += entry("only if", describe(guard.condition));
   for (const Action& action : step.actions) text += entry("does", describe(action));
   for (const Gate& gate : step.gates)

@@ -88,19 +88,22 @@ json to_json(const Step& step) {
   for (const Gate& gate : step.gates) gates.push_back(gate_json(gate));
   json needs = json::array();
   for (const StepNeed& need : step.needs) needs.push_back({{"step", need.step}, {"reason", need.reason}});
-  return {{"id", step.id},
-          {"resources", std::move(resources)},
-          {"host", step.host},
-          {"title", step.title},
-          {"why", step.why},
-          {"guards", std::move(guards)},
-          {"actions", std::move(actions)},
-          {"gates", std::move(gates)},
-          {"needs", std::move(needs)},
-          {"pool", step.pool},
-          {"risk", to_string(step.risk)},
-          {"irreversible", step.irreversible},
-          {"deadline_ms", step.deadline.count()}};
+  json object{{"id", step.id},
+              {"resources", std::move(resources)},
+              {"host", step.host},
+              {"title", step.title},
+              {"why", step.why},
+              {"guards", std::move(guards)},
+              {"actions", std::move(actions)},
+              {"gates", std::move(gates)},
+              {"needs", std::move(needs)},
+              {"pool", step.pool},
+              {"risk", to_string(step.risk)},
+              {"irreversible", step.irreversible},
+              {"deadline_ms", step.deadline.count()}};
+  if (step.pool_limits.depth > 1) object["pool_depth"] = step.pool_limits.depth;
+  if (step.pool_limits.max_failed) object["pool_max_failed"] = *step.pool_limits.max_failed;
+  return object;
 }
 
 json frame_json(const Plan& plan, const Answers& answers) {

@@ -18,7 +18,7 @@ struct Group {
   std::size_t wave = 0;
   std::string title;
   std::vector<std::string> reasons;
-  bool one_at_a_time = false;
+  int at_a_time = 0;  ///< where that is fewer than all
   std::vector<HostName> hosts;
 };
 
@@ -47,7 +47,7 @@ std::vector<Group> groups_of(const Plan& plan) {
     Group group{wave[i],
                 one_line(step.title) + (tags.empty() ? "" : ' ' + tags),
                 reasons_of(step, wave[i], wave_of),
-                false,
+                0,
                 {}};
     std::vector<std::string> sorted = group.reasons;
     std::ranges::sort(sorted);
@@ -56,7 +56,8 @@ std::vector<Group> groups_of(const Plan& plan) {
     const auto [at, fresh] = known.try_emplace({wave[i], key}, groups.size());
     if (fresh) groups.push_back(std::move(group));
     Group& same = groups[at->second];
-    same.one_at_a_time = !fresh && !step.pool.empty();
+    if (!step.pool.empty() && std::ssize(same.hosts) >= step.pool_limits.depth)
+      same.at_a_time = step.pool_limits.depth;
     same.hosts.push_back(step.host);
   }
   // By wave, and in a wave what has the same reasons together, in the order of the plan.
@@ -160,7 +161,9 @@ std::string waves_text(const Plan& plan, const Style& style) {
           group.reasons.empty() ? "at once" : "because " + one_line(join(group.reasons, "; "));
       text += hanging(fmt::format("  {:>3}  ", number), after + ':', style, Tone::dim);
     }
-    const std::string title = group.title + (group.one_at_a_time ? ", one at a time" : "");
+    std::string title = group.title;
+    if (group.at_a_time > 0)
+      title += group.at_a_time == 1 ? ", one at a time" : fmt::format(", {} at a time", group.at_a_time);
     text += hanging(fmt::format("         {}  ", pad(hosts_text(group, style), hosts)), title, style);
     last = &group;
   }

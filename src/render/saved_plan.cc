@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -85,6 +86,8 @@ Step read_step(const Fields& fields) {
   for (const Fields& need : fields.at("needs").items())
     step.needs.push_back({need.at("step").text(), need.at("reason").text()});
   step.pool = fields.at("pool").text();
+  if (fields.has("pool_depth")) step.pool_limits.depth = std::max(1, fields.at("pool_depth").number());
+  if (fields.has("pool_max_failed")) step.pool_limits.max_failed = fields.at("pool_max_failed").number();
   step.risk = fields.at("risk").word<Risk>({Risk::none, Risk::control_plane, Risk::data_plane, Risk::quorum});
   step.irreversible = fields.at("irreversible").flag();
   step.deadline = Duration{fields.at("deadline_ms").number()};
