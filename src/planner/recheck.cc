@@ -10,6 +10,7 @@
 #include "planner/covers.h"
 #include "planner/fingerprint.h"
 #include "planner/planner.h"
+#include "resources/ids.h"
 #include "resources/resources.h"
 
 namespace kiln::planner {
@@ -72,6 +73,8 @@ class Judge {
     if (found == now_.end()) {
       // What was only needed until the databases are there that this very plan has made.
       if (planned.verb == Verb::remove || before_by_id_.contains(planned.id)) return {};
+      // A barrier goes once all have passed it.
+      if (planned.id == resources::trust_id(kCluster)) return {};
       return {{stale(planned, "whether it is wanted", "wanted", "no longer wanted")}, false};
     }
     const Change& now = found->second;

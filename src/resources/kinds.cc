@@ -64,7 +64,8 @@ std::vector<Kind> kinds_by_hand() {
        .make = make_authority},
       {.name = "trust",
        .ids = "trust/NODE",
-       .what = "What the daemons of a node trust.",
+       .what = "What the daemons of a node trust; `trust/cluster` stands for all of them while the authority "
+               "is replaced.",
        .from = "`[ca]`",
        .holds = "`/etc/kiln/pki/ca.pem`.",
        .make = make_trust,

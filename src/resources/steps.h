@@ -27,8 +27,6 @@ inline Step make_step(const Change& change, const std::string& suffix, std::stri
 /// where it can be, so that a plan shows one line for all of them.
 std::string wait_title(const Condition& condition);
 
-/// Adds the step unless it has nothing to do. One that only waits says so, whatever its title was, and puts
-/// nothing at risk.
 /// A step alone, without a copy of what it writes.
 inline std::vector<Step> only(Step step) {
   std::vector<Step> steps;
@@ -36,6 +34,8 @@ inline std::vector<Step> only(Step step) {
   return steps;
 }
 
+/// Adds the step unless it has nothing to do. One that only waits says so, whatever its title was, and puts
+/// nothing at risk.
 inline void add_step(std::vector<Step>& steps, Step step) {
   if (step.actions.empty() && step.gates.empty()) return;
   if (step.actions.empty()) {

@@ -33,6 +33,7 @@ struct KnownAuthority {
   bool unknown_to_some = false;
 
   bool rotates() const { return replaces || !also.empty(); }
+  bool is_new_to_some() const { return rotates() || unknown_to_some; }
   /// The one that issues; not_found where there is none.
   Result<pki::Certificate> certificate() const;
 };

@@ -120,7 +120,8 @@ TEST_F(NewAuthority, is_trusted_beside_the_old_one_before_anybody_has_a_certific
   const std::vector<Step> steps = bench_.planned(trust_id("n2"));
   EXPECT_EQ(steps.front().risk, Risk::quorum);
   EXPECT_EQ(std::get<WriteTrust>(steps.front().actions.front()).also, edge_);
-  const std::vector<Need> needs = bench_.made(certificate_id("n1", kControllerName)).needs();
+  const std::vector<Need> needs = bench_.made(trust_id(kCluster)).needs();
+  EXPECT_TRUE(bench_.needs(certificate_id("n1", kNorthdName)).contains("trust/cluster\n"));
   for (const char* node : {"n1", "n2", "n3"})
     EXPECT_TRUE(std::ranges::any_of(needs, [&](const Need& need) { return need.resource == trust_id(node); }))
         << node;

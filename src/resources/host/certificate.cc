@@ -51,12 +51,7 @@ class CertificateResource : public Resource {
         shape_(shape_of(context, node, daemon)),
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(context.authority),
-        reissued_(context.desired.reissued) {
-    if (!authority_->rotates() && !authority_->unknown_to_some) return;
-    // Whoever it is shown to has to know its authority.
-    for (const NodeSpec* other : context.desired.nodes_in_file_order())
-      if (other->stays() && other->name != node.name) trusts_first_.push_back(trust_id(other->name));
-  }
+        reissued_(context.desired.reissued) {}
 
   std::vector<Probe> probes() const override {
     return {authority_look_,
@@ -78,8 +73,9 @@ class CertificateResource : public Resource {
         {packages_id(host()), "openssl makes the key"},
         {authority_id(cluster_), "it signs the certificate"},
         {trust_id(host()), "a daemon loads what it trusts together with its certificate"}};
-    for (const ResourceId& trust : trusts_first_)
-      needs.push_back({trust, "everybody trusts the new authority"});
+    // Whoever it is shown to has to know its authority.
+    if (authority_->is_new_to_some())
+      needs.push_back({trust_id(kCluster), "everybody trusts the new authority"});
     return needs;
   }
 
@@ -143,7 +139,6 @@ class CertificateResource : public Resource {
   Probe authority_look_;
   std::shared_ptr<const KnownAuthority> authority_;
   std::set<std::string> reissued_;
-  std::vector<ResourceId> trusts_first_;
 };
 
 /// Of a daemon that the node no longer has: nothing that can be used stays behind.

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "pki/certificate.h"
+#include "resources/barrier.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/kinds.h"
@@ -163,11 +164,14 @@ void make_authority(const Context& context, Resources& resources) {
 }
 
 void make_trust(const Context& context, Resources& resources) {
+  std::vector<const Resource*> all;
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
     if (node->stays())
-      resources.push_back(std::make_unique<Trust>(context, *node));
+      all.push_back(resources.emplace_back(std::make_unique<Trust>(context, *node)).get());
     else if (!context.facts.absent(node->name, FileLook{kTrustPath}))
       resources.push_back(std::make_unique<UnwantedTrust>(*node));
+  if (context.authority->is_new_to_some())
+    resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority", std::move(all)));
 }
 
 }  // namespace kiln::resources
