@@ -11,6 +11,7 @@ include(KilnPrecompiled)
 include(KilnUnity)
 include(KilnLayer)
 include(KilnShell)
+include(KilnPage)
 include(KilnDependencies)
 
 if(KILN_TESTS)

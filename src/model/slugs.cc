@@ -2,13 +2,42 @@
 
 #include <algorithm>
 
+#include "base/text.h"
+#include "model/messages_page.h"
+
 namespace kiln {
 namespace {
 
+/// What stands before `mark`, or all; the text goes on behind that.
+std::string_view take_until(std::string_view& text, std::string_view mark) {
+  const std::string_view before = text.substr(0, text.find(mark));
+  text.remove_prefix(std::min(text.size(), before.size() + mark.size()));
+  return before;
+}
+
+std::string unwrapped(std::string_view paragraph) {
+  return join(split(trim(paragraph), '\n'), " ");
+}
+
+/// The slug; "An error, found by `kiln plan`." and the cause; the example in a fence; what to do.
+SlugPage read_page(std::string_view section) {
+  SlugPage page;
+  page.slug = take_until(section, "\n\n");
+  const std::string_view sort = take_until(section, ".");
+  if (sort.contains("warning")) page.severity = Severity::warning;
+  if (sort.contains("kiln plan")) page.origin = SlugOrigin::hosts;
+  page.cause = unwrapped(take_until(section, "```\n"));
+  page.example = take_until(section, "```\n\nWhat to do:");
+  page.fix = unwrapped(section);
+  return page;
+}
+
 std::vector<SlugPage> all_pages() {
+  constexpr std::string_view kHeading = "\n## ";
+  std::string_view text = page::messages;
+  take_until(text, kHeading);
   std::vector<SlugPage> pages;
-  for (const auto& part : {slugs_of_text(), slugs_of_nodes(), slugs_of_ports(), slugs_of_hosts()})
-    pages.insert(pages.end(), part.begin(), part.end());
+  while (!text.empty()) pages.push_back(read_page(take_until(text, kHeading)));
   std::ranges::sort(pages, {}, &SlugPage::slug);
   return pages;
 }

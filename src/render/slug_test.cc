@@ -1,10 +1,5 @@
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
-#include <iterator>
-
 #include "base/text.h"
 #include "config/load.h"
 #include "render/golden_for_test.h"
@@ -86,18 +81,6 @@ TEST(Slugs, a_page_as_explain_shows_it) {
   for (const char* slug : {"unknown-key", "ping-between-networks", "too-little-disk"})
     text += slug_text(*find_slug(slug), Style{}) + "----\n";
   expect_golden("cli/explain-slug/stdout", text);
-}
-
-TEST(Slugs, docs_are_made_from_the_table) {
-  const std::filesystem::path path = std::filesystem::path(KILN_SOURCE_DIR) / "docs/reference/messages.md";
-  std::ifstream file(path, std::ios::binary);
-  const std::string written{std::istreambuf_iterator<char>(file), {}};
-  const std::string made = messages_reference();
-  if (written != made && std::getenv("KILN_ACCEPT")) {
-    std::ofstream(path, std::ios::binary) << made;
-    GTEST_SKIP() << "accepted " << path;
-  }
-  EXPECT_EQ(written, made) << "KILN_ACCEPT=1 writes " << path;
 }
 
 }  // namespace kiln::render::slug_test

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""slugs.py [ROOT]: every slug that the code gives a finding has a page in src/model/slugs_of_*.cc, and every page a finding.
+"""slugs.py [ROOT]: every slug that the code gives a finding has a page in docs/reference/messages.md, and every page a finding.
 
 A slug is the literal that names a finding where one is made: in the first arguments of error(), warning(), refuse(),
 report_twice() and bad_value(), and of members called `slug`. Prints file:line: what, and exits with 1 if there was
@@ -54,15 +54,14 @@ def emitted(root):
 
 
 def pages(root):
-    table = "".join(path.read_text() for path in (root / "src/model").glob("slugs_of_*.cc"))
-    return set(re.findall(r'\{\.slug = "([^"]+)"', table))
+    return set(re.findall(r"^## (.+)", (root / "docs/reference/messages.md").read_text(), re.M))
 
 
 def check(root):
     known, made = pages(root), emitted(root)
-    problems = [f"{place}: `{slug}` has no page in src/model/slugs_of_*.cc" for slug, place in made if slug not in known]
+    problems = [f"{place}: `{slug}` has no page in docs/reference/messages.md" for slug, place in made if slug not in known]
     unused = known - {slug for slug, _ in made}
-    return problems + [f"src/model: no finding is made with the page `{slug}`" for slug in sorted(unused)]
+    return problems + [f"docs/reference/messages.md: no finding is made with the page `{slug}`" for slug in sorted(unused)]
 
 
 PLANTED = ['diags.error("not-there", span, "a");', 'diags\n  .warning("not-there", {}, "b");',
@@ -76,7 +75,7 @@ def self_test():
         with tempfile.TemporaryDirectory() as folder:
             root = pathlib.Path(folder)
             for name, text in (("src/config/a.cc", planted + '\nerror("is-there", here("no-slug"), "x");\n'),
-                               ("src/model/slugs_of_a.cc", '{.slug = "is-there"},\n{.slug = "unused-page"}')):
+                               ("docs/reference/messages.md", "## is-there\n## unused-page\n")):
                 (root / name).parent.mkdir(parents=True, exist_ok=True)
                 (root / name).write_text(text)
             problems = check(root)
