@@ -69,6 +69,8 @@ const std::vector<ExitMeaning>& exit_meanings() {
        "asked"},
       {6, "another run holds the lease: nothing was changed"},
       {7, "partly applied, put off or interrupted; a new run continues"},
+      {8, "a step that could cut its host off failed, and the host has taken it back"},
+      {9, "such a step failed, and the host is not known to be as before"},
       {10, "nothing would change on the hosts that answer, and not all did (only with --detailed-exitcode)"},
       {64, "usage"},
   };

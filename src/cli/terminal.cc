@@ -34,6 +34,10 @@ ExitCode exit_code_of(engine::Ending ending) {
       return ExitCode::lease_held;
     case engine::Ending::partly:
       return ExitCode::partly;
+    case engine::Ending::rolled_back:
+      return ExitCode::rolled_back;
+    case engine::Ending::roll_back_failed:
+      return ExitCode::roll_back_failed;
   }
   return ExitCode::failed;
 }

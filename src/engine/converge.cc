@@ -92,6 +92,14 @@ bool leads_on(const Planned& planned) {
          });
 }
 
+/// A failure is told by the report; what was put off makes it no better, and no step that failed waits.
+Ending ending_of_round(const Plan& plan, const Report& report) {
+  if (plan.deferred() == 0 || report.taken_back() != TakenBack::no) return ending_of(report);
+  if (refused_change(plan)) return Ending::refused;
+  const bool all_went = all_done(report.steps) && !report.interrupted;
+  return all_went && waits_for_members(plan) ? Ending::waits : Ending::partly;
+}
+
 }  // namespace
 
 std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& session, Observer& observer) {
@@ -114,6 +122,8 @@ std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& sessio
 }
 
 Ending ending_of(const Report& report) {
+  if (report.taken_back() == TakenBack::yes) return Ending::rolled_back;
+  if (report.taken_back() == TakenBack::failed) return Ending::roll_back_failed;
   const bool complete = all_done(report.steps) && report.remaining.empty();
   if (report.interrupted || (!complete && report.mutations > 0)) return Ending::partly;
   return complete && all_done(report.checks) ? Ending::done : Ending::failed;
@@ -178,12 +188,7 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
                                            : "more is to do now; looking again");
       continue;
     }
-    // A failure is told by the report; what was put off makes it no better, and no step that failed waits.
-    const bool all_went = all_done(run.report->steps) && !run.report->interrupted;
-    run.ending = plan.deferred() == 0                  ? ending_of(*run.report)
-                 : refused_change(plan) != nullptr     ? Ending::refused
-                 : all_went && waits_for_members(plan) ? Ending::waits
-                                                       : Ending::partly;
+    run.ending = ending_of_round(plan, *run.report);
     run.plan = std::move(planned->plan);
     return run;
   }

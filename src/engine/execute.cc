@@ -74,6 +74,7 @@ class Execution {
     StepReport& line = report_.steps[at];
     line.took = performed.took;
     line.text = performed.error;
+    line.taken_back = performed.taken_back;
     const bool done = performed.error.empty();
     line.status = done ? StepStatus::done : StepStatus::failed;
     if (done)

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "engine/converge.h"
 #include "engine/fakes_for_test.h"
 
 namespace kiln::engine::execute_test {
@@ -62,6 +63,32 @@ TEST(Execute, a_failed_step_stops_what_needs_it_and_nothing_else) {
             "b failed");
   EXPECT_FALSE(report.interrupted);
   EXPECT_EQ(report.mutations, 3U);
+}
+
+/// Its change cuts the host off; `back` is what the host says once it is reached again.
+Report run_cut_off(Bench& bench, const Result<transport::Outcome>& back) {
+  Step step = step_of("a");
+  step.actions = {ArmGuard{}, RemoveFile{"/a"}, DisarmGuard{}};
+  bench.transport.on_act = [&](const HostName&, const Action& action) -> Result<transport::Outcome> {
+    if (std::holds_alternative<ArmGuard>(action)) return transport::Outcome{};
+    return bench.time.monotonic() < Duration{30000} ? fail(ErrorCode::unreachable, "no route") : back;
+  };
+  return run(plan_of({step}), bench);
+}
+
+TEST(Execute, what_cuts_its_host_off_is_sent_once_and_its_guard_is_waited_for) {
+  Bench bench;
+  const Report report = run_cut_off(bench, transport::Outcome{});
+  EXPECT_EQ(summary(report), "a failed: remove /a: no route; n1 has taken the step back, and answers");
+  EXPECT_EQ(ending_of(report), Ending::rolled_back);
+  EXPECT_EQ(std::ranges::count(bench.transport.acted, "n1: remove /a"), 1);
+}
+
+TEST(Execute, a_host_that_stays_away_or_cannot_restore_has_taken_nothing_back) {
+  for (const ErrorCode code : {ErrorCode::unreachable, ErrorCode::failed}) {
+    Bench bench;
+    EXPECT_EQ(ending_of(run_cut_off(bench, fail(code, "no"))), Ending::roll_back_failed);
+  }
 }
 
 // OVSDB's role-based access control, say: the same words would come back.

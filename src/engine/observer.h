@@ -33,7 +33,9 @@ enum class Ending {
   stale,    ///< what the plan rests on changed before it began
   held,     ///< another run holds the lease
   waits,    ///< an upgrade goes on later: every member reports first, or some run the new release for a while
-  partly    ///< partly applied, put off or interrupted; a run after it continues
+  partly,   ///< partly applied, put off or interrupted; a run after it continues
+  rolled_back,      ///< a step failed, and its host has taken it back
+  roll_back_failed  ///< or has not, or does not say
 };
 
 /// Why nothing of a plan is done.

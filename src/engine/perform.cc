@@ -20,6 +20,9 @@ constexpr Duration kLeaderAnswers{10000};
 /// An election takes a few of its timers.
 constexpr Duration kLongestSearch{60000};
 
+/// After its guard's time a host has so long to answer again.
+constexpr Duration kComesBack{60000};
+
 bool no_answer(const Error& error) {
   return error.code() == ErrorCode::unreachable || error.code() == ErrorCode::timed_out;
 }
@@ -96,10 +99,23 @@ Result<transport::Outcome> act_on_cluster(const Step& step, const Action& action
   }
 }
 
-Result<> act(const Step& step, const Action& action, const Means& means) {
+/// Not again, and not after the guard's time: it would change what has been put back, with nobody to guard
+/// it.
+Result<transport::Outcome> act_armed(const Step& step, const Action& action, Duration end,
+                                     const Means& means) {
+  const Duration left = end - means.clock.monotonic();
+  if (left <= Duration{0}) return fail(ErrorCode::timed_out, "the guard's time is up");
+  return try_once(step, step.host, action, left, means);
+}
+
+/// `begun`: when the step's first action was.
+Result<> act(const Step& step, const Action& action, Duration begun, const Means& means) {
   const Duration start = means.clock.monotonic();
+  const ArmGuard* const armed = step.armed();
   Result<transport::Outcome> outcome =
-      step.host == kCluster ? act_on_cluster(step, action, means) : act_on_host(step, action, means);
+      armed                   ? act_armed(step, action, begun + std::chrono::seconds(armed->within_s), means)
+      : step.host == kCluster ? act_on_cluster(step, action, means)
+                              : act_on_host(step, action, means);
   if (!outcome) return fail(std::move(outcome).error(), describe(action));
   means.announcer.say(step.host, ActionDone{.step = step.id,
                                             .action = describe(action),
@@ -110,7 +126,8 @@ Result<> act(const Step& step, const Action& action, const Means& means) {
 
 Result<> act_and_wait(const Step& step, const Means& means) {
   KILN_TRY(wait_for_guards(step, means));
-  for (const Action& action : step.actions) KILN_TRY(act(step, action, means));
+  const Duration begun = means.clock.monotonic();
+  for (const Action& action : step.actions) KILN_TRY(act(step, action, begun, means));
   for (const Gate& gate : step.gates) {
     const Result<std::string> seen = wait_for(gate, step.id, means);
     if (!seen)
@@ -119,12 +136,29 @@ Result<> act_and_wait(const Step& step, const Means& means) {
   return {};
 }
 
+/// At once where the host answers; else its guard does it, and is waited for.
+void take_back(const Step& step, Performed& performed, const Means& means) {
+  const Duration end = means.clock.monotonic() + std::chrono::seconds(step.armed()->within_s) + kComesBack;
+  Result<transport::Outcome> back = try_once(step, step.host, RollBack{}, kComesBack, means);
+  while (!back && no_answer(back.error()) && !means.interrupted && means.clock.monotonic() < end) {
+    pause(kSearchAgain, means);
+    back = try_once(step, step.host, RollBack{}, kComesBack, means);
+  }
+  if (back && !back->changed) return;  // it was not armed yet, or no longer
+  performed.taken_back = back ? TakenBack::yes : TakenBack::failed;
+  performed.error += back ? "; " + step.host + " has taken the step back, and answers"
+                          : "; " + step.host + " is not known to be as before: " + back.error().text();
+}
+
 }  // namespace
 
 Performed perform(const Step& step, const Means& means) {
   const Duration start = means.clock.monotonic();
   const Result<> done = act_and_wait(step, means);
-  return {done ? "" : done.error().text(), means.clock.monotonic() - start};
+  Performed performed{.error = done ? "" : done.error().text()};
+  if (!done && step.armed()) take_back(step, performed, means);
+  performed.took = means.clock.monotonic() - start;
+  return performed;
 }
 
 }  // namespace kiln::engine

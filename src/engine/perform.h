@@ -1,6 +1,7 @@
 #pragma once
 
 #include "engine/means.h"
+#include "model/event.h"
 #include "model/plan.h"
 
 namespace kiln::engine {
@@ -9,10 +10,11 @@ namespace kiln::engine {
 struct Performed {
   std::string error;  ///< empty: it is done
   Duration took{};
+  TakenBack taken_back = TakenBack::no;
 };
 
 /// Waits for the step's guards, carries out its actions in order, then waits for its gates in order. The
-/// first error ends it.
+/// first error ends it; one that is armed is taken back then.
 Performed perform(const Step& step, const Means& means);
 
 }  // namespace kiln::engine

@@ -59,6 +59,11 @@ std::string describe(const Action& action) {
       return "create " + std::string(schema_name(act.database)) + " at " + act.local_address +
              ", with the rows of the standalone database there";
     }
+    std::string operator()(const ArmGuard& act) const {
+      return "arm a guard that takes this step back after " + std::to_string(act.within_s) + " s";
+    }
+    std::string operator()(const DisarmGuard&) const { return "disarm the guard, over a new connection"; }
+    std::string operator()(const RollBack&) const { return "have the guard take the step back"; }
     std::string operator()(const RemoveKept&) const { return "remove what was put aside of the databases"; }
     std::string operator()(const JoinDatabase& act) const {
       return "join " + std::string(schema_name(act.database)) + " as " + act.local_address;

@@ -257,6 +257,40 @@ struct RemoveAddress {
   }
   bool operator==(const RemoveAddress&) const = default;
 };
+/// The first action of a step that could cut its host off. The host keeps how these things are, and unless
+/// DisarmGuard comes within the time, or at its next boot, puts them back by itself.
+///
+///     ArmGuard ──▶ armed ──DisarmGuard──▶ gone
+///                    └──time, boot or RollBack──▶ restored, or failed ──RollBack──▶ gone
+struct ArmGuard {
+  static constexpr const char* kType = "arm-guard";
+  std::string unit;
+  std::vector<std::string> files;
+  std::vector<std::string> links;
+  int within_s = 30;
+  static void fields(auto& visit, auto& it) {
+    visit({"unit", "whether it runs, and starts at boot; it is restarted with the files of before"}, it.unit);
+    visit({"files"}, it.files);
+    visit({"links", "their addresses"}, it.links);
+    visit({"within_s"}, it.within_s);
+  }
+  bool operator==(const ArmGuard&) const = default;
+};
+/// Over a new connection, which proves that the host takes one. It fails where the guard has been quicker.
+struct DisarmGuard {
+  static constexpr const char* kType = "disarm-guard";
+  static void fields(auto& /*visit*/, auto& /*it*/) {}
+  bool operator==(const DisarmGuard&) const = default;
+};
+/// The guard puts back what it keeps, and goes; fails with why it could not. Whoever carries
+/// out a step with ArmGuard sends it when that fails. Nothing changes where there is no guard.
+struct RollBack {
+  static constexpr const char* kType = "roll-back";
+  static void fields(auto& /*visit*/, auto& /*it*/) {}
+  bool operator==(const RollBack&) const = default;
+};
+/// A line with the guard's state, while there is one.
+inline constexpr const char* kGuardPath = "/var/lib/kiln/guard/state";
 /// What kiln has put aside on a node: the folders kiln-left-* and kiln-recover-* beside the databases.
 struct RemoveKept {
   static constexpr const char* kType = "remove-kept";
@@ -286,11 +320,11 @@ struct Appctl {
   bool operator==(const Appctl&) const = default;
 };
 
-using Action =
-    std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
-                 WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
-                 RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
-                 AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages>;
+using Action = std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
+                            WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl,
+                            LeaveDatabase, RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase,
+                            HandOver, Reboot, AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase,
+                            CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

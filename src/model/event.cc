@@ -26,4 +26,10 @@ bool Report::succeeded() const {
   return !interrupted && remaining.empty() && all_done(steps) && all_done(checks);
 }
 
+TakenBack Report::taken_back() const {
+  TakenBack worst = TakenBack::no;
+  for (const StepReport& step : steps) worst = std::max(worst, step.taken_back);
+  return worst;
+}
+
 }  // namespace kiln

@@ -72,6 +72,9 @@ class Events {
 enum class StepStatus { done, failed, skipped, not_started };
 std::string_view to_string(StepStatus status);
 
+/// What the guard of a step that failed has made of it; worst last.
+enum class TakenBack { no, yes, failed };
+
 struct StepReport {
   std::string step;
   HostName host;
@@ -79,6 +82,7 @@ struct StepReport {
   StepStatus status = StepStatus::not_started;
   std::string text;  ///< the error, or why it was skipped
   Duration took{};
+  TakenBack taken_back = TakenBack::no;
 };
 
 bool all_done(const std::vector<StepReport>& steps);
@@ -102,6 +106,7 @@ struct Report {
   Duration waited_for_hosts{};  ///< of `took`: time in looks, actions and gates
 
   bool succeeded() const;
+  TakenBack taken_back() const;  ///< the worst of its steps
 };
 
 }  // namespace kiln

@@ -64,7 +64,8 @@ struct HostSeen {
   std::string machine_id;
   std::string kernel_datapath;  ///< its module openvswitch: "loaded", "loadable", "missing", "" = not known
   std::vector<LinkSeen> links;
-  std::string ssh_address;  ///< the host's end of kiln's SSH connection; "" when local
+  std::string ssh_address;    ///< the host's end of kiln's SSH connection; "" when local
+  std::string ssh_peer = {};  ///< its other end, as the host sees it
   bool operator==(const HostSeen&) const = default;
 
   const LinkSeen* find_link(const std::string& name) const;

@@ -58,6 +58,11 @@ struct Step {
   bool irreversible = false;
   Duration deadline{120000};  ///< for each action
   bool operator==(const Step&) const = default;
+
+  /// Null unless its host takes it back by itself where it fails.
+  const ArmGuard* armed() const {
+    return actions.empty() ? nullptr : std::get_if<ArmGuard>(&actions.front());
+  }
 };
 
 /// Everything that plan shows and apply does.

@@ -122,6 +122,11 @@ std::string last_sentence(const Report& report) {
   const std::size_t done = count(report.steps, StepStatus::done);
   if (done < report.steps.size()) {
     if (report.mutations == 0) return "nothing was changed";
+    if (report.taken_back() == TakenBack::yes)
+      return "what failed was taken back: see why before you run it again";
+    if (report.taken_back() == TakenBack::failed)
+      return "what failed may not have been taken back: see `journalctl -u kiln-guard` at that host's "
+             "console";
     const std::string again = "run it again to continue";
     if (done == 0) return "no step is complete, but hosts were changed; " + again;
     return in_place(report.steps) + "; " + again;

@@ -21,6 +21,9 @@ Uuid row_uuid(const std::string& mark) {
 ResourceId mark_id(const std::string& node) {
   return {kMarkKind, node};
 }
+ResourceId guard_id(const std::string& node) {
+  return {"guard", node};
+}
 ResourceId packages_id(const std::string& node) {
   return {"packages", node};
 }

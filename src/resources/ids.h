@@ -15,6 +15,7 @@ Uuid row_uuid(const std::string& mark);
 
 /// Names of resources, spelt once.
 ResourceId mark_id(const std::string& node);
+ResourceId guard_id(const std::string& node);
 ResourceId packages_id(const std::string& node);
 ResourceId package_files_id(const std::string& node);
 ResourceId openvswitch_package_id(const std::string& node);

@@ -12,6 +12,7 @@ struct Context;
 
 /// Kind::make of each.
 void make_marks(const Context& context, Resources& resources);
+void make_guards(const Context& context, Resources& resources);
 void make_packages(const Context& context, Resources& resources);
 void make_package_files(const Context& context, Resources& resources);
 void make_openvswitch_packages(const Context& context, Resources& resources);

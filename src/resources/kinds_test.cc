@@ -194,6 +194,7 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.see(bench.desired.nodes.begin()->first, DatabaseLook{Database::northbound}, served);
   // Of one central nobody tries the ports: a listener was left.
   bench.see(bench.desired.nodes.begin()->first, FileLook{unit_path(kReachUnit)}, file(""));
+  bench.see(bench.desired.nodes.begin()->first, FileLook{kGuardPath}, file("armed\n"));
   for (const RowKind* kind : catalog::row_kinds())
     bench.desired.row(*kind, kind->parent ? "of-a-test/of-a-test" : "of-a-test");
   for (const Kind& kind : kinds()) {

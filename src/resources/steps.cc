@@ -1,5 +1,7 @@
 #include "resources/steps.h"
 
+#include "resources/ids.h"
+
 namespace kiln::resources {
 namespace {
 
@@ -25,6 +27,13 @@ struct Awaited {
 
 std::string wait_title(const Condition& condition) {
   return "wait until " + std::visit(Awaited{}, condition);
+}
+
+void arm(Step& step, ArmGuard guard) {
+  step.title += ", taken back if it cuts the host off";
+  step.pool = guard_id(step.host).text();  // a host has one
+  step.actions.insert(step.actions.begin(), std::move(guard));
+  step.actions.emplace_back(DisarmGuard{});
 }
 
 }  // namespace kiln::resources

@@ -45,6 +45,9 @@ inline void add_step(std::vector<Step>& steps, Step step) {
   steps.push_back(std::move(step));
 }
 
+/// The host takes the step back unless it is still reached after it. Its resource needs guard_id().
+void arm(Step& step, ArmGuard guard);
+
 inline void append(std::vector<Action>& actions, std::vector<Action> more) {
   for (Action& action : more) actions.push_back(std::move(action));
 }

@@ -98,6 +98,13 @@ struct Body {
   std::string operator()(const IndexPackages& act) const {
     return std::string(shell::index_packages) + "index_packages" + quote_words({act.folder});
   }
+  std::string operator()(const ArmGuard& act) const {
+    return std::string(shell::guard) + "arm_guard" +
+           quote_words({shell::guard, std::to_string(act.within_s), act.unit}) + quote_words(act.files) +
+           " --" + quote_words(act.links);
+  }
+  std::string operator()(const DisarmGuard&) const { return std::string(shell::guard) + "disarm_guard"; }
+  std::string operator()(const RollBack&) const { return std::string(shell::guard) + "roll_back"; }
   std::string operator()(const RemoveKept&) const {
     const std::string_view file = file_path(Database::northbound);
     return database_files("remove_kept" + quote_words({file.substr(0, file.rfind('/'))}));

@@ -7,6 +7,7 @@ namespace kiln::transport {
 Result<Outcome> Guard::act(const HostName& host, const Action& action, Duration timeout) {
   // A step of the cluster is done at whichever member can.
   const bool planned = std::ranges::any_of(plan_.steps, [&](const Step& step) {
+    if (step.host == host && step.armed() && std::holds_alternative<RollBack>(action)) return true;
     return (step.host == host || step.host == kCluster) &&
            std::ranges::find(step.actions, action) != step.actions.end();
   });

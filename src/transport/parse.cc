@@ -151,7 +151,10 @@ Fact read_host(const std::string& output, int code) {
     if (pairs["kernel_datapath"] == word) seen.kernel_datapath = word;
   seen.links = std::move(*links);
   const std::vector<std::string> connection = split(pairs["ssh"], ' ');  // ssh(1), SSH_CONNECTION
-  if (connection.size() == 4) seen.ssh_address = connection[2];
+  if (connection.size() == 4) {
+    seen.ssh_peer = connection[0];
+    seen.ssh_address = connection[2];
+  }
   return seen;
 }
 

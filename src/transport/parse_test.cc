@@ -226,7 +226,8 @@ TEST(HostFact, holds_what_the_host_says) {
                                                    .machine_id = "m1",
                                                    .kernel_datapath = "missing",
                                                    .links = kLinksSeen,
-                                                   .ssh_address = "10.252.1.11"}));
+                                                   .ssh_address = "10.252.1.11",
+                                                   .ssh_peer = "10.252.1.126"}));
 }
 
 TEST(HostFact, is_unknown_where_the_time_is_missing) {

@@ -51,6 +51,11 @@ struct Host {
   bool greeted = false;  ///< it is a host that kiln works on, and we are root there
   std::unique_ptr<HostLink> link;
   std::map<Database, std::unique_ptr<ovsdb::Client>> clients;
+
+  void begin_anew() {
+    clients.clear();
+    link->begin_anew();
+  }
 };
 
 class RealTransport : public Transport {
@@ -353,6 +358,7 @@ class RealTransport : public Transport {
         return fail(ErrorCode::precondition, copy->from + " is another file than when the plan was made");
       return run_script(host, write_script(copy->path, content, 0644), timeout);
     }
+    if (std::holds_alternative<DisarmGuard>(action)) host.begin_anew();
     KILN_TRY_ASSIGN(const Outcome done, run_script(host, action_script(action), timeout));
     if (std::holds_alternative<InstallPackages>(action)) KILN_TRY(reach_anew(host, timeout));
     return done;
@@ -361,8 +367,7 @@ class RealTransport : public Transport {
   /// sshd may have come with packages. One that lets nobody in would not be noticed over the connection that
   /// is there, and the next hosts would get it, too.
   static Result<> reach_anew(Host& host, Duration timeout) {
-    host.clients.clear();
-    host.link->begin_anew();
+    host.begin_anew();
     const auto ended = host.link->run("exit 0\n", timeout);
     if (ended) return {};
     return fail(ErrorCode::failed,

@@ -137,6 +137,11 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     Result<Outcome> operator()(const RetireDatabase& act) const {
       return cluster.raft(act.database).retire(host);
     }
+    // Nothing cuts its hosts off, and their guards have all the time: tests/lab/guard.bats has those that do
+    // not.
+    Result<Outcome> operator()(const ArmGuard&) const { return write(host, kGuardPath, "armed\n", 0644); }
+    Result<Outcome> operator()(const DisarmGuard&) const { return (*this)(RemoveFile{kGuardPath}); }
+    Result<Outcome> operator()(const RollBack&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const RemoveKept&) const {
       const auto removed = std::erase_if(
           host.files, [](const auto& file) { return file.first.starts_with("/var/lib/ovn/kiln-"); });

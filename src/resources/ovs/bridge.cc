@@ -32,6 +32,8 @@ class Bridge : public Resource {
         cluster_(context.desired.cluster.name),
         adopts_(context.desired.cluster.adopt),
         needs_{{openvswitch_id(host()), "Open vSwitch makes the bridge"}} {
+    if (context.facts.seen(host(), FileLook{kGuardPath}))
+      needs_.push_back({guard_id(host()), "it would take the change back"});
     for (const auto& [name, row] : unwanted_bridges(context, node)) {
       if (!hands_over(context.facts, host(), row, spec_)) continue;
       before_.push_back(name);
@@ -197,6 +199,21 @@ class Bridge : public Resource {
   bool is_way_in(const Facts& facts, const std::string& address) const {
     const auto* seen = facts.seen<HostSeen>(host(), HostLook{});
     return seen && !seen->ssh_address.empty() && address.starts_with(seen->ssh_address + '/');
+  }
+
+  /// Its network has kiln in it, or is part of the one by which kiln comes, and of its router: answers may
+  /// take the new route.
+  bool may_cut_off(const Facts& facts) const {
+    const auto* seen = facts.seen<HostSeen>(host(), HostLook{});
+    const auto wanted = IpInterface::parse(spec_.address);
+    const auto peer = seen ? IpAddress::parse(seen->ssh_peer) : std::nullopt;
+    if (!wanted || !peer) return false;
+    const auto overlaps = [&](const std::string& text) {
+      const auto there = IpInterface::parse(text);
+      return there && (there->contains(wanted->address) || wanted->contains(there->address));
+    };
+    const LinkSeen* way_in = seen->link_of(seen->ssh_address);
+    return wanted->contains(*peer) || (way_in && std::ranges::any_of(way_in->addresses, overlaps));
   }
 
   std::optional<Uuid> find(const RowsSeen& rows) const {
@@ -373,6 +390,11 @@ class Bridge : public Resource {
       step.actions.push_back(
           UnitAction{unit(), change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart});
     if (!step.actions.empty()) step.gates.push_back({host(), UnitActive{unit()}, Duration{20000}});
+    if (!step.actions.empty() && may_cut_off(facts)) {
+      std::vector<std::string> links = before_;
+      links.push_back(spec_.name);
+      arm(step, {.unit = unit(), .files = {path}, .links = std::move(links)});
+    }
     return step;
   }
 

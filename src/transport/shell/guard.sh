@@ -1,0 +1,115 @@
+# The guard of a step that could cut the host off (model/action.h, ArmGuard). Its folder has
+#
+#     state            armed, restored or failed; written last, removed first
+#     unit             NAME ACTIVE-STATE FILE-STATE
+#     paths, files/    a path a line, and those of them that were there
+#     links/NAME       an address a line
+#     run              this file, and a call of wait_and_restore: what kiln-guard.service runs
+guard=/var/lib/kiln/guard
+guard_unit=/etc/systemd/system/kiln-guard.service
+
+# arm_guard THIS-FILE SECONDS UNIT FILE… -- LINK…
+arm_guard() {
+  lock_guard
+  [ -z "$state" ] || { echo "the guard of another step is $state here" >&2; exit 1; }
+  umask 022
+  rm -rf "$guard"
+  mkdir -p "$guard/files" "$guard/links"
+  printf '%s\nwait_and_restore %s %s\n' "$1" "$2" "$(cat /proc/sys/kernel/random/boot_id)" >"$guard/run"
+  unit=$3
+  echo "$unit $(systemctl is-active -- "$unit") $(systemctl is-enabled -- "$unit" 2>/dev/null)" >"$guard/unit"
+  shift 3
+  while [ "$1" != -- ]; do
+    printf '%s\n' "$1"
+    [ ! -e "$1" ] || cp -p --parents -- "$1" "$guard/files"
+    shift
+  done >"$guard/paths"
+  shift
+  for link; do addresses_of "$link" >"$guard/links/$link"; done
+  printf '%s\n' '[Unit]' 'Description=kiln: takes back a change that nobody confirms' "After=$unit" '[Service]' \
+    "ExecStart=/bin/sh $guard/run" '[Install]' WantedBy=multi-user.target >"$guard_unit"
+  systemctl --quiet enable kiln-guard.service
+  echo armed >"$guard/state"
+  find "$guard" "$guard_unit" /etc/systemd/system/multi-user.target.wants ! -type l -exec sync {} +
+  systemctl restart kiln-guard.service
+}
+
+disarm_guard() {
+  lock_guard
+  [ -n "$state" ] || exit 10
+  [ "$state" = armed ] || { echo 'its time was up' >&2; exit 1; }
+  remove_guard
+}
+
+# Also where it has restored already: an action may have come after that.
+roll_back() {
+  lock_guard
+  [ -n "$state" ] || { remove_guard; exit 10; }
+  restore
+  remove_guard
+  [ "$state" = restored ] || { printf '%s\n' "$why" >&2; exit 1; }
+}
+
+# wait_and_restore SECONDS BOOT-ID   at once after a boot. An action that still runs is given a moment to end.
+wait_and_restore() {
+  [ "$2" != "$(cat /proc/sys/kernel/random/boot_id)" ] || sleep "$1"
+  mkdir -p /run/kiln
+  exec 9>>/run/kiln/action.lock
+  flock -w 5 9
+  lock_guard
+  case $state in armed | failed) restore ;; esac
+}
+
+lock_guard() {
+  mkdir -p /run/kiln
+  exec 8>>/run/kiln/guard.lock
+  flock -w 60 8
+  state=$(cat "$guard/state" 2>/dev/null) || state=
+}
+
+# Without its state it does nothing any more, whatever is left of it.
+remove_guard() {
+  [ -z "$state" ] || { rm "$guard/state" && sync "$guard"; }
+  [ ! -e "$guard_unit" ] || systemctl --quiet --no-reload disable --now kiln-guard.service
+  rm -f "$guard_unit"
+  systemctl daemon-reload
+  rm -rf "$guard"
+}
+
+# Sets `state`, and `why` where it has failed.
+restore() {
+  if why=$(put_back 2>&1); then state=restored; else state=failed; fi
+  if echo "$state" >"$guard/new" && sync "$guard/new"; then mv "$guard/new" "$guard/state"; fi
+}
+
+# All is tried, whatever fails. Addresses first: they take no room on a disk.
+put_back() {
+  code=0
+  for kept in "$guard"/links/*; do
+    [ ! -e "$kept" ] || put_addresses_back "${kept##*/}" || code=1
+  done
+  read -r unit ran enabled <"$guard/unit"
+  if [ -e "/etc/systemd/system/$unit" ]; then
+    [ "$ran" = active ] || systemctl stop -- "$unit" || code=1
+    [ "$enabled" = enabled ] || systemctl --quiet --no-reload disable -- "$unit" || code=1
+  fi
+  while IFS= read -r path; do
+    if [ -e "$guard/files$path" ]; then cp -- "$guard/files$path" "$path" && sync "$path"; else rm -f -- "$path"; fi || code=1
+    sync "${path%/*}" || code=1
+  done <"$guard/paths"
+  systemctl daemon-reload || code=1
+  [ "$enabled" != enabled ] || systemctl --quiet enable -- "$unit" || code=1
+  [ "$ran" != active ] || systemctl restart -- "$unit" || code=1
+  return $code
+}
+
+# put_addresses_back LINK
+put_addresses_back() {
+  for address in $(addresses_of "$1"); do
+    grep -qxF -- "$address" "$guard/links/$1" || ip address delete "$address" dev "$1" || true
+  done
+  while read -r address; do ip address replace "$address" dev "$1" || true; done <"$guard/links/$1"
+  addresses_of "$1" | cmp -s - "$guard/links/$1" || { echo "$1 has other addresses than before"; return 1; }
+}
+
+addresses_of() { ip -o address show dev "$1" scope global permanent 2>/dev/null | awk '{ print $4 }' | LC_ALL=C sort; }
