@@ -47,7 +47,8 @@ std::string help_text() {
          "\nFILE is kiln.toml here unless it is given. `kiln COMMAND --help` tells more.\n"
          "Exit codes: 0 done, 1 error, 2 changes pending, 3 file not valid, 4 not approved,\n"
          "5 saved plan is stale, 6 another run is at work, 7 partly applied\n"
-         "(run it again), 10 hosts did not answer (plan --detailed-exitcode), 64 usage.\n\n"
+         "(run it again), 8 a step was taken back, 9 that failed,\n"
+         "10 hosts did not answer (plan --detailed-exitcode), 64 usage.\n\n"
          "Example: kiln plan site.toml && kiln apply site.toml\n";
 }
 

@@ -53,9 +53,9 @@ now() { git rev-parse --short=12 HEAD; }
 
 @test "a pipeline applies what is committed, and nothing else" {
   echo '# not committed' >> "$file"
-  run -3 env CI=true kiln apply "$file" --auto-approve
+  run -3 env CI=true "$KILN" apply "$file" --auto-approve
   shows "the files are not as they are in the commit ($(now)-dirty)"
-  run -0 env CI=true kiln apply "$file" --auto-approve --rev HEAD
+  run -0 env CI=true "$KILN" apply "$file" --auto-approve --rev HEAD
   commit checkout "$file"
   assert_converged
 }
