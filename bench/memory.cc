@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "allocations.h"
+#include "base/heap.h"
 #include "config/load.h"
 #include "ovsdb/json.h"
 #include "ovsdb/reply.h"
@@ -199,6 +200,7 @@ int main(const std::vector<std::size_t>& sizes) {
 }  // namespace kiln::bench
 
 int main(int count, char** words) {
+  kiln::share_one_heap();  // as the program does
   std::vector<std::size_t> sizes;
   for (int i = 1; i < count; ++i) sizes.push_back(std::strtoull(words[i], nullptr, 10));
   if (sizes.empty()) sizes = {2000, 20000};

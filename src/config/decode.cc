@@ -15,8 +15,12 @@ void take_from_blocks(Rows& rows, Desired& desired) {
     for (auto& [kind, below] : row.blocks) {
       for (auto& [name, each] : below) each.parent = key;
       take_from_blocks(below, desired);
-      for (auto& [name, each] : below)
-        desired.rows[each.kind->name].change().insert_or_assign(each.key(), std::move(each));
+      while (!below.empty()) {
+        auto each = below.extract(below.begin());
+        each.key() = each.mapped().key();
+        Rows& all = desired.rows[each.mapped().kind->name].change();
+        all.insert(std::move(each));
+      }
     }
     row.blocks.clear();
   }

@@ -39,17 +39,17 @@ Span span_of(const SharedText& file, const toml::source_region& region) {
   return span;
 }
 
-/// toml++ nodes to values.
+/// toml++ nodes to values. Tables are emptied on the way, so that a large file is not there twice.
 class Converter {
  public:
   explicit Converter(const std::string& file) : file_(file) {}
 
-  Value convert(const toml::node& node) {
+  Value convert(toml::node& node) {
     Value value;
     value.span = span_of(file_, node.source());
-    if (const auto* table = node.as_table())
+    if (auto* table = node.as_table())
       add_entries(*table, value);
-    else if (const auto* array = node.as_array())
+    else if (auto* array = node.as_array())
       add_items(*array, value);
     else
       set_scalar(node, value);
@@ -57,13 +57,13 @@ class Converter {
   }
 
  private:
-  void add_entries(const toml::table& table, Value& value) {
+  void add_entries(toml::table& table, Value& value) {
     value.type = Value::Type::table;
     value.in_braces = table.is_inline();
     // toml++ keeps tables in the order of the alphabet.
-    std::vector<std::pair<const toml::key*, const toml::node*>> in_order;
+    std::vector<std::pair<const toml::key*, toml::node*>> in_order;
     in_order.reserve(table.size());
-    for (const auto& [key, node] : table) in_order.emplace_back(&key, &node);
+    for (auto&& [key, node] : table) in_order.emplace_back(&key, &node);
     std::ranges::stable_sort(in_order, {}, [](const auto& entry) {
       const toml::source_position& begin = entry.first->source().begin;
       return std::pair(begin.line, begin.column);
@@ -73,11 +73,12 @@ class Converter {
       value.entries.push_back({.key = std::string(key->str()),
                                .key_span = span_of(file_, key->source()),
                                .value = convert(*node)});
+    table.clear();
   }
 
-  void add_items(const toml::array& array, Value& value) {
+  void add_items(toml::array& array, Value& value) {
     value.type = Value::Type::array;
-    for (const toml::node& item : array) value.items.push_back(convert(item));
+    for (toml::node& item : array) value.items.push_back(convert(item));
   }
 
   static void set_scalar(const toml::node& node, Value& value) {
@@ -116,7 +117,7 @@ const Value* deeper_than(const Value& value, int depth) {
   return nullptr;
 }
 
-Value convert_root(const std::string& file, const toml::table& table) {
+Value convert_root(const std::string& file, toml::table& table) {
   Value root = Converter(file).convert(table);
   root.span = {.file = file, .line = 1, .column = 1, .end_line = 1, .end_column = 1};
   return root;
@@ -130,14 +131,14 @@ std::optional<Value> read(const std::string& file, std::string_view text, Diags&
     diags.add(std::move(*problem));
     return std::nullopt;
   }
-  const toml::parse_result parsed = toml::parse(text);
+  toml::parse_result parsed = toml::parse(text);
   if (!parsed) {
     const toml::parse_error& error = parsed.error();
     const Span span = span_of(file, error.source());
     SyntaxError syntax{.text = text, .span = span, .message = std::string(error.description()), .before = {}};
     if (is_redefinition(syntax.message)) {
       // What comes before the line is most often a file of its own: it knows where a name was first defined.
-      const toml::parse_result before = toml::parse(text_before(text, span.line));
+      toml::parse_result before = toml::parse(text_before(text, span.line));
       if (before) syntax.before = convert_root(file, before.table());
     }
     Diag problem = explain(syntax);

@@ -454,8 +454,11 @@ void describe(Visitor& visit, NodeSpec& node) {
 template <typename Visitor>
 void describe(Visitor& visit, RowSpec& row) {
   for (const RowSpec& fresh : row.fresh) visit.map(fresh.kind->block, row.blocks[fresh.kind->name], fresh);
-  for (std::size_t at = 0; at < row.values.size(); ++at)
-    std::visit([&](auto& member) { visit(row.kind->keys[at].field, member); }, row.values[at]);
+  for (const RowKey& key : row.kind->keys) {
+    RowValue value = row.at(key.field.name);
+    std::visit([&](auto& member) { visit(key.field, member); }, value);
+    if (value != row.at(key.field.name)) row[key.field.name] = std::move(value);
+  }
   visit({.name = "protect",
          .doc =
              "True: kiln does not delete it, not even when its block is gone, until an apply has set this to "

@@ -7,13 +7,20 @@
 #include "model/id.h"
 
 namespace kiln {
+namespace {
+
+const RowKey& key_called(const RowKind& kind, std::string_view name) {
+  const auto found = std::ranges::find(kind.keys, name, [](const RowKey& each) { return each.field.name; });
+  KILN_ASSERT(found != kind.keys.end());
+  return *found;
+}
+
+}  // namespace
 
 RowSpec::RowSpec(const RowKind& of, const std::string& key) : kind(&of) {
   const ResourceId id{of.name, key};
   if (of.parent) parent = id.parent();
   name = of.parent ? id.own_name() : key;
-  values.reserve(of.keys.size());
-  for (const RowKey& each : of.keys) values.push_back(each.otherwise);
 }
 
 std::string RowSpec::row_name() const {
@@ -26,13 +33,16 @@ std::string RowSpec::row_name() const {
 }
 
 const RowValue& RowSpec::at(std::string_view key) const {
-  const auto found = std::ranges::find(kind->keys, key, [](const RowKey& each) { return each.field.name; });
-  KILN_ASSERT(found != kind->keys.end());
-  return values[static_cast<std::size_t>(found - kind->keys.begin())];
+  for (const auto& [of, value] : values)
+    if (of->field.name == key) return value;
+  return key_called(*kind, key).otherwise;
 }
 
 RowValue& RowSpec::operator[](std::string_view key) {
-  return const_cast<RowValue&>(at(key));  // NOLINT(cppcoreguidelines-pro-type-const-cast)
+  for (auto& [of, value] : values)
+    if (of->field.name == key) return value;
+  const RowKey& of = key_called(*kind, key);
+  return values.emplace_back(&of, of.otherwise).second;
 }
 
 const std::string& RowSpec::text(std::string_view key) const {

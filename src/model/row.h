@@ -91,11 +91,11 @@ struct RowSpec {
   explicit RowSpec(const RowKind& of, const std::string& key = {});
 
   const RowKind* kind = nullptr;
-  std::string parent;            ///< key() of the row in whose block its own stands, or ""
-  std::string name;              ///< of its block
-  std::vector<RowValue> values;  ///< in the order of RowKind::keys
-  bool protect = false;          ///< kept in its row, so that deleting the block does not lift it
-  std::string moved;             ///< the key() that it had before, or ""
+  std::string parent;  ///< key() of the row in whose block its own stands, or ""
+  std::string name;    ///< of its block
+  std::vector<std::pair<const RowKey*, RowValue>> values;  ///< of other keys RowKey::otherwise holds
+  bool protect = false;  ///< kept in its row, so that deleting the block does not lift it
+  std::string moved;     ///< the key() that it had before, or ""
   Places places;
 
   /// Only while the file is read: what the blocks in its own start as, one of each kind, and those blocks.
@@ -109,6 +109,7 @@ struct RowSpec {
   const std::string& text(std::string_view key) const;
   const std::vector<std::string>& texts(std::string_view key) const;
   bool flag(std::string_view key) const;
+  /// Good until another key is asked for so.
   RowValue& operator[](std::string_view key);
   const RowValue& at(std::string_view key) const;
 };

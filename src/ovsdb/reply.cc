@@ -9,9 +9,9 @@ namespace kiln::ovsdb {
 
 namespace dom = simdjson::dom;
 
-/// The parser owns what the root refers to.
+/// It owns what the root refers to.
 struct Message::Document {
-  dom::parser parser;
+  dom::document parsed;
   dom::element root;
 };
 
@@ -80,6 +80,7 @@ Result<Value> read_set(dom::array elements) {
 
 Result<Value> read_map(dom::array pairs) {
   Map map;
+  map.reserve(pairs.size());
   for (const dom::element element : pairs) {
     dom::array pair;
     if (element.get(pair) != simdjson::SUCCESS || pair.size() != 2) return expected("a pair");
@@ -109,6 +110,7 @@ Result<Row> read_row(dom::element element) {
   dom::object object;
   if (element.get(object) != simdjson::SUCCESS) return expected("a row");
   Row row;
+  row.reserve(object.size());
   for (const auto& [name, content] : object) {
     KILN_TRY_ASSIGN(Value value, read_value(content));
     row.emplace(name, std::move(value));
@@ -196,7 +198,9 @@ Result<Schema> read_database_schema(dom::element root) {
 
 Result<Message> Message::parse(const std::string& text) {
   auto document = std::make_unique<Document>();
-  if (document->parser.parse(text).get(document->root) != simdjson::SUCCESS) return expected("JSON");
+  dom::parser parser;  // its index and its copy of the text go before rows are made
+  if (parser.parse_into_document(document->parsed, text).get(document->root) != simdjson::SUCCESS)
+    return expected("JSON");
   if (!document->root.is_object()) return expected("a JSON-RPC message");
   return Message(std::move(document));
 }

@@ -7,6 +7,7 @@
 
 #include "planner/batch_title.h"
 #include "planner/merge.h"
+#include "resources/daemon.h"
 
 namespace kiln::planner {
 namespace {
@@ -139,7 +140,10 @@ StepGraph batch_rows(StepGraph graph, const std::vector<Change>& changes) {
   for (std::size_t at = 0; at < graph.steps.size(); ++at) {
     if (place[at] != kNowhere) continue;
     place[at] = batched.steps.size();
-    batched.steps.push_back(std::move(graph.steps[at]));
+    Step& alone = batched.steps.emplace_back(std::move(graph.steps[at]));
+    if (alone.why.empty() && rows_of(alone))
+      alone.why =
+          resources::reasons(*std::ranges::lower_bound(changes, alone.resources.front(), {}, &Change::id));
   }
   rewire(graph, place, batched);
   return batched;

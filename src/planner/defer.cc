@@ -1,7 +1,5 @@
 #include "planner/defer.h"
 
-#include "base/assert.h"
-
 namespace kiln::planner {
 namespace {
 
@@ -12,14 +10,14 @@ void defer_behind(Change& change, const Change& needed) {
   change.waits = true;
 }
 
-const Change* deferred_need(const std::vector<Edge>& needs, const std::vector<Change>& changes) {
+const Change* deferred_need(const std::vector<Edge>& needs, const Changes& changes) {
   for (const Edge& need : needs)
     if (!need.order_only && changes[need.to].verb == Verb::defer) return &changes[need.to];
   return nullptr;
 }
 
 /// What was asked before one that it needs was put off, as it is with two that need each other.
-void take_back(const ResourceGraph& graph, std::vector<Change>& changes, StepsOfResources& steps) {
+void take_back(const ResourceGraph& graph, Changes& changes, StepsOfResources& steps) {
   for (bool again = true; again;) {
     again = false;
     for (const std::size_t at : graph.order) {
@@ -43,11 +41,10 @@ void defer(Change& change, Hindrance hindrance) {
 }
 
 StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, Random& random,
-                               std::vector<Change>& changes) {
+                               Changes& changes) {
   StepsOfResources steps(graph.resources.size());
   for (const std::size_t at : graph.order) {
     Change& change = changes[at];
-    KILN_ASSERT(change.id == graph.resources[at]->id());
     if (change.verb == Verb::none || change.verb == Verb::defer) continue;
     if (const Change* needed = deferred_need(graph.needs[at], changes)) {
       defer_behind(change, *needed);

@@ -5,6 +5,7 @@
 #include "base/seams.h"
 #include "model/fact.h"
 #include "model/plan.h"
+#include "planner/changes.h"
 #include "planner/graph.h"
 
 namespace kiln::planner {
@@ -19,8 +20,8 @@ using StepsOfResources = std::vector<std::vector<Step>>;
 /// Asks each changed resource for its steps, what is needed first. A change becomes `defer` if the resource
 /// says that it cannot be planned, or if one that it needs is deferred: "waits for X: why"; of two that need
 /// each other both are, or none. A resource without changes hands nothing on: it is as wanted, so whatever
-/// needs it may go on. `changes` are sorted by id, as the graph's resources are.
+/// needs it may go on.
 StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, Random& random,
-                               std::vector<Change>& changes);
+                               Changes& changes);
 
 }  // namespace kiln::planner

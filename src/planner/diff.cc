@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "planner/changes.h"
 #include "planner/planner.h"
 
 namespace kiln::planner {
@@ -55,18 +56,35 @@ struct Compare {
   }
 };
 
+Change change_of(const resources::Resource& resource, const Facts& facts) {
+  Change change;
+  change.id = resource.id();
+  change.host = resource.host();
+  change.span = resource.span();
+  std::visit(Compare{resource, resource.wanted(), change}, resource.observe(facts));
+  return change;
+}
+
 }  // namespace
+
+Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph.resources.size()) {
+  for (std::size_t at = 0; at < size(); ++at) {
+    Change change = change_of(*graph.resources[at], facts);
+    if (change.verb == Verb::none) continue;
+    places_[at] = static_cast<std::uint32_t>(changes_.size());
+    changes_.push_back(std::move(change));
+  }
+}
+
+std::vector<Change> Changes::take() && {
+  std::erase_if(changes_, [](const Change& change) { return change.verb == Verb::none; });
+  return std::move(changes_);
+}
 
 std::vector<Change> diff(const resources::Resources& resources, const Facts& facts) {
   std::vector<Change> changes;
   changes.reserve(resources.size());
-  for (const auto& resource : resources) {
-    Change& change = changes.emplace_back();
-    change.id = resource->id();
-    change.host = resource->host();
-    change.span = resource->span();
-    std::visit(Compare{*resource, resource->wanted(), change}, resource->observe(facts));
-  }
+  for (const auto& resource : resources) changes.push_back(change_of(*resource, facts));
   std::ranges::sort(changes, {}, &Change::id);
   return changes;
 }

@@ -63,7 +63,7 @@ ovsdb::Transaction merge(std::vector<ovsdb::Transaction> transactions) {
                          std::ranges::find(merged, operation) != merged.end();
       if (!again && !unions.take(operation)) merged.push_back(std::move(operation));
     }
-    transaction = {};
+    transaction = ovsdb::Transaction();  // with its room
   }
   // Last, as what they refer to is inserted before; the server checks references when it commits.
   std::move(unions).append_to(merged);

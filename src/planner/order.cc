@@ -111,7 +111,6 @@ std::vector<Chain> chain_up(StepsOfResources steps, StepGraph& graph) {
   chains.reserve(steps.size());
   std::size_t all = 0;
   for (const std::vector<Step>& of_resource : steps) all += of_resource.size();
-  graph.steps.reserve(all);
   graph.needs.reserve(all);
   for (std::vector<Step>& of_resource : steps) {
     chains.push_back({.first = graph.steps.size(), .size = of_resource.size()});
@@ -122,7 +121,7 @@ std::vector<Chain> chain_up(StepsOfResources steps, StepGraph& graph) {
         needs.push_back({.to = graph.steps.size() - 1, .reason = kChainReason});
       graph.steps.push_back(std::move(step));
     }
-    of_resource = {};
+    of_resource = std::vector<Step>();  // with its room
   }
   return chains;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <vector>
 
 #include "model/plan.h"
@@ -11,7 +12,8 @@ namespace kiln::planner {
 
 /// Steps and what they wait for, by index, while a plan is made.
 struct StepGraph {
-  std::vector<Step> steps;  ///< their `needs` are empty
+  std::deque<Step> steps;  ///< in small pieces, which take the room that those before have left  ///< their
+                           ///< `needs` are empty
   std::vector<std::vector<Edge>> needs;
 };
 

@@ -18,13 +18,13 @@ bool is_renewal(const Change& change) {
 }
 
 /// What this change needs counts for the scope.
-bool counts(const Scope& scope, const Edge& need, const std::vector<Change>& changes) {
+bool counts(const Scope& scope, const Edge& need, const Changes& changes) {
   const std::string& kind = changes[need.to].id.kind;
   return !need.order_only && (!scope.renewals || kind == kAuthorityKind || kind == kTrustKind);
 }
 
 /// Which changes stay: positions in the graph's resources.
-std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const std::vector<Change>& changes) {
+std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const Changes& changes) {
   std::vector<bool> stays(changes.size());
   std::vector<std::size_t> open;
   const auto take = [&](std::size_t at) {
@@ -68,7 +68,7 @@ Scope read_scope(const std::string& text) {
   return scope;
 }
 
-std::size_t limit(const Scope& scope, const ResourceGraph& graph, std::vector<Change>& changes) {
+std::size_t limit(const Scope& scope, const ResourceGraph& graph, Changes& changes) {
   if (scope.whole()) return 0;
   const std::vector<bool> stays = chosen(scope, graph, changes);
   for (std::size_t at = 0; at < changes.size(); ++at) {

@@ -6,6 +6,7 @@
 
 #include "model/spec.h"
 #include "model/state.h"
+#include "planner/changes.h"
 #include "planner/graph.h"
 
 namespace kiln::planner {
@@ -20,6 +21,6 @@ Scope read_scope(const std::string& text);
 /// A renewal rests on nothing but who signs and who is trusted: a host on which packages or options are yet
 /// to change has its certificates renewed all the same. Returns how many were left out. `changes` are those
 /// of the graph's resources.
-std::size_t limit(const Scope& scope, const ResourceGraph& graph, std::vector<Change>& changes);
+std::size_t limit(const Scope& scope, const ResourceGraph& graph, Changes& changes);
 
 }  // namespace kiln::planner

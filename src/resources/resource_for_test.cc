@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "pki/workbench_for_test.h"
 #include "resources/daemon.h"
+#include "resources/nb/rows.h"
 #include "resources/operation_text_for_test.h"
 #include "resources/resources.h"
 
@@ -165,7 +166,7 @@ Steps Bench::try_plan(const ResourceId& id) {
     const bool of_cluster =
         id.kind == kSchemaKind || step.id.ends_with(":kick") || step.id.ends_with(":forget");
     EXPECT_TRUE(of_cluster || step.host == resource.host()) << step.id << " on " << step.host;
-    EXPECT_FALSE(step.title.empty() || step.why.empty()) << step.id;
+    EXPECT_FALSE(step.title.empty() || (step.why.empty() && step.pool != kRows)) << step.id;
     const bool says_so = step.title.starts_with("wait until ") && step.risk == Risk::none;
     EXPECT_TRUE(!step.actions.empty() || says_so) << step.id << " only waits: " << step.title;
   }

@@ -1,6 +1,7 @@
 #include "resources/steps.h"
 
 #include "resources/ids.h"
+#include "resources/nb/rows.h"
 
 namespace kiln::resources {
 namespace {
@@ -23,7 +24,28 @@ struct Awaited {
   std::string operator()(const auto& other) const { return describe(Condition(other)); }
 };
 
+Step step_without_reasons(const Change& change, const std::string& suffix, std::string title) {
+  Step step;
+  step.id = change.id.text() + ':' + suffix;
+  step.resources = {change.id};
+  step.host = change.host;
+  step.title = std::move(title);
+  return step;
+}
+
 }  // namespace
+
+Step make_step(const Change& change, const std::string& suffix, std::string title) {
+  Step step = step_without_reasons(change, suffix, std::move(title));
+  step.why = reasons(change);
+  return step;
+}
+
+Step make_row_step(const Change& change, std::string title) {
+  Step step = step_without_reasons(change, "row", std::move(title));
+  step.pool = kRows;
+  return step;
+}
 
 std::string wait_title(const Condition& condition) {
   return "wait until " + std::visit(Awaited{}, condition);

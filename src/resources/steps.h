@@ -13,15 +13,10 @@ namespace kiln::resources {
 inline constexpr Duration kAgreement{90000};
 
 /// A step of one resource, with the change's reasons; the caller adds what it does.
-inline Step make_step(const Change& change, const std::string& suffix, std::string title) {
-  Step step;
-  step.id = change.id.text() + ':' + suffix;
-  step.resources = {change.id};
-  step.host = change.host;
-  step.title = std::move(title);
-  step.why = reasons(change);
-  return step;
-}
+Step make_step(const Change& change, const std::string& suffix, std::string title);
+/// One that writes a row, most often in a batch with others: the planner gives reasons to one that stays
+/// alone.
+Step make_row_step(const Change& change, std::string title);
 
 /// "wait until link br-int is gone": the title of a step that does nothing else. The same on every host,
 /// where it can be, so that a plan shows one line for all of them.

@@ -15,7 +15,6 @@ struct Context;
 /// Adds those of the file, and what carries a mark of the kind and is no longer in it.
 void make_rows(const Context& context, const RowKind& kind, Resources& resources);
 
-std::unique_ptr<const Resource> wanted_row(const Context& context, const RowSpec& spec);
 /// Whose rows are: those with a mark of this deployment, as the file has them by now.
 using KeysOfRows = std::map<Uuid, ResourceId>;
 /// `key`: that in its mark. `below`: of kinds that stand in its block.

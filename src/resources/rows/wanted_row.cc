@@ -85,21 +85,50 @@ struct References {
   }
 };
 
+/// What few rows have.
+struct Rare {
+  std::map<std::string_view, References> references;  ///< by column
+  std::string elsewhere;                              ///< the parent that its row is taken from
+  ovsdb::Transaction taken;                           ///< which takes it
+  std::string keeps_name;                             ///< why, or ""
+};
+
+/// What all rows of a kind have in common: there may be 100,000 of them.
+struct OfKind {
+  OfKind(const Context& context, const RowKind& kind)
+      : specs(context.desired.rows.at(kind.name)), cluster(context.desired.cluster.name) {
+    probes.push_back({kCluster, look_of(kind)});
+    if (kind.parent) probes.push_back({kCluster, look_of(kind.parent())});
+    for (const RowKey& key : kind.keys) {
+      if (!key.refers_to) continue;
+      probes.push_back({kCluster, look_of(key.refers_to())});
+      usual.references[key.column] = {.kind = &key.refers_to(),
+                                      .cluster = cluster,
+                                      .single = key.refers_to_one(),
+                                      .keys = {},
+                                      .there = {}};
+    }
+  }
+
+  SharedRows specs;
+  std::string cluster;
+  std::vector<Probe> probes;
+  Rare usual;  ///< of a row that has none of it
+};
+
 class WantedRow : public Resource {
  public:
-  WantedRow(const Context& context, const RowSpec& spec)
+  WantedRow(const Context& context, const RowSpec& spec, std::shared_ptr<const OfKind> common)
       : Resource(row_id(spec), kCluster, spec.places.self),
-        kept_(context.desired.rows.at(spec.kind->name)),
+        common_(std::move(common)),
         spec_(spec),
         kind_(*spec.kind),
-        name_(has_name() ? spec.row_name() : spec.key()),
-        mark_(context.mark(id())),
         row_(row_of(context, spec)) {
     const auto& wanted = context.rows(kind_).wanted;
     const auto own = wanted.find(spec.key());
     copied_ = own != wanted.end() && own->second.size() > 1;
     for (const RowKey& key : kind_.keys)
-      if (key.refers_to) refer(context, key);
+      if (key.refers_to && spec.at(key.field.name) != key.otherwise) refer(context, key);
     if (kind_.parent) {
       const RowSpec* on = context.desired.find(kind_.parent(), spec.parent);
       parent_ = on ? uuid_of(context, *on) : Uuid{};
@@ -108,20 +137,15 @@ class WantedRow : public Resource {
     if (!row_) return;
     const ovsdb::Row& row = rows_seen(context.facts, kind_)->rows().at(*row_);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
-    marked_ = mark == mark_;
+    marked_ = mark == own_mark();
     notes_ = only_note_differs(spec, row);
-    if (has_name())
-      keeps_name_ =
-          why_it_keeps_its_name(context, spec, name_in(row), !marked_ && !mark.value_or("").empty());
+    if (!has_name()) return;
+    std::string why =
+        why_it_keeps_its_name(context, spec, name_in(row), !marked_ && !mark.value_or("").empty());
+    if (!why.empty()) own_rare().keeps_name = std::move(why);
   }
 
-  std::vector<Probe> probes() const override {
-    std::vector<Probe> probes{{kCluster, look_of(kind_)}};
-    if (kind_.parent) probes.push_back({kCluster, look_of(kind_.parent())});
-    for (const auto& [name, references] : references_)
-      probes.push_back({kCluster, look_of(*references.kind)});
-    return probes;
-  }
+  std::vector<Probe> probes() const override { return common_->probes; }
 
   std::vector<Need> needs() const override {
     std::vector<Need> needs;
@@ -129,7 +153,7 @@ class WantedRow : public Resource {
       needs.push_back({{kind_.parent().name, spec_.parent}, kind_.needs_parent});
     else
       needs.push_back({listener_id(Database::northbound), "the northbound database is there"});
-    for (const auto& [name, references] : references_)
+    for (const auto& [name, references] : rare().references)
       for (const auto& [uuid, key] : references.keys)
         needs.push_back({.resource = {references.kind->name, key},
                          .reason = "it has this " + std::string(references.kind->called),
@@ -139,11 +163,11 @@ class WantedRow : public Resource {
 
   std::optional<State> wanted() const override {
     State state;
-    if (has_name()) state["name"] = name_;
+    if (has_name()) state["name"] = own_name();
     for (const RowKey& key : kind_.keys) {
       if (is_name(key)) continue;
       if (key.refers_to)
-        references_.at(key.column).show(names_in(spec_.at(key.field.name)), key.column, state);
+        rare().references.at(key.column).show(names_in(spec_.at(key.field.name)), key.column, state);
       else if (const auto value = column_attribute(key, column_value(key, spec_)))
         state[key.column] = *value;
     }
@@ -151,20 +175,21 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = wanted_note(spec_);
     if (has_label()) state[kind_.label_column] = label();
     state["protect"] = spec_.protect;
-    if (row_ && !marked_) state[kOwnerKey] = mark_;
-    if (!elsewhere_.empty()) state[kind_.on] = spec_.parent;
+    if (row_ && !marked_) state[kOwnerKey] = own_mark();
+    if (!rare().elsewhere.empty()) state[kind_.on] = spec_.parent;
     return state;
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(kCluster, probe.look)) return Unknown{*why};
+    for (const Probe& probe : common_->probes)
+      if (std::holds_alternative<Unknown>(facts.at(probe)))
+        return Unknown{*facts.unknown(kCluster, probe.look)};
     const RowsSeen* rows = rows_seen(facts, kind_);
     if (!rows) return Absent{};
     if (std::string why = missing_column(spec_, *rows); !why.empty())
       return Foreign{std::move(why), Reason::not_possible};
     if (copied_)
-      return Foreign{"more than one row of " + std::string(kind_.table) + " holds the mark " + mark_};
+      return Foreign{"more than one row of " + std::string(kind_.table) + " holds the mark " + own_mark()};
     const ovsdb::Row* row = row_ && rows->rows().contains(*row_) ? &rows->rows().at(*row_) : nullptr;
     if (std::string why = why_name_is_taken(*rows, row); !why.empty()) return Foreign{std::move(why)};
     if (!row) return Absent{};
@@ -173,11 +198,10 @@ class WantedRow : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!row_ && change.verb != Verb::create) return fail(ErrorCode::failed, "it has no row");
-    if (has_name() && change.touches("name") && !keeps_name_.empty())
-      return fail(ErrorCode::precondition, keeps_name_);
+    if (has_name() && change.touches("name") && !rare().keeps_name.empty())
+      return fail(ErrorCode::precondition, rare().keeps_name);
     const bool is_new = change.verb == Verb::create;
-    Step step = make_step(change, "row", title_of(change));
-    step.pool = kRows;
+    Step step = make_row_step(change, title_of(change));
     if (kind_.steers == Steers::always || (kind_.steers == Steers::when_changed && !is_new))
       step.risk = Risk::data_plane;
     step.actions.push_back(Transact{Database::northbound, is_new ? creation(facts) : update(change, facts)});
@@ -196,6 +220,14 @@ class WantedRow : public Resource {
   }
 
  private:
+  const Rare& rare() const { return rare_ ? *rare_ : common_->usual; }
+  Rare& own_rare() {
+    if (!rare_) rare_ = std::make_unique<Rare>(common_->usual);
+    return *rare_;
+  }
+  /// In the northbound; of one that has none its key.
+  std::string own_name() const { return has_name() ? spec_.row_name() : spec_.key(); }
+  std::string own_mark() const { return owner_mark(common_->cluster, id()); }
   bool has_name() const { return kind_.name_column[0] != '\0'; }
   bool has_label() const { return kind_.label_column[0] != '\0'; }
   std::string label() const { return spec_.key().substr(0, 63); }
@@ -207,10 +239,7 @@ class WantedRow : public Resource {
   }
 
   void refer(const Context& context, const RowKey& key) {
-    References& references = references_[key.column];
-    references.kind = &key.refers_to();
-    references.cluster = context.desired.cluster.name;
-    references.single = key.refers_to_one();
+    References& references = own_rare().references.at(key.column);
     const RowsSeen* rows = rows_seen(context.facts, *references.kind);
     for (const std::string& each : names_in(spec_.at(key.field.name)))
       if (const RowSpec* spec = context.desired.find(*references.kind, each)) {
@@ -228,22 +257,21 @@ class WantedRow : public Resource {
     const std::string name =
         column(parents->rows().at(holders.front()), kind_.parent().name_column).as_string().value_or("");
     // Two switches may have one name (ovn-nb(5)).
-    elsewhere_ = name.empty() || name == spec_.parent ? name + '#' + holders.front().text() : name;
-    taken_ = take_from_parents(context, kind_, *row_);
+    own_rare().elsewhere = name.empty() || name == spec_.parent ? name + '#' + holders.front().text() : name;
+    own_rare().taken = take_from_parents(context, kind_, *row_);
   }
 
   /// Who has the name, where it is not free; or "". Where the schema allows two of a name, a second one would
   /// be legal, and wrong.
   std::string why_name_is_taken(const RowsSeen& rows, const ovsdb::Row* row) const {
-    if (!has_name() || (row && ((marked_ && !kind_.unique_names) || name_in(*row) == name_))) return "";
-    const auto named = rows.names().find(name_);
+    if (!has_name() || (row && ((marked_ && !kind_.unique_names) || name_in(*row) == own_name()))) return "";
+    const auto named = rows.names().find(own_name());
     if (named == rows.names().end()) return "";
-    const bool goes =
-        kind_.unique_names && is_of(rows.rows().at(named->second), mark_.substr(0, mark_.find(':')));
+    const bool goes = kind_.unique_names && is_of(rows.rows().at(named->second), common_->cluster);
     if (row && goes) return "";  // in the same transaction
     const std::string called = kind_.called;
-    return (called.find_first_of("aeiouA") == 0 ? "an " : "a ") + called + ' ' + name_ + " is there and " +
-           (goes ? "gets another name first" : "is not kiln's");
+    return (called.find_first_of("aeiouA") == 0 ? "an " : "a ") + called + ' ' + own_name() +
+           " is there and " + (goes ? "gets another name first" : "is not kiln's");
   }
 
   Observation state_of(const ovsdb::Row& row, const Facts& facts) const {
@@ -253,7 +281,9 @@ class WantedRow : public Resource {
       if (is_name(key)) continue;
       const ovsdb::Value& value = column(row, key.column);
       if (key.refers_to)
-        references_.at(key.column).show(references_.at(key.column).names(value, facts), key.column, state);
+        rare()
+            .references.at(key.column)
+            .show(rare().references.at(key.column).names(value, facts), key.column, state);
       else if (const auto attribute = column_attribute(key, value))
         state[key.column] = *attribute;
     }
@@ -266,32 +296,32 @@ class WantedRow : public Resource {
       const std::string value = text_of(column(row, name));
       if (value.empty()) continue;
       if (!mark)
-        return Foreign{"the " + std::string(kind_.called) + ' ' + name_ + " has " + name + ' ' + value +
+        return Foreign{"the " + std::string(kind_.called) + ' ' + own_name() + " has " + name + ' ' + value +
                        ", which the file cannot say: it is not adopted"};
       state[name] = value;
     }
     if (!marked_ && mark) state[kOwnerKey] = *mark;
-    if (!elsewhere_.empty()) state[kind_.on] = elsewhere_;
+    if (!rare().elsewhere.empty()) state[kind_.on] = rare().elsewhere;
     return state;
   }
 
   std::string title_of(const Change& change) const {
     const std::string thing = std::string(kind_.called) + ' ';
     if (const std::string from = kind_.parent ? was(change, kind_.on) : ""; !from.empty())
-      return "move " + thing + name_ + " from " + from + " to " + spec_.parent;
+      return "move " + thing + own_name() + " from " + from + " to " + spec_.parent;
     if (has_name() && change.touches("name") && !was(change, kOwnerKey).empty())
-      return "rename " + thing + was(change, "name") + " to " + name_;
-    return thing + name_;
+      return "rename " + thing + was(change, "name") + " to " + own_name();
+    return thing + own_name();
   }
 
   ovsdb::Row columns() const {
     ovsdb::Row row;
     row.reserve(kind_.keys.size() + 2);  // the name, and external_ids
-    if (has_name()) row.emplace(kind_.name_column, name_);
+    if (has_name()) row.emplace(kind_.name_column, own_name());
     for (const RowKey& key : kind_.keys)
       if (!is_name(key))
         row.emplace(key.column,
-                    key.refers_to ? references_.at(key.column).value() : column_value(key, spec_));
+                    key.refers_to ? rare().references.at(key.column).value() : column_value(key, spec_));
     if (has_label()) row.emplace(kind_.label_column, label());
     return row;
   }
@@ -303,11 +333,12 @@ class WantedRow : public Resource {
   }
 
   ovsdb::Transaction creation(const Facts& facts) const {
-    const Uuid uuid = fresh_uuid(facts, kind_, mark_);
+    const Uuid uuid = fresh_uuid(facts, kind_, own_mark());
     ovsdb::Row row = columns();
     for (const RowKey& key : kind_.keys)
       if (is_unused(key)) row.erase(key.column);
-    row["external_ids"] = marked(mark_, spec_.protect, wanted_note(spec_));
+    row["external_ids"] = marked(own_mark(), spec_.protect, wanted_note(spec_));
+    row.shrink_to_fit();
     ovsdb::Transaction transaction;
     transaction.reserve(2);
     transaction.push_back(ovsdb::Insert{kind_.table, std::move(row), uuid, {}});
@@ -318,17 +349,17 @@ class WantedRow : public Resource {
   ovsdb::Transaction update(const Change& change, const Facts& facts) const {
     ovsdb::Row changed;
     for (auto& [name, value] : columns())
-      if (change.touches(name) && !references_.contains(name)) changed.emplace(name, std::move(value));
+      if (change.touches(name) && !rare().references.contains(name)) changed.emplace(name, std::move(value));
     for (const char* name : kind_.emptied)
       if (change.touches(name))
         changed.emplace(name, std::string_view(name) == "type" ? ovsdb::Value("") : ovsdb::Value::set({}));
     const ovsdb::Where where = ovsdb::by_uuid(*row_);
     ovsdb::Transaction transaction;
     if (change.touches(kOwnerKey))
-      transaction.push_back(ovsdb::Mutate{kind_.table, where, set_mark(change, mark_)});
+      transaction.push_back(ovsdb::Mutate{kind_.table, where, set_mark(change, own_mark())});
     if (!changed.empty()) transaction.push_back(ovsdb::Update{kind_.table, where, std::move(changed)});
     const ovsdb::Row& row = rows_seen(facts, kind_)->rows().at(*row_);
-    for (const auto& [name, references] : references_)
+    for (const auto& [name, references] : rare().references)
       if (change.touches(std::string(name)))
         for (ovsdb::Mutation& each :
              references.change(std::string(name), column(row, std::string(name)), facts))
@@ -341,7 +372,7 @@ class WantedRow : public Resource {
       // Where the new parent is gone by now the row would go, too: nobody would refer to it.
       const RowKind& on = kind_.parent();
       transaction.push_back(ovsdb::Wait{on.table, ovsdb::by_uuid(parent_), {on.name_column}, false, {}});
-      transaction.insert(transaction.end(), taken_.begin(), taken_.end());
+      transaction.insert(transaction.end(), rare().taken.begin(), rare().taken.end());
       transaction.push_back(give_to_parent(*row_));
     }
     return transaction;
@@ -352,20 +383,15 @@ class WantedRow : public Resource {
         kind_.parent().table, ovsdb::by_uuid(parent_), {{kind_.held_in, "insert", ovsdb::Value(row)}}};
   }
 
-  SharedRows kept_;  ///< of which `spec_` is one
+  std::shared_ptr<const OfKind> common_;
   const RowSpec& spec_;
   const RowKind& kind_;
-  std::string name_;  ///< in the northbound; of one that has none its key
-  std::string mark_;
   std::optional<Uuid> row_;
-  bool copied_ = false;       ///< its mark is on several rows
-  bool marked_ = false;       ///< the row has its mark, and not an older one or none
-  bool notes_ = false;        ///< what the row notes of its keys is wrong, and no key is
-  Uuid parent_;               ///< may be yet to come
-  std::string elsewhere_;     ///< the parent that its row is taken from
-  ovsdb::Transaction taken_;  ///< which takes it
-  std::string keeps_name_;    ///< why, or ""
-  std::map<std::string_view, References> references_;  ///< by column
+  bool copied_ = false;         ///< its mark is on several rows
+  bool marked_ = false;         ///< the row has its mark, and not an older one or none
+  bool notes_ = false;          ///< what the row notes of its keys is wrong, and no key is
+  Uuid parent_;                 ///< may be yet to come
+  std::unique_ptr<Rare> rare_;  ///< or null
 };
 
 }  // namespace
@@ -378,14 +404,13 @@ ovsdb::Transaction take_from_parents(const Context& context, const RowKind& kind
   return transaction;
 }
 
-std::unique_ptr<const Resource> wanted_row(const Context& context, const RowSpec& spec) {
-  return std::make_unique<WantedRow>(context, spec);
-}
-
 void make_rows(const Context& context, const RowKind& kind, Resources& resources) {
   if (context.placement.centrals.empty()) return;  // nobody serves them
-  for (const auto& [key, spec] : context.desired.rows_of(kind))
-    resources.push_back(wanted_row(context, spec));
+  if (const Rows& specs = context.desired.rows_of(kind); !specs.empty()) {
+    const auto common = std::make_shared<const OfKind>(context, kind);
+    for (const auto& [key, spec] : specs)
+      resources.push_back(std::make_unique<WantedRow>(context, spec, common));
+  }
   const std::map<std::string, Uuid>& unwanted = context.rows(kind).unwanted;
   if (unwanted.empty()) return;
   KeysOfRows below;  // few edits take a row away that holds others

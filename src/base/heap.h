@@ -1,0 +1,9 @@
+#pragma once
+
+namespace kiln {
+
+/// All threads take memory from one heap from now on (mallopt(3), M_ARENA_MAX). They mostly wait, and with a
+/// heap each the rows that one reads would not use the room that reading the file has left.
+void share_one_heap();
+
+}  // namespace kiln
