@@ -238,12 +238,25 @@ void describe(Visitor& visit, RolloutSpec& rollout) {
          .example = "[\"n4\"]"},
         rollout.canary);
   visit({.name = "batch",
-         .doc = "How many chassis that are no centrals get it at a time. One that fails or does not answer "
-                "keeps its place. Centrals follow one by one.",
+         .doc = "How many chassis that are no centrals get it at a time. Centrals follow one by one.",
          .minimum = 1,
          .maximum = 1000,
          .example = "10"},
         rollout.batch);
+  visit({.name = "max-failed",
+         .doc = "How many of them may fail in one run: after one more no other is begun. Without it, it goes "
+                "on while `max-unavailable` leaves a place.",
+         .minimum = 0,
+         .maximum = 1000,
+         .example = "2"},
+        rollout.max_failed);
+  visit({.name = "max-unavailable",
+         .doc = "How many nodes may be away at once: being upgraded, failed, or silent. Without it, `batch` "
+                "and `max-failed` together, and one is upgraded however many are silent.",
+         .minimum = 1,
+         .maximum = 2000,
+         .example = "12"},
+        rollout.max_unavailable);
   visit({.name = "soak",
          .doc = "How long it has to run well on the canaries before other nodes get it, and on all of them "
                 "before the last central does, after which the databases are converted: `90s`, `10m`, `2h` "

@@ -91,8 +91,10 @@ struct SafetySpec {
 
 /// How the nodes come to another release of OVN.
 struct RolloutSpec {
-  std::vector<std::string> canary;  ///< nodes that go first, one after the other
-  int batch = 1;                    ///< then as many chassis at a time; centrals go one by one, last
+  std::vector<std::string> canary;     ///< nodes that go first, one after the other
+  int batch = 1;                       ///< then as many chassis at a time; centrals go one by one, last
+  std::optional<int> max_failed;       ///< of those; unset: as many as may be unavailable
+  std::optional<int> max_unavailable;  ///< being upgraded, failed or silent; unset: batch + max_failed
   std::string soak;  ///< how long it has to run well before more depends on it, "10m"; "" = no time
   bool allow_unsupported_path = false;
   Places places;

@@ -182,6 +182,37 @@ TEST(Upgrade, ANodeThatFailsOrIsSilentKeepsItsPlaceInTheBatch) {
   EXPECT_THAT(last->needs, Contains(::testing::Field(&StepNeed::step, "packages/n6:upgrade")));
 }
 
+/// Which of five chassis get the release, one at a time, while the disks of these are full.
+std::vector<std::string> upgraded_beside(const std::vector<std::string>& full, int max_failed) {
+  Desired eight = deployment(8);
+  set_centrals(eight, {"n1", "n2", "n3"});
+  Lab lab = Story{.name = "", .first = eight, .then = upgraded(eight)}.begin();
+  lab.desired.rollout.max_failed = max_failed;
+  lab.desired.rollout.max_unavailable = 5;
+  for (const std::string& node : full) lab.cluster.faults().fill_disk(node);
+  lab.apply();
+  std::vector<std::string> nodes;
+  for (const auto& [name, node] : eight.nodes)
+    if (ovn_on(lab, name) == "26.03") nodes.push_back(name);
+  return nodes;
+}
+
+TEST(Upgrade, EndsOnceMoreHaveFailedThanMay) {
+  using ::testing::ElementsAre;
+  EXPECT_THAT(upgraded_beside({"n5"}, 0), ElementsAre("n4"));
+  EXPECT_THAT(upgraded_beside({"n5", "n7"}, 1), ElementsAre("n4", "n6"));
+}
+
+TEST(Upgrade, WaitsWhileAsManyAreSilentAsMayBeUnavailable) {
+  Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
+  lab.desired.rollout.max_unavailable = 1;
+  lab.cluster.power_off("n4");
+  lab.cluster.settle();
+  EXPECT_THAT(lab.plan().plan.steps, IsEmpty());
+  EXPECT_THAT(lab.remaining(),
+              Contains(HasSubstr("`max-unavailable` in [rollout] is 1, and nothing is heard of n4")));
+}
+
 /// The last central that has the packages of before dies, and then the others reboot.
 TEST(Upgrade, OffersTwoWaysOnceNobodyIsLeftWhoCanWrite) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/time_span.h"
 #include "base/version.h"
+#include "model/silence.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
@@ -114,10 +115,23 @@ Hindrance why_put_off(const Context& context, const Upgrade& upgrade, const Repo
   std::string why;
   if (upgrade.has_databases && !node.is_at(upgrade.release))
     why = why_not_upgraded(then, node.node, upgrade.release);
+  if (why.empty()) why = upgrade.why_no_place;
   if (why.empty()) why = why_canaries_first(upgrade, node, then);
   if (why.empty()) why = why_it_soaks(upgrade, node, then);
   if (!why.empty()) return {Reason::gate_closed, why};
   return {Reason::not_possible, why_refused(context, node)};
+}
+
+void count_places(const RolloutSpec& rollout, Upgrade& upgrade) {
+  std::vector<HostName> silent;
+  for (const Report& report : upgrade.reports)
+    if (!report.silent.empty()) silent.push_back(report.node);
+  const int all = rollout.max_unavailable.value_or(rollout.batch + rollout.max_failed.value_or(0));
+  upgrade.places = std::max<std::ptrdiff_t>(1, all - std::ssize(silent));
+  upgrade.batch = {.depth = rollout.batch, .max_failed = rollout.max_failed};
+  if (rollout.max_unavailable && std::ssize(silent) >= all)
+    upgrade.why_no_place = fmt::format("`max-unavailable` in [rollout] is {}, and nothing is heard of {}",
+                                       all, hosts_in_short(silent));
 }
 
 /// Whoever is put off stays as it is for those that come after it.
@@ -174,7 +188,7 @@ std::vector<HostName> Upgrade::before(const HostName& node) const {
   if (of(node).central) return {order.begin(), own};
   const std::ptrdiff_t at = own - order.begin();
   // A canary waits for the one before it, the first batch of others for the last canary.
-  const std::ptrdiff_t ahead = at < first ? 1 : std::min(batch, at - first + 1);
+  const std::ptrdiff_t ahead = at < first ? 1 : std::min(places, at - first + 1);
   return at < ahead ? std::vector<HostName>{} : std::vector<HostName>{*std::prev(own, ahead)};
 }
 
@@ -234,14 +248,12 @@ Upgrade upgrade_of(const Context& context) {
   // Before there is a southbound nothing can run well.
   const bool soaks = !desired.rollout.soak.empty() && !upgrade.order.empty() &&
                      (upgrade.has_databases || !desired.cluster.central_ips.empty());
-  std::ptrdiff_t silent = 0;
   for (const Report& report : upgrade.reports) {
-    if (!report.silent.empty()) ++silent;
-    if (!soaks) continue;
+    if (!soaks) break;
     if (auto soaking = soaking_on(context, report, upgrade.release))
       upgrade.soaking[report.node] = std::move(*soaking);
   }
-  upgrade.batch = std::max<std::ptrdiff_t>(1, desired.rollout.batch - silent);
+  count_places(desired.rollout, upgrade);
   for (const Database database : kClustered) {
     const std::string schema = served_schema(upgrade.centrals(), database, context.facts);
     if (schema.empty()) continue;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "model/plan.h"
 #include "model/reason.h"
 #include "model/spec.h"
 #include "model/trouble.h"
@@ -22,6 +23,9 @@ struct Soaking {
   Duration left = Duration::max();  ///< until it has, if nothing happens; the most if it does not run yet
 };
 
+/// Of the steps that change the packages of nodes, with Upgrade::batch.
+inline constexpr const char* kRolloutPool = "rollout";
+
 /// Where a deployment is on its way to the release that the file names, and what this plan does of it.
 struct Upgrade {
   std::string release;  ///< `[packages] ovn`, or ""
@@ -37,7 +41,10 @@ struct Upgrade {
   std::vector<HostName> order;
   std::set<HostName> canaries;  ///< chassis that go first
   std::ptrdiff_t first = 0;     ///< so many of `order` are canaries
-  std::ptrdiff_t batch = 1;     ///< chassis at a time: whoever does not answer has a place, too, but the last
+  /// For chassis that are away: each has its row of them, and one that fails keeps those behind it.
+  std::ptrdiff_t places = 1;
+  std::string why_no_place;  ///< too many are silent; or ""
+  PoolLimits batch;
   std::map<HostName, Soaking> soaking;
   /// Why the packages of some of `order` are not changed in this plan, though they answer.
   std::map<HostName, Hindrance> put_off;

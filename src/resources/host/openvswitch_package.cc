@@ -41,7 +41,9 @@ class OpenVswitchPackage : public Resource {
       : Resource(openvswitch_package_id(node.name), node.name, context.desired.packages.places.at("ovs")),
         spec_(context.desired.packages),
         update_(update_of(context, node.name)),
-        is_left_behind_(context.desired.convert_without.contains(node.name)) {
+        is_left_behind_(context.desired.convert_without.contains(node.name)),
+        why_no_place_(turns.why_no_place),
+        batch_(turns.batch) {
     needs_.push_back({packages_id(node.name), "OVN's packages come first"});
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();
@@ -91,7 +93,8 @@ class OpenVswitchPackage : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (is_left_behind_) return fail(ErrorCode::precondition, "this run leaves it behind");
+    if (is_left_behind_) return hindered(Reason::left_out, "this run leaves it behind");
+    if (!why_no_place_.empty()) return hindered(Reason::gate_closed, why_no_place_);
     if (!why_not_.empty()) return fail(ErrorCode::precondition, why_not_);
     std::vector<Step> steps;
     const bool is_other = change.touches(kSwitchPackage);
@@ -104,6 +107,10 @@ class OpenVswitchPackage : public Resource {
     const auto* runs = facts.seen<UnitSeen>(host(), UnitLook{kOpenVswitchUnit});
     if (runs && runs->active_state == "active" && (restarts(kSwitchUnit) || restarts(kSwitchServerUnit)))
       steps.push_back(reload_step(change));
+    for (Step& step : steps) {
+      step.pool = kRolloutPool;
+      step.pool_limits = batch_;
+    }
     for (const auto& [database, quorum] : servers_)
       if (restarts(std::string(server_unit(database))))
         steps.push_back(server_step(change, database, quorum));
@@ -179,6 +186,8 @@ class OpenVswitchPackage : public Resource {
   PackagesSpec spec_;
   std::string update_;
   bool is_left_behind_;
+  std::string why_no_place_;
+  PoolLimits batch_;
   std::string why_not_;
   std::map<Database, QuorumKept> servers_;  ///< of the node, and what must hold when one is restarted
   std::vector<std::string> bridge_units_;

@@ -49,10 +49,10 @@ TEST(OpenVswitchPackage, is_upgraded_and_then_run_with_its_flows) {
   Bench bench = with("3.1.0-2+deb12u1");
   EXPECT_EQ(bench.verdict(kId), "package openvswitch-common: 3.1.0 -> 3.5\n");
   EXPECT_EQ(bench.steps(kId),
-            "openvswitch-package/n1:upgrade\n"
+            "openvswitch-package/n1:upgrade (pool rollout)\n"
             "  only if dpkg's lock free\n"
             "  install openvswitch-common=3.5.* openvswitch-switch=3.5.*\n"
-            "openvswitch-package/n1:reload (risk data-plane)\n"
+            "openvswitch-package/n1:reload (risk data-plane, pool rollout)\n"
             "  reload openvswitch-switch.service\n"
             "  until Open_vSwitch connected and caught up on n1\n"
             "  until ovs-vswitchd.service active on n1\n");

@@ -127,6 +127,7 @@ class Packages : public Resource {
       why_not_.emplace(Reason::left_out, "this run leaves it behind");
     if (std::ranges::find(upgrade.order, node.name) == upgrade.order.end()) return;
     after_ = upgrade.before(node.name);
+    batch_ = upgrade.batch;
     if (std::ranges::find(packages_, "ovn-common") == packages_.end()) packages_.emplace_back("ovn-common");
     from_ = report.version();
     updates_ = updates_of(context.facts, node.name, ovn_upgrade_look(spec_), spec_);
@@ -162,6 +163,8 @@ class Packages : public Resource {
       step.actions.push_back(UnitAction{kControllerUnit, UnitVerb::start});
       step.gates.push_back({host(), ControllerConnected{}, kAgreement});
     }
+    step.pool = kRolloutPool;
+    step.pool_limits = batch_;
     step.risk = Risk::control_plane;
     step.deadline = Duration{600000};
     return only(std::move(step));
@@ -203,6 +206,7 @@ class Packages : public Resource {
   PackagesSpec spec_;
   std::vector<std::string> packages_;
   std::vector<HostName> after_;  ///< whose packages come first
+  PoolLimits batch_;
   std::string from_;
   std::map<std::string, std::string> updates_;  ///< versions of the same release, by package
   bool holds_northd_ = false;   ///< its ovn-northd could not write until the databases are converted
