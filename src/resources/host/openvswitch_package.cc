@@ -176,6 +176,8 @@ class OpenVswitchPackage : public Resource {
         change, std::string(short_name(database)),
         "run " + std::string(schema_name(database)) + " by the ovsdb-server of Open vSwitch " + spec_.ovs);
     step.guards.push_back(guard(quorum));
+    // Who leads by then is not known yet: one that follows has nothing to hand over.
+    if (quorum.members.size() > 1) step.actions.push_back(HandOver{database});
     step.actions.push_back(UnitAction{unit, UnitVerb::restart});
     step.gates.push_back({host(), DatabaseConnected{database}, Duration{60000}});
     step.risk = Risk::quorum;
@@ -206,6 +208,11 @@ void make_openvswitch_packages(const Context& context, Resources& resources) {
         (!is_of_release(report.openvswitch, packages.ovs) || !update_of(context, report.node).empty() ||
          !older_units(context.facts, report.node).empty()))
       due.push_back(&report);
+  // Followers first, so that the leaders change once.
+  std::ranges::stable_partition(due, [&](const Report* report) {
+    return std::ranges::none_of(context.memberships,
+                                [&](const auto& of) { return of.second.leader == report->node; });
+  });
   turns.put_in_order(std::move(due));
   // Where there is none yet, it comes with OVN's packages.
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
