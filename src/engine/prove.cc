@@ -116,6 +116,7 @@ void set_remaining(const Plan& plan, Report& report) {
   report.remaining = remaining_of(plan);
   report.changes = plan.changes;
   report.troubles = plan.troubles;
+  report.readiness = plan.readiness;
   // Whatever time could mend has had its time.
   report.by_hand = static_cast<std::size_t>(std::ranges::count_if(
       plan.troubles, [](const Trouble& trouble) { return trouble.passing != Passing::soon; }));
@@ -123,6 +124,7 @@ void set_remaining(const Plan& plan, Report& report) {
 
 void set_put_off(const Planned& planned, Report& report) {
   Plan rest;
+  if (planned.plan.steps.empty()) rest.readiness = planned.plan.readiness;  // steps change it
   std::ranges::copy_if(planned.plan.changes, std::back_inserter(rest.changes),
                        [](const Change& change) { return change.verb == Verb::defer; });
   set_remaining(rest, report);

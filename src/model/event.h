@@ -97,6 +97,7 @@ struct Report {
   std::vector<std::string> remaining;
   std::vector<Change> changes;
   std::vector<Trouble> troubles;
+  std::vector<Readiness> readiness;
   std::vector<HostName> silent;    ///< hosts that did not answer that look
   std::size_t by_hand = 0;         ///< of `remaining`: what no further run ends
   std::vector<StepReport> checks;  ///< [[checks]], after the steps

@@ -8,6 +8,7 @@
 #include "model/action.h"
 #include "model/condition.h"
 #include "model/look.h"
+#include "model/readiness.h"
 #include "model/release_note.h"
 #include "model/state.h"
 #include "model/trouble.h"
@@ -81,6 +82,7 @@ struct Plan {
   std::vector<Trouble> troubles;      ///< what is as wanted and does not work: nothing that steps would mend
   std::vector<Beside> beside;         ///< what others have, sorted by kind and text; no part of the plan's id
   std::vector<ReleaseNote> release_notes;  ///< of the way to another release; no part of its id either
+  std::vector<Readiness> readiness;        ///< of all nodes while the databases wait for some; likewise
   bool operator==(const Plan&) const = default;
 
   bool empty() const { return steps.empty() && changes.empty(); }

@@ -10,6 +10,7 @@
 #include "planner/purge.h"
 #include "resources/beside.h"
 #include "resources/central/quorum_needed.h"
+#include "resources/central/readiness.h"
 #include "resources/central/release_notes.h"
 #include "resources/context.h"
 #include "resources/host/mark.h"
@@ -82,6 +83,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   hinder(Reason::older_commit, resources::why_older(desired, facts));
   for (std::string& fewer : resources::shrunk_includes(desired, facts))
     plan.warnings.push_back(std::move(fewer));
+  for (std::string& warning : resources::warnings_of_upgrade(context))
+    plan.warnings.push_back(std::move(warning));
   hinder(Reason::cannot_sign, context.authority->elsewhere);
   if (context.authority->rotates()) {
     plan.goes_on = true;
@@ -148,6 +151,7 @@ void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
   plan.beside = resources::beside(context);
+  plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
   for (Trouble& trouble : resources::troubles(context))
     if (!desired.scope.excludes(trouble.host)) plan.troubles.push_back(std::move(trouble));

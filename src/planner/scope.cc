@@ -17,6 +17,12 @@ bool is_renewal(const Change& change) {
          (change.verb == Verb::defer || (change.verb == Verb::update && change.touches(kRenewal)));
 }
 
+/// A conversion is put off in a run about some nodes, and is in it to say who is missing.
+bool is_about(const Scope& scope, const Change& change) {
+  if (scope.renewals) return scope.has(change.node()) && is_renewal(change);
+  return scope.has(change.node()) || change.id.kind == kSchemaKind;
+}
+
 /// What this change needs counts for the scope.
 bool counts(const Scope& scope, const Edge& need, const Changes& changes) {
   const std::string& kind = changes[need.to].id.kind;
@@ -30,10 +36,10 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
   const auto take = [&](std::size_t at) {
     if (stays[at] || changes[at].verb == Verb::none || scope.excludes(changes[at].node())) return;
     stays[at] = true;
-    open.push_back(at);
+    if (changes[at].id.kind != kSchemaKind) open.push_back(at);  // it needs nothing to be put off
   };
   for (std::size_t at = 0; at < changes.size(); ++at)
-    if (scope.has(changes[at].node()) && (!scope.renewals || is_renewal(changes[at]))) take(at);
+    if (is_about(scope, changes[at])) take(at);
   while (!open.empty()) {
     const std::size_t at = open.back();
     open.pop_back();

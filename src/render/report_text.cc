@@ -9,6 +9,7 @@
 #include "render/line.h"
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
+#include "render/readiness.h"
 
 namespace kiln::render {
 namespace {
@@ -160,6 +161,7 @@ std::string report_text(const Report& report, const Style& style, bool verbose,
     sections.push_back(troubles_text(report.troubles, style));
     sections.back().pop_back();  // its empty line
   }
+  sections.push_back(readiness_text(report.readiness, style));
   if (!report.checks.empty()) sections.push_back("Checks:\n" + list_of_checks(report.checks, style));
   if (report.interrupted)
     sections.emplace_back("interrupted: what ran was finished, nothing new was started\n");

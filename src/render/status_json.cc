@@ -54,6 +54,15 @@ json chassis_json(const survey::ChassisStatus& chassis) {
           {"ports", chassis.ports}};
 }
 
+json readiness_json(const Readiness& one) {
+  return {{"node", one.node},
+          {"package", one.package},
+          {"northbound", one.northbound},
+          {"southbound", one.southbound},
+          {"why_not", one.why_not},
+          {"next", one.next}};
+}
+
 template <typename Entry, typename ToJson>
 json list_of(const std::vector<Entry>& entries, ToJson to_json) {
   json list = json::array();
@@ -70,6 +79,7 @@ json status_json(const survey::Status& status) {
           {"healthy", status.healthy()},
           {"nodes", list_of(status.nodes, node_json)},
           {"databases", list_of(status.databases, database_json)},
+          {"readiness", list_of(status.readiness, readiness_json)},
           {"chassis", list_of(status.chassis, chassis_json)},
           {"certificates", list_of(status.certificates, certificate_json)},
           {"troubles", troubles_json(status.troubles)},

@@ -10,6 +10,7 @@
 #include "render/certificates.h"
 #include "render/line.h"
 #include "render/plan_text.h"
+#include "render/readiness.h"
 #include "render/table.h"
 
 namespace kiln::render {
@@ -96,6 +97,7 @@ std::string databases_text(const survey::Status& status, const Style& style) {
                     count_of(database.members.size(), "member", "members"));
     text += section(heading, table, problems, style, database.next_schema);
   }
+  if (!status.readiness.empty()) text += readiness_text(status.readiness, style) + '\n';
   return text;
 }
 

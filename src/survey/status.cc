@@ -6,6 +6,7 @@
 #include "engine/former_nodes.h"
 #include "engine/settle.h"
 #include "resources/beside.h"
+#include "resources/central/readiness.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
 #include "resources/works.h"
@@ -87,6 +88,7 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   status.chassis = chassis_of(desired, facts, status.nodes);
   const resources::Context context(desired, placement, facts);
   status.certificates = certificates_of(context, seams.clock.now());
+  status.readiness = resources::readiness(context);
   status.beside = resources::beside(context);
   for (Trouble& trouble : resources::troubles(context))
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));

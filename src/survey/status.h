@@ -71,6 +71,7 @@ struct Status {
   std::string older_commit;  ///< why the file at hand is not to be applied after it, or ""
   std::vector<NodeStatus> nodes;
   std::vector<DatabaseClusterStatus> databases;
+  std::vector<Readiness> readiness;  ///< while the databases wait for nodes
   std::vector<ChassisStatus> chassis;
   std::vector<CertificateStatus> certificates;
   std::vector<Trouble> troubles;  ///< what else runs and does not do its work

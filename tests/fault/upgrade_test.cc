@@ -104,6 +104,22 @@ TEST(Upgrade, OneNodeIsUpgradedAlone) {
   EXPECT_THAT(run_again(lab), IsEmpty());
 }
 
+TEST(Upgrade, OfAChassisAloneTellsWhoIsMissing) {
+  Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
+  lab.desired.scope.only = {"n4"};
+  apply_in_rounds(lab);
+  lab.cluster.power_off("n3");
+  lab.cluster.settle();
+  const Plan plan = lab.plan().plan;
+  EXPECT_TRUE(engine::waits_for_members(plan));
+  EXPECT_EQ(plan.readiness,
+            (std::vector<Readiness>{
+                {"n1", "25.03.0", "7.11.0", "20.41.0", "lacks OVN 26.03", "`kiln apply`"},
+                {"n2", "25.03.0", "7.11.0", "20.41.0", "lacks OVN 26.03", "`kiln apply`"},
+                {"n3", "", "", "", "has not reported", "bring it back, or `kiln apply --convert-without n3`"},
+                {"n4", "26.03.0", "", "21.8.0", "", ""}}));
+}
+
 /// What the plan rests on is looked at again once somebody has said yes to it.
 void expect_fresh(Lab& lab) {
   for (const planner::Stale& stale : lab.recheck(lab.plan().plan).stale)

@@ -42,7 +42,8 @@ TOML
   before=$(both)
   on n4 apt-mark hold ovn-host
   ping_begins n1 vm1 172.16.255.22
-  run apply --node n4
+  run -4 apply --node n4
+  shows "Upgrade or attention required*n3 25.03.0 7.11.0 20.41.0 lacks OVN 26.03 n4 26.03.? - 21.8.0 ready"
   shows "OVN 25.03.0 to 26.03"
   [ "$(on n4 apt-mark showhold)" = ovn-host ]
   [[ $(on n4 dpkg-query -W -f '${Version}' ovn-host) == 26.03* ]]
@@ -73,6 +74,8 @@ TOML
   [ "$(both)" = "$before" ]
   [[ $(on n2 dpkg-query -W -f '${Version}' ovn-central) == 26.03* ]]
   [[ $(on n3 dpkg-query -W -f '${Version}' ovn-central) == 25.03* ]]
+  run -1 kiln status "$file"
+  shows "n4 - - - has not reported*--convert-without n4"
   lab heal n4
 }
 

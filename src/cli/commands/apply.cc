@@ -10,7 +10,9 @@ ExitCode run_apply(const Arguments& arguments, World& world, Screen& screen) {
   if (is_saved_plan(arguments.file, world)) return run_apply_saved(arguments, world, screen);
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   // From here the file is right by itself.
-  return wanted ? converge(*wanted, "apply", arguments, world, screen) : ExitCode::invalid;
+  std::string command = "apply";  // as the history has it
+  for (const std::string& node : arguments.convert_without) command += " --convert-without " + node;
+  return wanted ? converge(*wanted, command, arguments, world, screen) : ExitCode::invalid;
 }
 
 }  // namespace

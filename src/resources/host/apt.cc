@@ -122,4 +122,12 @@ void tell_of_others(Step& step, const std::vector<std::string>& others) {
   step.why.push_back("changes with it: " + join(others, ", "));
 }
 
+std::string newest_of_release(const Facts& facts, const HostName& host, const PackagesSpec& spec) {
+  constexpr std::string_view kNewest = "Newest ";  // shell/look_packages.sh
+  const auto* said = facts.seen<TextSeen>(host, ovn_upgrade_look(spec));
+  for (const std::string& line : split(said ? said->text : "", '\n'))
+    if (line.starts_with(kNewest)) return line.substr(kNewest.size());
+  return "";
+}
+
 }  // namespace kiln::resources

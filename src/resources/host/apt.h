@@ -40,4 +40,8 @@ Result<std::vector<std::string>> changed_besides(const Facts& facts, const HostN
 /// Says of a step that these change with it: how many in its title, and which in its reasons.
 void tell_of_others(Step& step, const std::vector<std::string>& others);
 
+/// Of a host that is to get another release of OVN: a newer version of the one that it has which its apt
+/// knows, or "".
+std::string newest_of_release(const Facts& facts, const HostName& host, const PackagesSpec& spec);
+
 }  // namespace kiln::resources

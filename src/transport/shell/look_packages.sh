@@ -54,7 +54,8 @@ LOCKS
 }
 
 # look_at_upgrade NEWEST PACKAGE=VERSION…   what apt-get(8) says that it would do for those of them that are there, or why
-# it cannot; VERSION is a pattern. Without NEWEST only where one is of another version
+# it cannot; VERSION is a pattern. Without NEWEST only where one is of another version. Then "Newest VERSION", where apt
+# knows a newer one of the release that is there
 look_at_upgrade() {
   other=$1
   shift
@@ -65,11 +66,19 @@ look_at_upgrade() {
     case $has in installed\ *) ;; *) continue ;; esac
     set -- "$@" "$package"
     has=${has#* }
+    name=${package%%=*} version=$has
     # shellcheck disable=SC2254  # apt's pattern is one of the shell's
     case ${has#*:} in ${package#*=}) ;; *) other=1 ;; esac
   done
   [ -n "$other" ] && [ $# -gt 0 ] || return 44
   LC_ALL=C apt-get -s -q --no-install-recommends --allow-downgrades --allow-change-held-packages install -- "$@" || true
+  minor=${version#*.}
+  # apt-cache(8), madison: "NAME | VERSION | SOURCE"
+  apt-cache madison -- "$name" 2>/dev/null | while read -r _ _ known _; do
+    case $known in "${version%%.*}.${minor%%.*}".*) ;; *) continue ;; esac
+    if dpkg --compare-versions "$known" gt "$version"; then echo "Newest $known"; fi
+    break
+  done
 }
 
 # look_at_unattended   packages of OVN and Open vSwitch that unattended-upgrade(8) may change, in one line: neither held
