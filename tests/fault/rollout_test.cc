@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <optional>
@@ -11,19 +12,19 @@
 
 #include "resources/central/rollout.h"
 
-// Everything that can happen between two releases of OVN: kiln's steps, which ask rollout.h, and meanwhile
-// hosts that fall silent, reboot, lose their ovn-northd, or get other packages from somebody, in every order
-// and as often as may be.
+// Everything that can happen among three releases of OVN: kiln's steps, which ask rollout.h, and meanwhile
+// hosts that fall silent, reboot, lose their ovn-northd, join, leave, or get older or newer packages from
+// somebody, in every order and as often as may be.
 
 namespace kiln::resources {
 namespace {
 
-constexpr int kTarget = 1;  // releases are 0 and 1
+constexpr int kTarget = 2;  // releases are 0, 1 and 2
 constexpr int kNone = -1;
 
 /// Of schemas and of releases alike.
 std::string version(int release) {
-  return release == 0 ? "25.03" : "26.03";
+  return std::to_string(24 + release) + ".03";
 }
 
 struct Member {
@@ -58,11 +59,15 @@ struct World {
                     (!member.central || (member.northd == kTarget && !member.masked));
            });
   }
+  /// The same whatever the members are called.
   std::uint64_t key() const {
-    std::uint64_t key = static_cast<std::uint64_t>(northbound * 2 + southbound);
+    std::vector<int> codes;
     for (const Member& member : members)
-      key = key * 32 + static_cast<std::uint64_t>((member.northd + 1) * 8 + member.package * 4 +
-                                                  member.masked * 2 + member.silent);
+      codes.push_back(128 + member.central * 64 + (member.northd + 1) * 16 + member.package * 4 +
+                      member.masked * 2 + member.silent);
+    std::ranges::sort(codes);
+    auto key = static_cast<std::uint64_t>(16 + northbound * 4 + southbound);
+    for (const int code : codes) key = key * 256 + static_cast<std::uint64_t>(code);
     return key;
   }
 };
@@ -119,6 +124,8 @@ class Search {
   std::size_t worlds() const { return worlds_.size(); }
 
   void run(const World& first) {
+    most_ = first.members;
+    oldest_ = first.northbound;
     std::vector<World> open{first};
     worlds_.insert(first.key());
     while (!open.empty() && wrong.empty()) {
@@ -129,6 +136,7 @@ class Search {
       };
       for (const World& next : steps(world)) reach(next);
       meanwhile(world, reach);
+      come_and_go(world, reach);
       check_end(world);
     }
   }
@@ -180,9 +188,10 @@ class Search {
       const std::string schema = next_schema(all, database, now);
       if (schema == now || !guards_.convert(all, database, schema).empty()) continue;
       World next = world;
-      next.schema(database) = kTarget;
+      const int to = next.schema(database) = std::stoi(schema) - 24;
+      if (to <= world.schema(database)) fail(next, "converted to a schema a second time");
       for (const Member& member : world.members)
-        if (member.package != kTarget && (member.central || database == Database::southbound))
+        if (member.package < to && (member.central || database == Database::southbound))
           fail(next, "converted while somebody does not understand it");
       add(std::move(next), "convert");
     }
@@ -216,7 +225,7 @@ class Search {
       with([](Member& member) {  // a reboot, or its ovn-northd dies and systemd starts it
         if (member.central) member.northd = member.masked ? kNone : member.package;
       });
-      for (const int release : {0, kTarget})
+      for (int release = oldest_; release <= kTarget; ++release)
         with([&](Member& member) {  // the maintainer scripts restart what is not masked
           member.package = release;
           if (member.central && !member.masked) member.northd = release;
@@ -224,42 +233,79 @@ class Search {
     }
   }
 
+  /// Any but the last central leaves; one joins with the release of the file, and an ovn-northd that is held.
+  template <typename Reach>
+  void come_and_go(const World& world, const Reach& reach) {
+    const auto count = [](const auto& members, bool central) {
+      return std::ranges::count(members, central, &Member::central);
+    };
+    for (std::ptrdiff_t at = 0; at < std::ssize(world.members); ++at) {
+      World next = world;
+      next.members.erase(next.members.begin() + at);
+      if (count(next.members, true) > 0) reach(next);
+    }
+    for (const bool central : {true, false}) {
+      if (count(world.members, central) == count(most_, central)) continue;
+      World next = world;
+      next.members.push_back(
+          {.central = central, .silent = false, .package = kTarget, .northd = kNone, .masked = central});
+      reach(next);
+    }
+  }
+
   /// If everybody answers from now on, and nobody meddles, kiln comes to the end, whatever was before.
   void check_end(World world) {
     for (Member& member : world.members) member.silent = false;
+    std::vector<std::uint64_t> way;
     for (int round = 0; !world.is_done(); ++round) {
-      if (!ends_.insert(world.key()).second && round == 0) return;  // somebody was here
+      if (ends_.contains(world.key())) break;
+      way.push_back(world.key());
       const std::vector<World> next = steps(world);
       if (next.empty()) return fail(world, "nothing is left to do, and it is not done");
       if (round > 50) return fail(world, "it has no end");
       world = next.front();
     }
+    ends_.insert(way.begin(), way.end());
   }
 
   Guards guards_;
+  std::vector<Member> most_;  ///< as many of each sort as there may be
+  int oldest_ = 0;
   std::unordered_set<std::uint64_t> worlds_;
   std::unordered_set<std::uint64_t> ends_;  ///< worlds from which kiln has gone to the end
 };
 
-World deployment(int centrals, int chassis) {
-  World world;
-  for (int at = 0; at < centrals; ++at)
-    world.members.push_back({.central = true, .silent = false, .package = 0, .northd = 0, .masked = false});
-  for (int at = 0; at < chassis; ++at) world.members.emplace_back();
+World deployment(std::size_t centrals, std::size_t chassis, int release = kTarget - 1) {
+  World world{{centrals, Member{.central = true, .package = release, .northd = release}}, release, release};
+  world.members.resize(centrals + chassis, {.package = release});
   return world;
 }
 
+/// What holds in each world:
+/// - nothing is converted before every member understands it, and to no schema twice;
+/// - no step takes away the last ovn-northd that writes, nor, while others are not ready, the last that
+///   would after a reboot;
+/// - once all answer and nobody meddles, kiln comes to the end.
+///
+/// No step here stops a server of a database: upgrade_openvswitch_test.cc has those, and the oracle holds
+/// that never two are down.
+void search_all(const World& first, std::size_t least) {
+  Search search{Guards()};
+  search.run(first);
+  EXPECT_EQ(search.wrong, "");
+  std::cout << search.worlds() << " worlds\n";
+  EXPECT_GT(search.worlds(), least);
+}
+
 TEST(Rollout, NeverLosesTheLastWhoWritesAndAlwaysComesToItsEnd) {
-  std::size_t worlds = 0;
-  for (const auto& [centrals, chassis] :
-       std::vector<std::pair<int, int>>{{1, 0}, {1, 2}, {2, 1}, {3, 0}, {3, 1}}) {
-    Search search{Guards()};
-    search.run(deployment(centrals, chassis));
-    EXPECT_EQ(search.wrong, "") << centrals << " centrals, " << chassis << " chassis";
-    worlds += search.worlds();
-  }
-  std::cout << worlds << " worlds\n";
-  EXPECT_GT(worlds, 10'000U);
+  search_all(deployment(3, 2), 10'000);
+}
+TEST(Rollout, NorAmongThreeReleases) {
+  search_all(deployment(3, 1, 0), 100'000);
+}
+TEST(RolloutNightly, NorOfFiveMembers) {
+  if (!std::getenv("KILN_NIGHTLY")) GTEST_SKIP() << "KILN_NIGHTLY=1 runs it";
+  search_all(deployment(3, 2, 0), 1'000'000);
 }
 
 /// Nothing would write after a reboot for as long as the conversion waits for room.
