@@ -31,9 +31,8 @@ namespace {
 
 constexpr std::size_t kPortsOfASwitch = 100;
 constexpr int kSkipped = 77;  ///< SKIP_RETURN_CODE in CMakeLists.txt
-/// Memory of a first plan and of one without changes, × wire: somewhat more than it is. 16 and 8 are aimed
-/// at.
-constexpr std::array kMost = {30.0, 17.0};
+/// Memory of a first plan and of one without changes, × wire.
+constexpr std::array kMost = {16.0, 8.0};
 
 /// The file, and nothing else.
 class OneFile : public FileIo {

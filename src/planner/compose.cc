@@ -10,7 +10,7 @@ namespace kiln::planner {
 
 Result<Plan> compose(const resources::Resources& resources, const Facts& facts, Random& random,
                      const Scope& scope, const WhyNot& why_not) {
-  KILN_TRY_ASSIGN(const ResourceGraph graph, make_graph(resources));
+  KILN_TRY_ASSIGN(ResourceGraph graph, make_graph(resources));
   // The needs have no cycle: from here on every resource can be handled after what it needs.
   Plan plan;
   Changes changes(graph, facts);
@@ -28,6 +28,7 @@ Result<Plan> compose(const resources::Resources& resources, const Facts& facts, 
   plan.unchanged = resources.size() - plan.changes.size() - plan.left_out;
   // Steps belong to changes that can be made now; whatever needs a deferred change is deferred as well.
   StepGraph steps = connect(graph, std::move(asked));
+  graph = ResourceGraph();  // its room is for the batches
   // No step can start before what its resource needs, and every edge has a reason.
   steps = batch_rows(std::move(steps), plan.changes);
   // Rows are written in few transactions; the edges are between what is left.

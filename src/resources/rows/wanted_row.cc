@@ -175,6 +175,7 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = wanted_note(spec_);
     if (has_label()) state[kind_.label_column] = label();
     state["protect"] = spec_.protect;
+    if (!row_) leave_out_defaults(state);
     if (row_ && !marked_) state[kOwnerKey] = own_mark();
     if (!rare().elsewhere.empty()) state[kind_.on] = spec_.parent;
     return state;
@@ -236,6 +237,16 @@ class WantedRow : public Resource {
   }
   std::string name_in(const ovsdb::Row& row) const {
     return column(row, kind_.name_column).as_string().value_or("");
+  }
+
+  /// What any new row has goes without saying.
+  void leave_out_defaults(State& state) const {
+    if (!spec_.protect) state.erase("protect");
+    for (const RowKey& key : kind_.keys) {
+      const bool tells =
+          std::ranges::find(kind_.telling, std::string_view(key.column)) != kind_.telling.end();
+      if (!tells && !is_name(key) && spec_.at(key.field.name) == key.otherwise) state.erase(key.column);
+    }
   }
 
   void refer(const Context& context, const RowKey& key) {
