@@ -133,7 +133,9 @@ std::string why_not_upgraded(const std::vector<Report>& reports, const HostName&
   for (const Report& other : reports) {
     if (other.node == node) continue;
     const bool stays = other.northd != Program::none && !other.is_northd_masked;
-    if (other.central && stays && !other.is_at(release)) return "";
+    // One of a release between the two may not be able to write.
+    const bool writes_too = release_of(other.version()) <= release_of(own->version());
+    if (other.central && stays && writes_too && !other.is_at(release)) return "";
     if (std::string why = why_not_ready(other, release); !why.empty()) missing.push_back(std::move(why));
   }
   for (const Database database : kClustered)
