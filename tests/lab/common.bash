@@ -301,10 +301,11 @@ dumped() { on "$1" ovsdb-client --no-leader-only -f csv dump "unix:/run/ovn/ovn$
 ping_works() { on "$1" ip netns exec "$2" ping -n -q -c 1 -W 1 "$3"; }
 ping_fails() { ! ping_works "$@"; }
 
-# ping_begins NODE WORKLOAD ADDRESS   ten times a second from now on, until ping_ends NODE: nothing is lost. The last one may be
-# on its way when ping is told to end.
+# ping_begins NODE WORKLOAD ADDRESS [INTERVAL-S]   ten times a second from now on, until ping_ends NODE: nothing is lost. The
+# last one may be on its way when ping is told to end.
 ping_begins() {
-  on "$1" ip netns exec "$2" ping -n -i 0.1 "$3" > ping.log &
+  eventually 60 ping_works "$1" "$2" "$3" # the first packet of a tunnel is lost to ARP
+  on "$1" ip netns exec "$2" ping -n -i "${4:-0.1}" "$3" > ping.log &
   pinging=$!
 }
 ping_ends() {

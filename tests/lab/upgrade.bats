@@ -5,9 +5,13 @@
 
 # shellcheck source=common.bash
 load common
+load upgrade
 
 setup_file() {
   four_nodes
+  comes_up n4 vm4 44
+  comes_up n3 vm5 55
+  deployed
   lab offer sid
   printf '\n[packages]\novn = "26.03"\n' >> base.toml
 }
@@ -17,12 +21,10 @@ setup() {
   cp base.toml "$file"
 }
 
-# schemas DATABASE: what the members have, each once.
-schemas() {
-  local node
-  for node in n1 n2 n3; do on "$node" ovsdb-client get-schema-version "unix:/run/ovn/ovn${1}_db.sock" "$2"; done | sort -u
-}
-both() { echo "$(schemas nb OVN_Northbound) $(schemas sb OVN_Southbound)"; }
+# What the members have, each once.
+both() { for member in n1 n2 n3; do schemas "$member"; done | sort -u; }
+# at LINE: when the last line like this was in $output, in seconds.
+at() { date +%s -d "$(grep -E "^[0-9T:-]+Z .*$1" <<< "$output" | tail -n 1 | cut -d' ' -f1 | grep . || echo never)"; }
 is_masked() { [ "$(on "$1" systemctl is-enabled ovn-northd)" = masked ]; }
 
 # comes_up NODE NAME: a new port with a workload works.
@@ -41,7 +43,7 @@ TOML
 @test "a chassis is upgraded alone, and the databases wait for the others" {
   before=$(both)
   on n4 apt-mark hold ovn-host
-  ping_begins n1 vm1 172.16.255.22
+  ping_begins n1 vm1 172.16.255.44 0.02
   run -4 apply --node n4
   shows "Upgrade or attention required*n3 25.03.0 7.11.0 20.41.0 lacks OVN 26.03 n4 26.03.? - 21.8.0 ready"
   shows "OVN 25.03.0 to 26.03"
@@ -53,7 +55,7 @@ TOML
 
 @test "one central more: its old ovn-northd goes on, and lives through no reboot" {
   before=$(both)
-  ping_begins n2 vm2 172.16.255.11
+  ping_begins n2 vm2 172.16.255.11 0.02
   run -4 apply --node n1
   shows "every member reports first"
   ping_ends n2
@@ -80,12 +82,15 @@ TOML
 }
 
 @test "then all of it, and no packet is lost" {
-  ping_begins n1 vm1 172.16.255.22
+  ping_begins n1 vm1 172.16.255.55 0.02
   eventually 120 reachable "$(address n4)"
   run -0 apply
   ping_ends n1
+  converted=$(at "did convert")
+  ready=$(at "did start ovn-controller")
+  [ $((converted - ready)) -le 30 ]
   [ "$(both)" = "7.18.0 21.8.0" ]
-  for node in n1 n2 n3; do ! is_masked "$node"; done
+  for node in n1 n2 n3; do run ! is_masked "$node"; done
   run -0 kiln doctor "$file"
   shows "OVN 26.03*everywhere, and that is what runs"
   assert_converged

@@ -5,6 +5,7 @@
 
 # shellcheck source=common.bash
 load common
+load upgrade
 
 setup_file() {
   lab_deployed
@@ -13,16 +14,6 @@ setup_file() {
 }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
-
-logged() { grep -qE "$1" log; }
-# dies LINE [OPTION...]: SIGKILL to an apply when its log has a line like this.
-dies() {
-  "$KILN" apply "$file" --auto-approve "${@:2}" > log 2>&1 &
-  pid=$!
-  eventually 300 logged "$1" || { cat log >&2; return 1; }
-  kill -KILL "$pid"
-  wait "$pid" || true
-}
 
 version() { on "$1" dpkg-query -W -f '${Version} ${Status}' ovn-central; }
 # as_before NODE: what a run has begun there and not ended holds nothing: its daemons run, and its workload is reached.

@@ -4,6 +4,7 @@
 
 # shellcheck source=common.bash
 load common
+load upgrade
 
 setup_file() {
   lab_deployed
@@ -20,10 +21,11 @@ setup() {
   cp base.toml "$file"
 }
 
-@test "each node gets it in turn, and its daemons keep their flows" {
+@test "each node gets it in turn, and its daemons keep their flows, though kiln dies between two servers" {
   run -0 kiln plan "$file"
   shows "openvswitch-common_4.0"
   on n1 ip netns exec vm1 ping -n -i 0.1 172.16.255.22 > ping.log &
+  dies 'did restart ovn-ovsdb-server-nb'
   run -0 apply
   on n1 pkill -INT -x ping
   for node in n1 n2 n3; do

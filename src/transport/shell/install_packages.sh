@@ -20,7 +20,8 @@ install_packages() {
   systemctl --quiet mask --runtime -- $units >/dev/null 2>&1
   keep_running
   held=$(apt-mark showhold) || true
-  export DEBIAN_FRONTEND=noninteractive
+  # needrestart(1), which Ubuntu has switched on, would start anew whatever runs a program that was replaced.
+  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
   end=$(($(date +%s) + 300))
   # What an interrupted run left half configured is finished first, or apt-get refuses. What lost its power while it was
   # unpacked cannot be, and apt-get takes it for the newest version: it is unpacked anew (dpkg(1), package states and
