@@ -101,9 +101,9 @@ class Reader {
   void take(std::string_view line, bool torn) {
     ++number_;
     if (trim(line).empty()) return;
-    const Json json = Json::parse(line, nullptr, false);
-    if (!json.is_object()) return unread(torn ? "torn: the file ends in it" : "not a JSON object");
-    LineMembers members(json);
+    const Json parsed = Json::parse(line, nullptr, false);
+    if (!parsed.is_object()) return unread(torn ? "torn: the file ends in it" : "not a JSON object");
+    LineMembers members(parsed);
     Head head{members.text("at"), members.text("run"), members.text("event")};
     if (members.problem().empty() && !is_time(head.at)) members.wrong("at", "time");
     if (members.problem().empty() && !is_run_id(head.run)) members.wrong("run", "run's id");
