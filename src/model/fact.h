@@ -253,6 +253,7 @@ struct ReleaseSeen {
   /// Of the southbound, that ovn-controller was built for; "" where it is that of `schemas`.
   std::string controller_schema;
   std::set<std::string> older;  ///< units of Open vSwitch's daemons whose program is from before an upgrade
+  std::set<std::string> servers = {};  ///< versions of those of them that serve OVN's databases
   bool operator==(const ReleaseSeen&) const = default;
 };
 

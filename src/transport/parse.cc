@@ -348,6 +348,8 @@ Fact read_release(const std::string& output, int code) {
       if (*program(value) == Program::older) seen.older.insert(words[0]);
     } else if (words[0] == "controller-schema" && is_version)
       seen.controller_schema = value;
+    else if (words[0] == "server" && is_version)
+      seen.servers.insert(value);
     else if (words[0] == short_name(Database::northbound) && is_version)
       seen.schemas[Database::northbound] = value;
     else if (words[0] == short_name(Database::southbound) && is_version)

@@ -320,6 +320,18 @@ TEST(Rollout, TheLastCentralGoesOnceThereIsRoomForTheConversion) {
   EXPECT_NE(why_not_upgraded(all, "n2", version(kTarget)).find("n1 has 1 MiB free"), std::string::npos);
 }
 
+TEST(Rollout, AServerThatStillRunsTheProgramOfBeforeKeepsTheConversionAndTheLastCentral) {
+  World world = deployment(2, 0);
+  world.members[0].package = kTarget;
+  std::vector<Report> all = reports(world);
+  for (Report& report : all) report.openvswitch = "3.5.0";
+  EXPECT_EQ(why_not_upgraded(all, "n2", version(kTarget)), "");
+  all[0].servers = {"3.1.0"};
+  EXPECT_TRUE(why_not_upgraded(all, "n2", version(kTarget)).contains("n1 still runs 3.1.0"));
+  all[1].brings = all[0].brings;
+  EXPECT_TRUE(why_not_converted(all, Database::northbound, version(kTarget)).contains("n1 still runs 3.1.0"));
+}
+
 TEST(Rollout, EachGuardIsNeeded) {
   Guards no_upgrade;
   no_upgrade.upgrade = [](const auto&, const auto&) { return std::string(); };

@@ -17,7 +17,7 @@ setup_file() {
   } > "$file"
   deployed
   on n2 sh -c 'DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install openvswitch-switch &&
-    systemctl restart ovn-ovsdb-server-nb ovn-ovsdb-server-sb' > apt.log
+    systemctl restart ovn-ovsdb-server-nb' > apt.log
   printf '\n[packages]\novn = "25.03"\nallow-dependencies = true\n' >> "$file"
 }
 teardown_file() { lab_teardown; }
@@ -25,8 +25,9 @@ setup() { the_file; }
 
 @test "nothing is converted while the servers differ" {
   run -4 apply
-  shows "dies of what a later one writes: n1 has 3.1.0, n3 has 3.1.0; n2 has 3.5.0"
+  shows "dies of what a later one writes: n1 has 3.1.0, n2 still runs 3.1.0, n3 has 3.1.0; n2 has 3.5.0"
   [ "$(schemas n1)" = "7.0.0 20.27.0" ]
+  [[ $(on n3 dpkg-query -W -f '${Version}' ovn-central) == 23.03* ]] # its ovn-northd lives through a reboot
 }
 
 @test "all get it, and then the databases are converted" {

@@ -83,6 +83,7 @@ Report report_of(const HostName& node, bool central, const Facts& facts) {
   report.openvswitch = upstream_version(facts, node, kOpenvswitch);
   report.is_northd_masked = is_masked(facts.seen<UnitSeen>(node, UnitLook{kNorthdUnit}));
   if (const auto* seen = facts.seen<ReleaseSeen>(node, ReleaseLook{})) {
+    report.servers = seen->servers;
     report.northd = seen->northd;
     report.controller = seen->controller;
     if (central) report.brings = seen->schemas;
@@ -140,6 +141,7 @@ std::string why_not_upgraded(const std::vector<Report>& reports, const HostName&
   }
   for (const Database database : kClustered)
     if (std::string why = why_no_room(reports, database); !why.empty()) missing.push_back(std::move(why));
+  if (std::string why = why_servers_differ(reports); !why.empty()) missing.push_back(std::move(why));
   if (missing.empty()) return "";
   return "its ovn-northd is the last that can write to the databases as they are, and goes last: " +
          join(missing, ", ");
@@ -179,13 +181,18 @@ std::string why_not_converted(const std::vector<Report>& reports, Database datab
 std::string why_servers_differ(const std::vector<Report>& reports) {
   std::vector<std::string> older;
   std::vector<std::string> others;
-  for (const Report& report : reports)
-    if (report.central && !report.openvswitch.empty())
-      (is_older(report.openvswitch, kServerOfToday) ? older : others)
-          .push_back(report.node + " has " + report.openvswitch);
+  for (const Report& report : reports) {
+    if (!report.central || report.openvswitch.empty()) continue;
+    const auto add = [&](const char* how, const std::string& version) {
+      (is_older(version, kServerOfToday) ? older : others).push_back(report.node + how + version);
+    };
+    add(" has ", report.openvswitch);
+    for (const std::string& version : report.servers) add(" still runs ", version);
+  }
   if (older.empty() || others.empty()) return "";
   return "an ovsdb-server of Open vSwitch before " + std::string(kServerOfToday) +
-         " dies of what a later one writes: " + join(older, ", ") + "; " + join(others, ", ");
+         " dies of what a later one writes: " + join(older, ", ") + "; " + join(others, ", ") +
+         "; with that release as `ovs` in [packages] all get it first";
 }
 
 bool is_ahead(const Schemas& known, const Schemas& served) {

@@ -28,7 +28,8 @@ struct Report {
   bool central = false;
   /// Upstream's versions of OVN's packages, "25.03.0": several where an upgrade was cut.
   std::set<std::string> packages;
-  std::string openvswitch;  ///< the same of Open vSwitch, which has the servers of the databases
+  std::string openvswitch;        ///< the same of Open vSwitch, which has the servers of the databases
+  std::set<std::string> servers;  ///< other versions of it that these still run
   Program northd = Program::none;
   bool is_northd_masked = false;  ///< it would not start again
   Program controller = Program::none;
@@ -57,9 +58,9 @@ std::vector<int> release_of(std::string_view version);
 std::string why_not_ready(const Report& report, std::string_view release);
 
 /// Why the node keeps the packages that it has, or "". The last central that still has those of before keeps
-/// them until all others are ready, and there is room for the conversions: before the databases are converted
-/// no other ovn-northd can write to them, and one whose package is gone does not live through a reboot. One
-/// that goes back to a release of before may: it writes to whatever the databases are of.
+/// them until all others are ready, and nothing else keeps the conversions: before the databases are
+/// converted no other ovn-northd can write to them, and one whose package is gone does not live through a
+/// reboot. One that goes back to a release of before may: it writes to whatever the databases are of.
 std::string why_not_upgraded(const std::vector<Report>& reports, const HostName& node,
                              std::string_view release);
 

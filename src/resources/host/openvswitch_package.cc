@@ -44,9 +44,9 @@ class OpenVswitchPackage : public Resource {
         is_left_behind_(context.desired.convert_without.contains(node.name)),
         why_no_place_(turns.why_no_place),
         batch_(turns.batch) {
-    needs_.push_back({packages_id(node.name), "OVN's packages come first"});
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();
+    needs_.push_back({packages_id(node.name), "OVN's packages come first", differ});
     for (const auto& [database, served] : turns.served)
       needs_.push_back({schema_id(database), "the databases are converted first", differ});
     for (const ResourceId& id : {openvswitch_id(node.name), northd_id(node.name), chassis_id(node.name)})

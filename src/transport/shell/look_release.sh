@@ -4,6 +4,7 @@
 #     nb VERSION                 of the schemas that the packages brought (ovsdb(5))
 #     sb VERSION
 #     UNIT installed             or older, or none: each daemon of Open vSwitch
+#     server VERSION             of an ovsdb-server of OVN's that is older
 #     northd installed
 #     controller installed
 #     controller-schema VERSION  of the southbound, where no schema tells it (ovn-controller(8), --version)
@@ -14,8 +15,10 @@ look_at_release() {
   schema_version sb "$2"
   program ovs-vswitchd.service /run/openvswitch/ovs-vswitchd.pid /usr/sbin/ovs-vswitchd
   program ovsdb-server.service /run/openvswitch/ovsdb-server.pid /usr/sbin/ovsdb-server
-  program ovn-ovsdb-server-nb.service /run/ovn/ovnnb_db.pid /usr/sbin/ovsdb-server
-  program ovn-ovsdb-server-sb.service /run/ovn/ovnsb_db.pid /usr/sbin/ovsdb-server
+  for db in nb sb; do
+    program "ovn-ovsdb-server-$db.service" "/run/ovn/ovn${db}_db.pid" /usr/sbin/ovsdb-server
+    [ "$runs" != older ] || "/proc/$pid/exe" --version | sed -n '1s/.*) \([0-9.]*\).*/server \1/p'
+  done
   program northd /run/ovn/ovn-northd.pid /usr/bin/ovn-northd
   program controller /run/ovn/ovn-controller.pid /usr/bin/ovn-controller
   if [ "$runs" = older ]; then
