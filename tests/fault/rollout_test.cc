@@ -332,6 +332,12 @@ TEST(Rollout, AServerThatStillRunsTheProgramOfBeforeKeepsTheConversionAndTheLast
   EXPECT_TRUE(why_not_converted(all, Database::northbound, version(kTarget)).contains("n1 still runs 3.1.0"));
 }
 
+TEST(Rollout, TwoCentralsWhoseNorthdsAreStoppedDoNotWaitForEachOther) {
+  World world = deployment(2, 0);
+  for (Member& member : world.members) member.northd = kNone;
+  EXPECT_EQ(why_not_upgraded(reports(world), "n1", version(kTarget)), "");
+}
+
 TEST(Rollout, EachGuardIsNeeded) {
   Guards no_upgrade;
   no_upgrade.upgrade = [](const auto&, const auto&) { return std::string(); };

@@ -130,13 +130,13 @@ std::string why_not_upgraded(const std::vector<Report>& reports, const HostName&
   const Report* const own = find(reports, node);
   if (!own || !own->central) return "";
   if (!own->is_at(release) && is_older(release, own->version())) return "";
+  const auto stays = [](const Report& of) { return of.northd != Program::none && !of.is_northd_masked; };
   std::vector<std::string> missing;
   for (const Report& other : reports) {
     if (other.node == node) continue;
-    const bool stays = other.northd != Program::none && !other.is_northd_masked;
     // One of a release between the two may not be able to write.
     const bool writes_too = release_of(other.version()) <= release_of(own->version());
-    if (other.central && stays && writes_too && !other.is_at(release)) return "";
+    if (other.central && !other.is_at(release) && ((stays(other) && writes_too) || !stays(*own))) return "";
     if (std::string why = why_not_ready(other, release); !why.empty()) missing.push_back(std::move(why));
   }
   for (const Database database : kClustered)
