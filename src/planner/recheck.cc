@@ -11,6 +11,7 @@
 #include "planner/fingerprint.h"
 #include "planner/planner.h"
 #include "resources/ids.h"
+#include "resources/nb/deployment.h"
 #include "resources/resources.h"
 
 namespace kiln::planner {
@@ -338,6 +339,18 @@ void judge_content(const Plan& plan, const Desired& desired, const Judge& judge,
   }
 }
 
+/// A plan that records its commit rests on the one before by that change; one that does not, on its own.
+void judge_commit(const Plan& plan, const Facts& facts, Recheck& result) {
+  const ResourceId id = resources::deployment_id(plan.cluster);
+  const std::string live = resources::commit_record(facts);
+  const bool found_its_own =
+      plan.left_out == 0 &&
+      std::ranges::find(plan.hindrances, Reason::older_commit, &Hindrance::reason) == plan.hindrances.end() &&
+      std::ranges::find(plan.changes, id, &Change::id) == plan.changes.end();
+  if (found_its_own && !plan.revision.empty() && !live.empty() && live != plan.revision)
+    result.stale.push_back({id, kCluster, "the commit that was applied last", plan.revision, live, {}});
+}
+
 /// What planning has found and the plan rests on: the uuid that it draws for the deployment, and who stays.
 Desired as_planned(Desired desired, const Plan& plan) {
   desired.staying = staying(plan);
@@ -365,6 +378,7 @@ Recheck recheck(const Plan& plan, const Desired& wanted, const Facts& facts, Ran
     }
   }
   judge_batches(plan, verdicts, result);
+  judge_commit(plan, facts, result);
   if (result.stale.empty()) judge_content(plan, desired, judge, result);
   return result;
 }

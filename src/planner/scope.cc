@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "planner/defer.h"
+#include "resources/nb/deployment.h"
 
 namespace kiln::planner {
 namespace {
@@ -17,10 +18,11 @@ bool is_renewal(const Change& change) {
          (change.verb == Verb::defer || (change.verb == Verb::update && change.touches(kRenewal)));
 }
 
-/// A conversion is put off in a run about some nodes, and is in it to say who is missing.
+/// A conversion is put off in a run about some nodes, and is in it to say who is missing. Its commit is
+/// recorded as any other, or an older one would take it back.
 bool is_about(const Scope& scope, const Change& change) {
   if (scope.renewals) return scope.has(change.node()) && is_renewal(change);
-  return scope.has(change.node()) || change.id.kind == kSchemaKind;
+  return scope.has(change.node()) || change.id.kind == kSchemaKind || resources::is_only_commit(change);
 }
 
 /// What this change needs counts for the scope.

@@ -59,3 +59,15 @@ now() { git rev-parse --short=12 HEAD; }
   commit checkout "$file"
   assert_converged
 }
+
+@test "a run about one node records its commit, and a plan from before that is stale" {
+  on n1 ovn-nbctl ls-del newer
+  run -0 kiln plan "$file" -o before.plan
+  commit commit --allow-empty -m 'Later'
+  run -0 apply --node n1
+  [ "$(live)" = "$(now)" ]
+  run -5 kiln apply before.plan
+  shows "the commit that was applied last"
+  run -0 apply
+  assert_converged
+}

@@ -29,7 +29,7 @@ ExitCode detailed(const engine::Planned& planned) {
   const auto silent = silent_nodes(planned.desired, planned.facts);
   const bool only_unseen =
       plan.troubles.empty() && std::ranges::all_of(plan.changes, [&](const Change& change) {
-        return change.verb == Verb::defer && rests_on(silent, change);
+        return resources::is_only_commit(change) || (change.verb == Verb::defer && rests_on(silent, change));
       });
   return only_unseen ? ExitCode::unseen : ExitCode::pending;
 }
