@@ -74,14 +74,13 @@ bool IpInterface::contains(const IpAddress& other) const {
 }
 
 std::optional<std::string> normal_mac(std::string_view text) {
+  if (text.size() != 17) return std::nullopt;
   std::string mac(text);
-  std::ranges::transform(mac, mac.begin(), [](unsigned char c) { return std::tolower(c); });
-  const std::vector<std::string> octets = split(mac, ':');
-  const bool well_formed =
-      octets.size() == 6 && std::ranges::all_of(octets, [](const std::string& octet) {
-        return octet.size() == 2 && octet.find_first_not_of("0123456789abcdef") == std::string::npos;
-      });
-  if (!well_formed) return std::nullopt;
+  for (std::size_t at = 0; at < mac.size(); ++at) {
+    const auto letter = static_cast<unsigned char>(mac[at]);
+    if (at % 3 == 2 ? letter != ':' : std::isxdigit(letter) == 0) return std::nullopt;
+    mac[at] = static_cast<char>(std::tolower(letter));
+  }
   return mac;
 }
 

@@ -160,7 +160,8 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
     const bool moved = session.lease() && round == 1 && session.lease()->moved_since(planned->facts);
     if (moved || consent.asked) now = recheck(plan, planned->desired, session.seams(), session.limits());
     if (!now.stale.empty()) return stop({.ending = Ending::stale, .stale = std::move(now.stale)});
-    const Plan left = planner::without(plan, now.satisfied);
+    const Plan fewer = now.satisfied.empty() ? Plan() : planner::without(plan, now.satisfied);
+    const Plan& left = now.satisfied.empty() ? plan : fewer;  // of many rows a copy is large
     if (!plan.steps.empty() && left.steps.empty()) {
       observer.tell("all of it was done in the meantime; looking again");
       continue;
