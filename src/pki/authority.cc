@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pki/chain.h"
 #include "pki/issue.h"
 #include "pki/openssl.h"
 #include "pki/private_key.h"
@@ -153,6 +154,55 @@ Result<std::string> Authority::sign(const Request& request, const CertificateSha
   KILN_TRY(add_leaf_extensions(leaf.get(), issuer, shape));
   KILN_TRY(sign_certificate(leaf.get(), open_->key.get()));
   return to_pem(leaf.get()) + open_->intermediates_pem;
+}
+
+Result<NewAuthority> Authority::take(const Secret& combined_pem, const Secret& passphrase, Random& random,
+                                     TimePoint now) {
+  const ErrorQueue queue;
+  const std::string& pem = combined_pem.reveal();
+  KILN_TRY_ASSIGN(const auto chain, read_certificates(pem));
+  NewAuthority taken;
+  for (const Certificate& link : chain) {
+    KILN_TRY(valid_at(link, now));
+    taken.certificate_pem += link.pem;
+  }
+  KILN_TRY_ASSIGN(const std::size_t above, check_chain(taken.certificate_pem));
+  if (above + 1 < chain.size())
+    return fail(ErrorCode::failed,
+                '`' + shown(chain[above + 1].shape.common_name) +
+                    "` is out of order: the one that issues comes first, and its root last");
+  const Secret none("");
+  KILN_TRY_ASSIGN(const Authority opened,
+                  open(taken.certificate_pem, pem, pem.contains("ENCRYPTED") ? passphrase : none));
+  if (!passphrase.empty()) {
+    KILN_TRY_ASSIGN(taken.key_pem, encrypt_key(opened.open_->key.get(), passphrase, random));
+    return taken;
+  }
+  const Bio bio(BIO_new(BIO_s_secmem()));
+  if (PEM_write_bio_PrivateKey(bio.get(), opened.open_->key.get(), nullptr, nullptr, 0, nullptr, nullptr) !=
+      1)
+    return openssl_error(ErrorCode::failed, "cannot write the authority's key");
+  taken.key_pem = contents(bio.get());
+  return taken;
+}
+
+Result<std::string> Authority::renew(int lifetime_days, Random& random, TimePoint now) const {
+  const ErrorQueue queue;
+  X509* before = open_->certificate.get();
+  KILN_TRY(check_lifetime(lifetime_days));
+  if (!is_self_signed(before)) return fail(ErrorCode::failed, "only who has issued the authority renews it");
+  KILN_TRY_ASSIGN(const X509Certificate certificate, new_certificate(random));
+  const X509_NAME* name = X509_get_subject_name(before);
+  bool made = X509_set_subject_name(certificate.get(), name) == 1 &&
+              X509_set_issuer_name(certificate.get(), name) == 1 &&
+              X509_set_pubkey(certificate.get(), open_->key.get()) == 1;
+  for (int at = 0; at < X509_get_ext_count(before); ++at)
+    if (at != X509_get_ext_by_NID(before, NID_authority_key_identifier, -1))  // it may name the old serial
+      made = made && X509_add_ext(certificate.get(), X509_get_ext(before, at), -1) == 1;
+  if (!made) return openssl_error(ErrorCode::failed, "cannot make the authority's certificate");
+  KILN_TRY(set_dates(certificate.get(), now - kClockSkew, now + std::chrono::days(lifetime_days)));
+  KILN_TRY(sign_certificate(certificate.get(), open_->key.get()));
+  return to_pem(certificate.get());
 }
 
 }  // namespace kiln::pki

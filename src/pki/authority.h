@@ -42,6 +42,12 @@ class Authority {
   static Result<Authority> open(std::string_view certificate_pem, std::string_view key_pem,
                                 const Secret& passphrase);
 
+  /// Of one text with the chain, in order, and the key, which is plain or encrypted with the passphrase. The
+  /// key comes back encrypted, unless the passphrase is empty. Errors are those of open() and check_chain(),
+  /// and of dates.
+  static Result<NewAuthority> take(const Secret& combined_pem, const Secret& passphrase, Random& random,
+                                   TimePoint now);
+
   Authority(Authority&&) noexcept;
   Authority& operator=(Authority&&) noexcept;
   ~Authority();
@@ -56,6 +62,10 @@ class Authority {
   /// shape cannot be said in a certificate, or the authority is not valid at `now`.
   Result<std::string> sign(const Request& request, const CertificateShape& shape, Random& random,
                            TimePoint now) const;
+
+  /// PEM of its own certificate with other dates and another serial: what it has signed stays valid. failed:
+  /// it is not self-signed.
+  Result<std::string> renew(int lifetime_days, Random& random, TimePoint now) const;
 
  private:
   struct Open;

@@ -3,6 +3,8 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
+#include <algorithm>
+
 #include "pki/describe.h"
 #include "pki/memo.h"
 #include "pki/openssl.h"
@@ -76,9 +78,13 @@ Result<std::vector<Certificate>> read_certificates(std::string_view pem) {
   return memo.of(std::string(pem), [&] { return read_all(pem); });
 }
 
-Result<> verify_issued_by(const Certificate& leaf, const Certificate& authority, TimePoint at) {
+Result<> verify_signed_by(const Certificate& leaf, const Certificate& authority) {
   static Memo<std::pair<std::string, std::string>, Result<>> memo;
-  KILN_TRY(memo.of({leaf.pem, authority.pem}, [&] { return check_signature(leaf, authority); }));
+  return memo.of({leaf.pem, authority.pem}, [&] { return check_signature(leaf, authority); });
+}
+
+Result<> verify_issued_by(const Certificate& leaf, const Certificate& authority, TimePoint at) {
+  KILN_TRY(verify_signed_by(leaf, authority));
   KILN_TRY(valid_at(leaf, at));
   return valid_at(authority, at);
 }
@@ -93,8 +99,9 @@ Result<> valid_at(const Certificate& certificate, TimePoint at) {
   return {};
 }
 
-bool due_for_renewal(const Certificate& leaf, TimePoint now) {
-  return leaf.not_after - now <= (leaf.not_after - leaf.not_before) / 3;
+bool due_for_renewal(const Certificate& leaf, TimePoint now, std::optional<Duration> before) {
+  const auto life = std::chrono::floor<Duration>(leaf.not_after - leaf.not_before);
+  return leaf.not_after - now <= std::min(before.value_or(life / 3), life - life / 4);
 }
 
 }  // namespace kiln::pki

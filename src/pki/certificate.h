@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,10 +67,14 @@ std::string bundle(std::string pem, const std::string& also);
 /// not hold. One link only: who vouches for `authority` is not asked.
 Result<> verify_issued_by(const Certificate& leaf, const Certificate& authority, TimePoint at);
 
+/// The same whatever their dates.
+Result<> verify_signed_by(const Certificate& leaf, const Certificate& authority);
+
 /// That the certificate's dates hold `at`; failed says which does not.
 Result<> valid_at(const Certificate& certificate, TimePoint at);
 
-/// A leaf is renewed when a third of its life is left.
-bool due_for_renewal(const Certificate& leaf, TimePoint now);
+/// A leaf is renewed when a third of its life is left, or `before`, where that is said; but not in the first
+/// quarter of it.
+bool due_for_renewal(const Certificate& leaf, TimePoint now, std::optional<Duration> before = {});
 
 }  // namespace kiln::pki
