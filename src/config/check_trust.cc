@@ -9,7 +9,7 @@ namespace kiln::config {
 void check_trust(const Desired& desired, Diags& diags) {
   const CaSpec& ca = desired.ca;
   const Span& place = ca.places.self.known() ? ca.places.self : desired.cluster.places.self;
-  if (ca.mode == "self-signed" && !ca.places.has("passphrase")) {
+  if (ca.is_kilns() && !ca.places.has("passphrase")) {
     const bool has_table = ca.places.self.known();
     Diag& diag = diags.error(
         "missing-passphrase", place,
@@ -21,7 +21,15 @@ void check_trust(const Desired& desired, Diags& diags) {
         " passphrase = { env = \"KILN_CA_PASSPHRASE\" }; or mode = \"provided\" for a key of your own "
         "that is not encrypted";
   }
-  if (ca.mode == "self-signed" && ca.leaf_lifetime_days > ca.lifetime_days) {
+  if (ca.is_external() && !ca.places.has("sign.command"))
+    diags
+        .error("missing-key", ca.places.at("mode"),
+               "[ca] has no `sign`; an external authority is asked by a command")
+        .help = "add sign = { command = [\"./sign\"] }";
+  if (!ca.is_external() && !ca.sign.command.empty())
+    diags.error("bad-value", ca.places.at("sign"), "[ca] has `sign`, and kiln signs by itself in its mode")
+        .help = "write mode = \"external\"";
+  if (ca.is_kilns() && ca.leaf_lifetime_days > ca.lifetime_days) {
     const bool leaf = ca.places.has("leaf-lifetime-days");
     diags
         .error("leaf-outlives-ca", ca.places.at(leaf ? "leaf-lifetime-days" : "lifetime-days"),

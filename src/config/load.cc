@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "config/anchors.h"
 #include "config/check.h"
 #include "config/decode.h"
 #include "config/include.h"
@@ -44,6 +45,7 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
     Desired& desired = decoded.desired;
     if (!desired.ca.places.has("dir")) desired.ca.dir = absolute_path(desired.ca.dir, path);
     find_package_files(desired.packages, files, loaded.diags);
+    read_anchors(desired.ca, files, loaded.diags);
     check(decoded, loaded.diags);
     // The tables fit each other, or an error says so.
     desired.files = document.files;

@@ -387,7 +387,7 @@ void add_values(std::vector<OtherWords>& list) {
       {.table = "ca.mode",
        .words = "auto automatic internal generated selfsigned",
        .write = "mode = \"self-signed\""},
-      {.table = "ca.mode", .words = "external existing own custom file", .write = "mode = \"provided\""},
+      {.table = "ca.mode", .words = "existing own custom file", .write = "mode = \"provided\""},
   };
   list.insert(list.end(), values.begin(), values.end());
   for (const std::string_view table : {"ssh.become", "nodes.ssh.become"})

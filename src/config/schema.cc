@@ -91,7 +91,7 @@ class SchemaWriter {
     return json;
   }
   static Json list_of(const Field& field) {
-    Json json{{"type", "array"}, {"items", text_of(field)}, {"uniqueItems", true}};
+    Json json{{"type", "array"}, {"items", text_of(field)}, {"uniqueItems", !field.repeats}};
     if (field.minimum > 0) json["minItems"] = field.minimum;
     return json;
   }

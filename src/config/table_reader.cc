@@ -175,7 +175,7 @@ bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<
     if (!text) continue;
     const std::string listed = once_in_a_list(field.format, *text);
     const auto [place, is_new] = first.emplace(listed, item.span);
-    if (is_new)
+    if (is_new || field.repeats)
       texts.push_back(*text);
     else
       run_.diags

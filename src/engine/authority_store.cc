@@ -3,12 +3,17 @@
 #include <utility>
 
 #include "engine/secret_source.h"
+#include "pki/chain.h"
 #include "pki/request.h"
+#include "resources/host/authority.h"
+#include "transport/parse.h"
+#include "transport/process.h"
 
 namespace kiln::engine {
 namespace {
 
 constexpr const char* kWhat = "the passphrase of the authority's key";
+constexpr Duration kSignerAnswers{60000};
 
 std::string certificate_path(const CaSpec& spec) {
   return spec.dir + "/ca.pem";
@@ -25,9 +30,41 @@ AuthorityStore::~AuthorityStore() = default;
 
 Result<std::string> AuthorityStore::sign(const std::string& request_pem, const pki::CertificateShape& shape) {
   const std::lock_guard lock(mutex_);
-  KILN_TRY_ASSIGN(const pki::Authority* authority, open());
   KILN_TRY_ASSIGN(const pki::Request request, pki::read_request(request_pem));
+  if (spec_.is_external()) return ask_signer(request, shape);
+  KILN_TRY_ASSIGN(const pki::Authority* authority, open());
   return authority->sign(request, shape, random_, clock_.now());
+}
+
+/// The request is a host's, and may ask for anything: what is not as planned never gets to it.
+Result<std::string> AuthorityStore::ask_signer(const pki::Request& request,
+                                               const pki::CertificateShape& shape) {
+  KILN_TRY_ASSIGN(const std::string chain, trust());
+  KILN_TRY_ASSIGN(const pki::Certificate authority, pki::read_certificate(chain));
+  std::vector<std::string> command{"env", "-C", spec_.dir, "--"};
+  command.insert(command.end(), spec_.sign.command.begin(), spec_.sign.command.end());
+  const std::string signer = "the signer `" + spec_.sign.command.front() + '`';
+  const auto ended = transport::run_process(command, request.pem, kSignerAnswers);
+  if (!ended) return fail(ErrorCode::failed, signer + ": " + ended.error().text());
+  if (ended->exit_code != 0)
+    return fail(ErrorCode::failed, signer + " has ended with " + std::to_string(ended->exit_code) + ": " +
+                                       transport::last_line(ended->errors));
+  auto issued = pki::check_issued(ended->output, request, shape, authority, clock_.now());
+  if (!issued) return fail(std::move(issued).error(), "what " + signer + " has printed is not used");
+  return issued;
+}
+
+Result<bool> AuthorityStore::set(const Secret& combined_pem) {
+  const bool named = spec_.passphrase.source != SecretReference::Source::none;
+  KILN_TRY_ASSIGN(const Secret secret, named ? passphrase() : Secret(""));
+  KILN_TRY_ASSIGN(const pki::NewAuthority taken,
+                  pki::Authority::take(combined_pem, secret, random_, clock_.now()));
+  if (std::string why = resources::why_unfit(taken.certificate_pem, spec_, Facts()); !why.empty())
+    return fail(ErrorCode::failed, std::move(why));
+  if (trust() == taken.certificate_pem && check_ready()) return false;
+  KILN_TRY(retire());
+  KILN_TRY(put_back({taken.certificate_pem, taken.key_pem}));
+  return true;
 }
 
 Result<std::string> AuthorityStore::trust() {
@@ -39,9 +76,10 @@ Result<bool> AuthorityStore::create(const CreateAuthority& action) {
   KILN_TRY_ASSIGN(const auto certificate, files_.read_if_there(certificate_path(spec_)));
   KILN_TRY_ASSIGN(const auto key, files_.read_if_there(key_path(spec_)));
   if (certificate && key) return false;
-  if (spec_.mode == "provided")
+  if (!spec_.is_kilns())
     return fail(ErrorCode::not_found, (certificate ? key_path(spec_) : certificate_path(spec_)) +
-                                          " is not there, and `[ca] mode` is provided: kiln makes none");
+                                          " is not there, and `[ca] mode` is " + spec_.mode +
+                                          ": kiln makes none");
   if (certificate)
     return fail(ErrorCode::failed,
                 certificate_path(spec_) + " is there without " + key_path(spec_) +
@@ -69,7 +107,7 @@ Result<> AuthorityStore::put_aside(const std::string& path, const std::string& c
 
 Result<AuthorityStore::Retired> AuthorityStore::retire() {
   const std::lock_guard lock(mutex_);
-  KILN_TRY(passphrase());  // that the next one's key is encrypted with
+  if (spec_.is_kilns()) KILN_TRY(passphrase());  // that the next one's key is encrypted with
   authority_.reset();
   const auto take_away = [&](const std::string& path, unsigned mode) -> Result<std::string> {
     KILN_TRY_ASSIGN(const auto content, files_.read_if_there(path));
@@ -94,10 +132,11 @@ Result<> AuthorityStore::put_back(const Retired& retired) {
 }
 
 Result<> AuthorityStore::check_ready() {
+  if (spec_.is_external()) return {};
   const std::lock_guard lock(mutex_);
   KILN_TRY_ASSIGN(const auto certificate, files_.read_if_there(certificate_path(spec_)));
   KILN_TRY_ASSIGN(const auto key, files_.read_if_there(key_path(spec_)));
-  if ((certificate && key) || spec_.mode == "provided") {
+  if ((certificate && key) || !spec_.is_kilns()) {
     KILN_TRY(open());
     return {};
   }

@@ -13,7 +13,8 @@
 namespace kiln::engine {
 
 /// The certificate authority in `[ca] dir`: ca.pem and ca.key, the key encrypted with the passphrase. The
-/// key is opened when it is first needed and never leaves this process.
+/// key is opened when it is first needed and never leaves this process; that of an external one is its
+/// signer's.
 class AuthorityStore : public transport::Signer {
  public:
   AuthorityStore(const CaSpec& spec, FileIo& files, Random& random, const Clock& clock);
@@ -22,6 +23,10 @@ class AuthorityStore : public transport::Signer {
   Result<std::string> sign(const std::string& request_pem, const pki::CertificateShape& shape) override;
   Result<std::string> trust() override;
   Result<bool> create(const CreateAuthority& action) override;
+
+  /// An authority of the user's, as pki::Authority::take() reads it, in the place of the one that is there,
+  /// which is retired. False: it is that one.
+  Result<bool> set(const Secret& combined_pem);
 
   /// ca.pem and ca.key; "" for one that was not there.
   struct Retired {
@@ -39,6 +44,7 @@ class AuthorityStore : public transport::Signer {
   Result<> check_ready();
 
  private:
+  Result<std::string> ask_signer(const pki::Request& request, const pki::CertificateShape& shape);
   Result<Secret> passphrase() const;
   Result<const pki::Authority*> open();
   Result<> put_aside(const std::string& path, const std::string& content, unsigned mode);

@@ -322,13 +322,24 @@ void describe(Visitor& visit, LoggingSpec& logging) {
 }
 
 template <typename Visitor>
+void describe(Visitor& visit, SignSpec& sign) {
+  visit({.name = "command",
+         .doc = "Program and arguments, run in `dir`: it reads a certificate request (PEM) and prints the "
+                "certificate, with the names and usages that the request asks for.",
+         .minimum = 1,
+         .example = "[\"./sign\"]",
+         .repeats = true},
+        sign.command);
+}
+
+template <typename Visitor>
 void describe(Visitor& visit, CaSpec& ca) {
-  visit(
-      {.name = "mode",
-       .doc = "`self-signed`: kiln makes an authority in `dir`; `provided`: `ca.pem` and `ca.key` are there.",
-       .choices = {"self-signed", "provided"},
-       .example = "\"self-signed\""},
-      ca.mode);
+  visit({.name = "mode",
+         .doc = "`self-signed`: kiln makes an authority in `dir`; `provided`: `ca.pem` and `ca.key` are "
+                "there; `external`: `ca.pem` is, and `sign` issues.",
+         .choices = {"self-signed", "provided", "external"},
+         .example = "\"self-signed\""},
+        ca.mode);
   visit({.name = "dir",
          .doc = "Folder of the authority on the machine that kiln runs on: `ca.pem` and `ca.key`.",
          .format = Format::path,
@@ -352,6 +363,27 @@ void describe(Visitor& visit, CaSpec& ca) {
          .unit = "days",
          .example = "365"},
         ca.leaf_lifetime_days);
+  visit({.name = "renew-before",
+         .doc = "How long before its end a certificate of a daemon or client is due, but not in the first "
+                "quarter of its life; without it, a third of that.",
+         .format = Format::time_span,
+         .example = "\"30d\""},
+        ca.renew_before);
+  visit.table({.name = "sign",
+               .doc = "Who issues certificates where `mode` is external.",
+               .example = "{ command = [\"./sign\"] }"},
+              ca.sign);
+  visit({.name = "trust",
+         .doc = "Files with further authorities that every daemon trusts: whoever has a certificate of one "
+                "is let in.",
+         .format = Format::path,
+         .example = "[\"other-root.pem\"]"},
+        ca.trust);
+  visit({.name = "shared-root",
+         .doc = "True: the authority may be an intermediate. Open vSwitch checks nothing but the chain, so "
+                "that any certificate under its root is let in, of other intermediates too.",
+         .example = "true"},
+        ca.shared_root);
 }
 
 template <typename Visitor>

@@ -48,6 +48,7 @@ struct Field {
   std::string_view example{};    ///< a value as it is written in the file
   bool required = false;
   bool may_be_empty = false;  ///< "" is a value: it undoes what [ssh] says
+  bool repeats = false;       ///< a list may have a text twice
   bool own = false;           ///< no two can share it: it is no key of [defaults]
   std::vector<Field> keys{};  ///< of a table of texts: those that OVN does not take in every form
   std::vector<std::string_view> other_keys{};  ///< the rest of those that OVN has, so that a slip is told

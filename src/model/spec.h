@@ -124,13 +124,25 @@ struct LoggingSpec {
   const DaemonLoggingSpec& of(std::string_view daemon) const;
 };
 
+struct SignSpec {
+  std::vector<std::string> command;  ///< reads a request, prints the certificate
+};
+
 struct CaSpec {
-  std::string mode = "self-signed";  ///< "self-signed" or "provided"
+  std::string mode = "self-signed";  ///< "self-signed", "provided" or "external"
   std::string dir = "pki";           ///< absolute once loaded: ca.pem, ca.key
   SecretReference passphrase;
   int lifetime_days = 3650;  ///< of a self-signed authority
   int leaf_lifetime_days = 365;
+  std::string renew_before;  ///< "30d"; "" = a third of a leaf's life
+  SignSpec sign;
+  std::vector<std::string> trust;  ///< paths
+  std::string anchors;             ///< PEM of what is in them
+  bool shared_root = false;
   Places places;
+
+  bool is_kilns() const { return mode == "self-signed"; }
+  bool is_external() const { return mode == "external"; }
 };
 
 struct EncapSpec {

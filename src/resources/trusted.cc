@@ -24,7 +24,8 @@ Result<> check_served(const Facts& facts, const HostName& host, const ServedCert
 CentralsOfOthers::CentralsOfOthers(const Context& context)
     : ips_(context.desired.cluster.central_ips),
       authority_look_(authority_look(context.desired.ca)),
-      authority_(context.authority) {}
+      authority_(context.authority),
+      anchors_(context.desired.ca.anchors) {}
 
 void CentralsOfOthers::add_probes(const HostName& host, std::vector<Probe>& probes) const {
   if (empty()) return;
@@ -39,6 +40,8 @@ Result<> CentralsOfOthers::check(const HostName& host, const Facts& facts) const
   for (const std::string& ip : ips_) {
     const Result<> trusted = check_served(facts, host, served_look(ip), authority);
     if (trusted) return {};
+    for (const pki::Certificate& anchor : certificates_in(anchors_))
+      if (check_served(facts, host, served_look(ip), anchor)) return {};
     problems.push_back(ssl_address(ip, client_port(Database::southbound)) + ": " + trusted.error().text());
   }
   return fail(ErrorCode::failed,

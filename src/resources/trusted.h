@@ -27,6 +27,7 @@ class CentralsOfOthers {
   std::vector<std::string> ips_;
   FileLook authority_look_;
   std::shared_ptr<const KnownAuthority> authority_;
+  std::string anchors_;
 };
 
 }  // namespace kiln::resources

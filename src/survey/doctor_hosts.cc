@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/text.h"
+#include "base/time_span.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
 #include "resources/paths.h"
@@ -27,12 +28,13 @@ struct Soonest {
   void add(std::int64_t more) { days = std::min(days.value_or(more), more); }
 };
 
-void judge_leaf(const pki::Certificate& leaf, const HostName& host, const std::string& what, TimePoint now,
-                Examination& found, Soonest& soonest) {
+void judge_leaf(const pki::Certificate& leaf, const HostName& host, const std::string& what,
+                const Patient& patient, Examination& found, Soonest& soonest) {
+  const TimePoint now = patient.now;
   const std::int64_t days = days_until(leaf.not_after, now);
   if (leaf.not_after < now)
     found.fail(host, fmt::format("{} expired {} days ago", what, -days), kApply);
-  else if (pki::due_for_renewal(leaf, now))
+  else if (pki::due_for_renewal(leaf, now, read_time_span(patient.desired().ca.renew_before)))
     found.warn(host, fmt::format("{} expires in {} days, and is due for renewal", what, days), kApply);
   else
     soonest.add(days);
@@ -69,7 +71,7 @@ void judge_served(const Patient& patient, const NodeSpec& node, Database databas
   }
   // The same as in the file is judged there.
   if (file && file->fingerprint == served->fingerprint) return;
-  judge_leaf(*served, node.name, "the certificate served at " + at, patient.now, found, soonest);
+  judge_leaf(*served, node.name, "the certificate served at " + at, patient, found, soonest);
   if (file)
     found.warn(node.name,
                fmt::format("the certificate served at {} is not the one in its file (serial {}, not {})", at,
@@ -112,7 +114,7 @@ void judge_certificates(const Patient& patient, Examination& found) {
     for (const std::string& daemon : daemons) {
       files[daemon] = read_file(patient, node->name, certificate_look(daemon), found);
       if (files[daemon])
-        judge_leaf(*files[daemon], node->name, "the certificate of " + daemon, patient.now, found, soonest);
+        judge_leaf(*files[daemon], node->name, "the certificate of " + daemon, patient, found, soonest);
     }
     if (!patient.placement().has(node->name, "central")) continue;
     for (const Database database : kClustered)

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "base/quote.h"
+#include "base/text.h"
 #include "transport/shell.h"
 
 namespace kiln::transport {
@@ -51,6 +52,14 @@ std::string appctl(const Appctl& action) {
   const bool of_ovn = action.target.starts_with("ovn-") || action.target.starts_with("/run/ovn/");
   return std::string("timeout 30 ") + (of_ovn ? "ovn-appctl" : "ovs-appctl") + " -t" +
          quote_words({action.target}) + quote_words(action.arguments);
+}
+
+/// openssl-req(1), -subj: a slash or a plus ends a value and a backslash escapes.
+std::string subject_part(const std::string& field, const std::string& value) {
+  std::string part = value.empty() ? "" : '/' + field + '=';
+  for (const char c : value)
+    part += (c == '/' || c == '+' || c == '\\' ? std::string("\\") : std::string()) + c;
+  return part;
 }
 
 struct Body {
@@ -148,12 +157,18 @@ std::string copy_file_script(Database database) {
 }
 
 std::string request_script(const IssueCertificate& action, const std::string& suffix) {
-  // openssl-req(1), -subj: a slash or a plus ends a value and a backslash escapes.
-  std::string subject = "/CN=";
-  for (const char c : action.shape.common_name)
-    subject += (c == '/' || c == '+' || c == '\\' ? std::string("\\") : std::string()) + c;
-  return script(std::string(shell::certificates) + "request_certificate" +
-                quote_words({action.directory, suffix, subject, action.owner}));
+  // An external signer has nothing but the request.
+  const pki::CertificateShape& shape = action.shape;
+  const std::string subject =
+      subject_part("CN", shape.common_name) + subject_part("OU", shape.organizational_unit);
+  std::vector<std::string> names;
+  for (const std::string& name : shape.dns_names) names.push_back("DNS:" + name);
+  for (const std::string& address : shape.ip_addresses) names.push_back("IP:" + address);
+  std::vector<std::string> usages;
+  for (const pki::Usage usage : shape.usages) usages.emplace_back(to_string(usage));
+  return script(
+      std::string(shell::certificates) + "request_certificate" +
+      quote_words({action.directory, suffix, subject, action.owner, join(names, ","), join(usages, ",")}));
 }
 
 std::string install_script(const IssueCertificate& action, const std::string& suffix,

@@ -4,22 +4,11 @@
 
 # shellcheck source=common.bash
 load common
+load trust
 
 setup_file() { lab_deployed; }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
-
-# only_new: hosts trust pki/ca.pem and nobody else, and every certificate, in its file and served, is of it.
-only_new() {
-  local node port
-  for node in n1 n2 n3; do
-    on "$node" cat /etc/kiln/pki/ca.pem | cmp - pki/ca.pem
-    on "$node" sh -c 'for f in /etc/kiln/pki/*/cert.pem; do openssl verify -CAfile /etc/kiln/pki/ca.pem "$f" || exit 1; done'
-    for port in 6641 6642 6643 6644; do
-      { openssl s_client -connect "$(address "$node"):$port" -CAfile pki/ca.pem < /dev/null 2> /dev/null || true; } | grep -q 'Verify return code: 0 (ok)'
-    done
-  done
-}
 
 @test "whoever lost the key of the authority replaces it on purpose, and no packet is lost" {
   rm pki/ca.key

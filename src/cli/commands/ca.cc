@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <istream>
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/commands.h"
@@ -50,8 +51,9 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
                 Screen& screen) {
   const Desired& desired = wanted.desired;
   const bool begins = !trust.rotates && trust.elsewhere.empty();
-  if (begins && desired.ca.mode == "provided") {
-    screen.error("`[ca] mode` is provided: put ca.pem and ca.key of the new authority into " +
+  if (begins && !desired.ca.is_kilns()) {
+    screen.error("`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
+                     (desired.ca.is_external() ? "" : " and ca.key") + " of the new authority into " +
                      desired.ca.dir + " first",
                  "nothing was changed");
     return ExitCode::gate_closed;
@@ -76,9 +78,47 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
   return code;
 }
 
+/// `changed`: whether [ca] dir is another now.
+ExitCode tell_of_folder(const Result<bool>& changed, const CaSpec& ca, Screen& screen) {
+  if (!changed) {
+    screen.error(changed.error().text(), "no host was changed");
+    return ExitCode::failed;
+  }
+  screen.result(
+      [&] {
+        return "the authority is in " + ca.dir + (*changed ? " now\n" : " already; nothing was changed\n");
+      },
+      [&] { return render::json_text({{"format_version", "1.0"}, {"dir", ca.dir}, {"changed", *changed}}); });
+  return ExitCode::done;
+}
+
+ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  const CaSpec& ca = wanted.desired.ca;
+  if (ca.mode != "provided" || world.in_terminal) {
+    screen.error("write `mode = \"provided\"` in [ca], and then: cat chain.pem key.pem | kiln ca set",
+                 "nothing was changed");
+    return ExitCode::usage;
+  }
+  std::string pem(std::size_t{1} << 20, '\0');
+  pem.resize(static_cast<std::size_t>(world.in.read(pem.data(), std::ssize(pem)).gcount()));
+  const Result<bool> changed =
+      engine::AuthorityStore(ca, world.files, world.random, world.clock).set(Secret(std::move(pem)));
+  wanted.desired.new_authority = true;
+  if (changed && arguments.auto_approve) return converge(wanted, "ca set", arguments, world, screen);
+  // Nobody can be asked by what has brought the key.
+  const ExitCode code = tell_of_folder(changed, ca, screen);
+  if (changed == true) screen.talk("`kiln ca rotate` brings hosts to it that trust another one\n");
+  return code;
+}
+
 ExitCode run_ca(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
+  if (arguments.word == "set") return set_authority(*wanted, arguments, world, screen);
+  if (const CaSpec& ca = wanted->desired.ca; arguments.word == "init") {
+    engine::AuthorityStore store(ca, world.files, world.random, world.clock);
+    return tell_of_folder(store.create({wanted->desired.cluster.name, ca.lifetime_days}), ca, screen);
+  }
   Session session(wanted->desired, world, arguments, screen);
   const survey::Trust trust = survey::read_trust(wanted->desired, session.seams(), session.limits());
   return arguments.word == "show" ? show(trust, wanted->desired, screen)
@@ -95,11 +135,13 @@ CommandSpec ca_command() {
               "`show` tells which authority the hosts trust, and how long it is valid. `rotate` makes a\n"
               "new one: first every host trusts both, then all daemons get certificates of the new one,\n"
               "then the old one is forgotten; no daemon is restarted. Killed anywhere, the same command\n"
-              "goes on. What was in `[ca] dir` is kept there, as ca.pem.kept-1 and ca.key.kept-1.",
+              "goes on. What was in `[ca] dir` is kept there, as ca.pem.kept-1 and ca.key.kept-1.\n"
+              "`init` makes a self-signed one before the first apply would. `set` reads chain and key of\n"
+              "your own from stdin, checks them and puts them there; with --auto-approve it applies, too.",
           .example = "kiln ca rotate",
           .takes_file = true,
           .options = {kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
-          .verbs = "show|rotate",
+          .verbs = "show|rotate|init|set",
           .run = run_ca};
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/text.h"
+#include "pki/chain.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
 #include "resources/paths.h"
@@ -77,10 +78,10 @@ std::string why_elsewhere(const Others& others, const std::string& dir, const Fi
 /// Why it cannot sign, though it is in [ca] dir; or nothing is there and kiln may make nothing.
 std::string why_not_ready(const CaSpec& ca, const FileSeen* own, const Facts& facts) {
   if (!own)
-    return ca.mode == "provided"
-               ? "`[ca] mode` is provided, and " + ca.dir + " has no ca.pem: " + kSignsNothing
+    return !ca.is_kilns()
+               ? "`[ca] mode` is " + ca.mode + ", and " + ca.dir + " has no ca.pem: " + kSignsNothing
                : "";
-  if (!facts.absent(kController, authority_key_look(ca))) return "";
+  if (ca.is_external() || !facts.absent(kController, authority_key_look(ca))) return "";
   return ca.dir + " has ca.pem but no ca.key: " + kSignsNothing +
          "; put the key back, or, if it is lost, move ca.pem away and replace the authority: kiln apply "
          "--new-authority";
@@ -91,13 +92,16 @@ class Besides {
  public:
   /// `silent`: some node has not said whom it trusts, and what its daemons have may be of any of them.
   Besides(const Desired& desired, const Facts& facts, const Certificates& in_dir, bool silent) {
+    const Certificates anchors = certificates_in(desired.ca.anchors);
     for (const NodeSpec* node : desired.nodes_in_file_order()) {
       const auto* file = facts.seen<FileSeen>(node->name, FileLook{kTrustPath});
       if (file) ++hosts_;
       Certificates more = trusted_in(file);
       for (const pki::Certificate& certificate : more) ++trusting_[certificate.fingerprint];
       // The same key made anew, for a longer life, is the same authority.
-      std::erase_if(more, [&](const pki::Certificate& certificate) { return knows(in_dir, certificate); });
+      std::erase_if(more, [&](const pki::Certificate& certificate) {
+        return knows(in_dir, certificate) || knows(anchors, certificate);
+      });
       for (const pki::Certificate& certificate : more) {
         const auto [of, first] = used_.emplace(certificate.fingerprint, silent);
         if (first && !silent)
@@ -161,7 +165,7 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
     const FileLook look{kTrustPath};
     const auto* file = facts.seen<FileSeen>(node->name, look);
     if (standing.silent.empty() && facts.unknown(node->name, look)) standing.silent = node->name;
-    if (file && own && file->content == own->content) {
+    if (file && own && file->content == pki::bundle(own->content, desired.ca.anchors)) {
       ++standing.ours;
       continue;
     }
@@ -189,7 +193,7 @@ std::string why_not_replaced(const Desired& desired, const Facts& facts, const F
     return silent + " has not said whom it trusts, and would be cut off: " + kSignsNothing +
            "; bring it back before --new-authority";
   if (std::string unready = why_not_ready(desired.ca, own, facts); !unready.empty()) return unready;
-  if (const std::string unfit = own ? why_unfit(own->content, facts) : ""; !unfit.empty())
+  if (const std::string unfit = own ? why_unfit(own->content, desired.ca, facts) : ""; !unfit.empty())
     return authority_look(desired.ca).path + ": " + unfit + ": " + kSignsNothing;
   if (besides.any_of_most()) return "";
   return "no authority is trusted by more than half of the hosts: " + std::string(kSignsNothing) + "; put " +
@@ -256,7 +260,7 @@ std::vector<pki::Certificate> certificates_in(const std::string& pem) {
   return read ? std::move(*read) : Certificates{};
 }
 
-std::string why_unfit(const std::string& pem, const Facts& facts) {
+std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& facts) {
   const auto certificates = pki::read_certificates(pem);
   if (!certificates) return certificates.error().text();
   const auto* here = facts.seen<HostSeen>(kController, HostLook{});
@@ -267,7 +271,12 @@ std::string why_unfit(const std::string& pem, const Facts& facts) {
     if (const Result<> valid = pki::valid_at(certificate, TimePoint{Duration{here->time_ms}}); !valid)
       return valid.error().text();
   }
-  return "";
+  const Result<std::size_t> above = pki::check_chain(pem);
+  if (!above) return above.error().text();
+  if (*above == 0 || ca.shared_root) return "";
+  return '`' + certificates->front().shape.common_name +
+         "` is an intermediate, and Open vSwitch checks nothing but the chain: any certificate under its "
+         "root may connect, of other intermediates too (`shared-root = true` in [ca] accepts that)";
 }
 
 }  // namespace kiln::resources

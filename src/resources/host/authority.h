@@ -58,7 +58,8 @@ std::vector<Probe> probes_of_trust(const Desired& desired);
 KnownAuthority known_authority(const Desired& desired, const Facts& facts);
 
 /// Why no host may be told to trust what is in `pem`, or "": each certificate has to be of an authority, and
-/// to be valid by this machine's clock, where that is known.
-std::string why_unfit(const std::string& pem, const Facts& facts);
+/// to be valid by this machine's clock, where that is known; and the first needs its chain
+/// (pki::check_chain).
+std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& facts);
 
 }  // namespace kiln::resources

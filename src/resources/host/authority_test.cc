@@ -252,7 +252,9 @@ TEST_F(AnotherAuthority, is_unfit_unless_it_may_sign_and_is_valid_now) {
     HostSeen host;
     host.time_ms = std::chrono::duration_cast<Duration>(time.time_since_epoch()).count();
     bench_.see(kController, HostLook{}, host);
-    return why_unfit(other_, bench_.facts);
+    CaSpec provided;
+    provided.mode = "provided";
+    return why_unfit(other_, provided, bench_.facts);
   };
   EXPECT_EQ(at(pki::kNow), "");
   EXPECT_NE(at(pki::kNow + std::chrono::days(3651)).find("expired at"), std::string::npos);

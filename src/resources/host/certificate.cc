@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/time_span.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
@@ -51,7 +52,8 @@ class CertificateResource : public Resource {
         shape_(shape_of(context, node, daemon)),
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(context.authority),
-        reissued_(context.desired.reissued) {}
+        reissued_(context.desired.reissued),
+        renew_before_(read_time_span(context.desired.ca.renew_before)) {}
 
   std::vector<Probe> probes() const override {
     return {authority_look_,
@@ -119,7 +121,7 @@ class CertificateResource : public Resource {
 
   std::string renewal(const pki::Certificate& certificate, TimePoint now) const {
     if (reissued_.contains(certificate.fingerprint)) return "due: asked for";
-    if (!pki::due_for_renewal(certificate, now)) return "not due";
+    if (!pki::due_for_renewal(certificate, now, renew_before_)) return "not due";
     const auto days = std::chrono::floor<std::chrono::days>(certificate.not_after - now).count();
     return days < 0 ? "due: expired" : "due: " + std::to_string(days) + " days left";
   }
@@ -139,6 +141,7 @@ class CertificateResource : public Resource {
   Probe authority_look_;
   std::shared_ptr<const KnownAuthority> authority_;
   std::set<std::string> reissued_;
+  std::optional<Duration> renew_before_;
 };
 
 /// Of a daemon that the node no longer has: nothing that can be used stays behind.

@@ -34,15 +34,17 @@ class AuthorityResource : public Resource {
     const auto* key = facts.seen<FileSeen>(kController, authority_key_look(ca_));
     if (!certificate && !key) return Absent{};
     State state;
-    if (key) state["key"] = std::string("there");
+    if (key || ca_.is_external()) state["key"] = std::string("there");
     if (!certificate) return state;
-    if (const std::string why = why_unfit(certificate->content, facts); !why.empty())
+    if (const std::string why = why_unfit(certificate->content, ca_, facts); !why.empty())
       return Foreign{authority_look(ca_).path + ": " + why + ": " + kSignsNothing, Reason::cannot_sign};
     state["certificate"] = std::string("of an authority");
     return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    if (ca_.mode == "provided")
+    if (ca_.is_external())
+      return fail(ErrorCode::failed, "`[ca] mode` is external, but " + ca_.dir + " lacks ca.pem");
+    if (!ca_.is_kilns())
       return fail(ErrorCode::failed, "`[ca] mode` is provided, but " + ca_.dir + " lacks ca.pem or ca.key");
     if (change.verb == Verb::update && change.touches("key"))
       return fail(ErrorCode::failed,
@@ -79,7 +81,7 @@ class Trust : public Resource {
       : Resource(trust_id(node.name), node.name, node.places.self),
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(context.authority),
-        also_(also_on(*context.authority, node.name)),
+        also_(also_on(*context.authority, node.name) + context.desired.ca.anchors),
         cluster_(context.desired.cluster.name) {}
 
   std::vector<Probe> probes() const override { return {authority_look_, {host(), FileLook{kTrustPath}}}; }
@@ -105,9 +107,10 @@ class Trust : public Resource {
           authority_->silent +
               " has not said whom it trusts, and no host trusts this authority yet: bring it back; one that "
               "was never there is left out of the file for now");
-    Step step = make_step(change, "write",
-                          "trust the authority of " + cluster_ +
-                              (also_.empty() ? "" : ", and the one that signed the certificates of now"));
+    Step step = make_step(
+        change, "write",
+        "trust the authority of " + cluster_ +
+            (!authority_->also.contains(host()) ? "" : ", and the one that signed the certificates of now"));
     step.actions.push_back(WriteTrust{kTrustPath, also_});
     step.risk = authority_->rotates() ? Risk::quorum : Risk::control_plane;
     return only(std::move(step));

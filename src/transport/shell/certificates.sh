@@ -1,12 +1,13 @@
 # A daemon's key and certificate. DIRECTORY is a link to a folder DIRECTORY.SUFFIX with key.pem and cert.pem.
 
-# request_certificate DIRECTORY SUFFIX SUBJECT OWNER   a new folder with a key; prints the request
+# request_certificate DIRECTORY SUFFIX SUBJECT OWNER ALTERNATIVE-NAMES USAGES   a new folder with a key; prints the request
 request_certificate() {
   n=$1.$2
   umask 022
   mkdir -p -- "$n"
   umask 077
-  openssl req -new -sha384 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout "$n/key.pem" -subj "$3"
+  openssl req -new -sha384 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout "$n/key.pem" -subj "$3" \
+    ${5:+-addext "subjectAltName=$5"} ${6:+-addext "extendedKeyUsage=$6"}
   chown -- "$4" "$n/key.pem"
 }
 

@@ -1,0 +1,25 @@
+#include "config/anchors.h"
+
+#include "pki/chain.h"
+
+namespace kiln::config {
+
+void read_anchors(CaSpec& ca, const FileIo& files, Diags& diags) {
+  constexpr std::size_t kLongestBundle = 1 << 20;
+  for (const std::string& path : ca.trust) {
+    const Result<std::string> pem = files.read_start(path, kLongestBundle, FileIo::Takes::regular_files);
+    if (!pem) {
+      diags.error("file-unreadable", ca.places.at("trust"), pem.error().text());
+      continue;
+    }
+    if (const auto chain = pki::check_chain(*pem); !chain) {
+      diags.error("bad-value", ca.places.at("trust"), '`' + path + "`: " + chain.error().text()).help =
+          "name the file with the certificate of the other authority's root";
+      continue;
+    }
+    const auto anchors = pki::read_certificates(*pem);  // and no key that is beside them
+    for (const pki::Certificate& anchor : *anchors) ca.anchors += anchor.pem;
+  }
+}
+
+}  // namespace kiln::config
