@@ -138,6 +138,7 @@ TEST(Layout, of_every_file_here_means_the_same_and_is_its_own_layout) {
 
 TEST(Layout, of_the_examples_is_what_they_are) {
   for (const auto& entry : std::filesystem::directory_iterator(KILN_SOURCE_DIR "/examples")) {
+    if (entry.path().extension() != ".toml") continue;
     std::ifstream file(entry.path(), std::ios::binary);
     const std::string text(std::istreambuf_iterator<char>(file), {});
     EXPECT_EQ(laid_out(text), text) << entry.path();

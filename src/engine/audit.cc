@@ -58,6 +58,11 @@ struct EventOf {
             "authn_password_changed",
             {{"action", "create_ca"}, {"node", step.host}, {"subject", act.name}}};
   }
+  SecurityEvent operator()(const RenewAuthority& act) const {
+    return {"AUTHN",
+            "authn_password_changed",
+            {{"action", "regenerate_ca"}, {"node", step.host}, {"fingerprint", act.fingerprint}}};
+  }
   SecurityEvent operator()(const IssueCertificate& act) const {
     return {"AUTHN",
             "authn_password_changed",

@@ -95,6 +95,21 @@ Result<bool> AuthorityStore::create(const CreateAuthority& action) {
   return true;
 }
 
+Result<bool> AuthorityStore::renew(const RenewAuthority& action) {
+  const std::lock_guard lock(mutex_);
+  KILN_TRY_ASSIGN(const std::string before, trust());
+  KILN_TRY_ASSIGN(const pki::Certificate ending, pki::read_certificate(before));
+  if (ending.fingerprint != action.fingerprint) return false;
+  std::string pem = action.renewed;
+  if (pem.empty()) {
+    KILN_TRY_ASSIGN(const pki::Authority* authority, open());
+    KILN_TRY_ASSIGN(pem, authority->renew(action.lifetime_days, random_, clock_.now()));
+  }
+  KILN_TRY(files_.write(certificate_path(spec_), pem, 0644));
+  authority_.reset();
+  return true;
+}
+
 /// Beside, as ca.key.kept-1 and so on: nobody makes a key again.
 Result<> AuthorityStore::put_aside(const std::string& path, const std::string& content, unsigned mode) {
   for (int number = 1;; ++number) {

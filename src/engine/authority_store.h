@@ -23,6 +23,7 @@ class AuthorityStore : public transport::Signer {
   Result<std::string> sign(const std::string& request_pem, const pki::CertificateShape& shape) override;
   Result<std::string> trust() override;
   Result<bool> create(const CreateAuthority& action) override;
+  Result<bool> renew(const RenewAuthority& action) override;
 
   /// An authority of the user's, as pki::Authority::take() reads it, in the place of the one that is there,
   /// which is retired. False: it is that one.

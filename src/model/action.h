@@ -99,6 +99,23 @@ struct CreateAuthority {
   }
   bool operator==(const CreateAuthority&) const = default;
 };
+/// On the controller: a new certificate for the key and subject of the self-signed authority, unless ca.pem
+/// is another by now.
+struct RenewAuthority {
+  static constexpr const char* kType = "renew-authority";
+  std::string fingerprint;
+  int lifetime_days = 0;
+  std::string renewed;
+  static void fields(auto& visit, auto& it) {
+    visit({"fingerprint", "of the certificate that ends"}, it.fingerprint);
+    visit({"lifetime_days"}, it.lifetime_days);
+    visit({.name = "renewed",
+           .doc = "PEM of one that was made elsewhere, which is taken instead",
+           .many_lines = true},
+          it.renewed);
+  }
+  bool operator==(const RenewAuthority&) const = default;
+};
 /// The authority's certificates to a host: what its daemons trust.
 struct WriteTrust {
   static constexpr const char* kType = "write-trust";
@@ -324,7 +341,7 @@ using Action = std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, Ins
                             WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl,
                             LeaveDatabase, RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase,
                             HandOver, Reboot, AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase,
-                            CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack>;
+                            CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

@@ -48,7 +48,8 @@ struct AttributeChange {
   bool operator==(const AttributeChange&) const = default;
 };
 
-/// Of a certificate, whether it is due: a change that touches it is a renewal.
+/// Of a certificate, the authority's and its copies too, whether it is due: a change that touches it is a
+/// renewal.
 inline constexpr const char* kRenewal = "renewal";
 
 /// What has to happen to one resource.

@@ -14,8 +14,8 @@ constexpr std::string_view kRenewalsOf = "renewals of ";
 
 /// One that cannot be looked at may be due.
 bool is_renewal(const Change& change) {
-  return change.id.kind == kCertificateKind &&
-         (change.verb == Verb::defer || (change.verb == Verb::update && change.touches(kRenewal)));
+  if (change.verb == Verb::defer) return change.id.kind == kCertificateKind;
+  return change.verb == Verb::update && change.touches(kRenewal);
 }
 
 /// A conversion is put off in a run about some nodes, and is in it to say who is missing. Its commit is

@@ -89,8 +89,9 @@ void judge_authority(const Patient& patient, Examination& found) {
     authority = read_file(patient, kController, resources::authority_look(patient.desired().ca), found);
   if (!authority) return;
   const std::int64_t days = days_until(authority->not_after, patient.now);
-  const std::string mend =
-      "replace it while all nodes answer: move ca.pem and ca.key away, then `kiln apply --new-authority`";
+  const std::string mend = patient.desired().ca.is_kilns()
+                               ? "`kiln apply --only renew` renews it, with its own key"
+                               : "put its successor into [ca] dir, then `kiln apply --new-authority`";
   if (authority->not_after < patient.now)
     found.fail(kController, fmt::format("the authority expired {} days ago", -days), mend);
   else if (days < patient.desired().ca.leaf_lifetime_days)

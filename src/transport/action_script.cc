@@ -128,6 +128,7 @@ struct Body {
   }
   std::string operator()(const Appctl& act) const { return appctl(act); }
   std::string operator()(const CreateAuthority&) const { return {}; }
+  std::string operator()(const RenewAuthority&) const { return {}; }
   std::string operator()(const WriteTrust&) const { return {}; }
   std::string operator()(const IssueCertificate&) const { return {}; }
   std::string operator()(const Transact&) const { return {}; }

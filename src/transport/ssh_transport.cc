@@ -103,6 +103,10 @@ class RealTransport : public Transport {
       KILN_TRY_ASSIGN(const bool made, signer_.create(*create));
       return Outcome{.changed = made, .detail = {}};
     }
+    if (const auto* renew = std::get_if<RenewAuthority>(&action)) {
+      KILN_TRY_ASSIGN(const bool made, signer_.renew(*renew));
+      return Outcome{.changed = made, .detail = {}};
+    }
     Host* const found = find(name);
     if (!found) return fail(ErrorCode::not_found, "there is no node `" + name + '`');
     const std::lock_guard lock(found->mutex);

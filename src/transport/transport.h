@@ -110,6 +110,10 @@ class Signer {
   virtual Result<std::string> trust() = 0;
   /// Makes the authority unless it is there; false if it was.
   virtual Result<bool> create(const CreateAuthority& action) = 0;
+  /// False if it had been renewed.
+  virtual Result<bool> renew(const RenewAuthority& /*action*/) {
+    return fail(ErrorCode::failed, "it cannot be renewed here");
+  }
 };
 
 }  // namespace kiln::transport

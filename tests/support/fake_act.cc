@@ -114,6 +114,9 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
       cluster.replace_authority(0);
       return Outcome{};
     }
+    Result<Outcome> operator()(const RenewAuthority& act) const {
+      return fail(ErrorCode::failed, "the fake knows no " + describe(act));
+    }
     Result<Outcome> operator()(const WriteTrust& act) const {
       const std::string pem = cluster.hosts_.at(kController).content(cluster.ca_directory_ + "/ca.pem");
       if (pem.empty()) return fail(ErrorCode::not_found, "there is no authority");

@@ -200,6 +200,33 @@ std::string why_not_replaced(const Desired& desired, const Facts& facts, const F
          kTrustPath + " right on those where it was changed";
 }
 
+/// At a third of its life, or before it would cut a leaf short. Whoever comes with a ca.pem from before a
+/// renewal takes the one that the hosts have: nobody but who has the key can have made it.
+std::optional<RenewAuthority> renewal_of(const Desired& desired, const Facts& facts,
+                                         const Certificates& in_dir) {
+  const auto* here = facts.seen<HostSeen>(kController, HostLook{});
+  if (!here || !desired.ca.is_kilns() || in_dir.size() != 1) return std::nullopt;
+  const pki::Certificate& own = in_dir.front();
+  const TimePoint now{Duration{here->time_ms}};
+  const auto is_due = [&](const pki::Certificate& one) {
+    return pki::due_for_renewal(one, now) ||
+           pki::due_for_renewal(one, now, std::chrono::days(desired.ca.leaf_lifetime_days));
+  };
+  if (!is_due(own) || !pki::verify_signed_by(own, own)) return std::nullopt;
+  // Where this machine's clock is ahead the new one would not be valid yet on the hosts.
+  for (const auto& [name, node] : desired.nodes)
+    if (const auto* host = facts.seen<HostSeen>(name, HostLook{});
+        host && Duration{here->time_ms - host->time_ms} > std::chrono::minutes(4))
+      return std::nullopt;
+  RenewAuthority renewal{own.fingerprint, desired.ca.lifetime_days, ""};
+  for (const auto& [name, node] : desired.nodes)
+    for (const pki::Certificate& other : trusted_in(facts.seen<FileSeen>(name, FileLook{kTrustPath})))
+      if (other.public_key == own.public_key && other.is_authority && !is_due(other) &&
+          pki::verify_signed_by(other, own))
+        renewal.renewed = other.pem;
+  return renewal;
+}
+
 }  // namespace
 
 Result<pki::Certificate> KnownAuthority::certificate() const {
@@ -242,6 +269,9 @@ KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
   const auto most = most_of(standing.others);
   const bool lacking = most && standing.ours <= standing.theirs;
   if (!lacking && (standing.ours > 0 || most)) known.elsewhere = why_not_ready(desired.ca, own, facts);
+  if (!lacking) known.renewal = renewal_of(desired, facts, in_dir());
+  if (known.renewal && !known.renewal->renewed.empty()) known.pem = known.renewal->renewed;
+  if (!known.elsewhere.empty()) known.renewal.reset();
   if (!standing.differs) return known;
   const Besides besides(desired, facts, in_dir(), !standing.silent.empty());
   if (lacking)

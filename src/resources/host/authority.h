@@ -1,10 +1,12 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/error.h"
+#include "model/action.h"
 #include "model/fact.h"
 #include "model/spec.h"
 #include "pki/certificate.h"
@@ -31,6 +33,10 @@ struct KnownAuthority {
   HostName silent;
   /// Some host that trusts others does not trust it yet: no certificate is issued before every node does.
   bool unknown_to_some = false;
+
+  /// What becomes of ca.pem of a self-signed one that nears its end, or that was renewed elsewhere: then
+  /// `pem` is that one.
+  std::optional<RenewAuthority> renewal;
 
   bool rotates() const { return replaces || !also.empty(); }
   bool is_new_to_some() const { return rotates() || unknown_to_some; }

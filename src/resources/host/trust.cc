@@ -16,10 +16,11 @@ namespace {
 
 class AuthorityResource : public Resource {
  public:
-  AuthorityResource(const Desired& desired)
+  AuthorityResource(const Desired& desired, std::optional<RenewAuthority> renewal)
       : Resource(authority_id(desired.cluster.name), kController, desired.ca.places.self),
         ca_(desired.ca),
-        cluster_(desired.cluster.name) {}
+        cluster_(desired.cluster.name),
+        renewal_(std::move(renewal)) {}
 
   std::vector<Probe> probes() const override {
     return {{kController, authority_look(ca_)}, {kController, authority_key_look(ca_)}};
@@ -36,12 +37,22 @@ class AuthorityResource : public Resource {
     State state;
     if (key || ca_.is_external()) state["key"] = std::string("there");
     if (!certificate) return state;
-    if (const std::string why = why_unfit(certificate->content, ca_, facts); !why.empty())
+    if (renewal_)
+      state[kRenewal] = std::string("due");
+    else if (const std::string why = why_unfit(certificate->content, ca_, facts); !why.empty())
       return Foreign{authority_look(ca_).path + ": " + why + ": " + kSignsNothing, Reason::cannot_sign};
     state["certificate"] = std::string("of an authority");
     return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
+    if (renewal_ && !change.touches("key")) {
+      Step step = make_step(change, "renew",
+                            renewal_->renewed.empty()
+                                ? "renew the authority in " + ca_.dir + ", with its own key"
+                                : "take the authority's renewed certificate from the hosts into " + ca_.dir);
+      step.actions.push_back(*renewal_);
+      return only(std::move(step));
+    }
     if (ca_.is_external())
       return fail(ErrorCode::failed, "`[ca] mode` is external, but " + ca_.dir + " lacks ca.pem");
     if (!ca_.is_kilns())
@@ -60,6 +71,7 @@ class AuthorityResource : public Resource {
  private:
   CaSpec ca_;
   std::string cluster_;
+  std::optional<RenewAuthority> renewal_;
 };
 
 /// The authority, and in a few letters of their fingerprints those that are trusted besides.
@@ -97,7 +109,10 @@ class Trust : public Resource {
       if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
     const auto* trusted = facts.seen<FileSeen>(host(), FileLook{kTrustPath});
     if (!trusted) return Absent{};
-    return State{{"trusted authority", told(trusted->content)}};
+    if (!is_outdated(trusted->content)) return State{{"trusted authority", told(trusted->content)}};
+    State state = *wanted();
+    state[kRenewal] = std::string("due");
+    return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
@@ -117,6 +132,15 @@ class Trust : public Resource {
   }
 
  private:
+  /// It has the authority's certificate from before a renewal, of this plan or another.
+  bool is_outdated(const std::string& trusted) const {
+    const auto wanted = authority_->certificate();
+    const auto first = pki::read_certificate(trusted);
+    if (!wanted || !first || first->public_key != wanted->public_key) return false;
+    return first->not_after < wanted->not_after ||
+           (authority_->renewal && authority_->renewal->renewed.empty());
+  }
+
   std::string told(const std::string& trusted) const {
     if (!authority_->pem.empty() && trusted == pki::bundle(authority_->pem, also_))
       return with_others(cluster_, certificates_in(also_));
@@ -163,7 +187,7 @@ class UnwantedTrust : public Resource {
 void make_authority(const Context& context, Resources& resources) {
   // What hosts trust is never replaced; whoever would sign with it says so.
   if (!context.authority->elsewhere.empty()) return;
-  resources.push_back(std::make_unique<AuthorityResource>(context.desired));
+  resources.push_back(std::make_unique<AuthorityResource>(context.desired, context.authority->renewal));
 }
 
 void make_trust(const Context& context, Resources& resources) {
