@@ -46,10 +46,10 @@ Bench draining() {
     file.local_address = ssl_address("192.0.2.1" + number, raft_port(Database::northbound));
     bench.see(node, DatabaseFileLook{Database::northbound}, file);
     bench.see(node, RaftLook{Database::northbound}, member("follower", "0001"));
-    bench.see(
-        node, UnitLook{"ovn-ovsdb-server-nb.service"},
-        running({"ovsdb-server", "--private-key=/etc/kiln/pki/ovn-northbound/key.pem",
-                 "--certificate=/etc/kiln/pki/ovn-northbound/cert.pem", "--ca-cert=/etc/kiln/pki/ca.pem"}));
+    bench.see(node, UnitLook{"ovn-ovsdb-server-nb.service"},
+              running({"ovsdb-server", "--private-key=/etc/kiln/pki/ovn-northbound/key.pem",
+                       "--certificate=/etc/kiln/pki/ovn-northbound/cert.pem",
+                       "--ca-cert=/etc/kiln/pki/ca.pem", "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20"}));
   }
   bench.see("n1", RaftLook{Database::northbound}, member("leader", "self"));
   for (const ResourceId& id : {kNb, kNorthd, kChassis}) bench.put_files(id);

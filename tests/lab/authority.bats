@@ -10,6 +10,11 @@ setup_file() { lab_deployed; }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
 
+@test "servers take TLS 1.3, and of 1.2 only ciphers with forward secrecy and AEAD" {
+  offered n1 6641 -tls1_3
+  only_strong n1
+}
+
 @test "whoever lost the key of the authority replaces it on purpose, and no packet is lost" {
   rm pki/ca.key
   run -0 kiln plan "$file" --detailed-exitcode

@@ -12,3 +12,17 @@ only_new() {
     done
   done
 }
+
+# offered NODE PORT OPTION...: the server shows its certificate to a client that would take anything of these.
+offered() {
+  { OPENSSL_CONF=/dev/null timeout 10 openssl s_client -connect "$(address "$1"):$2" "${@:3}" < /dev/null 2>&1 || true; } | grep -q 'BEGIN CERTIFICATE'
+}
+# only_strong NODE
+only_strong() {
+  local port
+  for port in 6641 6642 6643 6644; do
+    offered "$1" "$port" -tls1_2
+    run ! offered "$1" "$port" -tls1_2 -cipher 'ALL:!AESGCM:!CHACHA20:@SECLEVEL=0'
+    run ! offered "$1" "$port" -max_protocol TLSv1.1 -cipher 'ALL:@SECLEVEL=0'
+  done
+}

@@ -4,6 +4,7 @@
 
 # shellcheck source=common.bash
 load common
+load trust
 
 setup_file() {
   lab_setup --nodes 3 --release bookworm
@@ -14,6 +15,10 @@ setup_file() {
 }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
+
+@test "the servers of Open vSwitch 3.1 take no weak cipher either" {
+  only_strong n1
+}
 
 @test "packages of others change only where the file lets them" {
   run ! apply

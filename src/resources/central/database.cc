@@ -24,6 +24,9 @@ constexpr const char* kWorks = "works";
 constexpr const char* kFailed = "failed";
 constexpr const char* kJoins = "joining";
 constexpr const char* kClusteredAt = "clustered at ";
+/// Those of TLS 1.2, and its floor, too, as none of them is there before it: --ssl-protocols has no spelling
+/// that Open vSwitch 3.1 and 3.5 both take for "1.2 and later".
+constexpr const char* kCiphers = "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20";
 
 const char* certificate_name(Database database) {
   return database == Database::northbound ? kNorthboundName : kSouthboundName;
@@ -45,9 +48,11 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
       // address does once the file exists, and the own one never has to change when members come and go.
       db + "-cluster-remote-addr=" + address, db + "-cluster-remote-proto=ssl",
       db + "-create-insecure-remote=no", "--db-cluster-schema-upgrade=no", tls + "key=" + key_path(name),
-      tls + "cert=" + certificate_path(name), tls + "ca-cert=" + kTrustPath};
+      tls + "cert=" + certificate_path(name), tls + "ca-cert=" + kTrustPath,
+      // What follows is for ovsdb-server itself, which takes the last of each.
+      "--", kCiphers};
   daemon.arguments = {"--private-key=" + key_path(name), "--certificate=" + certificate_path(name),
-                      std::string("--ca-cert=") + kTrustPath};
+                      std::string("--ca-cert=") + kTrustPath, kCiphers};
   return daemon;
 }
 

@@ -15,7 +15,9 @@ const FileLook kDropIn{"/etc/systemd/system/ovn-ovsdb-server-nb.service.d/50-kil
 const std::vector<std::string> kCommandLine = {"ovsdb-server",
                                                "--private-key=/etc/kiln/pki/ovn-northbound/key.pem",
                                                "--certificate=/etc/kiln/pki/ovn-northbound/cert.pem",
-                                               "--ca-cert=/etc/kiln/pki/ca.pem", "/var/lib/ovn/ovnnb_db.db"};
+                                               "--ca-cert=/etc/kiln/pki/ca.pem",
+                                               "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20",
+                                               "/var/lib/ovn/ovnnb_db.db"};
 
 DatabaseFileSeen member_at(const std::string& address, const std::string& cluster = "c1") {
   return {.clustered = true, .cluster_id = cluster, .server_id = "s1", .local_address = address};
@@ -99,7 +101,7 @@ TEST(DatabaseMember, options_keep_ovn_ctl_from_creating_or_converting_a_cluster)
             " --db-nb-create-insecure-remote=no --db-cluster-schema-upgrade=no"
             " --ovn-nb-db-ssl-key=/etc/kiln/pki/ovn-northbound/key.pem"
             " --ovn-nb-db-ssl-cert=/etc/kiln/pki/ovn-northbound/cert.pem"
-            " --ovn-nb-db-ssl-ca-cert=/etc/kiln/pki/ca.pem\"\n");
+            " --ovn-nb-db-ssl-ca-cert=/etc/kiln/pki/ca.pem -- --ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20\"\n");
   EXPECT_EQ(bench.written(kId, kDropIn.path),
             "# made by kiln for edge:database/n1/nb; changes here are undone by the next apply\n"
             "[Service]\nEnvironmentFile=/etc/kiln/ovn-nb.env\n");
