@@ -203,6 +203,12 @@ void describe(Visitor& visit, CentralSpec& central) {
          .maximum = 256,
          .example = "4"},
         central.northd_threads);
+  visit({.name = "rbac",
+         .doc = "True: a chassis may write only its own rows of the southbound (Connection.role, "
+                "ovn-architecture(7)). ovn-northd and the tools then use port 16642, which a firewall has to "
+                "keep chassis from.",
+         .example = "true"},
+        central.rbac);
 }
 
 template <typename Visitor>

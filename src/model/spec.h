@@ -78,6 +78,7 @@ struct CentralSpec {
   int election_timer_ms = 16000;  ///< of both RAFT clusters
   int inactivity_probe_ms = 60000;
   int northd_threads = 1;
+  bool rbac = false;
   Places places;
 };
 

@@ -26,6 +26,7 @@ void make_election_timers(const Context& context, Resources& resources);
 void make_schemas(const Context& context, Resources& resources);
 void make_northd(const Context& context, Resources& resources);
 void make_clients(const Context& context, Resources& resources);
+void make_rbac(const Context& context, Resources& resources);
 void make_openvswitch(const Context& context, Resources& resources);
 void make_bridges(const Context& context, Resources& resources);
 void make_chassis(const Context& context, Resources& resources);

@@ -183,6 +183,7 @@ TEST(Kinds, their_page_is_the_one_in_the_repository) {
 TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   Bench bench = deployment();
   bench.desired.logging.nb.levels = {"raft:file:dbg"};
+  bench.desired.central.rbac = true;
   bench.desired.packages.ovs = "3.5";
   bench.desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};
   // An election timer is of a cluster that is there.

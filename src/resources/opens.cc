@@ -5,6 +5,7 @@
 #include <set>
 
 #include "resources/central/central.h"
+#include "resources/central/rbac.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "resources/works_parts.h"
@@ -123,7 +124,9 @@ class Guard {
             mend);
       if (!argument.starts_with(kRemoteArgument)) continue;
       const Target target(argument.substr(kRemoteArgument.size()));
-      if (target.is_open())
+      const bool is_kilns =
+          unit == server_unit(Database::southbound) && argument == unrestricted_remote(node);
+      if (target.is_open() && !is_kilns)
         add(id, node.name, unit + " runs with " + argument + ": it lets in " + target.admits(), mend);
       if (target.listens()) ports.insert(target.port);
     }

@@ -7,6 +7,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "resources/central/central.h"
+#include "resources/central/rbac.h"
 #include "resources/central/upgrade.h"
 #include "resources/daemon.h"
 #include "resources/ovs/rows.h"
@@ -297,7 +298,8 @@ void judge_endpoints(const Patient& patient, Examination& found) {
         !note_unknown(patient, host, UnitLook{kNorthdUnit}, found))
       if (const UnitSeen* unit = active(patient, host, kNorthdUnit)) {
         judge_list(host, "--ovnnb-db of the running ovn-northd", argument(*unit, "--ovnnb-db="), nb, found);
-        judge_list(host, "--ovnsb-db of the running ovn-northd", argument(*unit, "--ovnsb-db="), sb, found);
+        judge_list(host, "--ovnsb-db of the running ovn-northd", argument(*unit, "--ovnsb-db="),
+                   resources::unrestricted_endpoints(patient.context), found);
       }
     // ovn-controller follows the row while it runs (ovn-controller(8), external_ids:ovn-remote).
     if (!patient.placement().has(host, "chassis")) continue;

@@ -26,3 +26,9 @@ only_strong() {
     run ! offered "$1" "$port" -max_protocol TLSv1.1 -cipher 'ALL:@SECLEVEL=0'
   done
 }
+
+# as_chassis NODE PORT PROGRAM WORD...: ovn-nbctl or ovn-sbctl at n1, with nothing but the key of that node's chassis.
+as_chassis() {
+  local leaf=/etc/kiln/pki/ovn-controller
+  on "$1" "/usr/bin/$3" --timeout=5 --no-leader-only --db="ssl:$(address n1):$2" -p $leaf/key.pem -c $leaf/cert.pem -C /etc/kiln/pki/ca.pem "${@:4}"
+}

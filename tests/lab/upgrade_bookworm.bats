@@ -20,6 +20,14 @@ setup() { the_file; }
   only_strong n1
 }
 
+@test "they heed a role that comes while they run" {
+  sed -i '/^\[central\]/a rbac = true' "$file"
+  sed '/^\[packages\]/,$d' "$file" > before.toml
+  run -0 kiln apply before.toml --auto-approve
+  run ! as_chassis n3 6642 ovn-sbctl chassis-del n2
+  shows "RBAC rules"
+}
+
 @test "packages of others change only where the file lets them" {
   run ! apply
   shows "allow-dependencies = true"

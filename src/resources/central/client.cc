@@ -1,4 +1,5 @@
 #include "resources/central/central.h"
+#include "resources/central/rbac.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/kinds.h"
@@ -59,7 +60,7 @@ class Client : public Resource {
     const std::string resource = id().text();
     files_ = {{kEndpointsPath,
                file_header(cluster_, resource) + "OVN_NB_DB=" + context.endpoints(Database::northbound) +
-                   "\nOVN_SB_DB=" + context.endpoints(Database::southbound) + '\n',
+                   "\nOVN_SB_DB=" + unrestricted_endpoints(context) + '\n',
                0644}};
     for (const char* program : kPrograms)
       files_.push_back({wrapper_path(program), wrapper(context, resource, program), 0755});

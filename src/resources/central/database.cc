@@ -2,6 +2,7 @@
 #include <map>
 
 #include "resources/central/central.h"
+#include "resources/central/rbac.h"
 #include "resources/central/trace.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
@@ -53,6 +54,12 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
       "--", kCiphers};
   daemon.arguments = {"--private-key=" + key_path(name), "--certificate=" + certificate_path(name),
                       std::string("--ca-cert=") + kTrustPath, kCiphers};
+  if (database == Database::northbound) return daemon;
+  daemon.watched = {unrestricted_remote(node)};
+  if (context.desired.central.rbac) {
+    daemon.options.push_back(unrestricted_remote(node));
+    daemon.arguments.insert(unrestricted_remote(node));
+  }
   return daemon;
 }
 

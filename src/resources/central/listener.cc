@@ -1,5 +1,6 @@
 #include "base/text.h"
 #include "resources/central/central.h"
+#include "resources/central/rbac.h"
 #include "resources/context.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
@@ -22,7 +23,11 @@ class Listener : public Resource {
         mark_(context.mark(id())),
         target_("pssl:" + std::to_string(client_port(database)) + ":[::]"),
         adopts_(context.desired.cluster.adopt),
-        probe_ms_(context.desired.central.inactivity_probe_ms) {
+        probe_ms_(context.desired.central.inactivity_probe_ms),
+        has_role_(context.desired.central.rbac && database == Database::southbound) {
+    const auto* rows = context.facts.seen<RowsSeen>(kCluster, connections());
+    if (const auto uuid = has_role_ && rows ? find(*rows) : std::nullopt)
+      if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole) target_ = kRestrictedTarget;
     needs_ = context.needs_of_members(database, "all members are there before clients may come");
     for (const NodeSpec* central : context.nodes_with("central")) {
       if (context.facts.unknown(central->name, DatabaseFileLook{database}) ||
@@ -65,7 +70,8 @@ class Listener : public Resource {
     if (const auto probe = column(row, "inactivity_probe").as_integer()) state["inactivity_probe"] = *probe;
     // Of the southbound's alone (ovn-sb(5)): who comes by TLS may not write then, or only what a role may.
     if (column(row, "read_only").as_bool().value_or(false)) state["read_only"] = true;
-    if (const auto role = column(row, "role").as_string(); role && !role->empty()) state["role"] = *role;
+    if (const auto role = column(row, "role").as_string(); !has_role_ && role && !role->empty())
+      state["role"] = *role;
     if (owner) state[kOwnerKey] = *owner;
     const auto* globals = facts.seen<RowsSeen>(kCluster, global());
     if (database_ == Database::northbound && globals && !globals->rows().empty())
@@ -144,7 +150,9 @@ class Listener : public Resource {
                       where,
                       {{"external_ids", "delete", ovsdb::Value(kOwnerKey)},
                        {"external_ids", "insert", ovsdb::Value::string_map({{kOwnerKey, mark_}})}}}};
-    if (change.touches("read_only") || change.touches("role"))
+    if (has_role_ && change.touches("read_only"))
+      transaction.push_back(ovsdb::Update{"Connection", where, {{"read_only", false}}});
+    else if (change.touches("read_only") || change.touches("role"))
       transaction.push_back(ovsdb::Update{"Connection", where, {{"read_only", false}, {"role", ""}}});
     if (change.touches(kNorthdProbe)) transaction.push_back(northd_probe());
     return transaction;
@@ -155,6 +163,7 @@ class Listener : public Resource {
   std::string target_;
   bool adopts_;
   int probe_ms_;
+  bool has_role_;  ///< which is that of kind `rbac` then
   std::vector<Need> needs_;
   std::vector<Gate> gates_;
 };

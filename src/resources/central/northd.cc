@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "resources/central/central.h"
+#include "resources/central/rbac.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
@@ -18,7 +19,7 @@ namespace {
 
 Daemon northd_daemon(const Context& context, const NodeSpec& node) {
   const std::string& nb = context.endpoints(Database::northbound);
-  const std::string& sb = context.endpoints(Database::southbound);
+  const std::string sb = unrestricted_endpoints(context);
   Daemon daemon;
   daemon.unit = kNorthdUnit;
   daemon.environment_path = northd_environment_path();
@@ -50,6 +51,11 @@ Need need_of_own(const Context& context, const NodeSpec& node, Database database
   const bool runs = server && server->active_state == "active" &&
                     context.memberships.at(database).addresses.contains(node.name);
   return {database_id(node.name, database), "ovn-central.service starts the servers of its node", runs};
+}
+
+bool uses_port(const Facts& facts, const HostName& host, int port) {
+  const auto* options = facts.seen<FileSeen>(host, FileLook{northd_environment_path()});
+  return options && options->content.contains(':' + std::to_string(port));
 }
 
 constexpr const char* kProgram = "program";
@@ -91,6 +97,10 @@ class Northd : public Resource {
         if (need.resource != database_id(node.name, database)) needs_.push_back(std::move(need));
       needs_.push_back(need_of_own(context, node, database));
     }
+    // Its port is there once their servers have been started anew.
+    if (context.desired.central.rbac && !uses_port(context.facts, node.name, kUnrestrictedPort))
+      for (const NodeSpec* central : context.nodes_with("central"))
+        needs_.push_back({database_id(central->name, Database::southbound), "it listens without a role"});
     // Of a leader that leaves it knows nothing any more once it has its new arguments.
     for (const auto& [database, members] : context.memberships)
       if (!members.leader.empty() && !context.placement.has(members.leader, "central"))

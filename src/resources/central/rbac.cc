@@ -1,0 +1,76 @@
+#include "resources/central/rbac.h"
+
+#include "base/address.h"
+#include "base/text.h"
+#include "resources/central/central.h"
+#include "resources/kinds.h"
+#include "resources/steps.h"
+
+// Kind `rbac/sb`: the role of the southbound's listener. Where the file wants none the listener takes it
+// away.
+
+namespace kiln::resources {
+namespace {
+
+class Rbac : public Resource {
+ public:
+  explicit Rbac(const Context& context)
+      : Resource({"rbac", "sb"}, kCluster, context.desired.central.places.at("rbac")),
+        mark_(context.mark(listener_id(Database::southbound))) {
+    needs_.push_back({listener_id(Database::southbound), "it has the row"});
+    for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
+      if (!node->stays()) continue;
+      needs_.push_back({client_id(node->name), "the tools use the other port first", true});
+      if (context.placement.has(node->name, "central"))
+        needs_.push_back(
+            {northd_id(node->name), "it uses the other port first, and writes what the role may"});
+    }
+  }
+
+  std::vector<Probe> probes() const override { return {{kCluster, look_}}; }
+  std::optional<State> wanted() const override { return State{{"role", std::string(kChassisRole)}}; }
+  std::vector<Need> needs() const override { return needs_; }
+  Observation observe(const Facts& facts) const override {
+    if (auto why = facts.unknown(kCluster, look_)) return Unknown{*why};
+    const auto* rows = facts.seen<RowsSeen>(kCluster, look_);
+    if (!rows || rows->owned(mark_).empty()) return Absent{};
+    return State{
+        {"role", column(rows->rows().at(rows->owned(mark_).front()), "role").as_string().value_or("")}};
+  }
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    Step step = make_step(change, "role", "let each chassis write only its own rows");
+    const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, mark_}})}};
+    step.actions.push_back(Transact{
+        Database::southbound,
+        {ovsdb::Update{"Connection", ours, {{"role", kChassisRole}, {"target", kRestrictedTarget}}}}});
+    step.risk = Risk::control_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  RowsLook look_ = connections_look(Database::southbound);
+  std::string mark_;
+  std::vector<Need> needs_;
+};
+
+}  // namespace
+
+std::string unrestricted_remote(const NodeSpec& node) {
+  return "--remote=pssl:" + std::to_string(kUnrestrictedPort) + ':' + bracketed(node.address);
+}
+
+std::string unrestricted_endpoints(const Context& context) {
+  const std::string& of_chassis = context.endpoints(Database::southbound);
+  if (!context.desired.central.rbac || !context.desired.cluster.central_ips.empty()) return of_chassis;
+  std::vector<std::string> endpoints;
+  for (const std::string& address : addresses_in(of_chassis))
+    endpoints.push_back(ssl_address(address, kUnrestrictedPort));
+  return join(endpoints, ",");
+}
+
+void make_rbac(const Context& context, Resources& resources) {
+  if (context.desired.central.rbac && !context.placement.centrals.empty())
+    resources.push_back(std::make_unique<Rbac>(context));
+}
+
+}  // namespace kiln::resources
