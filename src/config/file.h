@@ -53,6 +53,7 @@ void describe(Visitor& visit, Desired& desired) {
   visit.table({.name = "rollout", .doc = "How nodes come to another release of OVN."}, desired.rollout);
   visit.table({.name = "central", .doc = "The databases and ovn-northd."}, desired.central);
   visit.table({.name = "safety", .doc = "What one apply may not do unasked."}, desired.safety);
+  visit.table({.name = "firewall", .doc = "Who reaches the databases."}, desired.firewall);
   visit.table({.name = "audit", .doc = "What is told to whoever watches over security."}, desired.audit);
   visit.table({.name = "logging", .doc = "What the daemons log; `kiln logs` shows it."}, desired.logging);
   visit.table({.name = "ca", .doc = "The certificate authority of the deployment."}, desired.ca);

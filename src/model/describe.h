@@ -278,6 +278,26 @@ void describe(Visitor& visit, RolloutSpec& rollout) {
 }
 
 template <typename Visitor>
+void describe(Visitor& visit, FirewallSpec& firewall) {
+  visit({.name = "manage",
+         .doc = "`nftables`: a table of kiln's own on each central lets to the ports of the databases only "
+                "who needs them; it touches no other port.",
+         .choices = {"none", "nftables"},
+         .example = "\"nftables\""},
+        firewall.manage);
+  visit({.name = "clients",
+         .doc = "Networks of others who use both databases, such as a cloud management system.",
+         .format = Format::network,
+         .example = "[\"192.0.2.200/32\"]"},
+        firewall.clients);
+  visit({.name = "chassis",
+         .doc = "Networks of chassis that are no nodes of this file.",
+         .format = Format::network,
+         .example = "[\"198.51.100.0/24\"]"},
+        firewall.chassis);
+}
+
+template <typename Visitor>
 void describe(Visitor& visit, AuditSpec& audit) {
   visit({.name = "enabled",
          .doc = "False: no security events, in the words of OWASP's logging vocabulary, for what an apply "

@@ -151,16 +151,22 @@ struct UpgradeLook {
   auto operator<=>(const UpgradeLook&) const = default;
 };
 
+/// kiln's table of nftables, and who has a TCP session with the host, as the text of shell/look_firewall.sh.
+struct FirewallLook {
+  auto operator<=>(const FirewallLook&) const = default;
+};
+
 /// Which packages of OVN and Open vSwitch unattended-upgrade(8) may change on the host, as a text. Absent:
 /// none.
 struct UnattendedLook {
   auto operator<=>(const UnattendedLook&) const = default;
 };
 
-using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
-                          RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
-                          DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
-                          PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook>;
+using Look =
+    std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
+                 RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
+                 DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
+                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook>;
 
 /// Where and how to look.
 struct Probe {

@@ -101,6 +101,13 @@ struct RolloutSpec {
   Places places;
 };
 
+struct FirewallSpec {
+  std::string manage = "none";       ///< or "nftables"
+  std::vector<std::string> clients;  ///< networks, in normal form
+  std::vector<std::string> chassis;
+  Places places;
+};
+
 struct AuditSpec {
   bool enabled = true;  ///< security events go to the journal and to syslog(3)
   Places places;
@@ -239,6 +246,7 @@ struct Desired {
   RolloutSpec rollout;
   CentralSpec central;
   SafetySpec safety;
+  FirewallSpec firewall;
   AuditSpec audit;
   LoggingSpec logging;
   CaSpec ca;

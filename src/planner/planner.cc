@@ -9,6 +9,7 @@
 #include "planner/fingerprint.h"
 #include "planner/purge.h"
 #include "resources/beside.h"
+#include "resources/central/firewall.h"
 #include "resources/central/quorum_needed.h"
 #include "resources/central/readiness.h"
 #include "resources/central/release_notes.h"
@@ -86,6 +87,7 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   for (std::string& warning : resources::warnings_of_upgrade(context))
     plan.warnings.push_back(std::move(warning));
   hinder(Reason::cannot_sign, context.authority->elsewhere);
+  plan.goes_on = resources::admits_for_now(context);
   if (context.authority->rotates()) {
     plan.goes_on = true;
     plan.warnings.emplace_back(

@@ -33,3 +33,61 @@ rows() { on n1 ovn-sbctl --bare --columns=_uuid list Chassis | sort; }
   as_chassis n4 6642 ovn-sbctl clear Port_Binding ls1-vm2 chassis
   eventually 60 ping_works n1 vm1 172.16.255.22
 }
+
+reaches() { on "$1" timeout 2 bash -c 'exec 3<> "/dev/tcp/$1/$2"' - "$(address n1)" "$2"; } # NODE PORT
+has_table() { on "$1" nft list table inet kiln; }
+
+@test "the firewall is not turned on over somebody's session" {
+  printf '\n[firewall]\nmanage = "nftables"\n' >> "$file"
+  n1=$(address n1)
+  exec {session}<> "/dev/tcp/$n1/6641"
+  run -0 kiln plan "$file"
+  exec {session}>&-
+  shows "${n1%.*}.126 has a session on port 6641 of n1, and would be shut out"
+}
+
+@test "behind it a chassis reaches neither the northbound nor RAFT" {
+  as_chassis n4 6641 ovn-nbctl show
+  ping_begins n1 vm1 172.16.255.22
+  run -0 apply
+  ping_ends n1
+  for port in 6641 6643 6644 16642; do
+    reaches n2 "$port"
+    run ! reaches n4 "$port"
+  done
+  reaches n4 6642
+  run -0 kiln doctor "$file"
+  assert_converged
+}
+
+@test "its table outlives nftables.service and a reboot, and a rule by hand is drift" {
+  for verb in start restart reload; do
+    on n1 systemctl "$verb" nftables
+    eventually 20 has_table n1
+  done
+  lab reboot n3
+  eventually 60 kiln plan "$file" --detailed-exitcode
+  on n1 nft insert rule inet kiln input accept
+  [ "$(changes)" = "firewall/n1 table inet kiln changed loaded" ]
+  run -0 apply
+  assert_converged
+}
+
+@test "a central is let in before it joins, and shut out after it has left" {
+  key n4 'services = ["central", "chassis", "switch"]'
+  key n3 'services = ["chassis", "switch"]'
+  run -0 apply
+  reaches n4 6643
+  run ! reaches n3 6643
+  run ! has_table n3
+  assert_converged
+}
+
+@test "both go with their lines in the file" {
+  sed -i '/^rbac = /d; /^manage = /d' "$file"
+  run -0 apply
+  run ! has_table n1
+  run ! reaches n2 16642
+  as_chassis n3 6642 ovn-sbctl set Chassis n2 external_ids:by=n3
+  assert_converged
+}

@@ -2,6 +2,7 @@
 #include <map>
 
 #include "resources/central/central.h"
+#include "resources/central/firewall.h"
 #include "resources/central/rbac.h"
 #include "resources/central/trace.h"
 #include "resources/context.h"
@@ -77,6 +78,7 @@ class DatabaseMember : public Resource {
         authority_look_(authority_look(context.desired.ca)),
         authority_(context.authority),
         served_{node.address, raft_port(database)} {
+    firewalls_ = needs_of_firewalls(context);
     state_span_ = node.places.at("state");
     std::vector<std::string> order = context.placement.centrals;
     // A new cluster begins where there are rows.
@@ -139,6 +141,7 @@ class DatabaseMember : public Resource {
     std::vector<Need> needs = {
         {packages_id(host()), "ovn-central brings ovsdb-server's unit and the schema"},
         {certificate_id(host(), certificate_name(database_)), "the server starts with its certificate"}};
+    needs.insert(needs.end(), firewalls_.begin(), firewalls_.end());
     // Members that are down are started at once: they may need each other for a majority.
     if (members_.stopped.contains(host())) return needs;
     const bool member = members_.addresses.contains(host());
@@ -499,6 +502,7 @@ class DatabaseMember : public Resource {
   std::string why_not_anew_;
   std::map<std::string, std::string> other_addresses_;  ///< of members on other nodes, with the node
   std::vector<ResourceId> reached_;                     ///< of the first member
+  std::vector<Need> firewalls_;
   std::vector<ResourceId> dead_;
   std::vector<ResourceId> strangers_;
   bool adopts_;

@@ -1,5 +1,6 @@
 #include "base/address.h"
 #include "base/text.h"
+#include "resources/central/firewall.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/kinds.h"
@@ -72,6 +73,7 @@ class Chassis : public Resource {
     moves_ = !before.empty() && context.is_at_a_node(before) != foreign_centrals_.empty();
     named_like_another_ = context.desired.nodes.contains(external_id(context.facts, kSystemId));
     needs_ = context.needs_of_members(Database::southbound, "ovn-remote names every member");
+    for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
     needs_.push_back({listener_id(Database::southbound), "it connects by TLS"});
     needs_.push_back(
         {certificate_id(node.name, kControllerName), "files are there before ovn-remote is set"});
