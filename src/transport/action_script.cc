@@ -97,9 +97,11 @@ struct Body {
   }
   std::string operator()(const HandOver& act) const { return ask_member("hand_over", act.database, ""); }
   std::string operator()(const ConvertDatabase& act) const {
+    const Database other = act.database == Database::northbound ? Database::southbound : Database::northbound;
     return std::string(shell::copy_folder) + shell::convert_database + "convert_database" +
            quote_words({schema_name(act.database), file_path(act.database), socket_path(act.database),
-                        schema_path(act.database), act.schema});
+                        schema_path(act.database), act.schema, schema_name(other), socket_path(other),
+                        schema_path(other)});
   }
   std::string operator()(const Reboot& act) const {
     return std::string(shell::units) + "reboot_from" + quote_words({act.boot_id});

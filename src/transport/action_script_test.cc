@@ -405,8 +405,12 @@ esac)");
     std::ofstream(path("ovn/ovnnb_db.db"))
         << R"({"data":[null,{"SSL":{"b7ddd0d5-38b4-4539-b06f-f2416da51216":{}}}]})" << '\n';
     std::ofstream(path("logged")) << logged << '\n';
-    return run(script);
+    return run(replaced(script, std::string(schema_path(Database::southbound)), path("other")));
   };
+  std::ofstream(path("other")) << text_of(schema).value().substr(0, 3000);
+  EXPECT_EQ(convert("full", "").exit_code, 1);
+  EXPECT_FALSE(fs::exists(path("converted")));
+  std::ofstream(path("other")) << text_of(schema).value();
   const Ended same = convert("full", "");
   EXPECT_EQ(same.exit_code, kChanged) << same.errors;
   const Ended lost =

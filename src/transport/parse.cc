@@ -339,6 +339,8 @@ Fact read_release(const std::string& output, int code) {
     const std::vector<std::string> words = words_of(line);
     if (words.size() != 2) return unknown(output, code);
     const std::string& value = words[1];
+    if (value == "unknown")
+      return Unknown{"ovn-" + words[0] + ".ovsschema is damaged: `apt-get reinstall ovn-central` there"};
     const bool is_version = value.find_first_not_of("0123456789.") == std::string::npos;
     if (words[0] == "northd" && program(value))
       seen.northd = *program(value);

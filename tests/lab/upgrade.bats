@@ -62,7 +62,8 @@ TOML
   is_masked n1
   on n1 ovn-appctl -t ovn-northd version | grep -q 25.03
   lab reboot n1
-  [ "$(both)" = "$before" ]
+  all_have() { [ "$(both)" = "$1" ]; }
+  eventually 60 all_have "$before"
   comes_up n1 vm3 33
   run kiln apply "$file" --auto-approve --node n1
   eventually 60 ping_works n1 vm3 172.16.255.22

@@ -1,8 +1,10 @@
-# convert_database DATABASE FILE SOCKET SCHEMA-FILE VERSION   gives a running database the schema of the host's packages
+# convert_database DATABASE FILE SOCKET SCHEMA-FILE VERSION OTHER ITS-SOCKET ITS-SCHEMA-FILE
+# gives a running database the schema of the host's packages
 # (ovsdb-client(1), convert), unless it has that version. Needs copy_folder.sh.
 #
 # A copy is converted first: rows that the new schema does not take are told while nothing has changed. Afterwards every
-# row has to be what that conversion made of it, but for those that somebody has changed since.
+# row has to be what that conversion made of it, but for those that somebody has changed since. So is a copy of the
+# other database, if that is yet to be converted: with one of each release no ovn-northd can work.
 
 # shellcheck disable=SC2154  # make_copy_folder sets d
 convert_database() {
@@ -14,6 +16,8 @@ convert_database() {
   brings=$(ovsdb-tool schema-version "$schema")
   [ "$brings" = "$5" ] || { echo "the packages bring schema $brings by now" >&2; exit 1; }
   make_copy_folder /var/lib/ovn/.kiln-copy-
+  brings=$(ovsdb-tool schema-version "$8")
+  [ "$brings" = "$(ovsdb-client -t "$limit" get-schema-version "unix:$7" "$6")" ] || converted_copy "$6" "unix:$7" "$8"
   # The server may write the file anew meanwhile: what it has added to this one is still there.
   exec 9<"$file"
   size=$(stat -c %s "$file")
@@ -28,13 +32,18 @@ convert_database() {
   [ -z "$lost" ] || { echo "$database has schema $5 now, and rows that nobody has changed are others or gone: $lost" >&2; exit 1; }
 }
 
+# converted_copy DATABASE SERVER SCHEMA-FILE   into $d/copy
+converted_copy() {
+  ovsdb-client -t "$limit" --no-leader-only backup "$2" "$1" >"$d/copy"
+  ovsdb-tool convert "$d/copy" "$3"
+}
+
 # converted_rows   a line for each row that the server has now, as the schema of the packages has it: TABLE UUID COLUMNS
 #
 # ovsdb(5), Standalone Format: the last line is {"TABLE":{"UUID":{COLUMNS},…},…,"_date":…}, and columns have no braces but
 # in strings. Flows are most of the southbound, and ovn-northd computes them anew.
 converted_rows() {
-  ovsdb-client -t "$limit" --no-leader-only backup "$socket" "$database" >"$d/copy"
-  ovsdb-tool convert "$d/copy" "$schema"
+  converted_copy "$database" "$socket" "$schema"
   tail -n 1 "$d/copy" | awk '
     BEGIN { RS = "{" }
     !match($0, /"[A-Za-z0-9_-]+":$/) { row = row $0 "{"; next }
