@@ -704,6 +704,20 @@ TEST_F(ActionScript, holds_packages_that_were_held_when_their_installation_ends)
   }
 }
 
+TEST_F(ActionScript, holds_packages_that_were_held_before_the_power_went) {
+  stand_in("systemctl", "");
+  stand_in("dpkg", "");
+  stand_in("apt-mark", "[ \"$1\" != showhold ] || echo a");
+  stand_in("apt-get", "cp -rT " + path("kiln") + ' ' + path("disk"));
+  install({"a"});
+  fs::remove_all(path("kiln"));
+  fs::rename(path("disk"), path("kiln"));
+  stand_in("apt-mark", "");
+  fs::remove(path("apt-mark.asked"));
+  install({"a"});
+  EXPECT_EQ(text_of(path("apt-mark.asked")), "<showhold>\n<hold><--><a>\n");
+}
+
 // OpenSSH 10 knows no ssh-dss any more, and does not start where sshd_config(5) has it.
 TEST_F(ActionScript, installs_nothing_whose_sshd_would_let_nobody_in) {
   stand_in("systemctl", "");

@@ -19,7 +19,9 @@ install_packages() {
   # shellcheck disable=SC2086
   systemctl --quiet mask --runtime -- $units >/dev/null 2>&1
   keep_running
-  held=$(apt-mark showhold) || true
+  held=$({ cat "$tools/held" 2>/dev/null || true; apt-mark showhold; } | sort -u)
+  # For the next run, should the power go.
+  [ -z "$held" ] || { printf '%s\n' "$held" >>"$tools/held" && sync "$tools/held" "$tools"; }
   # needrestart(1), which Ubuntu has switched on, would start anew whatever runs a program that was replaced.
   export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
   end=$(($(date +%s) + 300))
