@@ -43,8 +43,10 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
   eventually 60 on n1 grep -x restored /var/lib/kiln/guard/state
   has 10.99.0.1/24
   bridge_at 10.99.0.1/24
+  on n1 ip address add 10.98.0.1/24 dev br-more
   run -0 apply
   shows "remove the guard that another run has left"
+  on n1 ip address delete 10.98.0.1/24 dev br-more
   no_guard
   assert_converged
 }

@@ -12,20 +12,25 @@ namespace {
 /// cause to.
 class LeftGuard : public Resource {
  public:
-  LeftGuard(const NodeSpec& node, bool armed)
-      : Resource(guard_id(node.name), node.name, node.places.self), armed_(armed) {}
+  LeftGuard(const NodeSpec& node, std::string_view state)
+      : Resource(guard_id(node.name), node.name, node.places.self),
+        armed_(state == "armed"),
+        restored_(state == "restored") {}
 
   std::vector<Probe> probes() const override { return {{host(), FileLook{kGuardPath}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
   Observation observe(const Facts&) const override { return State{{"armed", armed_}}; }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "remove the guard that another run has left");
+    // Without its state it does not restore once more, and undo what others have done since.
+    if (restored_) step.actions.emplace_back(RemoveFile{kGuardPath});
     step.actions.push_back(armed_ ? Action(DisarmGuard{}) : Action(RollBack{}));
     return only(std::move(step));
   }
 
  private:
   bool armed_;
+  bool restored_;
 };
 
 }  // namespace
@@ -33,7 +38,7 @@ class LeftGuard : public Resource {
 void make_guards(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
     if (const auto* state = context.facts.seen<FileSeen>(node->name, FileLook{kGuardPath}))
-      resources.push_back(std::make_unique<LeftGuard>(*node, trim(state->content) == "armed"));
+      resources.push_back(std::make_unique<LeftGuard>(*node, trim(state->content)));
 }
 
 }  // namespace kiln::resources
