@@ -25,6 +25,20 @@ std::string version(Lab& lab, const std::string& node) {
   return lab.cluster.host(node).packages.at("openvswitch-common");
 }
 
+TEST(UpgradeOpenVswitch, RunsOnTheCanariesForAWhileFirst) {
+  Lab lab = Story{.name = "", .first = four_nodes("25.03", ""), .then = four_nodes("25.03", "4.0")}.begin();
+  lab.desired.rollout.canary = {"n4"};
+  lab.desired.rollout.soak = "10m";
+  lab.cluster.host("n4").files["/proc/uptime"].content = "100.25 1.5\n";
+  lab.apply();
+  lab.apply();
+  EXPECT_TRUE(version(lab, "n4").starts_with("4.0"));
+  EXPECT_TRUE(version(lab, "n2").starts_with("3.5"));
+  lab.cluster.host("n4").files["/proc/uptime"].content = "600.25 1.5\n";
+  lab.apply();
+  EXPECT_TRUE(version(lab, "n2").starts_with("4.0"));
+}
+
 TEST(UpgradeOpenVswitch, ComesToTheSameEndWhereverItIsKilled) {
   const KilledEverywhere run = kill_everywhere({.name = "an upgrade of Open vSwitch",
                                                 .first = four_nodes("25.03", ""),

@@ -12,6 +12,7 @@
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
+#include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/works.h"
 
@@ -273,8 +274,8 @@ std::vector<Probe> probes_of_upgrade(const Desired& desired, const Placement& pl
     if (placement.has(node->name, "central"))
       for (const Database database : kClustered) probes.push_back({node->name, DatabaseLook{database}});
     if (!desired.rollout.soak.empty() && placement.has(node->name, "chassis"))
-      for (const Look& look :
-           std::initializer_list<Look>{uptime_look(), UnitLook{kControllerUnit}, connection_status_look()})
+      for (const Look& look : std::initializer_list<Look>{uptime_look(), UnitLook{kControllerUnit},
+                                                          UnitLook{kSwitchUnit}, connection_status_look()})
         probes.push_back({node->name, look});
   }
   return probes;

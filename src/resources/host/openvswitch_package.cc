@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "base/time_span.h"
 #include "base/version.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
@@ -10,6 +11,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/steps.h"
+#include "resources/works.h"
 
 // Kind `openvswitch-package/<node>`: Open vSwitch at the release that the file names. It follows OVN, by
 // itself: where apt changes both at once, a node loses packets until it has done so.
@@ -34,6 +36,26 @@ std::string update_of(const Context& context, const HostName& node) {
   return updates.empty() ? "" : updates.begin()->second;
 }
 
+/// Why the node has to wait until the release has run on the canaries, or "".
+std::string why_canaries_soak(const Context& context, const HostName& node) {
+  const Upgrade& upgrade = context.upgrade();
+  const std::string& release = context.desired.packages.ovs;
+  const std::optional<Duration> soak = read_time_span(context.desired.rollout.soak);
+  if (!soak || upgrade.canaries.contains(node) || is_of_release(upgrade.of(node).openvswitch, release))
+    return "";
+  for (const HostName& canary : upgrade.canaries) {
+    if (!context.placement.has(canary, "chassis")) continue;
+    const bool has_it =
+        is_of_release(upgrade.of(canary).openvswitch, release) && older_units(context.facts, canary).empty();
+    const Duration runs =
+        has_it ? runs_for(context.facts, canary, kSwitchUnit).value_or(Duration{}) : Duration{};
+    if (runs < *soak)
+      return fmt::format("Open vSwitch {} has to run on {} first (`soak` in [rollout]): apply again in {}",
+                         release, canary, time_span_text(*soak - runs));
+  }
+  return "";
+}
+
 class OpenVswitchPackage : public Resource {
  public:
   /// `turns`: of all nodes that are to get the release.
@@ -42,7 +64,8 @@ class OpenVswitchPackage : public Resource {
         spec_(context.desired.packages),
         update_(update_of(context, node.name)),
         is_left_behind_(context.desired.convert_without.contains(node.name)),
-        why_no_place_(turns.why_no_place),
+        why_it_waits_(turns.why_no_place.empty() ? why_canaries_soak(context, node.name)
+                                                 : turns.why_no_place),
         batch_(turns.batch) {
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();
@@ -94,7 +117,7 @@ class OpenVswitchPackage : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (is_left_behind_) return hindered(Reason::left_out, "this run leaves it behind");
-    if (!why_no_place_.empty()) return hindered(Reason::gate_closed, why_no_place_);
+    if (!why_it_waits_.empty()) return hindered(Reason::gate_closed, why_it_waits_);
     if (!why_not_.empty()) return fail(ErrorCode::precondition, why_not_);
     std::vector<Step> steps;
     const bool is_other = change.touches(kSwitchPackage);
@@ -188,7 +211,7 @@ class OpenVswitchPackage : public Resource {
   PackagesSpec spec_;
   std::string update_;
   bool is_left_behind_;
-  std::string why_no_place_;
+  std::string why_it_waits_;
   PoolLimits batch_;
   std::string why_not_;
   std::map<Database, QuorumKept> servers_;  ///< of the node, and what must hold when one is restarted
