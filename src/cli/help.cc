@@ -45,9 +45,9 @@ std::string help_text() {
   text += "\nOptions of every command:\n" + options_text(common_options());
   return text +
          "\nFILE is kiln.toml here unless it is given. `kiln COMMAND --help` tells more.\n"
-         "Exit codes: 0 done, 1 error, 2 changes pending, 3 file not valid, 4 not approved,\n"
-         "5 saved plan is stale, 6 another run is at work, 7 partly applied\n"
-         "(run it again), 8 a step was taken back, 9 that failed,\n"
+         "Exit codes: 0 done, 1 error, 2 changes pending, 3 file not valid, 4 not approved, or\n"
+         "an upgrade waits, 5 saved plan is stale, 6 another run is at work, 7 partly\n"
+         "applied (run it again), 8 a step was taken back, 9 that failed,\n"
          "10 hosts did not answer (plan --detailed-exitcode), 64 usage.\n\n"
          "Example: kiln plan site.toml && kiln apply site.toml\n";
 }

@@ -145,6 +145,12 @@ std::string ovn_on(Lab& lab, const std::string& node) {
   return lab.cluster.host(node).packages.at("ovn-common").substr(0, 5);
 }
 
+TEST(Upgrade, WarnsOfACanaryThatIsACentral) {
+  Lab lab = Story{.name = "", .first = deployment(3), .then = upgraded(deployment(3))}.begin();
+  lab.desired.rollout.canary = {"n1"};
+  EXPECT_THAT(lab.plan().plan.warnings, Contains(HasSubstr("n1 does not go first")));
+}
+
 TEST(Upgrade, HasToRunWellForAWhileBeforeMoreRestsOnIt) {
   Desired five = deployment(5);
   set_centrals(five, {"n1", "n2", "n3"});

@@ -69,7 +69,9 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   const Report report =
       engine::carry_out(plan, desired, policy.command, engine::Proof::this_plan, session, terminal);
   const ExitCode code = terminal.end(report);
-  return code == ExitCode::done ? terminal.end_put_off(plan, code) : code;
+  if (code != ExitCode::done || plan.deferred() == 0) return code;
+  screen.talk("That is of this plan's steps. A new plan may have more: when this one was made, ");
+  return terminal.end_put_off(plan, code);
 }
 
 }  // namespace kiln::cli

@@ -76,6 +76,9 @@ std::vector<std::string> warnings_of_upgrade(const Context& context) {
         "OVN's manual has the newest version of a release come before the next release, and {} is yet to "
         "come to {}: with that release as `ovn` in [packages], `updates = \"latest\"` brings it",
         newest, hosts_in_short(nodes)));
+  for (const HostName& node : context.desired.rollout.canary)
+    if (!upgrade.other.empty() && upgrade.of(node).central)
+      warnings.push_back(node + " does not go first, though it is a `canary` in [rollout]: centrals go last");
   for (const HostName& node : context.desired.convert_without)
     warnings.push_back(
         node + " is left behind: until an apply has upgraded it, its ovn-controller misses flows" +

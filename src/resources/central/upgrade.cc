@@ -105,12 +105,13 @@ Hindrance why_put_off(const Context& context, const Upgrade& upgrade, const Repo
   const Schemas& served = upgrade.served;
   if (upgrade.goes_back(node)) {
     if (upgrade.has_databases && !is_ahead(node.brings, served) && !is_ahead(node.controls, served))
-      return {Reason::not_possible, fmt::format("the databases have the schema of OVN {}: nothing converts "
-                                                "them back, and OVN {} would miss what "
-                                                "they hold; the way back is a deployment that is made anew, "
-                                                "and `kiln restore` of the backup from "
-                                                "before the conversion",
-                                                node.version(), upgrade.release)};
+      return {Reason::not_possible,
+              fmt::format("the databases have the schema of OVN {}: nothing converts "
+                          "them back, and OVN {} would miss what "
+                          "they hold; the way back is a deployment that is made anew, "
+                          "and `kiln restore` of the backup from "
+                          "before the conversion: see first that apt on the hosts has that release",
+                          node.version(), upgrade.release)};
     return {Reason::not_possible, why_refused(context, node)};
   }
   std::string why;
@@ -206,8 +207,10 @@ bool Upgrade::goes_on() const {
 
 std::string Upgrade::why_not_converted(Database database) const {
   if (!other.empty())
-    return fmt::format("every member reports first, and OVN {} has yet to come to {}", release,
-                       join(other, ", "));
+    return fmt::format(
+        "every member reports first, and OVN {} has yet to come to {}; then the databases are "
+        "backed up and converted, for good",
+        release, join(other, ", "));
   if (is_of_some) return "this run is not about all nodes: the next one that is converts it";
   return resources::why_not_converted(reports, database, next_schema(reports, database, served.at(database)));
 }
