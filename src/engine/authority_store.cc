@@ -39,6 +39,7 @@ Result<std::string> AuthorityStore::sign(const std::string& request_pem, const p
 /// The request is a host's, and may ask for anything: what is not as planned never gets to it.
 Result<std::string> AuthorityStore::ask_signer(const pki::Request& request,
                                                const pki::CertificateShape& shape) {
+  KILN_TRY(pki::check_asked(request, shape));
   KILN_TRY_ASSIGN(const std::string chain, trust());
   KILN_TRY_ASSIGN(const pki::Certificate authority, pki::read_certificate(chain));
   std::vector<std::string> command{"env", "-C", spec_.dir, "--"};

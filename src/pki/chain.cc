@@ -1,8 +1,10 @@
 #include "pki/chain.h"
 
 #include <fmt/format.h>
+#include <openssl/pem.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/text.h"
 #include "pki/memo.h"
@@ -58,7 +60,46 @@ std::string shape_text(const CertificateShape& shape) {
   return join(words, " ");
 }
 
+/// "DNS:n1, IP Address:192.0.2.1"; "?" for one that OpenSSL does not know.
+std::string printed(X509_EXTENSION* extension) {
+  const Bio bio(BIO_new(BIO_s_mem()));
+  return bio && extension && X509V3_EXT_print(bio.get(), extension, 0, 0) == 1 ? contents(bio.get()) : "?";
+}
+
+/// The alternative names and extended key usages, each as `printed` has it.
+std::set<std::string> values_of(const CertificateShape& shape) {
+  std::set<std::string> values;
+  const auto add = [&](int nid, const std::string& value) {
+    const std::unique_ptr<X509_EXTENSION, Deleter<X509_EXTENSION_free>> made(
+        X509V3_EXT_conf_nid(nullptr, nullptr, nid, value.c_str()));
+    if (made) values.insert(printed(made.get()));
+  };
+  for (const std::string& name : shape.dns_names) add(NID_subject_alt_name, "DNS:" + name);
+  for (const std::string& address : shape.ip_addresses) add(NID_subject_alt_name, "IP:" + address);
+  for (const Usage usage : shape.usages)
+    add(NID_ext_key_usage, usage == Usage::client ? "clientAuth" : "serverAuth");
+  return values;
+}
+
 }  // namespace
+
+Result<> check_asked(const Request& request, const CertificateShape& shape) {
+  const ErrorQueue queue;
+  KILN_TRY_ASSIGN(const Bio bio, open_pem(request.pem));
+  const X509Request parsed(PEM_read_bio_X509_REQ(bio.get(), nullptr, no_passphrase, nullptr));
+  if (!parsed) return openssl_error(ErrorCode::denied, "cannot read the certificate request");
+  std::vector<std::string> more;
+  if (request.common_name != shape.common_name) more.push_back("CN=" + request.common_name);
+  const std::set<std::string> planned = values_of(shape);
+  auto* extensions = X509_REQ_get_extensions(parsed.get());
+  for (int at = 0; at < sk_X509_EXTENSION_num(extensions); ++at)
+    for (const std::string& value : split(printed(sk_X509_EXTENSION_value(extensions, at)), ','))
+      if (!planned.contains(std::string(trim(value)))) more.emplace_back(trim(value));
+  sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
+  if (more.empty()) return {};
+  return fail(ErrorCode::denied,
+              "the certificate request asks for more than was planned: " + shown(more.front()));
+}
 
 Result<std::size_t> check_chain(const std::string& pem) {
   static Memo<std::string, Result<std::size_t>> memo;

@@ -17,6 +17,9 @@ namespace kiln::pki {
 /// issuer. Returns how many stand above the first. Dates are not looked at, nor what follows the root.
 Result<std::size_t> check_chain(const std::string& pem);
 
+/// Denied if `request` asks for a name, a usage or an extension beyond `shape`: a signer may copy them.
+Result<> check_asked(const Request& request, const CertificateShape& shape);
+
 /// What somebody else has issued for `request`, if it is a leaf of `authority` for that key, in that shape
 /// but for its lifetime, and valid: its certificates without any text around them.
 Result<std::string> check_issued(std::string_view pem, const Request& request, const CertificateShape& shape,

@@ -88,6 +88,19 @@ TEST_F(Material, that_somebody_has_issued_has_to_be_what_was_asked_for) {
   EXPECT_FALSE(check_issued(leaf, request, shape, *read_certificate(bench_.read("root.pem")), kNow));
 }
 
+TEST_F(Material, that_a_host_asks_for_is_no_more_than_was_planned) {
+  make("key", "");
+  const auto may_ask = [&](const std::string& options) {
+    bench_.must("req -new -key key.key -out request -subj " + options);
+    return check_asked(*read_request(bench_.read("request")), full_shape()).has_value();
+  };
+  EXPECT_TRUE(may_ask(
+      "/CN=n1 -addext subjectAltName=DNS:n1,IP:2001:db8::1 -addext extendedKeyUsage=serverAuth,clientAuth"));
+  EXPECT_FALSE(may_ask("/CN=n2"));
+  EXPECT_FALSE(may_ask("/CN=n1 -addext subjectAltName=DNS:n1,DNS:bank.example"));
+  EXPECT_FALSE(may_ask("/CN=n1 -addext basicConstraints=CA:TRUE"));
+}
+
 TEST_F(Material, that_is_renewed_vouches_for_the_leaves_of_before) {
   const Certificate leaf = *read_certificate(sign(open_edge(), bench_.request("n1"), full_shape()));
   CountingRandom random(100);

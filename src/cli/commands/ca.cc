@@ -54,7 +54,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
   if (begins && !desired.ca.is_kilns()) {
     screen.error("`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
                      (desired.ca.is_external() ? "" : " and ca.key") + " of the new authority into " +
-                     desired.ca.dir + " first",
+                     desired.ca.dir + " first; a longer certificate of the same key takes only `kiln apply`",
                  "nothing was changed");
     return ExitCode::gate_closed;
   }
