@@ -38,13 +38,22 @@ std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) 
   return text + '\n';
 }
 
+std::string firewall_text(const FirewallSpec& firewall) {
+  if (firewall.manage == "none") return "";
+  std::string text = "[firewall]\n" + entry("manage", firewall.manage);
+  if (!firewall.clients.empty()) text += "clients = " + list_of(firewall.clients) + '\n';
+  if (!firewall.chassis.empty()) text += "chassis = " + list_of(firewall.chassis) + '\n';
+  return text + '\n';
+}
+
 std::string central_text(const survey::Imported& imported) {
   const CentralSpec& central = imported.desired.central;
   const CentralSpec otherwise;
   const std::string text =
       entry("election-timer-ms", central.election_timer_ms, otherwise.election_timer_ms) +
       entry("inactivity-probe-ms", central.inactivity_probe_ms, otherwise.inactivity_probe_ms) +
-      entry("northd-threads", central.northd_threads, otherwise.northd_threads);
+      entry("northd-threads", central.northd_threads, otherwise.northd_threads) +
+      entry("rbac", central.rbac, false);
   return text.empty() ? "" : "[central]\n" + text + '\n';
 }
 
@@ -128,8 +137,8 @@ std::string workload_text(const WorkloadSpec& workload) {
 
 std::string import_text(const survey::Imported& imported, const InitAnswers& ssh) {
   const Desired& desired = imported.desired;
-  std::string text =
-      head_text(imported, ssh) + central_text(imported) + ca_text(imported) + logging_text(desired.logging);
+  std::string text = head_text(imported, ssh) + central_text(imported) + firewall_text(desired.firewall) +
+                     ca_text(imported) + logging_text(desired.logging);
   for (const NodeSpec* node : desired.nodes_in_file_order()) text += node_text(*node, imported.notes);
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)

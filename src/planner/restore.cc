@@ -57,6 +57,17 @@ const ovsdb::Value& value_or_default(const ovsdb::Row& row, const std::string& c
   return found == row.end() ? otherwise : found->second;
 }
 
+/// The role of kiln's listener goes with the ports that the daemons use now, whatever row it was then.
+ovsdb::Table with_role_of_now(ovsdb::Table then, const ovsdb::Table& now) {
+  const auto owner = [](const ovsdb::Row& row) { return ovsdb::column(row, "external_ids").at(kOwnerKey); };
+  for (auto& [uuid, row] : then)
+    for (const auto& [its_uuid, listener] : now)
+      if (owner(row) && owner(row) == owner(listener))
+        for (const char* name : {"role", "target"})
+          row[name] = ovsdb::column(listener, name).as_string().value_or("");
+  return then;
+}
+
 class TableRestore {
  public:
   TableRestore(Database database, const std::string& table,
@@ -114,8 +125,13 @@ const ovsdb::Table& rows_of(const ovsdb::Tables& tables, const std::string& tabl
 
 Restore restore_rows(Database database, const ovsdb::Standalone& backup, const ovsdb::Tables& now) {
   Restore restore;
-  for (const auto& [table, defaults] : backup.defaults)
-    TableRestore(database, table, defaults, restore).run(rows_of(backup.rows, table), rows_of(now, table));
+  for (const auto& [table, defaults] : backup.defaults) {
+    TableRestore rows(database, table, defaults, restore);
+    if (database == Database::southbound && table == "Connection")
+      rows.run(with_role_of_now(rows_of(backup.rows, table), rows_of(now, table)), rows_of(now, table));
+    else
+      rows.run(rows_of(backup.rows, table), rows_of(now, table));
+  }
   return restore;
 }
 

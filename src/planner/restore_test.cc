@@ -42,6 +42,16 @@ TEST(Restore, a_row_that_is_gone_comes_back_under_its_uuid) {
                                               .uuid_name = {}}}));
 }
 
+TEST(Restore, the_listener_keeps_the_role_that_it_has_now) {
+  ovsdb::Standalone file;
+  file.defaults["Connection"] = {{"role", ""}, {"target", ""}};
+  file.rows["Connection"][kOne] = {
+      {"external_ids", ovsdb::Value::string_map({{"kiln-owner", "edge:listener/sb"}})}};
+  ovsdb::Tables now = file.rows;
+  now["Connection"][kOne]["role"] = "ovn-controller";
+  EXPECT_TRUE(restore_rows(Database::southbound, file, now).transaction.empty());
+}
+
 TEST(Restore, a_row_that_is_new_goes) {
   ovsdb::Tables now = backup().rows;
   const Uuid other = *Uuid::parse("33333333-0000-4000-8000-000000000003");

@@ -8,6 +8,8 @@
 #include "model/logging.h"
 #include "model/silence.h"
 #include "resources/central/central.h"
+#include "resources/central/firewall.h"
+#include "resources/central/rbac.h"
 #include "resources/host/logging.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -76,6 +78,23 @@ std::string cluster_of_file(const FileSeen& file) {
   return file.content.substr(from, file.content.find(':', from) - from);
 }
 
+/// Without these the first apply would open what kiln has closed. Nodes are let in by addresses, others by
+/// networks.
+void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
+  const auto* options =
+      facts.seen<FileSeen>(host, FileLook{resources::server_environment_path(Database::southbound)});
+  if (options && options->content.contains("pssl:" + std::to_string(resources::kUnrestrictedPort)))
+    to.central.rbac = true;
+  const auto* rules = facts.seen<FileSeen>(host, FileLook{resources::kRulesPath});
+  if (!rules || to.firewall.manage != "none") return;
+  to.firewall.manage = "nftables";
+  resources::Admitted admitted = resources::admitted_in(rules->content);
+  const std::set<std::string>& clients = admitted[client_port(Database::northbound)];
+  for (const std::string& peer : admitted[client_port(Database::southbound)])
+    if (peer.contains('/'))
+      (clients.contains(peer) ? to.firewall.clients : to.firewall.chassis).push_back(peer);
+}
+
 }  // namespace
 
 void note_guess(Imported& to) {
@@ -99,7 +118,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
     }
     for (const std::string& path :
          {resources::controller_environment_path(), std::string(resources::kSwitchMarkPath),
-          std::string(resources::kNbctlPath)})
+          std::string(resources::kNbctlPath), std::string(resources::kRulesPath)})
       add(FileLook{path});
     add(FileLook{resources::key_path(resources::kClientName), false});
     for (const RowsLook& rows : {resources::open_vswitch_look(), resources::bridges_look(),
@@ -143,6 +162,7 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   imported.desired.cluster.adopt = imported.desired.cluster.name != marked;
   if (cluster.empty() && marked.empty()) note_guess(imported);
   import_nodes(source, imported);
+  for (const auto& [host, name] : source.names) import_confinement(source.facts, host, imported.desired);
   import_network(source.facts, imported);
   import_workloads(source, imported);
   for (const std::string& table : other_tables()) {

@@ -60,6 +60,12 @@ has_table() { on "$1" nft list table inet kiln; }
   assert_converged
 }
 
+@test "both are in the file that import writes" {
+  kiln import --ssh-known-hosts "$(lab path)/known_hosts" --ssh-identity "$(lab path)/key" --host "$(address n1)" \
+    --host "$(address n2)" --host "$(address n3)" --host "$(address n4)" imported.toml
+  kiln plan imported.toml --detailed-exitcode
+}
+
 @test "its table outlives nftables.service and a reboot, and a rule by hand is drift" {
   for verb in start restart reload; do
     on n1 systemctl "$verb" nftables

@@ -19,7 +19,6 @@ namespace kiln::resources {
 namespace {
 
 constexpr const char* kFirewallUnit = "kiln-firewall.service";
-constexpr const char* kRulesPath = "/etc/kiln/firewall.nft";
 constexpr const char* kTable = "table inet kiln";
 constexpr const char* kLoaded = "loaded";
 
@@ -82,7 +81,8 @@ class Firewall : public Resource {
  public:
   Firewall(const Context& context, const NodeSpec& node)
       : Resource(firewall_id(node.name), node.name, context.desired.firewall.places.at("manage")),
-        admitted_(admitted(context)) {
+        admitted_(admitted(context)),
+        centrals_(context.placement.centrals) {
     const std::string header = file_header(context.desired.cluster.name, id().text());
     rules_ = header + firewall_rules(admitted_);
     unit_ = header + fmt::format(kFirewallUnitText, fmt::format(kLoadRules, kRulesPath));
@@ -112,7 +112,7 @@ class Firewall : public Resource {
     const auto* rules = facts.seen<FileSeen>(host(), FileLook{kRulesPath});
     if (!rules) return Absent{};
     State state{{kRulesPath, lines_of_rules(rules->content)}};
-    for (const auto& words : told(facts, "table", 2)) state[kTable] = words[1];
+    for (const auto& words : told(facts, host(), "table", 2)) state[kTable] = words[1];
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kFirewallUnit}))
       state[kFirewallUnit] = unit->active_state;
     if (auto why = add_enabled_seen(facts, host(), kFirewallUnit, state)) return Unknown{*why};
@@ -120,7 +120,8 @@ class Firewall : public Resource {
     return state;
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (change.verb == Verb::create) KILN_TRY(check_sessions(facts));
+    if (change.verb == Verb::create)
+      for (const HostName& central : centrals_) KILN_TRY(check_sessions(facts, central));
     Step step = make_step(change, "load", "let to the databases only who needs them");
     step.actions = {WriteFile{kRulesPath, rules_, 0644},
                     WriteFile{unit_path(kFirewallUnit), unit_, 0644},
@@ -145,18 +146,20 @@ class Firewall : public Resource {
   }
 
   /// Lines of the look that begin so, and have so many words.
-  std::vector<std::vector<std::string>> told(const Facts& facts, const char* first, std::size_t count) const {
+  static std::vector<std::vector<std::string>> told(const Facts& facts, const HostName& central,
+                                                    const char* first, std::size_t count) {
     std::vector<std::vector<std::string>> lines;
-    const auto* seen = facts.seen<TextSeen>(host(), FirewallLook{});
+    const auto* seen = facts.seen<TextSeen>(central, FirewallLook{});
     for (const std::string& line : split(seen ? seen->text : "", '\n'))
       if (auto words = split(line, ' '); words.size() == count && words[0] == first)
         lines.push_back(std::move(words));
     return lines;
   }
 
-  /// Whoever works with the databases now, and is not listed, was forgotten.
-  Result<> check_sessions(const Facts& facts) const {
-    for (const auto& words : told(facts, "session", 3)) {
+  /// Whoever works with the databases now, and is not listed, was forgotten. He may come here after the next
+  /// election.
+  Result<> check_sessions(const Facts& facts, const HostName& central) const {
+    for (const auto& words : told(facts, central, "session", 3)) {
       const auto listed = admitted_.find(number_in<int>(words[1]).value_or(0));
       const auto peer = IpAddress::parse(words[2]);
       if (listed == admitted_.end() || !peer || is_among(*peer, listed->second) ||
@@ -165,12 +168,13 @@ class Firewall : public Resource {
       return fail(ErrorCode::precondition,
                   fmt::format("{} has a session on port {} of {}, and would be shut out: end it, or add it "
                               "to `clients` or `chassis` in [firewall]",
-                              peer->text, listed->first, host()));
+                              peer->text, listed->first, central));
     }
     return {};
   }
 
   Admitted admitted_;
+  std::vector<HostName> centrals_;
   std::string rules_;
   std::string unit_;
 };
@@ -218,8 +222,9 @@ bool wants_rules(const Context& context, const HostName& node) {
 bool goes_first(const Context& context, const HostName& node) {
   return context.placement.has(node, "central") ||
          std::ranges::any_of(context.nodes_with("central"), [&](const NodeSpec* central) {
-           return std::ranges::any_of(context.memberships,
-                                      [&](const auto& of) { return !of.second.has(*central, of.first); });
+           return std::ranges::any_of(context.memberships, [&](const auto& of) {
+             return !of.second.has(*central, of.first) && !of.second.put_off.contains(central->name);
+           });
          });
 }
 
@@ -227,11 +232,18 @@ bool goes_first(const Context& context, const HostName& node) {
 
 Admitted admitted(const Context& context) {
   Admitted all = admitted_by_file(context);
+  // Any node may say that it is a member: that keeps it in, and gets nobody in.
+  std::set<std::string> inside;
+  for (const HostName& central : context.placement.centrals)
+    if (const auto* rules = context.facts.seen<FileSeen>(central, FileLook{kRulesPath}))
+      inside.merge(admitted_in(rules->content)[raft_port(Database::northbound)]);
+  const auto keep = [&](const std::string& server) {
+    for (const std::string& address : addresses_in(server))
+      if (inside.empty() || inside.contains(address)) admit(all, address, Rank::member);
+  };
   for (const auto& [database, members] : context.memberships) {
-    for (const auto& [server, id] : members.servers)
-      for (const std::string& address : addresses_in(server)) admit(all, address, Rank::member);
-    for (const auto& [node, server] : members.addresses)
-      for (const std::string& address : addresses_in(server)) admit(all, address, Rank::member);
+    for (const auto& [server, id] : members.servers) keep(server);
+    for (const auto& [node, server] : members.addresses) keep(server);
   }
   for (const auto& [name, node] : context.desired.nodes)
     if (context.facts.seen(name, FileLook{controller_environment_path()}))
@@ -255,6 +267,17 @@ std::string firewall_rules(const Admitted& admitted) {
     text += fmt::format("    tcp dport {} drop\n", port);
   }
   return text + "  }\n}\n";
+}
+
+Admitted admitted_in(const std::string& rules) {
+  Admitted all;
+  for (const std::string& line : split(rules, '\n')) {
+    const std::vector<std::string> words = split(trim(line), ' ');
+    // tcp dport PORT ip saddr { A, B } accept
+    for (std::size_t at = 6; at + 2 < words.size() && words[0] == "tcp"; ++at)
+      all[number_in<int>(words[2]).value_or(0)].insert(words[at].substr(0, words[at].find(',')));
+  }
+  return all;
 }
 
 std::vector<Need> needs_of_firewalls(const Context& context) {

@@ -10,6 +10,8 @@ namespace kiln::resources {
 
 struct Context;
 
+inline constexpr const char* kRulesPath = "/etc/kiln/firewall.nft";
+
 /// Addresses and networks, by the TCP port of a central that they may reach.
 using Admitted = std::map<int, std::set<std::string>>;
 
@@ -19,6 +21,8 @@ Admitted admitted(const Context& context);
 bool admits_for_now(const Context& context);
 /// For nft(8) -f: replaces the table, in one transaction.
 std::string firewall_rules(const Admitted& admitted);
+/// The other way round.
+Admitted admitted_in(const std::string& rules);
 
 /// Of what connects to the centrals: each has let it in, or taken its firewall away, as far as it answers.
 std::vector<Need> needs_of_firewalls(const Context& context);

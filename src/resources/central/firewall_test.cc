@@ -41,6 +41,18 @@ table inet kiln {
 )");
 }
 
+TEST(Firewall, is_not_opened_by_a_chassis_that_says_it_is_a_member) {
+  Bench bench = managed();
+  const Admitted before = admitted({bench.desired, bench.placement, bench.facts});
+  EXPECT_EQ(admitted_in(firewall_rules(before)), before);
+  bench.see("n1", FileLook{kRulesPath}, file(firewall_rules(before)));
+  bench.see(
+      "n2", DatabaseFileLook{Database::northbound},
+      DatabaseFileSeen{
+          .clustered = true, .cluster_id = "c", .server_id = "s", .local_address = "ssl:192.0.2.12:6643"});
+  EXPECT_EQ(admitted({bench.desired, bench.placement, bench.facts}), before);
+}
+
 TEST(Firewall, lets_in_a_chassis_until_it_has_left) {
   Bench bench = managed();
   bench.placement.services["n2"].clear();
