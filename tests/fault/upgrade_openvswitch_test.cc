@@ -48,13 +48,13 @@ TEST(UpgradeOpenVswitch, ComesToTheSameEndWhereverItIsKilled) {
   EXPECT_THAT(run.wrong, IsEmpty());
 }
 
-TEST(UpgradeOpenVswitch, GoesChassisFirstAndOneServerAtATime) {
+TEST(UpgradeOpenVswitch, GoesChassisFirstLeaderLastAndOneServerAtATime) {
   Lab lab = Story{.name = "", .first = four_nodes("25.03", ""), .then = four_nodes("25.03", "4.0")}.begin();
   std::vector<std::string> steps;
   for (const Step& step : lab.plan().plan.steps) steps.push_back(step.id.substr(step.id.find('/') + 1));
   EXPECT_THAT(
-      steps, ElementsAre("n4:upgrade", "n4:reload", "n1:upgrade", "n1:reload", "n1:nb", "n1:sb", "n2:upgrade",
-                         "n2:reload", "n2:nb", "n2:sb", "n3:upgrade", "n3:reload", "n3:nb", "n3:sb"));
+      steps, ElementsAre("n4:upgrade", "n4:reload", "n2:upgrade", "n2:reload", "n2:nb", "n2:sb", "n3:upgrade",
+                         "n3:reload", "n3:nb", "n3:sb", "n1:upgrade", "n1:reload", "n1:nb", "n1:sb"));
 }
 
 TEST(UpgradeOpenVswitch, WaitsUntilTheDatabasesAreConverted) {

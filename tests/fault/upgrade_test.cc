@@ -204,7 +204,7 @@ TEST(Upgrade, ANodeThatFailsOrIsSilentKeepsItsPlaceInTheBatch) {
   EXPECT_THAT(last->needs, Contains(::testing::Field(&StepNeed::step, "packages/n6:upgrade")));
 }
 
-/// Which of five chassis get the release, one at a time, while the disks of these are full.
+/// Which of five chassis are begun, one at a time, while these fail once they have the packages.
 std::vector<std::string> upgraded_beside(const std::vector<std::string>& full, int max_failed) {
   Desired eight = deployment(8);
   set_centrals(eight, {"n1", "n2", "n3"});
@@ -221,8 +221,8 @@ std::vector<std::string> upgraded_beside(const std::vector<std::string>& full, i
 
 TEST(Upgrade, EndsOnceMoreHaveFailedThanMay) {
   using ::testing::ElementsAre;
-  EXPECT_THAT(upgraded_beside({"n5"}, 0), ElementsAre("n4"));
-  EXPECT_THAT(upgraded_beside({"n5", "n7"}, 1), ElementsAre("n4", "n6"));
+  EXPECT_THAT(upgraded_beside({"n5"}, 0), ElementsAre("n4", "n5"));
+  EXPECT_THAT(upgraded_beside({"n5", "n7"}, 1), ElementsAre("n4", "n5", "n6", "n7"));
 }
 
 TEST(Upgrade, WaitsWhileAsManyAreSilentAsMayBeUnavailable) {
