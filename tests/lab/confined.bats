@@ -67,9 +67,9 @@ has_table() { on "$1" nft list table inet kiln; }
 }
 
 @test "its table outlives nftables.service and a reboot, and a rule by hand is drift" {
-  for verb in start restart reload; do
+  for verb in start restart reload stop; do
     on n1 systemctl "$verb" nftables
-    eventually 20 has_table n1
+    has_table n1
   done
   lab reboot n3
   eventually 60 kiln plan "$file" --detailed-exitcode

@@ -22,14 +22,18 @@ constexpr const char* kFirewallUnit = "kiln-firewall.service";
 constexpr const char* kTable = "table inet kiln";
 constexpr const char* kLoaded = "loaded";
 
-/// nftables.service flushes all tables whenever it starts, reloads or stops.
+/// It flushes all tables whenever it starts, reloads or stops.
+constexpr const char* kNftablesUnit = "nftables.service";
+constexpr const char* kLoadAgain = R"([Service]
+ExecStartPost=-/usr/sbin/nft -f {0}
+ExecReload=-/usr/sbin/nft -f {0}
+ExecStopPost=-/usr/sbin/nft -f {0}
+)";
 constexpr const char* kFirewallUnitText = R"([Unit]
 Description=kiln: who reaches the databases of OVN
 DefaultDependencies=no
 After=local-fs.target nftables.service
 Before=ovn-ovsdb-server-nb.service ovn-ovsdb-server-sb.service
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
 
 [Service]
 Type=oneshot
@@ -39,7 +43,7 @@ ExecReload=/bin/sh -c '{0}'
 ExecStop=-/usr/sbin/nft delete table inet kiln
 
 [Install]
-WantedBy=multi-user.target nftables.service
+WantedBy=multi-user.target
 )";
 constexpr const char* kLoadRules = "nft -f {0} && nft list table inet kiln | cat - {0} >/run/kiln-firewall";
 
@@ -85,12 +89,14 @@ class Firewall : public Resource {
         centrals_(context.placement.centrals) {
     const std::string header = file_header(context.desired.cluster.name, id().text());
     rules_ = header + firewall_rules(admitted_);
+    drop_in_ = header + fmt::format(kLoadAgain, kRulesPath);
     unit_ = header + fmt::format(kFirewallUnitText, fmt::format(kLoadRules, kRulesPath));
   }
 
   std::vector<Probe> probes() const override {
     return {{host(), FileLook{kRulesPath}},
             {host(), FileLook{unit_path(kFirewallUnit)}},
+            {host(), FileLook{drop_in_path(kNftablesUnit)}},
             {host(), UnitLook{kFirewallUnit}},
             {host(), FirewallLook{}}};
   }
@@ -103,6 +109,7 @@ class Firewall : public Resource {
                 {kFirewallUnit, std::string("active")},
                 {kRulesPath, lines_of_rules(rules_)}};
     add_enabled(state, kFirewallUnit);
+    add_file_wanted(state, drop_in_path(kNftablesUnit));
     add_file_wanted(state, unit_path(kFirewallUnit));
     return state;
   }
@@ -116,6 +123,8 @@ class Firewall : public Resource {
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kFirewallUnit}))
       state[kFirewallUnit] = unit->active_state;
     if (auto why = add_enabled_seen(facts, host(), kFirewallUnit, state)) return Unknown{*why};
+    if (auto why = add_file_seen(facts, host(), drop_in_path(kNftablesUnit), drop_in_, state))
+      return Unknown{*why};
     if (auto why = add_unit_file_seen(facts, host(), kFirewallUnit, unit_, state)) return Unknown{*why};
     return state;
   }
@@ -125,13 +134,14 @@ class Firewall : public Resource {
     Step step = make_step(change, "load", "let to the databases only who needs them");
     step.actions = {WriteFile{kRulesPath, rules_, 0644},
                     WriteFile{unit_path(kFirewallUnit), unit_, 0644},
+                    WriteFile{drop_in_path(kNftablesUnit), drop_in_, 0644},
                     DaemonReload{},
                     UnitAction{kFirewallUnit, UnitVerb::enable},
                     UnitAction{kFirewallUnit, UnitVerb::start},
                     UnitAction{kFirewallUnit, UnitVerb::reload}};
     step.risk = Risk::control_plane;
     arm(step, {.unit = kFirewallUnit,
-               .files = {kRulesPath, unit_path(kFirewallUnit)},
+               .files = {kRulesPath, unit_path(kFirewallUnit), drop_in_path(kNftablesUnit)},
                .links = {},
                .within_s = 60});
     return only(std::move(step));
@@ -177,6 +187,7 @@ class Firewall : public Resource {
   std::vector<HostName> centrals_;
   std::string rules_;
   std::string unit_;
+  std::string drop_in_;
 };
 
 /// Its rules go last: by them a run that was killed is found.
@@ -199,6 +210,7 @@ class UnwantedFirewall : public Resource {
     step.actions = {UnitAction{kFirewallUnit, UnitVerb::disable},
                     UnitAction{kFirewallUnit, UnitVerb::stop},
                     RemoveFile{unit_path(kFirewallUnit)},
+                    RemoveFile{drop_in_path(kNftablesUnit)},
                     DaemonReload{},
                     RemoveFile{"/run/kiln-firewall"},
                     RemoveFile{kRulesPath}};

@@ -95,7 +95,7 @@ put_back() {
   fi
   while IFS= read -r path; do
     if [ -e "$guard/files$path" ]; then cp -- "$guard/files$path" "$path" && sync "$path"; else rm -f -- "$path"; fi || code=1
-    sync "${path%/*}" || code=1
+    [ ! -d "${path%/*}" ] || sync "${path%/*}" || code=1
   done <"$guard/paths"
   systemctl daemon-reload || code=1
   [ "$enabled" != enabled ] || systemctl --quiet enable -- "$unit" || code=1
