@@ -27,8 +27,7 @@ Result<Plan> compose(const resources::Resources& resources, const Facts& facts, 
   plan.changes = std::move(changes).take();
   plan.unchanged = resources.size() - plan.changes.size() - plan.left_out;
   // Steps belong to changes that can be made now; whatever needs a deferred change is deferred as well.
-  StepGraph steps = connect(graph, std::move(asked));
-  graph = ResourceGraph();  // its room is for the batches
+  StepGraph steps = connect(std::move(graph), std::move(asked));
   // No step can start before what its resource needs, and every edge has a reason.
   steps = batch_rows(std::move(steps), plan.changes);
   // Rows are written in few transactions; the edges are between what is left.

@@ -152,7 +152,7 @@ void add_mutual(const Edge& need, const Chain& own, const Chain& other, StepGrap
 
 }  // namespace
 
-StepGraph connect(const ResourceGraph& resources, StepsOfResources steps) {
+StepGraph connect(ResourceGraph resources, StepsOfResources steps) {
   StepGraph graph;
   const std::vector<Chain> chains = chain_up(std::move(steps), graph);
   Tails tails(resources, graph, chains);
@@ -166,6 +166,8 @@ StepGraph connect(const ResourceGraph& resources, StepsOfResources steps) {
     }
     for (std::size_t step = chain.first; step < chain.first + chain.size; ++step)
       reducer.reduce(graph.needs[step]);
+    if (std::ranges::none_of(resources.needs[at], &Edge::mutual))
+      resources.needs[at] = std::vector<Edge>();  // its room is for the next
   }
   for (const std::size_t at : resources.order)
     for (const Edge& need : resources.needs[at])

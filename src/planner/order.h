@@ -12,8 +12,8 @@ namespace kiln::planner {
 
 /// Steps and what they wait for, by index, while a plan is made.
 struct StepGraph {
-  std::deque<Step> steps;  ///< in small pieces, which take the room that those before have left  ///< their
-                           ///< `needs` are empty
+  /// In small pieces, which take the room that those before have left. Their `needs` are empty.
+  std::deque<Step> steps;
   std::vector<std::vector<Edge>> needs;
 };
 
@@ -21,7 +21,7 @@ struct StepGraph {
 /// the one that the need names) waits for the last step of each resource that it needs (or the one that is
 /// named), through resources without steps. What another edge of the same step implies is left out where that
 /// is cheap to see.
-StepGraph connect(const ResourceGraph& resources, StepsOfResources steps);
+StepGraph connect(ResourceGraph resources, StepsOfResources steps);
 
 /// The longest way down from each step, where each step on the way counts its length. The graph has no cycle.
 std::vector<std::size_t> depths(const std::vector<std::vector<Edge>>& needs,

@@ -44,6 +44,8 @@ Step make_step(const Change& change, const std::string& suffix, std::string titl
 Step make_row_step(const Change& change, std::string title) {
   Step step = step_without_reasons(change, "row", std::move(title));
   step.pool = kRows;
+  step.id.shrink_to_fit();  // there may be 100,000
+  step.title.shrink_to_fit();
   return step;
 }
 
