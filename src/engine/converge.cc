@@ -187,6 +187,8 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
       observer.goes_on(plan.deferred() > 0 ? count_of(plan.deferred(), "change was", "changes were") +
                                                  " put off until now; looking again"
                                            : "more is to do now; looking again");
+      await_renewed_members(*planned, session.seams(), session.limits(),
+                            [&] { return session.interrupted(); });
       continue;
     }
     run.ending = ending_of_round(plan, *run.report);

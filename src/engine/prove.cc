@@ -104,6 +104,25 @@ Duration patience(const Plan& plan, const Desired& desired, const std::vector<St
          Duration{electing ? std::int64_t{kElections} * desired.central.election_timer_ms : 0};
 }
 
+void await_renewed_members(const Planned& done, Seams& seams, const Limits& limits,
+                           const std::function<bool()>& interrupted) {
+  const auto is_apart = [](const Plan& of) {
+    return std::ranges::any_of(of.troubles, [](const Trouble& trouble) {
+      return trouble.resource.kind == kDatabaseKind && trouble.passing == Passing::soon;
+    });
+  };
+  const auto renews = [](const Change& change) {
+    return change.verb == Verb::update && change.touches(kRenewal);
+  };
+  if (!is_apart(done.plan) || std::ranges::none_of(done.plan.changes, renews)) return;
+  ThreadWaiter waiter;
+  for (Duration waited{0}; waited < kWorksAfterSteps && !interrupted(); waited += kLookAgainAfter) {
+    waiter.sleep(kLookAgainAfter);
+    const Result<Planned> now = plan(done.desired, seams, limits);
+    if (!now || !is_apart(now->plan)) return;
+  }
+}
+
 std::vector<std::string> remaining_of(const Plan& plan) {
   std::vector<std::string> remaining;
   for (const Change& change : plan.changes) remaining.push_back(text_of(change));

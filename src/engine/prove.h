@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -21,6 +22,11 @@ void set_put_off(const Planned& planned, Report& report);
 /// How long what does not work is waited for after these steps: not at all where nothing but somebody's doing
 /// ends it. Once there is a leader again members and ovn-northd find it.
 Duration patience(const Plan& plan, const Desired& desired, const std::vector<StepReport>& steps);
+
+/// After `done` was carried out. If it has renewed certificates while databases did not work, which may be
+/// why: until they do, for a minute at most.
+void await_renewed_members(const Planned& done, Seams& seams, const Limits& limits,
+                           const std::function<bool()>& interrupted);
 
 /// Ends a proof that began at `start`: the checks, with little patience where the hosts differ from the file,
 /// and the time that it took.
