@@ -241,6 +241,7 @@ reissue() {
   changed n3 certificate/n3/ovn-northbound 'issuer' 'cd /etc/kiln/pki/ovn-northbound
     openssl req -x509 -key key.pem -days 300 -subj "/OU=ovn-northbound/CN=ovn-northbound.n3" -addext extendedKeyUsage=serverAuth,clientAuth \
       -addext subjectAltName=DNS:n3,IP:'"$(address n3)"' -out cert.pem'
+  printf 'trust/cluster\tevery node trusts the authority\n' >> expected # what new certificates wait for
   changed n3 trust/n3 'trusted authority' 'cp /etc/kiln/pki/ovn-northbound/cert.pem /etc/kiln/pki/ca.pem'
   mend
 }
