@@ -49,7 +49,7 @@ for example in examples:
     validate(example.relative_to(root), example)
 
 # README names the commands that have --json.
-named = re.search(r"`--json` is for programs: (.*?) have it", (root / "README.md").read_text())
+named = re.search(r"`--json` is for programs: (.*?) have it", " ".join((root / "README.md").read_text().split()))
 said = set(re.findall(r"`(\w+)`", named[1])) if named else set()
 have = {command for command in commands if "--json" in help_of(command)}
 if said != have:
