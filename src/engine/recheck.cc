@@ -1,5 +1,6 @@
 #include "engine/recheck.h"
 
+#include "engine/checks.h"
 #include "engine/pending.h"
 #include "engine/propagate.h"
 #include "engine/prove.h"
