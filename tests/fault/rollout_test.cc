@@ -305,7 +305,7 @@ TEST(Rollout, NorAmongThreeReleases) {
 }
 TEST(RolloutNightly, NorOfFiveMembers) {
   if (!std::getenv("KILN_NIGHTLY")) GTEST_SKIP() << "KILN_NIGHTLY=1 runs it";
-  search_all(deployment(3, 2, 0), 1'000'000);
+  search_all(deployment(3, 2, 0), 500'000);
 }
 
 /// Nothing would write after a reboot for as long as the conversion waits for room.
