@@ -76,8 +76,7 @@ std::set<std::string> values_of(const CertificateShape& shape) {
   };
   for (const std::string& name : shape.dns_names) add(NID_subject_alt_name, "DNS:" + name);
   for (const std::string& address : shape.ip_addresses) add(NID_subject_alt_name, "IP:" + address);
-  for (const Usage usage : shape.usages)
-    add(NID_ext_key_usage, usage == Usage::client ? "clientAuth" : "serverAuth");
+  for (const Usage usage : shape.usages) add(NID_ext_key_usage, std::string(to_string(usage)));
   return values;
 }
 

@@ -252,11 +252,10 @@ Upgrade upgrade_of(const Context& context) {
   // Before there is a southbound nothing can run well.
   const bool soaks = !desired.rollout.soak.empty() && !upgrade.order.empty() &&
                      (upgrade.has_databases || !desired.cluster.central_ips.empty());
-  for (const Report& report : upgrade.reports) {
-    if (!soaks) break;
-    if (auto soaking = soaking_on(context, report, upgrade.release))
-      upgrade.soaking[report.node] = std::move(*soaking);
-  }
+  if (soaks)
+    for (const Report& report : upgrade.reports)
+      if (auto soaking = soaking_on(context, report, upgrade.release))
+        upgrade.soaking[report.node] = std::move(*soaking);
   count_places(desired.rollout, upgrade);
   for (const Database database : kClustered) {
     const std::string schema = served_schema(upgrade.centrals(), database, context.facts);
