@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "ovsdb/deadline.h"
-#include "ovsdb/json.h"
+#include "ovsdb/notation.h"
 #include "ovsdb/reply.h"
 #include "ovsdb/rpc.h"
 #include "ovsdb/sendable.h"
@@ -20,6 +20,10 @@ constexpr const char* kNoTransaction = "00000000-0000-0000-0000-000000000000";
 
 std::unexpected<Error> refused(const std::string& method, const ServerError& error) {
   return fail(error.code(), method + ": " + error.text());
+}
+
+std::string text_of_json(const json& names) {
+  return names.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
 bool unknown_method(const Message& answer) {
@@ -82,7 +86,7 @@ class RpcClient : public Client {
   explicit RpcClient(std::unique_ptr<Stream> stream) : rpc_(std::move(stream)) {}
 
   Result<std::vector<std::string>> list_databases(Duration timeout) override {
-    KILN_TRY_ASSIGN(const Message answer, call("list_dbs", json::array(), Deadline(timeout)));
+    KILN_TRY_ASSIGN(const Message answer, call("list_dbs", "[]", Deadline(timeout)));
     return answer.read_names();
   }
 
@@ -108,7 +112,7 @@ class RpcClient : public Client {
     const json requests = monitor_requests(columns, schema);
     const std::string id = "kiln-" + std::to_string(++monitors_);
     KILN_TRY_ASSIGN(Snapshot snapshot, monitor(json::array({database, id, requests}), deadline));
-    KILN_TRY(call("monitor_cancel", json::array({id}), deadline));
+    KILN_TRY(call("monitor_cancel", text_of_json(json::array({id})), deadline));
     snapshot.lacking = lacking(columns, schema);
     return snapshot;
   }
@@ -130,7 +134,7 @@ class RpcClient : public Client {
 
  private:
   /// The answer, unless it is an error of the server's.
-  Result<Message> call(const std::string& method, const json& parameters, const Deadline& deadline) {
+  Result<Message> call(const std::string& method, const std::string& parameters, const Deadline& deadline) {
     auto answer = rpc_.call(method, parameters, deadline);
     if (answer && answer->error()) return refused(method, *answer->error());
     return answer;
@@ -138,7 +142,8 @@ class RpcClient : public Client {
 
   /// Asked for each time: a conversion may have changed it since.
   Result<Schema> get_schema(const std::string& database, const Deadline& deadline) {
-    KILN_TRY_ASSIGN(const Message answer, call("get_schema", json::array({database}), deadline));
+    KILN_TRY_ASSIGN(const Message answer,
+                    call("get_schema", text_of_json(json::array({database})), deadline));
     return answer.read_schema();
   }
 
@@ -146,21 +151,19 @@ class RpcClient : public Client {
   Result<Snapshot> monitor(const json& parameters, const Deadline& deadline) {
     json since = parameters;
     since.push_back(kNoTransaction);
-    KILN_TRY_ASSIGN(const Message first, rpc_.call("monitor_cond_since", since, deadline));
+    KILN_TRY_ASSIGN(const Message first, rpc_.call("monitor_cond_since", text_of_json(since), deadline));
     if (!first.error()) return first.read_since();
     if (!unknown_method(first)) return refused("monitor_cond_since", *first.error());
-    KILN_TRY_ASSIGN(const Message second, rpc_.call("monitor_cond", parameters, deadline));
+    KILN_TRY_ASSIGN(const Message second, rpc_.call("monitor_cond", text_of_json(parameters), deadline));
     if (!second.error()) return second.read_monitor_cond();
     if (!unknown_method(second)) return refused("monitor_cond", *second.error());
-    KILN_TRY_ASSIGN(const Message third, call("monitor", parameters, deadline));
+    KILN_TRY_ASSIGN(const Message third, call("monitor", text_of_json(parameters), deadline));
     return third.read_monitor();
   }
 
   Result<std::vector<OperationResult>> run(const std::string& database, const Transaction& transaction,
                                            const Deadline& deadline) {
-    json parameters = json::array({database});
-    for (const Operation& operation : transaction) parameters.push_back(to_json(operation));
-    KILN_TRY_ASSIGN(const Message answer, call("transact", parameters, deadline));
+    KILN_TRY_ASSIGN(const Message answer, call("transact", notation(database, transaction), deadline));
     return answer.read_results(transaction);
   }
 

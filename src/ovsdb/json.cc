@@ -5,77 +5,18 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "ovsdb/notation.h"
+
 namespace kiln::ovsdb {
 namespace {
 
 using nlohmann::json;
 
-json atom_to_json(const Atom& atom) {
-  struct Notation {
-    json operator()(std::int64_t value) const { return value; }
-    json operator()(double value) const { return value; }
-    json operator()(bool value) const { return value; }
-    json operator()(const std::string& value) const { return value; }
-    json operator()(const Uuid& value) const { return json::array({"uuid", value.text()}); }
-    json operator()(const NamedUuid& value) const { return json::array({"named-uuid", value.name}); }
-  };
-  return std::visit(Notation{}, atom);
+/// Null where a text of it is no UTF-8: no server is sent that either.
+json tree_of(const std::string& text) {
+  json tree = json::parse(text, nullptr, false);
+  return tree.is_discarded() ? json() : std::move(tree);
 }
-
-json where_to_json(const Where& where) {
-  json conditions = json::array();
-  for (const Condition& condition : where)
-    conditions.push_back(json::array({condition.column, condition.function, to_json(condition.value)}));
-  return conditions;
-}
-
-json mutations_to_json(const std::vector<Mutation>& mutations) {
-  json list = json::array();
-  for (const Mutation& mutation : mutations)
-    list.push_back(json::array({mutation.column, mutation.mutator, to_json(mutation.value)}));
-  return list;
-}
-
-struct OperationNotation {
-  json operator()(const Insert& insert) const {
-    json operation{{"op", "insert"}, {"table", insert.table}, {"row", to_json(insert.row)}};
-    if (insert.uuid) operation["uuid"] = insert.uuid->text();
-    if (!insert.uuid_name.empty()) operation["uuid-name"] = insert.uuid_name;
-    return operation;
-  }
-  json operator()(const Update& update) const {
-    return {{"op", "update"},
-            {"table", update.table},
-            {"where", where_to_json(update.where)},
-            {"row", to_json(update.row)}};
-  }
-  json operator()(const Mutate& mutate) const {
-    return {{"op", "mutate"},
-            {"table", mutate.table},
-            {"where", where_to_json(mutate.where)},
-            {"mutations", mutations_to_json(mutate.mutations)}};
-  }
-  json operator()(const Delete& remove) const {
-    return {{"op", "delete"}, {"table", remove.table}, {"where", where_to_json(remove.where)}};
-  }
-  json operator()(const Select& select) const {
-    json operation{{"op", "select"}, {"table", select.table}, {"where", where_to_json(select.where)}};
-    if (!select.columns.empty()) operation["columns"] = select.columns;
-    return operation;
-  }
-  json operator()(const Wait& wait) const {
-    json rows = json::array();
-    for (const Row& row : wait.rows) rows.push_back(to_json(row));
-    return {{"op", "wait"},
-            {"timeout", 0},
-            {"table", wait.table},
-            {"where", where_to_json(wait.where)},
-            {"columns", wait.columns},
-            {"until", wait.equal ? "==" : "!="},
-            {"rows", rows}};
-  }
-  json operator()(const Comment& comment) const { return {{"op", "comment"}, {"comment", comment.text}}; }
-};
 
 std::unexpected<Error> wrong(const std::string& what, const json& source) {
   return fail(ErrorCode::malformed,
@@ -172,26 +113,15 @@ Result<Operation> wait_from_json(const json& source, Where where) {
 }  // namespace
 
 json to_json(const Value& value) {
-  if (value.is_map()) {
-    json pairs = json::array();
-    for (const auto& [key, content] : value.pairs())
-      pairs.push_back(json::array({atom_to_json(key), atom_to_json(content)}));
-    return json::array({"map", std::move(pairs)});
-  }
-  if (value.atoms().size() == 1) return atom_to_json(value.atoms().front());
-  json atoms = json::array();
-  for (const Atom& atom : value.atoms()) atoms.push_back(atom_to_json(atom));
-  return json::array({"set", std::move(atoms)});
+  return tree_of(notation(value));
 }
 
 json to_json(const Row& row) {
-  json object = json::object();
-  for (const auto& [name, value] : row) object[name] = to_json(value);
-  return object;
+  return tree_of(notation(row));
 }
 
 json to_json(const Operation& operation) {
-  return std::visit(OperationNotation{}, operation);
+  return tree_of(notation(operation));
 }
 
 Result<Value> value_from_json(const json& source) {

@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "ovsdb/operation.h"
 
-/// OVSDB values and operations in RFC 7047's JSON notation: what goes to a server, and what plans show.
+/// OVSDB values and operations as trees of their notation.h: what plans show.
 
 namespace kiln::ovsdb {
 

@@ -1,8 +1,6 @@
 #include "ovsdb/printed.h"
 
-#include <nlohmann/json.hpp>
-
-#include "ovsdb/json.h"
+#include "ovsdb/notation.h"
 #include "ovsdb/reply.h"
 #include "ovsdb/sendable.h"
 
@@ -10,13 +8,9 @@ namespace kiln::ovsdb {
 
 Result<std::string> transact_argument(const std::string& database, const Transaction& transaction) {
   KILN_TRY(check_sendable(transaction));
-  nlohmann::json parameters = nlohmann::json::array({database});
-  for (const Operation& operation : transaction) parameters.push_back(to_json(operation));
-  try {
-    return parameters.dump();
-  } catch (const nlohmann::json::exception&) {
-    return fail(ErrorCode::failed, "a text is not UTF-8");
-  }
+  std::string argument = notation(database, transaction);
+  if (!is_utf8(argument)) return fail(ErrorCode::failed, "a text is not UTF-8");
+  return argument;
 }
 
 Result<std::vector<OperationResult>> read_printed_results(const std::string& printed,

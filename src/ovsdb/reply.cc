@@ -294,4 +294,8 @@ std::string schema_version_of(const std::string& schema_json) {
   return get(parser.parse(schema_json), root) ? text_at(root, "version") : std::string();
 }
 
+bool is_utf8(std::string_view text) {
+  return simdjson::validate_utf8(text);
+}
+
 }  // namespace kiln::ovsdb

@@ -57,4 +57,7 @@ class Message {
 /// `version` of a schema's JSON text, or "".
 std::string schema_version_of(const std::string& schema_json);
 
+/// A server closes the connection at any other text.
+bool is_utf8(std::string_view text);
+
 }  // namespace kiln::ovsdb

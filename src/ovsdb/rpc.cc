@@ -1,28 +1,15 @@
 #include "ovsdb/rpc.h"
 
-#include <nlohmann/json.hpp>
-
 namespace kiln::ovsdb {
-namespace {
 
-using nlohmann::json;
-
-/// The request as text. The parameters of a transaction are large: they are written where they are, not
-/// copied into an object around them. nlohmann throws on text that is not UTF-8; replacing it would write
-/// something else than was planned.
-Result<std::string> encode(const std::string& id, const std::string& method, const json& parameters) try {
-  return R"({"id":)" + id + R"(,"method":")" + method + R"(","params":)" + parameters.dump() + "}";
-} catch (const json::exception&) {
-  return fail(ErrorCode::failed, "a text that is to be sent to the database is not UTF-8");
-}
-
-}  // namespace
-
-Result<Message> Rpc::call(const std::string& method, const json& parameters, const Deadline& deadline) {
+Result<Message> Rpc::call(const std::string& method, const std::string& parameters,
+                          const Deadline& deadline) {
   if (broken_) return std::unexpected(*broken_);
-  const std::string id = std::to_string(next_id_);
-  KILN_TRY_ASSIGN(const std::string request, encode(id, method, parameters));
-  ++next_id_;
+  if (!is_utf8(parameters))
+    return fail(ErrorCode::failed, "a text that is to be sent to the database is not UTF-8");
+  const std::string id = std::to_string(next_id_++);
+  const std::string request =
+      R"({"id":)" + id + R"(,"method":")" + method + R"(","params":)" + parameters + "}";
   auto answer = converse(request, id, deadline);
   if (!answer) broken_ = answer.error();
   return answer;

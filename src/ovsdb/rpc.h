@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,8 +22,8 @@ class Rpc {
   explicit Rpc(std::unique_ptr<Stream> stream) : stream_(std::move(stream)) {}
 
   /// The answer with this request's id: the result, or the server's own error in `Message::error`.
-  /// failed, with nothing sent, when `parameters` hold text that is not UTF-8.
-  Result<Message> call(const std::string& method, const nlohmann::json& parameters, const Deadline& deadline);
+  /// failed, with nothing sent, when `parameters`, a JSON text, are not UTF-8.
+  Result<Message> call(const std::string& method, const std::string& parameters, const Deadline& deadline);
 
   std::uint64_t bytes_written() const { return bytes_written_; }
   std::uint64_t bytes_read() const { return bytes_read_; }

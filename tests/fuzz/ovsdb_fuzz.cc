@@ -104,7 +104,7 @@ void check_message(const std::string& text) {
 void check_call(std::string_view bytes, std::size_t step) {
   Rpc rpc(std::make_unique<Bytes>(bytes, step));
   const Deadline deadline(Duration{60000});
-  const auto answer = rpc.call("list_dbs", json::array(), deadline);
+  const auto answer = rpc.call("list_dbs", "[]", deadline);
   KILN_ASSERT(!answer || (answer->id() == "1" && answer->method().empty()));
   KILN_ASSERT(rpc.bytes_read() <= bytes.size());
 }
