@@ -24,7 +24,6 @@
 #include "ovsdb/json.h"
 #include "ovsdb/reply.h"
 #include "support/lab.h"
-#include "transport/parse.h"
 
 namespace kiln::bench {
 namespace {
@@ -77,7 +76,12 @@ class Wire : public transport::Transport {
     const auto message = ovsdb::Message::parse(answer_);
     std::vector<RowsLook> tables;
     for (const Look& look : looks) tables.push_back(std::get<RowsLook>(look));
-    return transport::rows_of(host, tables, *message->read_since());
+    ovsdb::Snapshot snapshot = *message->read_since();
+    std::map<std::string, RowsSeen> seen;
+    for (auto& [name, all] : snapshot.tables) seen.emplace(name, std::move(all));
+    Facts read;
+    for (const RowsLook& look : tables) read.set({host, look}, Seen(seen[look.table]));
+    return read;
   }
   Result<transport::Outcome> act(const HostName& host, const Action& action, Duration timeout) override {
     return cluster_.act(host, action, timeout);

@@ -106,12 +106,14 @@ class RpcClient : public Client {
     return status_of(rows.front());
   }
 
-  Result<Snapshot> read(const std::string& database, const TableColumns& columns, Duration timeout) override {
+  Result<Snapshot> read(const std::string& database, const TableColumns& columns, Duration timeout,
+                        const Earlier& earlier) override {
     const Deadline deadline(timeout);
     KILN_TRY_ASSIGN(const Schema schema, get_schema(database, deadline));
     const json requests = monitor_requests(columns, schema);
     const std::string id = "kiln-" + std::to_string(++monitors_);
-    KILN_TRY_ASSIGN(Snapshot snapshot, monitor(json::array({database, id, requests}), deadline));
+    KILN_TRY_ASSIGN(Snapshot snapshot,
+                    monitor(json::array({database, id, requests}), earlier, schema, deadline));
     KILN_TRY(call("monitor_cancel", text_of_json(json::array({id})), deadline));
     snapshot.lacking = lacking(columns, schema);
     return snapshot;
@@ -148,11 +150,12 @@ class RpcClient : public Client {
   }
 
   /// By the best method that the server knows.
-  Result<Snapshot> monitor(const json& parameters, const Deadline& deadline) {
+  Result<Snapshot> monitor(const json& parameters, const Earlier& earlier, const Schema& schema,
+                           const Deadline& deadline) {
     json since = parameters;
-    since.push_back(kNoTransaction);
+    since.push_back(earlier.transaction_id.empty() ? kNoTransaction : earlier.transaction_id);
     KILN_TRY_ASSIGN(const Message first, rpc_.call("monitor_cond_since", text_of_json(since), deadline));
-    if (!first.error()) return first.read_since();
+    if (!first.error()) return first.read_since(earlier, schema);
     if (!unknown_method(first)) return refused("monitor_cond_since", *first.error());
     KILN_TRY_ASSIGN(const Message second, rpc_.call("monitor_cond", text_of_json(parameters), deadline));
     if (!second.error()) return second.read_monitor_cond();

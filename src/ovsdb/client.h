@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,8 @@ namespace kiln::ovsdb {
 struct ColumnSchema {
   bool is_map = false;
   bool ephemeral = false;
+  bool is_set = false;       ///< it may hold several atoms
+  bool is_optional = false;  ///< it may hold none
   bool operator==(const ColumnSchema&) const = default;
 };
 struct Schema {
@@ -56,7 +59,14 @@ struct Snapshot {
   Tables tables;
   std::string last_transaction_id;              ///< for the next monitor_cond_since, or empty
   std::map<std::string, Lacking> lacking = {};  ///< by table, where one lacks something
+  std::set<std::string> unchanged = {};         ///< tables that are as Earlier has them, and left out
   bool operator==(const Snapshot&) const = default;
+};
+
+/// What a read of the same columns over the same connection has found.
+struct Earlier {
+  std::string transaction_id;  ///< Snapshot::last_transaction_id; "": there was none
+  std::map<std::string, const Table*> tables;
 };
 
 /// One connection to an ovsdb-server over a stream that is already open (a unix socket, or the two ends of
@@ -85,9 +95,10 @@ class Client {
   virtual Result<DatabaseStatus> status(const std::string& database, Duration timeout) = 0;
   /// monitor_cond_since with no condition, one atomic dump, then cancelled (ovsdb-server(7)); falls back to
   /// monitor_cond, then to monitor, where a server does not know the method. Tables and columns that the
-  /// live schema does not have are left out of the request, and told.
-  virtual Result<Snapshot> read(const std::string& database, const TableColumns& columns,
-                                Duration timeout) = 0;
+  /// live schema does not have are left out of the request, and told. Of `earlier` only what has changed is
+  /// sent again, as long as the server remembers that.
+  virtual Result<Snapshot> read(const std::string& database, const TableColumns& columns, Duration timeout,
+                                const Earlier& earlier = {}) = 0;
   /// All or nothing. precondition when a Wait did not hold or an Insert's uuid exists already: it may have
   /// been done before, which is_in_place() tells. failed when the server refuses what it would lead to (a
   /// constraint, a reference), and when a text holds a NUL or is not UTF-8 (nothing is sent then); denied

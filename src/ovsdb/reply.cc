@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "ovsdb/modify.h"
+
 namespace kiln::ovsdb {
 
 namespace dom = simdjson::dom;
@@ -147,6 +149,44 @@ Result<Tables> read_updates(dom::element updates, std::initializer_list<const ch
   return tables;
 }
 
+/// {uuid: {"insert" | "modify" | "delete": …}}
+Result<Table> read_changed_table(Table table, dom::element updates,
+                                 const std::map<std::string, ColumnSchema>& columns) {
+  dom::object by_uuid;
+  if (updates.get(by_uuid) != simdjson::SUCCESS) return expected("row updates");
+  for (const auto& [uuid_text, update] : by_uuid) {
+    const auto uuid = Uuid::parse(uuid_text);
+    if (!uuid) return expected("a row's uuid");
+    dom::element content;
+    if (get(update.at_key("insert"), content)) {
+      KILN_TRY_ASSIGN(table[*uuid], read_row(content));
+    } else if (table.contains(*uuid) && get(update.at_key("modify"), content)) {
+      KILN_TRY_ASSIGN(const Row difference, read_row(content));
+      modify(table[*uuid], difference, columns);
+    } else if (get(update.at_key("delete"), content)) {
+      table.erase(*uuid);
+    } else {
+      return expected("a change of a row that was there");
+    }
+  }
+  return table;
+}
+
+Result<Snapshot> read_changes(dom::element updates, std::string_view last, const Earlier& earlier,
+                              const Schema& schema) {
+  if (!updates.is_object()) return expected("table updates");
+  Snapshot snapshot{{}, std::string(last)};
+  for (const auto& [name, table] : earlier.tables) {
+    dom::element rows;
+    if (!schema.tables.contains(name) || !get(updates.at_key(name), rows)) {
+      snapshot.unchanged.insert(name);
+      continue;
+    }
+    KILN_TRY_ASSIGN(snapshot.tables[name], read_changed_table(*table, rows, schema.tables.at(name)));
+  }
+  return snapshot;
+}
+
 /// An `<error>` is an object; ovsdb-server also sends a bare string ("unknown method").
 ServerError read_error(dom::element error) {
   std::string_view plain;
@@ -188,6 +228,10 @@ Result<Schema> read_database_schema(dom::element root) {
       ColumnSchema& read = columns[std::string(column_name)];
       dom::element value;
       read.is_map = get(column.at_key("type").at_key("value"), value);
+      std::int64_t count = 0;
+      read.is_optional = get(column.at_key("type").at_key("min"), count) && count == 0;
+      read.is_set = !read.is_map && get(column.at_key("type").at_key("max"), value) &&
+                    (value.get(count) != simdjson::SUCCESS || count > 1);
       if (column.at_key("ephemeral").get(read.ephemeral) != simdjson::SUCCESS) read.ephemeral = false;
     }
   }
@@ -224,11 +268,13 @@ std::string Message::echo_answer() const {
          R"(,"error":null})";
 }
 
-Result<Snapshot> Message::read_since() const {
+Result<Snapshot> Message::read_since(const Earlier& earlier, const Schema& schema) const {
   dom::array result;
   std::string_view last;
   if (!get(document_->root.at_key("result"), result) || result.size() != 3 || !get(result.at(1), last))
     return expected("[found, last transaction, table updates]");
+  if (bool found = false; !earlier.transaction_id.empty() && get(result.at(0), found) && found)
+    return read_changes(result.at(2).value_unsafe(), last, earlier, schema);
   KILN_TRY_ASSIGN(Tables tables, read_updates(result.at(2).value_unsafe(), {"initial", "insert"}));
   return Snapshot{std::move(tables), std::string(last)};
 }

@@ -162,7 +162,9 @@ TEST(Results, must_be_as_many_as_the_operations) {
 
 TEST(Schema, reads_what_kiln_needs_of_it) {
   const Schema expected{
-      "D", "1.2.3", {{"T", {{"m", {.is_map = true}}, {"e", {.ephemeral = true}}, {"s", {}}}}}};
+      "D",
+      "1.2.3",
+      {{"T", {{"m", {.is_map = true, .is_optional = true}}, {"e", {.ephemeral = true}}, {"s", {}}}}}};
   EXPECT_EQ(answer(R"({"name":"D","version":"1.2.3","cksum":"1 2","tables":{"T":{"columns":{)"
                    R"("m":{"type":{"key":"string","value":"string","min":0,"max":"unlimited"}},)"
                    R"("e":{"type":"boolean","ephemeral":true},"s":{"type":"string"}}}}})")

@@ -56,18 +56,60 @@ TEST_F(RealServer, lists_its_databases) {
 
 TEST_F(RealServer, tells_its_schema) {
   const ColumnSchema plain;
-  const ColumnSchema map{.is_map = true};
+  const ColumnSchema map{.is_map = true, .is_optional = true};
+  const ColumnSchema set{.is_set = true, .is_optional = true};
+  const ColumnSchema optional{.is_optional = true};
   const Schema expected{"Small",
                         "1.2.3",
-                        {{"Switch", {{"name", plain}, {"ports", plain}, {"ids", map}}},
+                        {{"Switch", {{"name", plain}, {"ports", set}, {"ids", map}}},
                          {"Port",
                           {{"name", plain},
-                           {"addresses", plain},
-                           {"enabled", plain},
-                           {"tag", plain},
+                           {"addresses", set},
+                           {"enabled", optional},
+                           {"tag", optional},
                            {"options", map},
                            {"up", {.ephemeral = true}}}}}};
   EXPECT_EQ(client_->get_schema("Small", kLong), expected);
+}
+
+TEST(RealCluster, what_has_changed_since_a_read_makes_the_same_rows_as_a_new_one) {
+  const auto server = OvsdbServer::cluster_of_one();
+  const auto client = server->connect();
+  const TableColumns all{{"Switch", {}}, {"Port", {}}};
+  const Uuid port = uuid_of(2);
+  // A server remembers no more than its database is large.
+  Transaction first{kInsert};
+  for (unsigned number = 10; number < 200; ++number)
+    first.push_back(Insert{"Switch", {{"name", "other"}}, uuid_of(number), ""});
+  ASSERT_TRUE(client->transact("Small", first, kLong));
+  ASSERT_TRUE(client->transact("Small", {Update{"Switch", by_uuid(kSwitch), {{"name", "ls"}}}}, kLong));
+  const auto set = [&](Row row) { return Transaction{Update{"Port", by_uuid(port), std::move(row)}}; };
+  const std::vector<Transaction> changes{
+      {Insert{"Port", {{"name", "p"}}, port, ""}, Update{"Switch", by_uuid(kSwitch), {{"ports", port}}}},
+      set({{"addresses", texts({"a", "b"})},
+           {"tag", 1},
+           {"enabled", false},
+           {"up", true},
+           {"options", Value::string_map({{"a", "1"}, {"b", "2"}})}}),
+      set({{"addresses", texts({"b", "c"})},
+           {"tag", 2},
+           {"name", "q"},
+           {"options", Value::string_map({{"b", "3"}, {"c", "4"}})}}),
+      set({{"addresses", Value()}, {"tag", Value()}, {"name", ""}, {"up", false}, {"options", Map()}}),
+      {Delete{"Switch", by_uuid(kSwitch)}}};
+  for (const Transaction& change : changes) {
+    Snapshot before = *client->read("Small", all, kLong);
+    ASSERT_EQ(problem(client->transact("Small", change, kLong)), "none");
+    const auto bytes = client->counters().bytes_read;
+    Snapshot since =
+        *client->read("Small", all, kLong,
+                      {before.last_transaction_id,
+                       {{"Switch", &before.tables["Switch"]}, {"Port", &before.tables["Port"]}}});
+    EXPECT_LT(client->counters().bytes_read - bytes, 3000U);
+    Snapshot whole = *client->read("Small", all, kLong);
+    for (const auto& [name, columns] : all)
+      EXPECT_EQ((since.unchanged.contains(name) ? before : since).tables[name], whole.tables[name]);
+  }
 }
 
 TEST_F(RealServer, does_not_find_another_database) {

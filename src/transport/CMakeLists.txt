@@ -1,5 +1,5 @@
 kiln_layer(transport RANK 4 COLD
-  SOURCES action_script.cc child.cc greeting.cc guard.cc host_link.cc lease_rows.cc lease_script.cc look_script.cc no_link.cc parse.cc parse_card.cc parse_files.cc parse_log.cc parse_raft.cc private_directory.cc process.cc refusal.cc ssh_options.cc
+  SOURCES action_script.cc child.cc connection.cc greeting.cc guard.cc host_link.cc lease_rows.cc lease_script.cc look_script.cc no_link.cc parse.cc parse_card.cc parse_files.cc parse_log.cc parse_raft.cc private_directory.cc process.cc refusal.cc ssh_options.cc
     ssh_transport.cc unreached.cc
   DEPENDS base ovsdb pki model catalog
   LINK Boost::headers nlohmann_json::nlohmann_json

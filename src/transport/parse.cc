@@ -515,17 +515,4 @@ Result<std::vector<LinkSeen>> parse_links(const std::string& json) {
   return links;
 }
 
-Facts rows_of(const HostName& host, const std::vector<RowsLook>& looks, ovsdb::Snapshot snapshot) {
-  std::map<std::string, RowsSeen> tables;
-  Facts facts;
-  for (const RowsLook& look : looks) {
-    const auto [seen, is_new] = tables.try_emplace(look.table);
-    if (is_new)
-      seen->second =
-          RowsSeen(std::move(snapshot.tables[look.table]), std::move(snapshot.lacking[look.table]));
-    facts.set({host, look}, Seen(seen->second));
-  }
-  return facts;
-}
-
 }  // namespace kiln::transport

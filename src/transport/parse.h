@@ -24,9 +24,6 @@ inline constexpr int kMostOfFile = 262144;
 /// Of a command that has not told what was asked: Unknown, with its last words.
 Fact unknown(const std::string& output, int code);
 
-/// Looks at one table share its rows; one that the snapshot does not have holds none.
-Facts rows_of(const HostName& host, const std::vector<RowsLook>& looks, ovsdb::Snapshot snapshot);
-
 /// Of a file whose content is all that there is to it.
 Fact read_made_up_file(const std::string& output, int code);
 Fact read_host(const std::string& output, int code);

@@ -17,6 +17,7 @@
 #include "ovsdb/printed.h"
 #include "pki/digest.h"
 #include "transport/action_script.h"
+#include "transport/connection.h"
 #include "transport/greeting.h"
 #include "transport/host_link.h"
 #include "transport/lease_rows.h"
@@ -50,7 +51,7 @@ struct Host {
   SshSpec ssh;
   bool greeted = false;  ///< it is a host that kiln works on, and we are root there
   std::unique_ptr<HostLink> link;
-  std::map<Database, std::unique_ptr<ovsdb::Client>> clients;
+  std::map<Database, std::unique_ptr<Connection>> clients;
 
   void begin_anew() {
     clients.clear();
@@ -328,25 +329,18 @@ class RealTransport : public Transport {
       facts.set({name, DatabaseLook{database}}, Seen(std::move(status)));
     }
     if (rows.empty()) return {};
-    ovsdb::TableColumns columns;
-    for (const RowsLook& look : rows) {
-      auto& wanted = columns[look.table];
-      wanted.insert(wanted.end(), look.columns.begin(), look.columns.end());
-      std::ranges::sort(wanted);
-      const auto twice = std::ranges::unique(wanted);
-      wanted.erase(twice.begin(), twice.end());
-    }
-    KILN_TRY_ASSIGN(auto snapshot, client->read(schema, columns, timeout));
-    facts.merge(rows_of(name, rows, std::move(snapshot)));
+    KILN_TRY_ASSIGN(Facts found, host.clients[database]->read(name, rows, timeout));
+    facts.merge(std::move(found));
     return {};
   }
 
   Result<ovsdb::Client*> client_of(Host& host, Database database, Duration timeout) {
     auto& client = host.clients[database];
     if (!client) {
-      KILN_TRY_ASSIGN(client, host.link->connect(database, timeout));
+      KILN_TRY_ASSIGN(auto connected, host.link->connect(database, timeout));
+      client = std::make_unique<Connection>(std::move(connected));
     }
-    return client.get();
+    return &client->client();
   }
 
   Result<Outcome> act_on(Host& host, const Action& action, Duration timeout) {
