@@ -24,13 +24,11 @@ Octets octets_of(const IpAddress& address) {
 std::optional<IpAddress> IpAddress::parse(std::string_view text) {
   const std::string copy(text);
   Octets octets{};
-  char normal[INET6_ADDRSTRLEN];
-  for (const int family : {AF_INET, AF_INET6}) {
-    if (inet_pton(family, copy.c_str(), octets.data()) != 1) continue;
-    inet_ntop(family, octets.data(), normal, sizeof normal);
-    return IpAddress{.text = normal, .v6 = family == AF_INET6};
-  }
-  return std::nullopt;
+  // inet_pton(3) takes no other form of IPv4 than the normal one.
+  if (inet_pton(AF_INET, copy.c_str(), octets.data()) == 1)
+    return IpAddress{.text = copy.c_str(), .v6 = false};
+  if (inet_pton(AF_INET6, copy.c_str(), octets.data()) != 1) return std::nullopt;
+  return from_octets({reinterpret_cast<const char*>(octets.data()), octets.size()});
 }
 
 std::optional<IpAddress> IpAddress::from_octets(std::string_view octets) {

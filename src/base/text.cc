@@ -37,6 +37,7 @@ std::string_view part_at(std::string_view text, std::size_t at) {
 std::vector<std::string> split(std::string_view text, char separator) {
   std::vector<std::string> parts;
   if (text.empty()) return parts;
+  parts.reserve(static_cast<std::size_t>(std::ranges::count(text, separator)) + 1);
   for (std::size_t start = 0;;) {
     const std::size_t end = text.find(separator, start);
     parts.emplace_back(text.substr(start, end - start));

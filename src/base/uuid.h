@@ -19,7 +19,13 @@ struct Uuid {
   /// Nothing unless `text` has exactly that form (either case).
   static std::optional<Uuid> parse(std::string_view text);
 
-  auto operator<=>(const Uuid&) const = default;
+  bool operator==(const Uuid&) const = default;
+  /// Most differ in the first octet, which is quicker told than memcmp(3) is called.
+  std::strong_ordering operator<=>(const Uuid& other) const {
+    for (std::size_t at = 0; at < bytes.size(); ++at)
+      if (bytes[at] != other.bytes[at]) return bytes[at] <=> other.bytes[at];
+    return std::strong_ordering::equal;
+  }
 };
 
 }  // namespace kiln

@@ -47,6 +47,8 @@ void check_moved(const RowSpec& thing, const std::string& name, const Span* stil
 
 void check_moves(const RowKind& kind, const Desired& desired, Diags& diags) {
   FirstUse used;
+  if (std::ranges::all_of(desired.rows_of(kind), [](const auto& row) { return row.second.moved.empty(); }))
+    return;
   for (const RowSpec* row : in_file_order(desired.rows_of(kind))) {
     if (kind.parent && !row->moved.empty() && row->moved.find('/') == std::string::npos) {
       diags

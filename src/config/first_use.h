@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "base/diag.h"
@@ -24,7 +25,7 @@ class FirstUse {
   }
 
  private:
-  std::map<std::string, Use> uses_;
+  std::unordered_map<std::string, Use> uses_;
 };
 
 /// The things of a table in the order in which they were written.

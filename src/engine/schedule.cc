@@ -46,7 +46,8 @@ std::vector<Schedule::Skipped> Schedule::end(std::size_t step, bool done) {
   Pool& pool = pools_[ended.pool];
   --pool.running;
   // The next one of the pool is the first in the order of the plan.
-  ready_.merge(pool.waiting);
+  while (!pool.waiting.empty() && taken_[*pool.waiting.begin()]) pool.waiting.erase(pool.waiting.begin());
+  if (!pool.waiting.empty()) ready_.insert(pool.waiting.extract(pool.waiting.begin()));
   if (done) {
     for (const std::size_t dependent : dependents_[step])
       if (--open_needs_[dependent] == 0) ready_.insert(dependent);

@@ -108,10 +108,12 @@ bool Value::operator==(const Value& other) const {
   return content_ == other.content_;
 }
 
-const Value& column(const Row& row, const std::string& name) {
+const Value& column(const Row& row, std::string_view name) {
   static const Value kDefault;
-  const auto found = row.find(name);
-  return found == row.end() ? kDefault : found->second;
+  // A row has few columns, and their lengths tell most of them apart.
+  for (const auto& [called, value] : row)
+    if (called == name) return value;
+  return kDefault;
 }
 
 }  // namespace kiln::ovsdb

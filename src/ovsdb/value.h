@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -81,6 +82,6 @@ using Table = std::map<Uuid, Row>;
 using Tables = std::map<std::string, Table>;
 
 /// The column, or the empty value.
-const Value& column(const Row& row, const std::string& name);
+const Value& column(const Row& row, std::string_view name);
 
 }  // namespace kiln::ovsdb

@@ -225,6 +225,9 @@ void check_moved(const NodeSpec& node, const Facts& facts, Diags& diags) {
 /// What was renamed would be deleted and made anew, without what others have written to it.
 void check_renamed(const Context& context, Diags& diags) {
   for (const RowKind* kind : catalog::row_kinds()) {
+    if (std::ranges::all_of(context.desired.rows_of(*kind),
+                            [](const auto& row) { return row.second.moved.empty(); }))
+      continue;
     const OwnedRows& rows = context.rows(*kind);
     if (rows.unwanted.empty()) continue;
     const std::string& lost = rows.unwanted.begin()->first;

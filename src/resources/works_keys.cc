@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -96,7 +97,9 @@ void add_key_troubles(const Context& context, std::vector<Trouble>& troubles) {
         judge_keys(rows->rows().at(uuid), spec, "other_config", keys_of_switches(),
                    "Logical_Switch " + uuid.text(), troubles);
   const auto* ports = context.facts.seen<RowsSeen>(kCluster, switch_ports_look());
-  if (!ports) return;
+  if (!ports || std::ranges::all_of(ports->rows(),
+                                    [](const auto& row) { return column(row.second, "options").empty(); }))
+    return;
   std::map<std::string, std::set<std::string>> chassis = chassis_of_ports(context);
   const RowKind& port = catalog::logical_switch_port();
   for (const auto& [name, uuid] : owned_names(*ports, cluster, port.name)) {

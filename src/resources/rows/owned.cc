@@ -80,7 +80,7 @@ class Owners {
   const RowKind& kind_;
   const RowsSeen& rows_;
   const Rows& wanted_;
-  std::map<std::string, const RowSpec*> by_name_;
+  std::unordered_map<std::string, const RowSpec*> by_name_;
   std::map<std::string, const RowSpec*> by_former_key_;
   std::map<const RowSpec*, bool> may_take_another_;
 };

@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -19,9 +20,10 @@ struct Context;
 
 /// The rows of a kind that have a mark of this deployment.
 struct OwnedRows {
-  std::map<std::string, std::vector<Uuid>> wanted;  ///< by key of the file; several: a mark was copied
-  std::map<std::string, Uuid> unwanted;             ///< of none of the file; by the key in their mark
-  std::vector<std::pair<Uuid, Uuid>> held;          ///< every row and a parent that has it, sorted
+  std::unordered_map<std::string, std::vector<Uuid>>
+      wanted;                               ///< by key of the file; several: a mark was copied
+  std::map<std::string, Uuid> unwanted;     ///< of none of the file; by the key in their mark
+  std::vector<std::pair<Uuid, Uuid>> held;  ///< every row and a parent that has it, sorted
 
   std::vector<Uuid> holders_of(const Uuid& row) const;
 };
