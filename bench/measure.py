@@ -1,4 +1,4 @@
-"""What bench/bench and bench/run have in common: a program that is timed, a lab, ports of a file."""
+"""What the scripts here have in common: a program that is timed, a lab, ports of a file."""
 
 import os
 import pathlib

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <utility>
 
 #include "base/quote.h"
 #include "base/text.h"
@@ -129,6 +130,7 @@ class SshLink : public HostLink {
 
   Result<std::unique_ptr<ovsdb::Client>> connect(Database database, Duration timeout) override {
     KILN_TRY(ensure_open());
+    if (!sudo() && !std::exchange(forwarding_asked_, true)) forwarding_refused_ = !forward_databases();
     if (!sudo() && !forwarding_refused_) {
       auto forwarded = connect_forwarded(database, timeout);
       if (forwarded || !forwarding_refused_) return forwarded;
@@ -237,7 +239,7 @@ class SshLink : public HostLink {
     }
     relays_.clear();
     shell_.reset();
-    forwarding_refused_ = false;
+    forwarding_asked_ = false;
     ::unlink(control_.c_str());
     ++counters_.connections;
     ++counters_.sessions;
@@ -247,7 +249,7 @@ class SshLink : public HostLink {
     const auto greeting = shell_->greeting(Duration{20000}, given_up_);
     if (!greeting) return told(Result<>(std::unexpected(why_no_greeting(greeting.error()))));
     connection_ = connection_in(*greeting);
-    forwarding_refused_ = !sudo() && !forward_databases();
+
     return {};
   }
 
@@ -286,6 +288,7 @@ class SshLink : public HostLink {
   std::optional<Error> refused_;  ///< why the last attempt to connect failed
   Moment next_attempt_;
   Duration pause_ = kFirstPause;
+  bool forwarding_asked_ = false;
   bool forwarding_refused_ = false;
   const std::atomic<bool>* given_up_ = nullptr;
   std::vector<std::unique_ptr<Shell>> relays_;

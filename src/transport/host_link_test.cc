@@ -106,7 +106,7 @@ TEST_F(SshLinkToHere, runs_a_script_beside_once_it_was_reached) {
 
 /// What the user's ssh_config forwards is no business of the host's.
 TEST_F(SshLinkToHere, asks_for_its_own_forwards_alone) {
-  ASSERT_TRUE(run("true"));
+  EXPECT_FALSE(link().connect(Database::northbound, Duration{5000})) << "nobody listens";
   std::ifstream file(directory() + "/forwarded");
   std::string asked;
   std::getline(file, asked);
