@@ -1,6 +1,7 @@
 #include "model/action.h"
 
 #include "base/text.h"
+#include "pki/anchor.h"
 
 namespace kiln {
 
@@ -99,6 +100,11 @@ std::string describe(const Action& action) {
     }
   };
   return std::visit(Text{}, action);
+}
+
+Result<std::string> WriteTrust::content(const std::string& authority) const {
+  const std::string all = pki::bundle(authority, also);
+  return without_chassis ? pki::without_chassis(all) : all;
 }
 
 }  // namespace kiln

@@ -121,11 +121,16 @@ struct WriteTrust {
   static constexpr const char* kType = "write-trust";
   std::string path;
   std::string also;  ///< PEM of others that they are to trust besides
+  bool without_chassis = false;
   static void fields(auto& visit, auto& it) {
     visit({"path"}, it.path);
     visit({.name = "also", .many_lines = true}, it.also);
+    visit({"without_chassis", "no certificate of a chassis is valid under them"}, it.without_chassis);
   }
   bool operator==(const WriteTrust&) const = default;
+
+  /// Of the file, where ca.pem is `authority`.
+  Result<std::string> content(const std::string& authority) const;
 };
 /// Key and CSR made on the host, signed on the controller, put in place as key.pem and cert.pem of a new
 /// folder to which `directory`, a symbolic link, is switched at once: OVS re-reads only if both changed.

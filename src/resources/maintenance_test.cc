@@ -49,7 +49,8 @@ Bench draining() {
     bench.see(node, UnitLook{"ovn-ovsdb-server-nb.service"},
               running({"ovsdb-server", "--private-key=/etc/kiln/pki/ovn-northbound/key.pem",
                        "--certificate=/etc/kiln/pki/ovn-northbound/cert.pem",
-                       "--ca-cert=/etc/kiln/pki/ca.pem", "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20"}));
+                       "--ca-cert=/etc/kiln/pki/ca-without-chassis.pem",
+                       "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20"}));
   }
   bench.see("n1", RaftLook{Database::northbound}, member("leader", "self"));
   for (const ResourceId& id : {kNb, kNorthd, kChassis}) bench.put_files(id);

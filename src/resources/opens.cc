@@ -112,7 +112,9 @@ class Guard {
                        std::set<std::string>& ports) {
     const std::string mend = "`systemctl cat " + unit + "` there shows where the argument is from";
     const auto& arguments = facts_.seen<UnitSeen>(node.name, UnitLook{unit})->command_line;
-    const std::string authority = std::string(kAuthorityArgument) + kTrustPath;
+    const std::string authority =
+        std::string(kAuthorityArgument) +
+        (unit == server_unit(Database::northbound) ? kNorthboundTrustPath : kTrustPath);
     // Without kiln's own it runs as somebody else has made it: that is a change.
     const bool as_kiln_runs_it = std::ranges::find(arguments, authority) != arguments.end();
     for (const std::string& argument : arguments) {

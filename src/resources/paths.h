@@ -10,6 +10,8 @@ namespace kiln::resources {
 
 inline constexpr const char* kHostDirectory = "/etc/kiln";
 inline constexpr const char* kTrustPath = "/etc/kiln/pki/ca.pem";
+/// The same for the server of the northbound, which no chassis may talk to (pki/anchor.h).
+inline constexpr const char* kNorthboundTrustPath = "/etc/kiln/pki/ca-without-chassis.pem";
 inline constexpr const char* kEndpointsPath = "/etc/kiln/ovn.env";
 inline constexpr const char* kSystemIdPath = "/etc/openvswitch/system-id.conf";
 

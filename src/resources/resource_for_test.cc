@@ -4,10 +4,12 @@
 #include <chrono>
 
 #include "base/assert.h"
+#include "pki/anchor.h"
 #include "pki/workbench_for_test.h"
 #include "resources/daemon.h"
 #include "resources/nb/rows.h"
 #include "resources/operation_text_for_test.h"
+#include "resources/paths.h"
 #include "resources/resources.h"
 
 namespace kiln::resources {
@@ -29,10 +31,15 @@ Bench::Bench(int nodes) {
 }
 
 void Bench::see(const HostName& host, const Look& look, Seen seen) {
+  // kiln writes both.
+  if (look == Look(FileLook{kTrustPath}))
+    see(host, FileLook{kNorthboundTrustPath},
+        file(pki::without_chassis(std::get<FileSeen>(seen).content).value_or("")));
   facts.set({host, look}, std::move(seen));
 }
 
 void Bench::lack(const HostName& host, const Look& look) {
+  if (look == Look(FileLook{kTrustPath})) lack(host, FileLook{kNorthboundTrustPath});
   facts.set({host, look}, Absent{});
 }
 

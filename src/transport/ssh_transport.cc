@@ -348,7 +348,8 @@ class RealTransport : public Transport {
     if (const auto* issue = std::get_if<IssueCertificate>(&action)) return act_issue(host, *issue, timeout);
     if (const auto* trust = std::get_if<WriteTrust>(&action)) {
       KILN_TRY_ASSIGN(const std::string pem, signer_.trust());
-      return run_script(host, write_script(trust->path, pki::bundle(pem, trust->also), 0644), timeout);
+      KILN_TRY_ASSIGN(const std::string content, trust->content(pem));
+      return run_script(host, write_script(trust->path, content, 0644), timeout);
     }
     if (const auto* copy = std::get_if<CopyFile>(&action)) {
       KILN_TRY_ASSIGN(const std::string content, files_.read(copy->from));

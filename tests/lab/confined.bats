@@ -12,6 +12,13 @@ setup() { the_file; }
 
 rows() { on n1 ovn-sbctl --bare --columns=_uuid list Chassis | sort; }
 
+@test "the key of a chassis opens nothing of the northbound, on a central either, and is no server's" {
+  keeps_chassis_out n4
+  keeps_chassis_out n1
+  run ! on n4 openssl verify -purpose sslserver -CAfile /etc/kiln/pki/ca.pem /etc/kiln/pki/ovn-controller/cert.pem
+  shows "unsuitable certificate purpose"
+}
+
 @test "a deployment that runs gets the role, and loses neither a packet nor a row" {
   as_chassis n4 6642 ovn-sbctl set Chassis n2 external_ids:by=n4
   before=$(rows)
@@ -47,7 +54,7 @@ has_table() { on "$1" nft list table inet kiln; }
 }
 
 @test "behind it a chassis reaches neither the northbound nor RAFT" {
-  as_chassis n4 6641 ovn-nbctl show
+  reaches n4 6641
   ping_begins n1 vm1 172.16.255.22
   run -0 apply
   ping_ends n1

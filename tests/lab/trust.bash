@@ -11,6 +11,7 @@ only_new() {
       { openssl s_client -connect "$(address "$node"):$port" -CAfile pki/ca.pem < /dev/null 2> /dev/null || true; } | grep -q 'Verify return code: 0 (ok)'
     done
   done
+  keeps_chassis_out n2
 }
 
 # offered NODE PORT OPTION...: the server shows its certificate to a client that would take anything of these.
@@ -25,6 +26,17 @@ only_strong() {
     run ! offered "$1" "$port" -tls1_2 -cipher 'ALL:!AESGCM:!CHACHA20:@SECLEVEL=0'
     run ! offered "$1" "$port" -max_protocol TLSv1.1 -cipher 'ALL:@SECLEVEL=0'
   done
+}
+
+# keeps_chassis_out NODE: with the key of that node's chassis nobody talks to the northbound of n1, as a client or a member.
+keeps_chassis_out() {
+  local leaf=/etc/kiln/pki/ovn-controller port
+  as_chassis "$1" 6642 ovn-sbctl show
+  for port in 6641 6643; do
+    run ! on "$1" timeout 10 openssl s_client -connect "$(address n1):$port" -tls1_2 -key $leaf/key.pem -cert $leaf/cert.pem < /dev/null
+    shows "alert"
+  done
+  run ! as_chassis "$1" 6641 ovn-nbctl ls-add stolen
 }
 
 # as_chassis NODE PORT PROGRAM WORD...: ovn-nbctl or ovn-sbctl at n1, with nothing but the key of that node's chassis.

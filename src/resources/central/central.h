@@ -16,6 +16,9 @@ inline constexpr const char* kNorthdUnit = "ovn-northd.service";
 inline std::string server_environment_path(Database database) {
   return std::string(kHostDirectory) + "/ovn-" + std::string(short_name(database)) + ".env";
 }
+inline const char* server_trust_path(Database database) {
+  return database == Database::northbound ? kNorthboundTrustPath : kTrustPath;
+}
 inline std::string northd_environment_path() {
   return std::string(kHostDirectory) + "/ovn-northd.env";
 }

@@ -50,11 +50,11 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
       // address does once the file exists, and the own one never has to change when members come and go.
       db + "-cluster-remote-addr=" + address, db + "-cluster-remote-proto=ssl",
       db + "-create-insecure-remote=no", "--db-cluster-schema-upgrade=no", tls + "key=" + key_path(name),
-      tls + "cert=" + certificate_path(name), tls + "ca-cert=" + kTrustPath,
+      tls + "cert=" + certificate_path(name), tls + "ca-cert=" + server_trust_path(database),
       // What follows is for ovsdb-server itself, which takes the last of each.
       "--", kCiphers};
   daemon.arguments = {"--private-key=" + key_path(name), "--certificate=" + certificate_path(name),
-                      std::string("--ca-cert=") + kTrustPath, kCiphers};
+                      std::string("--ca-cert=") + server_trust_path(database), kCiphers};
   if (database == Database::northbound) return daemon;
   daemon.watched = {unrestricted_remote(node)};
   if (context.desired.central.rbac) {
@@ -79,6 +79,8 @@ class DatabaseMember : public Resource {
         authority_(context.authority),
         served_{node.address, raft_port(database)} {
     firewalls_ = needs_of_firewalls(context);
+    lacks_trust_ = context.facts.seen(node.name, FileLook{kTrustPath}) &&
+                   context.facts.absent(node.name, FileLook{server_trust_path(database)});
     state_span_ = node.places.at("state");
     std::vector<std::string> order = context.placement.centrals;
     // A new cluster begins where there are rows.
@@ -141,6 +143,7 @@ class DatabaseMember : public Resource {
     std::vector<Need> needs = {
         {packages_id(host()), "ovn-central brings ovsdb-server's unit and the schema"},
         {certificate_id(host(), certificate_name(database_)), "the server starts with its certificate"}};
+    if (lacks_trust_) needs.push_back({trust_id(host()), "the server starts with what it trusts"});
     needs.insert(needs.end(), firewalls_.begin(), firewalls_.end());
     // Members that are down are started at once: they may need each other for a majority.
     if (members_.stopped.contains(host())) return needs;
@@ -493,6 +496,8 @@ class DatabaseMember : public Resource {
   QuorumKept quorum_;
   NoDatabase nobody_;
   bool works_ = true;
+  bool lacks_trust_ = false;  ///< of its own, on a node that trusts somebody
+
   bool hands_over_;  ///< it is not to lead: its node is in maintenance
   Span state_span_;
   std::vector<std::string> remotes_;

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/time_span.h"
+#include "pki/anchor.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
@@ -26,6 +27,8 @@ pki::CertificateShape shape_of(const Context& context, const NodeSpec& node, con
   shape.common_name = daemon == kControllerName ? node.name : daemon + '.' + node.name;
   shape.organizational_unit = daemon;
   shape.dns_names = {node.name};
+  if (daemon == kControllerName) shape.dns_names.emplace_back(pki::kChassisName);
+  std::ranges::sort(shape.dns_names);
   shape.ip_addresses = {node.address};
   shape.usages = {pki::Usage::client};
   if (daemon == kNorthboundName || daemon == kSouthboundName)

@@ -1,6 +1,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "pki/anchor.h"
 #include "pki/certificate.h"
 #include "resources/barrier.h"
 #include "resources/context.h"
@@ -94,9 +95,14 @@ class Trust : public Resource {
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(context.authority),
         also_(also_on(*context.authority, node.name) + context.desired.ca.anchors),
-        cluster_(context.desired.cluster.name) {}
+        cluster_(context.desired.cluster.name),
+        serves_(context.placement.has(node.name, "central") ||
+                context.facts.seen(node.name, FileLook{kNorthboundTrustPath})) {}
 
-  std::vector<Probe> probes() const override { return {authority_look_, {host(), FileLook{kTrustPath}}}; }
+  std::vector<Probe> probes() const override {
+    return {authority_look_, {host(), FileLook{kTrustPath}}, {host(), FileLook{kNorthboundTrustPath}}};
+  }
+
   std::optional<State> wanted() const override {
     return State{{"trusted authority", with_others(cluster_, certificates_in(also_))}};
   }
@@ -109,7 +115,14 @@ class Trust : public Resource {
       if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
     const auto* trusted = facts.seen<FileSeen>(host(), FileLook{kTrustPath});
     if (!trusted) return Absent{};
-    if (!is_outdated(trusted->content)) return State{{"trusted authority", told(trusted->content)}};
+    if (!is_outdated(trusted->content)) {
+      State state{{"trusted authority", told(trusted->content)}};
+      const auto* of_northbound = facts.seen<FileSeen>(host(), FileLook{kNorthboundTrustPath});
+      if (serves_ && state == wanted() &&
+          (!of_northbound || pki::without_chassis(trusted->content) != of_northbound->content))
+        state["trusted authority"] = "not the same in " + std::string(kNorthboundTrustPath);
+      return state;
+    }
     State state = *wanted();
     state[kRenewal] = std::string("due");
     return state;
@@ -126,6 +139,8 @@ class Trust : public Resource {
         change, "write",
         "trust the authority of " + cluster_ +
             (!authority_->also.contains(host()) ? "" : ", and the one that signed the certificates of now"));
+    // The other one tells how far a replacement has come.
+    if (serves_) step.actions.push_back(WriteTrust{kNorthboundTrustPath, also_, true});
     step.actions.push_back(WriteTrust{kTrustPath, also_});
     step.risk = authority_->rotates() ? Risk::quorum : Risk::control_plane;
     return only(std::move(step));
@@ -155,6 +170,7 @@ class Trust : public Resource {
   std::shared_ptr<const KnownAuthority> authority_;
   std::string also_;
   std::string cluster_;
+  bool serves_;  ///< the northbound, or has: its server may run until it has left
 };
 
 /// Of a node that is to leave, as the last thing there. One that does not answer is put off by this.
@@ -177,7 +193,7 @@ class UnwantedTrust : public Resource {
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "trust nobody");
-    step.actions.push_back(RemoveFile{kTrustPath});
+    step.actions = {RemoveFile{kNorthboundTrustPath}, RemoveFile{kTrustPath}};
     return only(std::move(step));
   }
 };

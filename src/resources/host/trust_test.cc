@@ -103,7 +103,8 @@ TEST(Trust, is_written_where_there_is_none) {
   EXPECT_EQ(bench.verdict(kTrust), "absent");
   EXPECT_EQ(
       bench.steps(kTrust),
-      "trust/n1:write (risk control-plane)\n  write the authority's certificate to /etc/kiln/pki/ca.pem\n");
+      "trust/n1:write (risk control-plane)\n  write the authority's certificate to "
+      "/etc/kiln/pki/ca-without-chassis.pem\n  write the authority's certificate to /etc/kiln/pki/ca.pem\n");
 }
 
 TEST(Trust, as_wanted_is_no_change) {
@@ -117,7 +118,8 @@ TEST(Trust, another_text_of_the_same_authority_is_replaced) {
   EXPECT_EQ(bench.verdict(kTrust), difference);
   EXPECT_EQ(
       bench.steps(kTrust),
-      "trust/n1:write (risk control-plane)\n  write the authority's certificate to /etc/kiln/pki/ca.pem\n");
+      "trust/n1:write (risk control-plane)\n  write the authority's certificate to "
+      "/etc/kiln/pki/ca-without-chassis.pem\n  write the authority's certificate to /etc/kiln/pki/ca.pem\n");
 }
 
 TEST(Trust, is_unknown_while_either_file_is) {
