@@ -210,6 +210,10 @@ void describe(Visitor& visit, CentralSpec& central) {
                 "keep chassis from.",
          .example = "true"},
         central.rbac);
+  visit.table({.name = "tls",
+               .doc = "What the servers of both databases speak, to clients and to each other.",
+               .example = "{ min-version = \"1.3\" }"},
+              central.tls);
 }
 
 template <typename Visitor>

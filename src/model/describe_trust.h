@@ -92,4 +92,22 @@ void describe(Visitor& visit, CaSpec& ca) {
         ca.shared_root);
 }
 
+template <typename Visitor>
+void describe(Visitor& visit, TlsSpec& tls) {
+  visit({.name = "min-version",
+         .doc = "The oldest version of TLS that is taken (ovsdb-server(1), --ssl-protocols); 1.3 needs Open "
+                "vSwitch 3.5 on every node.",
+         .choices = {"1.2", "1.3"},
+         .example = "\"1.3\""},
+        tls.min_version);
+  visit({.name = "ciphers",
+         .doc =
+             "Those of TLS 1.2 (ovsdb-server(1), --ssl-ciphers); without it, ECDHE with AES-GCM or ChaCha20.",
+         .choices = {"ECDHE-ECDSA-AES128-GCM-SHA256", "ECDHE-ECDSA-AES256-GCM-SHA384",
+                     "ECDHE-ECDSA-CHACHA20-POLY1305"},
+         .minimum = 1,
+         .example = "[\"ECDHE-ECDSA-AES256-GCM-SHA384\"]"},
+        tls.ciphers);
+}
+
 }  // namespace kiln

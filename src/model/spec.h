@@ -73,12 +73,18 @@ struct PackagesSpec {
 inline constexpr int kShortestProbeMs = 5000;
 inline constexpr int kLongestProbeMs = 3600000;
 
+struct TlsSpec {
+  std::string min_version = "1.2";
+  std::vector<std::string> ciphers;  ///< of TLS 1.2; empty: ECDHE with AES-GCM or ChaCha20
+};
+
 struct CentralSpec {
   int count = 3;                  ///< centrals among the nodes with services = "auto"
   int election_timer_ms = 16000;  ///< of both RAFT clusters
   int inactivity_probe_ms = 60000;
   int northd_threads = 1;
   bool rbac = false;
+  TlsSpec tls;
   Places places;
 };
 

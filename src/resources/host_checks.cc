@@ -4,6 +4,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "resources/central/server.h"
 #include "resources/context.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
@@ -372,7 +373,7 @@ void check_identity(const Context& context, Diags& diags) {
 }  // namespace
 
 std::vector<Probe> probes_of_host_checks(const Desired& desired) {
-  std::vector<Probe> probes;
+  std::vector<Probe> probes = probes_of_tls(desired);
   for (const auto& [name, node] : desired.nodes)
     for (Probe& probe : probes_of_owner(name)) probes.push_back(std::move(probe));
   for (const auto& [name, node] : desired.nodes) {
@@ -394,6 +395,9 @@ void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diag
   const Context context(desired, placement, facts);
   check_identity(context, diags);
   check_renamed(context, diags);
+  if (std::string why = why_not_this_tls(context); !why.empty())
+    diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =
+        "upgrade it first: `ovs` in [packages]";
   for (const auto& [name, node] : desired.dead)
     if (!desired.scope.excludes(name) && why_not_dead(facts, name).empty())
       check_unheard(node, desired, facts, diags);

@@ -3,7 +3,7 @@
 
 #include "resources/central/central.h"
 #include "resources/central/firewall.h"
-#include "resources/central/rbac.h"
+#include "resources/central/server.h"
 #include "resources/central/trace.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
@@ -26,44 +26,6 @@ constexpr const char* kWorks = "works";
 constexpr const char* kFailed = "failed";
 constexpr const char* kJoins = "joining";
 constexpr const char* kClusteredAt = "clustered at ";
-/// Those of TLS 1.2, and its floor, too, as none of them is there before it: --ssl-protocols has no spelling
-/// that Open vSwitch 3.1 and 3.5 both take for "1.2 and later".
-constexpr const char* kCiphers = "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20";
-
-const char* certificate_name(Database database) {
-  return database == Database::northbound ? kNorthboundName : kSouthboundName;
-}
-
-Daemon server_daemon(const Context& context, const NodeSpec& node, Database database) {
-  const std::string db = "--db-" + std::string(short_name(database));
-  const std::string tls = "--ovn-" + std::string(short_name(database)) + "-db-ssl-";
-  const std::string name = certificate_name(database);
-  const std::string address = bracketed(node.address);
-  Daemon daemon;
-  daemon.unit = server_unit(database);
-  daemon.environment_path = server_environment_path(database);
-  daemon.cluster = context.desired.cluster.name;
-  daemon.resource = database_id(node.name, database).text();
-  daemon.options = {
-      db + "-cluster-local-addr=" + address, db + "-cluster-local-proto=ssl",
-      // With a remote address ovn-ctl neither creates a cluster nor converts the schema of a running one; any
-      // address does once the file exists, and the own one never has to change when members come and go.
-      db + "-cluster-remote-addr=" + address, db + "-cluster-remote-proto=ssl",
-      db + "-create-insecure-remote=no", "--db-cluster-schema-upgrade=no", tls + "key=" + key_path(name),
-      tls + "cert=" + certificate_path(name), tls + "ca-cert=" + server_trust_path(database),
-      // What follows is for ovsdb-server itself, which takes the last of each.
-      "--", kCiphers};
-  daemon.arguments = {"--private-key=" + key_path(name), "--certificate=" + certificate_path(name),
-                      std::string("--ca-cert=") + server_trust_path(database), kCiphers};
-  if (database == Database::northbound) return daemon;
-  daemon.watched = {unrestricted_remote(node)};
-  if (context.desired.central.rbac) {
-    daemon.options.push_back(unrestricted_remote(node));
-    daemon.arguments.insert(unrestricted_remote(node));
-  }
-  return daemon;
-}
-
 class DatabaseMember : public Resource {
  public:
   DatabaseMember(const Context& context, const NodeSpec& node, Database database, Membership members)
