@@ -11,6 +11,26 @@ namespace {
 
 constexpr std::string_view kOptionsVariable = "OVN_CTL_OPTS=";
 
+/// systemd.exec(5). ovn-ctl(8) gives the folders to root at each start, and signals what it has started.
+constexpr const char* kSandbox = R"(NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=read-only
+ProtectKernelTunables=yes
+ProtectControlGroups=yes
+PrivateTmp=yes
+ReadOnlyPaths=/run/systemd
+InaccessiblePaths=-/run/systemd/private -/run/dbus
+RuntimeDirectory=ovn
+RuntimeDirectoryPreserve=yes
+LogsDirectory=ovn
+ReadWritePaths=-/var/lib/ovn -/etc/ovn
+CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER CAP_IPC_LOCK CAP_KILL CAP_SYS_NICE
+RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
+RestrictNamespaces=yes
+)";
+constexpr const char* kOfNetwork =
+    "CapabilityBoundingSet=CAP_NET_ADMIN CAP_NET_RAW\nRestrictAddressFamilies=AF_PACKET\n";
+
 /// The options in an EnvironmentFile as kiln writes it.
 std::set<std::string> options_in(const std::string& content) {
   for (const std::string& line : split(content, '\n')) {
@@ -48,7 +68,7 @@ std::string Daemon::drop_in() const {
   // Read after the package's own file, so that kiln's options are the ones that count.
   std::string text = file_header(cluster, resource) + "[Service]\nEnvironmentFile=" + environment_path + '\n';
   if (!stop_command.empty()) text += "ExecStop=\nExecStop=" + stop_command + '\n';
-  return text;
+  return text + kSandbox + (of_network ? kOfNetwork : "");
 }
 
 std::vector<Probe> Daemon::probes(const HostName& host) const {

@@ -20,6 +20,7 @@ struct Daemon {
   std::string stop_command;          ///< ExecStop= in the place of the package's, or ""
   std::set<std::string> arguments;   ///< each must be an argument of the running process
   std::vector<std::string> watched;  ///< no other argument may begin so, such as "--n-threads="
+  bool of_network = false;           ///< it sets up queues, routes and sockets of the host's links
   bool drained = false;              ///< its node is in maintenance: stopped and masked, its files are kept
   std::string cluster;
   std::string resource;  ///< for the files' headers

@@ -24,3 +24,14 @@ load trust
   done
   assert_converged
 }
+
+@test "no daemon of OVN may write outside its folders, nor gain a privilege" {
+  for unit in ovn-ovsdb-server-nb ovn-ovsdb-server-sb ovn-northd ovn-controller; do
+    pid=$(on n1 systemctl show -p MainPID --value "$unit")
+    on n1 grep -q 'NoNewPrivs:.1' "/proc/$pid/status"
+    run ! on n1 nsenter -m -t "$pid" touch /etc/kiln/pki/ca.pem
+    shows "Read-only file system"
+    run ! on n1 nsenter -m -t "$pid" systemd-run --wait true
+    on n1 systemd-analyze security --threshold=60 "$unit"
+  done
+}

@@ -27,6 +27,7 @@ Daemon controller_daemon(const Context& context, const NodeSpec& node) {
   daemon.environment_path = controller_environment_path();
   daemon.cluster = context.desired.cluster.name;
   daemon.resource = chassis_id(node.name).text();
+  daemon.of_network = true;
   daemon.drained = node.drained();
   daemon.options = {"--ovn-controller-ssl-key=" + key_path(kControllerName),
                     "--ovn-controller-ssl-cert=" + certificate_path(kControllerName),
