@@ -342,11 +342,27 @@ struct Appctl {
   bool operator==(const Appctl&) const = default;
 };
 
-using Action = std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
-                            WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl,
-                            LeaveDatabase, RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase,
-                            HandOver, Reboot, AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase,
-                            CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority>;
+/// Of a file, folder or socket, unless it is gone or is a symbolic link by now.
+struct SetMode {
+  static constexpr const char* kType = "set-mode";
+  std::string path;
+  unsigned mode = 0;
+  std::string owner;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"path"}, it.path);
+    visit({"mode"}, it.mode);
+    visit({"owner"}, it.owner);
+  }
+  bool operator==(const SetMode&) const = default;
+};
+
+using Action =
+    std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
+                 WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
+                 RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
+                 AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
+                 DisarmGuard, RollBack, RenewAuthority, SetMode>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

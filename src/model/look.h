@@ -162,11 +162,17 @@ struct UnattendedLook {
   auto operator<=>(const UnattendedLook&) const = default;
 };
 
+/// Files of kiln's, databases and their sockets that are more open than they were made, as the text of
+/// shell/look_modes.sh.
+struct ModesLook {
+  auto operator<=>(const ModesLook&) const = default;
+};
+
 using Look =
     std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
                  RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
                  DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
-                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook>;
+                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook>;
 
 /// Where and how to look.
 struct Probe {

@@ -203,6 +203,16 @@ std::vector<Kind> kinds_by_hand() {
        .marks_in_databases = [] { return std::vector<RowsLook>{chassis_look(), chassis_private_look()}; },
        .telling = {"external_ids:ovn-encap-ip"},
        .majority = Majority::southbound},
+      {.name = "modes",
+       .ids = "modes/NODE",
+       .what = "That no other user of a node changes kiln's files, or reads a database; it is there while "
+               "one could.",
+       .from = "`[nodes.NAME]`",
+       .holds = "Owner and mode of what is in `/etc/kiln` and `/var/lib/kiln`, of the databases, their "
+                "sockets, and what was put aside of them.",
+       .make = make_modes,
+       .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, ModesLook{}}}; },
+       .no_loss = any},
       {.name = "logging",
        .ids = "logging/NODE/DAEMON",
        .what =

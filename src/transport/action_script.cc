@@ -116,6 +116,10 @@ struct Body {
   }
   std::string operator()(const DisarmGuard&) const { return std::string(shell::guard) + "disarm_guard"; }
   std::string operator()(const RollBack&) const { return std::string(shell::guard) + "roll_back"; }
+  std::string operator()(const SetMode& act) const {
+    return std::string(shell::write_file) + "set_mode" +
+           quote_words({act.path, fmt::format("{:o}", act.mode), act.owner});
+  }
   std::string operator()(const RemoveKept&) const {
     const std::string_view file = file_path(Database::northbound);
     return database_files("remove_kept" + quote_words({file.substr(0, file.rfind('/'))}));

@@ -240,6 +240,8 @@ void add_look(Builder& builder, const Look& look) {
                       "look_at_upgrade",
                       quote_words({upgrade->newest ? "newest" : ""}) + quote_words(upgrade->packages)},
                      read_text);
+  if (std::holds_alternative<ModesLook>(look))
+    builder.add_look(look, {{shell::look_modes}, "look_at_modes", ""}, read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

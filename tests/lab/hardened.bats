@@ -35,3 +35,14 @@ load trust
     on n1 systemd-analyze security --threshold=60 "$unit"
   done
 }
+
+@test "files, databases and sockets that were opened to other users are closed again" {
+  on n2 sh -ec 'chmod 666 /etc/kiln/pki/ca.pem; chown kiln /etc/kiln/pki; mkdir -m 755 /var/lib/ovn/kiln-left-1
+    chmod o+rw /var/lib/ovn/ovnnb_db.db /run/ovn/ovnsb_db.sock /run/openvswitch/db.sock /etc/openvswitch/conf.db'
+  run -0 changes
+  [ "${#lines[@]}" = 7 ]
+  shows "modes/n2 /etc/kiln/pki 0755 kiln 0755 root"
+  run -0 apply
+  [ "$(on n2 stat -c %a /etc/kiln/pki/ca.pem /var/lib/ovn/{kiln-left-1,ovnnb_db.db} | xargs)" = "644 700 640" ]
+  assert_converged
+}

@@ -145,6 +145,9 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     Result<Outcome> operator()(const ArmGuard&) const { return write(host, kGuardPath, "armed\n", 0644); }
     Result<Outcome> operator()(const DisarmGuard&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const RollBack&) const { return (*this)(RemoveFile{kGuardPath}); }
+    Result<Outcome> operator()(const SetMode& act) const {
+      return fail(ErrorCode::failed, "the fake knows no " + describe(act));
+    }
     Result<Outcome> operator()(const RemoveKept&) const {
       const auto removed = std::erase_if(
           host.files, [](const auto& file) { return file.first.starts_with("/var/lib/ovn/kiln-"); });

@@ -169,6 +169,7 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     }
     Fact operator()(const ServedCertificateLook& of) const { return cluster.network_.served_certificate(of); }
     Fact operator()(const PackagesLockLook&) const { return Absent{}; }
+    Fact operator()(const ModesLook&) const { return TextSeen{}; }
     Fact operator()(const FirewallLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const UnattendedLook&) const { return Absent{}; }
     Fact operator()(const ReleaseLook&) const { return see_release(host); }

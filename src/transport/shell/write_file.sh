@@ -22,3 +22,13 @@ write_file() {
   sync "$n"
   mv -fT -- "$n" "$f"
 }
+
+# set_mode PATH MODE OWNER   its folders have been closed before, so that nobody swaps a link in meanwhile
+set_mode() {
+  if [ ! -e "$1" ] || [ -L "$1" ] || [ "$(stat -c '%a %U' -- "$1")" = "$2 $3" ]; then exit 10; fi
+  case $1 in
+    /etc/kiln/* | /var/lib/kiln/*) [ "$(realpath -- "$1")" = "$(realpath "${1%%/kiln/*}/kiln")/${1#*/kiln/}" ] || exit 10 ;;
+  esac
+  chown -h -- "$3" "$1"
+  chmod -- "00$2" "$1"
+}
