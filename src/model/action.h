@@ -313,7 +313,8 @@ struct RollBack {
 };
 /// A line with the guard's state, while there is one.
 inline constexpr const char* kGuardPath = "/var/lib/kiln/guard/state";
-/// What kiln has put aside on a node: the folders kiln-left-* and kiln-recover-* beside the databases.
+/// What kiln has put aside on a node: the folders kiln-left-* and kiln-recover-* beside the databases. And
+/// what daemons have left that run no more: logs, and conf.db unless it has a bridge.
 struct RemoveKept {
   static constexpr const char* kType = "remove-kept";
   static void fields(auto& /*visit*/, auto& /*it*/) {}

@@ -10,7 +10,7 @@ namespace kiln::planner {
 namespace {
 
 Step wipe(const HostName& node, const std::vector<std::string>& earlier) {
-  Step step = draft_step("purge/" + node + ":wipe", node, "wipe what was put aside of the databases",
+  Step step = draft_step("purge/" + node + ":wipe", node, "wipe what is left of the databases, and the logs",
                          "--purge, and all of kiln's leaves the node");
   step.actions = {RemoveKept{}};
   step.irreversible = true;

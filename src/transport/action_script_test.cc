@@ -588,7 +588,11 @@ TEST_F(ActionScript, requests_a_name_with_a_plus) {
 }
 
 TEST_F(ActionScript, removes_what_was_put_aside_and_no_database_that_is_in_use) {
-  const std::string script = replaced(action_script(RemoveKept{}), "/var/lib/ovn", path("ovn"));
+  std::string script = action_script(RemoveKept{});
+  // Nothing of the machine that the test runs on.
+  for (const char* folder : {"/var/log/", "/var/lib/openvswitch/", "/etc/openvswitch/"})
+    script = replaced(script, folder, path("nowhere/"));
+  script = replaced(script, "/var/lib/ovn", path("ovn"));
   for (const char* folder : {"kiln-left-20261122T021500Z", "kiln-recover-20261122T021600Z", "theirs"}) {
     fs::create_directories(path("ovn") + '/' + folder);
     std::ofstream(path("ovn") + '/' + folder + "/ovnnb_db.db") << "rows";

@@ -46,3 +46,17 @@ load trust
   [ "$(on n2 stat -c %a /etc/kiln/pki/ca.pem /var/lib/ovn/{kiln-left-1,ovnnb_db.db} | xargs)" = "644 700 640" ]
   assert_converged
 }
+
+@test "the disk of a node that was purged tells nothing of the deployment" {
+  traces() {
+    on n3 grep -rlsF --exclude-dir=journal --exclude=hosts -e "$(address n1):" -e "$(address n1 | sed 's/11$/139/')" -e lab:bridge -e 'for lab:' -e ls1-vm1 \
+      -e "$(sed -n 2p pki/ca.pem)" /etc /var /usr/local /root /home /tmp || true
+  }
+  [[ $(traces) == *conf.db* ]]
+  key n3 'state = "absent"'
+  sed -i '/^\[central\]/a count = 2' "$file"
+  run -0 apply --purge
+  run traces
+  [ "$output" = "" ]
+  assert_converged
+}

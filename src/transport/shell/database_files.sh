@@ -91,13 +91,24 @@ cluster_from() {
   sync "$(dirname "$f")"
 }
 
-# remove_kept FOLDER   what was put aside there
+# remove_kept FOLDER   what was put aside there, and what daemons have left that run no more. Open vSwitch
+# keeps its own while it runs, or has a bridge.
 remove_kept() {
   found=
-  for kept in "$1"/kiln-left-* "$1"/kiln-recover-*; do
+  set -- "$1"/kiln-left-* "$1"/kiln-recover-*
+  [ -n "$(find /var/lib/ovn /run/ovn -maxdepth 1 -name '*.db' -o -name '*.pid' 2>/dev/null)" ] || set -- "$@" /var/log/ovn/*
+  if ! server_runs /run/openvswitch/db.sock /run/openvswitch/ovsdb-server.pid && has_no_bridge /etc/openvswitch/conf.db; then
+    set -- "$@" /var/log/openvswitch/* /etc/openvswitch/system-id.conf /var/lib/openvswitch/conf.db /etc/openvswitch/conf.db
+  fi
+  for kept; do
     [ -e "$kept" ] || continue
     found=1
     rm -rf -- "$kept"
   done
   [ -n "$found" ] || exit 10
+}
+
+# has_no_bridge FILE
+has_no_bridge() {
+  [ "$(ovsdb-tool query "$1" '["Open_vSwitch",{"op":"select","table":"Bridge","where":[]}]' 2>/dev/null)" = '[{"rows":[]}]' ]
 }
