@@ -1,12 +1,48 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "base/text.h"
 #include "config/check.h"
+#include "model/certified.h"
 
 // The authority: can its key be encrypted, and does it outlive what it signs?
 
 namespace kiln::config {
 
+namespace {
+
+void check_client(const ClientSpec& client, const Desired& desired, Diags& diags) {
+  constexpr std::size_t kLongestName = 57;  // with "client-" before it: RFC 5280, A.1
+  if (client.name.size() > kLongestName)
+    diags.error("bad-name", client.places.self, "the name of a client has at most 57 characters").help =
+        "shorten it";
+  if (desired.nodes.contains(client.common_name))
+    diags
+        .error("bad-value", client.places.at("common-name"),
+               '`' + client.common_name + "` is a node: the southbound would take the client for its chassis")
+        .help = "leave `common-name` out";
+}
+
+void check_own_certificate(const std::string& daemon, const OwnCertificateSpec& own, Diags& diags) {
+  if (const std::vector<std::string> known = daemons_with_certificate();
+      std::ranges::find(known, daemon) == known.end())
+    diags.error("unknown-key", own.places.self, "no daemon `" + daemon + "` has a certificate").help =
+        "write one of " + join(known, ", ");
+  for (const auto& [key, path] : {std::pair("key", own.key), std::pair("certificate", own.certificate)})
+    if (!path.empty() && (!path.starts_with('/') || path.starts_with("/etc/kiln/") || path.contains("/tmp/")))
+      diags
+          .error("bad-value", own.places.at(key),
+                 '`' + path + "` is no absolute path outside /etc/kiln and /tmp")
+          .help = "name where it stays on the node, such as /etc/ssl/ovn.pem";
+}
+
+}  // namespace
+
 void check_trust(const Desired& desired, Diags& diags) {
+  for (const auto& [name, client] : desired.clients) check_client(client, desired, diags);
+  for (const auto& [name, node] : desired.nodes)
+    for (const auto& [daemon, own] : node.certs) check_own_certificate(daemon, own, diags);
   const CaSpec& ca = desired.ca;
   const Span& place = ca.places.self.known() ? ca.places.self : desired.cluster.places.self;
   if (ca.is_kilns() && !ca.places.has("passphrase")) {

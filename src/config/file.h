@@ -70,6 +70,12 @@ void describe(Visitor& visit, Desired& desired) {
        .format = Format::label,
        .example = "n1"},
       desired.nodes, node);
+  visit.map({.name = "clients",
+             .doc = "Programs that use the databases with a certificate of their own, by name: a cloud "
+                    "management system, a monitor.",
+             .format = Format::label,
+             .example = "neutron"},
+            desired.clients, ClientSpec{});
   for (const RowSpec& fresh : rows)
     visit.map(fresh.kind->block, desired.rows[fresh.kind->name].change(), fresh);
   visit.map(

@@ -67,6 +67,9 @@ std::string describe(const Action& action) {
     std::string operator()(const RollBack&) const { return "have the guard take the step back"; }
     std::string operator()(const RenewAuthority&) const { return "renew the certificate of the authority"; }
     std::string operator()(const SetMode& act) const { return "set owner and mode of " + act.path; }
+    std::string operator()(const LinkCertificate& act) const {
+      return "link " + act.directory + " to " + act.certificate;
+    }
     std::string operator()(const RemoveKept&) const { return "remove what was put aside of the databases"; }
     std::string operator()(const JoinDatabase& act) const {
       return "join " + std::string(schema_name(act.database)) + " as " + act.local_address;

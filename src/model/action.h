@@ -358,12 +358,28 @@ struct SetMode {
   bool operator==(const SetMode&) const = default;
 };
 
+/// As IssueCertificate, but key.pem and cert.pem are symbolic links to somebody's files on the host, which
+/// have to belong together. `from` beside them has both paths, a line each.
+struct LinkCertificate {
+  static constexpr const char* kType = "link-certificate";
+  std::string directory;
+  std::string key;
+  std::string certificate;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"directory"}, it.directory);
+    visit({"key"}, it.key);
+    visit({"certificate"}, it.certificate);
+  }
+  bool operator==(const LinkCertificate&) const = default;
+};
+
 using Action =
     std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
                  WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
                  RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
                  AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
-                 DisarmGuard, RollBack, RenewAuthority, SetMode>;
+                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

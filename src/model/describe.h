@@ -432,6 +432,12 @@ void describe(Visitor& visit, NodeSpec& node) {
              .format = Format::bridge_name,
              .example = "br-phys"},
             node.bridges, BridgeSpec{});
+  visit.map({.name = "certs",
+             .doc = "Keys and certificates that are on the node already, by daemon as `kiln certs` names "
+                    "them: kiln checks them, and never renews them.",
+             .format = Format::label,
+             .example = "ovn-controller"},
+            node.certs, OwnCertificateSpec{});
   visit.table({.name = "logging",
                .doc = "What its daemons log, over [logging]: a level here wins over the same one there.",
                .example = "ovn-controller = { levels = [\"pinctrl:file:dbg\"] }",

@@ -110,4 +110,44 @@ void describe(Visitor& visit, TlsSpec& tls) {
         tls.ciphers);
 }
 
+template <typename Visitor>
+void describe(Visitor& visit, ClientSpec& client) {
+  visit({.name = "node",
+         .doc = "Where its key is made, in /etc/kiln/pki/client-NAME; a node that runs nothing else has "
+                "`services = []`.",
+         .format = Format::label,
+         .reference = "nodes",
+         .example = "\"n1\"",
+         .required = true},
+        client.node);
+  visit({.name = "user", .doc = "Who owns its key there.", .format = Format::user, .example = "\"neutron\""},
+        client.user);
+  visit({.name = "common-name",
+         .doc = "Of its certificate; without it, NAME.client.",
+         .format = Format::network_name,
+         .example = "\"neutron.example.net\""},
+        client.common_name);
+  visit({.name = "lifetime-days",
+         .doc = "How long its certificate is valid; without it, `leaf-lifetime-days` of [ca].",
+         .minimum = 1,
+         .maximum = 3650,
+         .unit = "days",
+         .example = "90"},
+        client.lifetime_days);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, OwnCertificateSpec& own) {
+  visit({.name = "key",
+         .doc = "Absolute path of the private key on the node (PEM).",
+         .example = "\"/etc/ssl/private/ovn.key\"",
+         .required = true},
+        own.key);
+  visit({.name = "certificate",
+         .doc = "Absolute path of its certificate there.",
+         .example = "\"/etc/ssl/ovn.pem\"",
+         .required = true},
+        own.certificate);
+}
+
 }  // namespace kiln

@@ -168,11 +168,17 @@ struct ModesLook {
   auto operator<=>(const ModesLook&) const = default;
 };
 
+/// Names of what is in a folder, a line each, as a text; none where there is no such folder.
+struct FolderLook {
+  std::string path;
+  auto operator<=>(const FolderLook&) const = default;
+};
+
 using Look =
     std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
                  RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
                  DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
-                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook>;
+                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook>;
 
 /// Where and how to look.
 struct Probe {

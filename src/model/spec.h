@@ -159,6 +159,23 @@ struct CaSpec {
   bool is_external() const { return mode == "external"; }
 };
 
+/// Somebody who uses the databases from a node, and is no daemon of OVN.
+struct ClientSpec {
+  std::string name;
+  std::string node;
+  std::string user = "root";
+  std::string common_name;           ///< "" = "<name>.client"
+  std::optional<int> lifetime_days;  ///< unset: that of all leaves
+  Places places;
+};
+
+/// A daemon's key and certificate that somebody else keeps on its node.
+struct OwnCertificateSpec {
+  std::string key;  ///< path there
+  std::string certificate;
+  Places places;
+};
+
 struct EncapSpec {
   std::string ip;                            ///< "" = the first of `ips`, else the node's address
   std::vector<std::string> ips;              ///< several tunnel endpoints; else only `ip`
@@ -189,8 +206,9 @@ struct NodeSpec {
       datapath;  ///< of the integration bridge: "system", "netdev", or "" (netdev if any bridge here is)
   std::optional<std::string> client;  ///< user who may use ovn-nbctl here; unset: root on centrals
   std::map<std::string, BridgeSpec> bridges;
-  LoggingSpec logging;  ///< comes over [logging]
-  SshSpec ssh;          ///< [ssh] with the node's own over it
+  std::map<std::string, OwnCertificateSpec> certs;  ///< by daemon
+  LoggingSpec logging;                              ///< comes over [logging]
+  SshSpec ssh;                                      ///< [ssh] with the node's own over it
   /// The file does not have it: the roster in the northbound says where it is, and it leaves.
   bool former = false;
   bool out_of_reach = false;  ///< former, and nobody here knows its address: it is not contacted
@@ -256,6 +274,7 @@ struct Desired {
   AuditSpec audit;
   LoggingSpec logging;
   CaSpec ca;
+  std::map<std::string, ClientSpec> clients;
   std::map<std::string, NodeSpec> nodes;        ///< but those that are dead
   std::map<std::string, NodeSpec> dead;         ///< powered off for good; the others let them go
   std::map<std::string, NodeSpec> waiting;      ///< on machines that former nodes have to leave first

@@ -84,7 +84,7 @@ std::vector<Kind> kinds_by_hand() {
        .ids = "certificate/NODE/DAEMON",
        .what = "One leaf for each daemon, ECDSA P-384, its key made on the node; renewed when a third of its "
                "life is left.",
-       .from = "`[ca] leaf-lifetime-days`",
+       .from = "`[ca] leaf-lifetime-days`, `[clients.NAME]`, `[nodes.NAME.certs]`",
        .holds = "`/etc/kiln/pki/DAEMON/key.pem` and `cert.pem`, switched together.",
        .make = make_certificates,
        .marks_on = marks_of_certificates,

@@ -1,7 +1,8 @@
 #pragma once
 
 #include <string>
-#include <vector>
+
+#include "model/certified.h"
 
 /// Where kiln's own files are on a host. Conffiles of packages are never touched: options live in kiln's
 /// EnvironmentFiles, which drop-ins bring in (systemd.exec(5)).
@@ -53,15 +54,5 @@ inline std::string drop_in_path(const std::string& unit) {
 inline std::string condition_path(const std::string& unit) {
   return unit_path(unit) + ".d/40-kiln-condition.conf";
 }
-
-/// The daemons that have a certificate; also the names of their folders and the subjects' OU.
-inline constexpr const char* kNorthboundName = "ovn-northbound";
-inline constexpr const char* kSouthboundName = "ovn-southbound";
-inline constexpr const char* kNorthdName = "ovn-northd";
-inline constexpr const char* kControllerName = "ovn-controller";
-inline constexpr const char* kClientName = "ovn-client";
-
-/// Every daemon of kiln's that has a certificate.
-std::vector<std::string> daemons_with_certificate();
 
 }  // namespace kiln::resources

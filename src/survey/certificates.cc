@@ -19,8 +19,8 @@ std::vector<Probe> served_probes(const Desired& desired) {
 
 /// The database whose server has this certificate.
 std::optional<Database> server_of(const std::string& daemon) {
-  if (daemon == resources::kNorthboundName) return Database::northbound;
-  if (daemon == resources::kSouthboundName) return Database::southbound;
+  if (daemon == kNorthboundName) return Database::northbound;
+  if (daemon == kSouthboundName) return Database::southbound;
   return std::nullopt;
 }
 

@@ -95,7 +95,7 @@ Ward::Ward() : desired(engine::centrals(3)), now(kNow) {
     for (const char* target :
          {"ovs-vswitchd", "ovsdb-server", "/run/ovn/ovnnb_db.ctl", "/run/ovn/ovnsb_db.ctl"})
       see(name, AppctlLook{target, "version"}, TextSeen{"some-server (Open vSwitch) 3.5.0"});
-    for (const std::string& daemon : resources::daemons_with_certificate())
+    for (const std::string& daemon : daemons_with_certificate())
       see(name, FileLook{resources::certificate_path(daemon)},
           FileSeen{.content = kLeaf, .owner = {}, .group = {}});
     for (const Database database : {Database::northbound, Database::southbound}) {

@@ -7,6 +7,7 @@
 #include "base/time_span.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
+#include "resources/host/certificate.h"
 #include "resources/paths.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"
@@ -110,8 +111,10 @@ void judge_certificates(const Patient& patient, Examination& found) {
   for (const NodeSpec* node : patient.desired().nodes_in_file_order()) {
     std::map<std::string, std::optional<pki::Certificate>> files;
     std::vector<std::string> daemons = certified_daemons(patient.placement(), node->name);
-    if (patient.facts().seen<FileSeen>(node->name, certificate_look(resources::kClientName)))
-      daemons.emplace_back(resources::kClientName);
+    if (patient.facts().seen<FileSeen>(node->name, certificate_look(kClientName)))
+      daemons.emplace_back(kClientName);
+    for (std::string& client : resources::clients_on(patient.desired(), node->name))
+      daemons.push_back(std::move(client));
     for (const std::string& daemon : daemons) {
       files[daemon] = read_file(patient, node->name, certificate_look(daemon), found);
       if (files[daemon])
@@ -119,10 +122,9 @@ void judge_certificates(const Patient& patient, Examination& found) {
     }
     if (!patient.placement().has(node->name, "central")) continue;
     for (const Database database : kClustered)
-      judge_served(
-          patient, *node, database,
-          files[database == Database::northbound ? resources::kNorthboundName : resources::kSouthboundName],
-          found, soonest);
+      judge_served(patient, *node, database,
+                   files[database == Database::northbound ? kNorthboundName : kSouthboundName], found,
+                   soonest);
   }
   found.passed = soonest.days ? fmt::format("the first expires in {} days", *soonest.days) : "there are none";
 }

@@ -120,7 +120,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
          {resources::controller_environment_path(), std::string(resources::kSwitchMarkPath),
           std::string(resources::kNbctlPath), std::string(resources::kRulesPath)})
       add(FileLook{path});
-    add(FileLook{resources::key_path(resources::kClientName), false});
+    add(FileLook{resources::key_path(kClientName), false});
     for (const RowsLook& rows : {resources::open_vswitch_look(), resources::bridges_look(),
                                  resources::ports_look(), resources::interfaces_look()})
       add(rows);

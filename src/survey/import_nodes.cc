@@ -186,8 +186,7 @@ class Host {
   }
 
   void read_client() {
-    const auto* key =
-        facts_.seen<FileSeen>(host_, FileLook{resources::key_path(resources::kClientName), false});
+    const auto* key = facts_.seen<FileSeen>(host_, FileLook{resources::key_path(kClientName), false});
     if (key && (key->owner != "root" || !node_.has("central"))) node_.client = key->owner;
   }
 

@@ -2,6 +2,7 @@
 
 #include "pki/certificate.h"
 #include "resources/host/authority.h"
+#include "resources/host/certificate.h"
 #include "resources/paths.h"
 #include "survey/status_parts.h"
 
@@ -62,9 +63,8 @@ FileLook certificate_look(const std::string& daemon) {
 
 std::vector<std::string> certified_daemons(const resources::Placement& placement, const HostName& node) {
   std::vector<std::string> daemons;
-  if (placement.has(node, "central"))
-    daemons = {resources::kNorthboundName, resources::kSouthboundName, resources::kNorthdName};
-  if (placement.has(node, "chassis")) daemons.emplace_back(resources::kControllerName);
+  if (placement.has(node, "central")) daemons = {kNorthboundName, kSouthboundName, kNorthdName};
+  if (placement.has(node, "chassis")) daemons.emplace_back(kControllerName);
   return daemons;
 }
 
@@ -75,8 +75,7 @@ ServedCertificateLook served_look(const NodeSpec& node, Database database) {
 std::vector<Probe> certificate_probes(const Desired& desired) {
   std::vector<Probe> probes{{kController, resources::authority_look(desired.ca)}};
   for (const auto& [name, node] : desired.nodes)
-    for (const char* daemon : {resources::kNorthboundName, resources::kSouthboundName, resources::kNorthdName,
-                               resources::kControllerName, resources::kClientName})
+    for (const std::string& daemon : resources::certified_on(desired, name))
       probes.push_back({name, certificate_look(daemon)});
   return probes;
 }
@@ -88,8 +87,9 @@ std::vector<CertificateStatus> certificates_of(const resources::Context& context
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     std::vector<std::string> daemons = certified_daemons(context.placement, node->name);
     // Where a client has been set up its certificate is one more to watch.
-    if (facts.seen<FileSeen>(node->name, certificate_look(resources::kClientName)))
-      daemons.emplace_back(resources::kClientName);
+    if (facts.seen<FileSeen>(node->name, certificate_look(kClientName))) daemons.emplace_back(kClientName);
+    for (std::string& client : resources::clients_on(context.desired, node->name))
+      daemons.push_back(std::move(client));
     for (const std::string& daemon : daemons)
       certificates.push_back(read(node->name, daemon, certificate_look(daemon), facts, now));
   }

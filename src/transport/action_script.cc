@@ -120,6 +120,10 @@ struct Body {
     return std::string(shell::write_file) + "set_mode" +
            quote_words({act.path, fmt::format("{:o}", act.mode), act.owner});
   }
+  std::string operator()(const LinkCertificate& act) const {
+    return std::string(shell::certificates) + "link_certificate" +
+           quote_words({act.directory, act.key, act.certificate});
+  }
   std::string operator()(const RemoveKept&) const {
     const std::string_view file = file_path(Database::northbound);
     return database_files("remove_kept" + quote_words({file.substr(0, file.rfind('/'))}));

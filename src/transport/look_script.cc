@@ -242,6 +242,8 @@ void add_look(Builder& builder, const Look& look) {
                      read_text);
   if (std::holds_alternative<ModesLook>(look))
     builder.add_look(look, {{shell::look_modes}, "look_at_modes", ""}, read_text);
+  if (const auto* at = std::get_if<FolderLook>(&look))
+    builder.add_look(look, {{shell::look_files}, "look_at_folder", quote_words({at->path})}, read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

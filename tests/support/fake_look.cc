@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/text.h"
 #include "support/fake_authority.h"
 #include "support/fake_cluster.h"
 #include "support/fake_daemon.h"
@@ -170,6 +171,13 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     Fact operator()(const ServedCertificateLook& of) const { return cluster.network_.served_certificate(of); }
     Fact operator()(const PackagesLockLook&) const { return Absent{}; }
     Fact operator()(const ModesLook&) const { return TextSeen{}; }
+    Fact operator()(const FolderLook& of) const {
+      std::set<std::string> names;
+      for (const auto& [path, file] : host.files)
+        if (path.starts_with(of.path + '/'))
+          names.insert(split(path.substr(of.path.size() + 1), '/').front());
+      return TextSeen{join({names.begin(), names.end()}, "\n")};
+    }
     Fact operator()(const FirewallLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const UnattendedLook&) const { return Absent{}; }
     Fact operator()(const ReleaseLook&) const { return see_release(host); }

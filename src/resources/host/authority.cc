@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "pki/chain.h"
 #include "resources/context.h"
+#include "resources/host/certificate.h"
 #include "resources/nb/deployment.h"
 #include "resources/paths.h"
 
@@ -34,8 +35,9 @@ bool knows(const Certificates& trusted, const pki::Certificate& certificate) {
   return std::ranges::find(trusted, certificate.public_key, &pki::Certificate::public_key) != trusted.end();
 }
 
-bool has_leaf_of(const pki::Certificate& authority, const HostName& host, const Facts& facts) {
-  return std::ranges::any_of(daemons_with_certificate(), [&](const std::string& daemon) {
+bool has_leaf_of(const pki::Certificate& authority, const HostName& host, const Desired& desired,
+                 const Facts& facts) {
+  return std::ranges::any_of(certified_on(desired, host), [&](const std::string& daemon) {
     const auto* file = facts.seen<FileSeen>(host, FileLook{certificate_path(daemon)});
     const auto leaf = file ? pki::read_certificate(file->content) : fail(ErrorCode::not_found, "no file");
     return leaf && pki::verify_issued_by(*leaf, authority, std::max(leaf->not_before, authority.not_before));
@@ -105,8 +107,9 @@ class Besides {
       for (const pki::Certificate& certificate : more) {
         const auto [of, first] = used_.emplace(certificate.fingerprint, silent);
         if (first && !silent)
-          of->second = std::ranges::any_of(
-              desired.nodes, [&](const auto& other) { return has_leaf_of(certificate, other.first, facts); });
+          of->second = std::ranges::any_of(desired.nodes, [&](const auto& other) {
+            return has_leaf_of(certificate, other.first, desired, facts);
+          });
       }
       of_.emplace_back(node->name, std::move(more));
     }
@@ -176,7 +179,8 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
     const bool known = issuing && knows(trusted, *issuing);
     if (issuing && !known) standing.unknown_to_some = true;
     // One that trusts both, the other first, is being moved to the other.
-    if (issuing && (stands_for(trusted, *issuing) || (!known && has_leaf_of(*issuing, node->name, facts)))) {
+    if (issuing &&
+        (stands_for(trusted, *issuing) || (!known && has_leaf_of(*issuing, node->name, desired, facts)))) {
       ++standing.ours;
     } else {
       standing.others[file->content].push_back(node->name);
@@ -246,8 +250,8 @@ std::vector<Probe> probes_of_trust(const Desired& desired) {
   std::vector<Probe> probes{{kController, authority_key_look(desired.ca)}};
   for (const auto& [name, node] : desired.nodes) {
     probes.push_back({name, FileLook{kTrustPath}});
-    for (const std::string& daemon : daemons_with_certificate())
-      probes.push_back({name, FileLook{certificate_path(daemon)}});
+    for (const std::string& daemon : certified_on(desired, name))
+      probes.insert(probes.end(), {{name, FileLook{certificate_path(daemon)}}, {name, origin_look(daemon)}});
   }
   return probes;
 }

@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/text.h"
 #include "base/time_span.h"
 #include "pki/anchor.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
+#include "resources/host/certificate.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
@@ -17,6 +19,17 @@
 
 namespace kiln::resources {
 namespace {
+
+FolderLook certificates_look() {
+  return {std::string(kHostDirectory) + "/pki"};
+}
+
+/// Null of a daemon.
+const ClientSpec* find_client(const Desired& desired, const std::string& holder) {
+  return holder.starts_with(kClientPrefix)
+             ? &desired.clients.at(holder.substr(std::string_view(kClientPrefix).size()))
+             : nullptr;
+}
 
 /// OVS checks the chain and not the name, so the extended key usage is all that keeps a chassis from posing
 /// as a database; database servers are clients of each other too (RAFT).
@@ -34,6 +47,10 @@ pki::CertificateShape shape_of(const Context& context, const NodeSpec& node, con
   if (daemon == kNorthboundName || daemon == kSouthboundName)
     shape.usages = {pki::Usage::server, pki::Usage::client};
   shape.lifetime_days = context.desired.ca.leaf_lifetime_days;
+  if (const ClientSpec* client = find_client(context.desired, daemon)) {
+    shape.common_name = client->common_name.empty() ? client->name + ".client" : client->common_name;
+    shape.lifetime_days = client->lifetime_days.value_or(shape.lifetime_days);
+  }
   return shape;
 }
 
@@ -98,7 +115,8 @@ class CertificateResource : public Resource {
     if (!seen_host) return Unknown{host() + " has not told its time"};
     const TimePoint now{Duration{seen_host->time_ms}};
     state[kRenewal] = renewal(*certificate, now);
-    state["issuer"] = issuer(*certificate, now);
+    state["issuer"] =
+        facts.seen(host(), origin_look(daemon_)) ? "whoever keeps its files" : issuer(*certificate, now);
     return state;
   }
 
@@ -164,6 +182,7 @@ class UnwantedCertificate : public Resource {
             {client_id(host()), reason}};
   }
   Observation observe(const Facts& facts) const override {
+    if (daemon_.starts_with(kClientPrefix)) return State{{"certificate", daemon_}};  // found by its folder
     const FileLook look{certificate_path(daemon_)};
     if (auto why = facts.unknown(host(), look)) return Unknown{*why};
     if (facts.absent(host(), look)) return Absent{};
@@ -187,17 +206,37 @@ std::map<std::string, std::string> daemons_of(const Context& context, const Node
   if (context.placement.has(node.name, "chassis")) owners[kControllerName] = "root";
   if (context.placement.has(node.name, "central") || node.client)
     owners[kClientName] = node.client.value_or("root");
+  for (const std::string& client : clients_on(context.desired, node.name))
+    owners[client] = find_client(context.desired, client)->user;
   return owners;
 }
 
 }  // namespace
 
-std::vector<std::string> daemons_with_certificate() {
-  return {kNorthboundName, kSouthboundName, kNorthdName, kControllerName, kClientName};
+std::vector<std::string> clients_on(const Desired& desired, const HostName& node) {
+  std::vector<std::string> names;
+  for (const auto& [name, client] : desired.clients)
+    if (client.node == node && desired.nodes.at(node).stays()) names.push_back(kClientPrefix + name);
+  return names;
+}
+
+std::vector<std::string> certified_on(const Desired& desired, const HostName& node) {
+  std::vector<std::string> names = daemons_with_certificate();
+  for (std::string& client : clients_on(desired, node)) names.push_back(std::move(client));
+  return names;
+}
+
+std::vector<std::string> clients_seen_on(const Facts& facts, const HostName& node) {
+  const auto* seen = facts.seen<TextSeen>(node, certificates_look());
+  std::vector<std::string> names = split(seen ? seen->text : "", '\n');
+  std::erase_if(names, [](const std::string& name) {
+    return !name.starts_with(kClientPrefix) || name.find_first_of("./ ") != std::string::npos;
+  });
+  return names;
 }
 
 std::vector<Probe> marks_of_certificates(const HostName& node) {
-  std::vector<Probe> probes;
+  std::vector<Probe> probes{{node, certificates_look()}};
   for (const std::string& daemon : daemons_with_certificate())
     probes.push_back({node, FileLook{certificate_path(daemon)}});
   return probes;
@@ -207,7 +246,11 @@ void make_certificates(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     const std::map<std::string, std::string> owners = daemons_of(context, *node);
     for (const auto& [daemon, owner] : owners)
-      resources.push_back(std::make_unique<CertificateResource>(context, *node, daemon, owner));
+      resources.push_back(node->certs.contains(daemon)
+                              ? own_certificate(context, *node, daemon, shape_of(context, *node, daemon))
+                              : std::make_unique<CertificateResource>(context, *node, daemon, owner));
+    for (const std::string& client : clients_seen_on(context.facts, node->name))
+      if (!owners.contains(client)) resources.push_back(std::make_unique<UnwantedCertificate>(*node, client));
     for (const std::string& daemon : daemons_with_certificate()) {
       // With central-ips, databases of our own that are there are left as they are.
       const bool left_alone = !context.desired.cluster.central_ips.empty() && daemon != kControllerName &&

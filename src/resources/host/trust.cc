@@ -6,6 +6,7 @@
 #include "resources/barrier.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
+#include "resources/host/certificate.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
@@ -176,14 +177,16 @@ class Trust : public Resource {
 /// Of a node that is to leave, as the last thing there. One that does not answer is put off by this.
 class UnwantedTrust : public Resource {
  public:
-  explicit UnwantedTrust(const NodeSpec& node)
-      : Resource(trust_id(node.name), node.name, place_of_services(node)) {}
+  UnwantedTrust(const NodeSpec& node, const Facts& facts)
+      : Resource(trust_id(node.name), node.name, place_of_services(node)),
+        clients_(clients_seen_on(facts, node.name)) {}
   std::vector<Probe> probes() const override { return {{host(), FileLook{kTrustPath}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
     std::vector<Need> needs;
-    for (const std::string& daemon : daemons_with_certificate())
-      needs.push_back({certificate_id(host(), daemon), "it goes after the certificates"});
+    for (const auto& holders : {daemons_with_certificate(), clients_})
+      for (const std::string& daemon : holders)
+        needs.push_back({certificate_id(host(), daemon), "it goes after the certificates"});
     return needs;
   }
   Observation observe(const Facts& facts) const override {
@@ -196,6 +199,9 @@ class UnwantedTrust : public Resource {
     step.actions = {RemoveFile{kNorthboundTrustPath}, RemoveFile{kTrustPath}};
     return only(std::move(step));
   }
+
+ private:
+  std::vector<std::string> clients_;
 };
 
 }  // namespace
@@ -212,7 +218,7 @@ void make_trust(const Context& context, Resources& resources) {
     if (node->stays())
       all.push_back(resources.emplace_back(std::make_unique<Trust>(context, *node)).get());
     else if (!context.facts.absent(node->name, FileLook{kTrustPath}))
-      resources.push_back(std::make_unique<UnwantedTrust>(*node));
+      resources.push_back(std::make_unique<UnwantedTrust>(*node, context.facts));
   if (context.authority->is_new_to_some())
     resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority", std::move(all)));
 }

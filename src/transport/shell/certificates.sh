@@ -18,6 +18,26 @@ install_certificate() {
   umask 022
   printf %s "$3" >"$n/cert.pem"
   sync "$n/cert.pem" "$n/key.pem"
+  switch_certificate "$1"
+}
+
+# link_certificate DIRECTORY KEY CERTIFICATE
+link_certificate() {
+  public=$(openssl x509 -noout -pubkey -in "$3")
+  [ "$(openssl pkey -pubout -passin pass: -in "$2")" = "$public" ] || { echo "$2 is not the key of $3" >&2; exit 1; }
+  [ "$(readlink "$1/key.pem" "$1/cert.pem"; cat "$1/from" 2>/dev/null)" != "$(printf '%s\n' "$2" "$3" "$2" "$3")" ] || exit 10
+  umask 022
+  n=$(mktemp -d "$1.XXXXXXXX")
+  chmod 755 "$n"
+  ln -s -- "$2" "$n/key.pem"
+  ln -s -- "$3" "$n/cert.pem"
+  printf '%s\n' "$2" "$3" >"$n/from"
+  sync "$n" "$n/from"
+  switch_certificate "$1"
+}
+
+# switch_certificate DIRECTORY   to the folder $n
+switch_certificate() {
   # One rename changes both names at once: OVS re-reads only when key and certificate have changed.
   ln -sfn -- "${n##*/}" "$1.kiln-new"
   mv -fT -- "$1.kiln-new" "$1"

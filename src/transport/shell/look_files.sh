@@ -35,3 +35,8 @@ look_at_made_up_file() {
   [ -e "$1" ] || return 44
   head -c "$2" -- "$1"
 }
+
+# look_at_folder PATH
+look_at_folder() {
+  for file in "$1"/*; do [ ! -e "$file" ] || printf '%s\n' "${file##*/}"; done
+}

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace kiln {
+
+/// The daemons that have a certificate; also the names of their folders and the subjects' OU.
+inline constexpr const char* kNorthboundName = "ovn-northbound";
+inline constexpr const char* kSouthboundName = "ovn-southbound";
+inline constexpr const char* kNorthdName = "ovn-northd";
+inline constexpr const char* kControllerName = "ovn-controller";
+inline constexpr const char* kClientName = "ovn-client";
+
+/// Every daemon of kiln's that has a certificate.
+inline std::vector<std::string> daemons_with_certificate() {
+  return {kNorthboundName, kSouthboundName, kNorthdName, kControllerName, kClientName};
+}
+
+/// Before the name of one of [clients], in the same places.
+inline constexpr const char* kClientPrefix = "client-";
+
+}  // namespace kiln

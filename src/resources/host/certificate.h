@@ -1,0 +1,27 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "model/spec.h"
+#include "resources/resource.h"
+
+namespace kiln::resources {
+
+struct Context;
+
+/// As daemons_with_certificate() names daemons: those of [clients] on the node.
+std::vector<std::string> clients_on(const Desired& desired, const HostName& node);
+/// Who may have a certificate there by the file: both of them.
+std::vector<std::string> certified_on(const Desired& desired, const HostName& node);
+/// Clients that have one there, whatever the file says (marks_of_certificates).
+std::vector<std::string> clients_seen_on(const Facts& facts, const HostName& node);
+
+/// There only of one that is somebody else's (LinkCertificate).
+FileLook origin_look(const std::string& daemon);
+/// `shape`: that of kiln's own for this daemon.
+std::unique_ptr<const Resource> own_certificate(const Context& context, const NodeSpec& node,
+                                                const std::string& daemon, pki::CertificateShape shape);
+
+}  // namespace kiln::resources

@@ -1,0 +1,110 @@
+#include <algorithm>
+
+#include "base/text.h"
+#include "pki/anchor.h"
+#include "resources/context.h"
+#include "resources/host/certificate.h"
+#include "resources/ids.h"
+#include "resources/paths.h"
+#include "resources/steps.h"
+
+// Kind `certificate/<node>/<daemon>` where [nodes.NAME.certs] names files: checked, and never renewed.
+
+namespace kiln::resources {
+namespace {
+
+class OwnCertificate : public Resource {
+ public:
+  OwnCertificate(const Context& context, const NodeSpec& node, const std::string& daemon,
+                 pki::CertificateShape shape)
+      : Resource(certificate_id(node.name, daemon), node.name, node.certs.at(daemon).places.self),
+        daemon_(daemon),
+        own_(node.certs.at(daemon)),
+        shape_(std::move(shape)),
+        trusted_(pki::bundle(context.authority->pem, context.desired.ca.anchors)),
+        authority_look_(authority_look(context.desired.ca)) {
+    for (const HostName& central : context.placement.centrals)
+      needs_.push_back({trust_id(central), "its authority is trusted first", true});
+  }
+
+  std::vector<Probe> probes() const override {
+    return {{host(), FileLook{own_.certificate}},
+            {host(), FileLook{own_.key, false}},
+            {host(), FileLook{certificate_path(daemon_)}},
+            {host(), origin_look(daemon_)},
+            {host(), HostLook{}},
+            {kController, authority_look_}};
+  }
+  std::optional<State> wanted() const override {
+    return State{{"key", own_.key}, {"certificate", own_.certificate}};
+  }
+  std::vector<Need> needs() const override { return needs_; }
+
+  Observation observe(const Facts& facts) const override {
+    for (const Probe& probe : probes())
+      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (const Result<> fit = check(facts); !fit)
+      return Foreign{
+          own_.certificate + " on " + host() + ": " + fit.error().text() + "; it is yours to replace",
+          Reason::cannot_sign};
+    const auto* in_use = facts.seen<FileSeen>(host(), FileLook{certificate_path(daemon_)});
+    if (!in_use) return Absent{};
+    const auto* origin = facts.seen<FileSeen>(host(), origin_look(daemon_));
+    const std::vector<std::string> paths = split(origin ? origin->content : "", '\n');
+    if (paths.size() < 2 || *in_use != *facts.seen<FileSeen>(host(), FileLook{own_.certificate}))
+      return State{};
+    return State{{"key", paths[0]}, {"certificate", paths[1]}};
+  }
+
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    Step step = make_step(change, "link", "give " + daemon_ + " the certificate " + own_.certificate);
+    step.actions.push_back(LinkCertificate{certificate_directory(daemon_), own_.key, own_.certificate});
+    step.risk = Risk::control_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  /// That its peers will take it, for what it is.
+  Result<> check(const Facts& facts) const {
+    const auto* file = facts.seen<FileSeen>(host(), FileLook{own_.certificate});
+    const auto* there = facts.seen<HostSeen>(host(), HostLook{});
+    if (!file || !there) return fail(ErrorCode::not_found, "it is not there");
+    if (facts.absent(host(), FileLook{own_.key, false}))
+      return fail(ErrorCode::not_found, own_.key + " is not there");
+    KILN_TRY_ASSIGN(const pki::Certificate leaf, pki::read_certificate(file->content));
+    const TimePoint now{Duration{there->time_ms}};
+    KILN_TRY(pki::valid_at(leaf, now));
+    if (std::ranges::none_of(certificates_in(trusted_), [&](const auto& one) {
+          return pki::verify_issued_by(leaf, one, now).has_value();
+        }))
+      return fail(ErrorCode::denied,
+                  "it is of " + leaf.issuer_name + ", which is neither the authority nor in `trust` of [ca]");
+    if (!leaf.shape.usages.empty() && !std::ranges::includes(leaf.shape.usages, shape_.usages))
+      return fail(ErrorCode::denied, "its extended key usage is too narrow for " + daemon_);
+    if (daemon_ == kControllerName && leaf.shape.common_name != shape_.common_name)
+      return fail(ErrorCode::denied, "its common name is not that of the chassis, " + shape_.common_name);
+    if (daemon_ != kControllerName && std::ranges::binary_search(leaf.shape.dns_names, pki::kChassisName))
+      return fail(ErrorCode::denied, "it is that of a chassis");
+    return {};
+  }
+
+  std::string daemon_;
+  OwnCertificateSpec own_;
+  pki::CertificateShape shape_;
+  std::string trusted_;
+  FileLook authority_look_;
+  std::vector<Need> needs_{{trust_id(host()), "a daemon loads what it trusts together with its certificate"}};
+};
+
+}  // namespace
+
+FileLook origin_look(const std::string& daemon) {
+  return {certificate_directory(daemon) + "/from"};
+}
+
+std::unique_ptr<const Resource> own_certificate(const Context& context, const NodeSpec& node,
+                                                const std::string& daemon, pki::CertificateShape shape) {
+  return std::make_unique<OwnCertificate>(context, node, daemon, std::move(shape));
+}
+
+}  // namespace kiln::resources

@@ -1,0 +1,53 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+#
+# Certificates beside those that kiln issues to daemons, and who is waited for when the authority is replaced.
+
+# shellcheck source=common.bash
+load common
+
+setup_file() { four_nodes; }
+teardown_file() { lab_teardown; }
+setup() { the_file; }
+
+load trust
+
+as_cms() {
+  local leaf=/etc/kiln/pki/client-cms
+  on n4 runuser -u kiln -- ovsdb-client -t 10 -p $leaf/key.pem -c $leaf/cert.pem -C /etc/kiln/pki/ca.pem list-dbs "ssl:$(address n1):6641"
+}
+
+@test "a client has a certificate of its own, which follows the authority" {
+  printf '\n[clients.cms]\nnode = "n4"\nuser = "kiln"\nlifetime-days = 30\n' >> "$file"
+  run -0 apply
+  as_cms
+  run -0 kiln ca rotate "$file" -y
+  shows "client-cms n4 29 d"
+  only_new
+  as_cms
+  cp base.toml "$file"
+  run -0 apply
+  run ! on n4 sh -c 'ls -d /etc/kiln/pki/client-*'
+  assert_converged
+}
+
+own_leaf() { # NAME
+  on n4 openssl req -new -newkey rsa:2048 -nodes -keyout /etc/ssl/own.key -subj "/CN=$1" |
+    openssl x509 -req -CA pki/ca.pem -CAkey pki/ca.key -passin env:KILN_CA_PASSPHRASE -days 30 | on n4 tee /etc/ssl/own.pem
+}
+
+@test "a certificate that is on a node already is checked and used, and never renewed" {
+  key n4 'certs.ovn-controller = { key = "/etc/ssl/own.key", certificate = "/etc/ssl/own.pem" }'
+  own_leaf n2
+  run -4 apply
+  shows "its common name is not that of the chassis, n4"
+  own_leaf n4
+  run -0 apply
+  as_chassis n4 6642 ovn-sbctl show
+  run kiln certs reissue n4 "$file" -y
+  on n4 cmp /etc/ssl/own.pem /etc/kiln/pki/ovn-controller/cert.pem
+  assert_converged
+  cp base.toml "$file"
+  run -0 apply
+  run -1 on n4 cmp /etc/ssl/own.pem /etc/kiln/pki/ovn-controller/cert.pem
+  assert_converged
+}
