@@ -60,6 +60,7 @@ struct Arguments {
   bool purge = false;
   std::vector<std::string> empty_includes;   ///< patterns that are meant to match no file
   std::vector<std::string> convert_without;  ///< apply: nodes that an upgrade leaves behind
+  std::vector<std::string> without;          ///< ca: nodes that are not waited for
   bool new_authority = false;                ///< apply: what hosts trust is replaced
   bool new_database = false;                 ///< apply: one that is lost for good is made anew
   bool allow_older = false;                  ///< apply: a newer commit has been applied, and that is known

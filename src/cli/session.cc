@@ -62,7 +62,8 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
   std::vector<std::string> known;
   for (const auto& [name, node] : desired.nodes) known.push_back(name);
   for (const auto& [name, node] : desired.dead) known.push_back(name);
-  for (const auto* names : {&arguments.nodes, &arguments.excluded, &arguments.convert_without})
+  for (const auto* names :
+       {&arguments.nodes, &arguments.excluded, &arguments.convert_without, &arguments.without})
     for (const std::string& name : *names) {
       if (std::ranges::find(known, name) != known.end()) continue;
       const std::vector<std::string> near = near_names(name, known);
@@ -156,6 +157,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   loaded.desired->purge = arguments.purge;
   loaded.desired->new_authority = arguments.new_authority;
   loaded.desired->new_database = arguments.new_database;
+  loaded.desired->rotate_without.insert(arguments.without.begin(), arguments.without.end());
   loaded.desired->allow_older = arguments.allow_older;
   loaded.desired->convert_without.insert(arguments.convert_without.begin(), arguments.convert_without.end());
   for (const std::string& pattern : arguments.empty_includes)

@@ -88,7 +88,8 @@ bool leads_on(const Planned& planned) {
   const Plan& plan = planned.plan;
   return (plan.deferred() > 0 || plan.goes_on) && !plan.steps.empty() &&
          std::ranges::all_of(silent_nodes(planned.desired, planned.facts), [&](const auto& silent) {
-           return planned.desired.convert_without.contains(silent.first);
+           return planned.desired.convert_without.contains(silent.first) ||
+                  planned.desired.rotate_without.contains(silent.first);
          });
 }
 

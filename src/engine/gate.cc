@@ -88,7 +88,9 @@ struct ProbesOf {
     return {{host, connection_status_look()}, {host, UnitLook{kControllerUnit}}};
   }
   std::vector<Probe> operator()(const CertificateServed& wait) const {
-    return {{host, ServedCertificateLook{wait.address, wait.port}}};
+    std::vector<Probe> probes{{host, ServedCertificateLook{wait.address, wait.port}}};
+    if (!wait.file.empty()) probes.push_back({host, FileLook{wait.file}});
+    return probes;
   }
   std::vector<Probe> operator()(const PortUp&) const { return {{kCluster, ports_look()}}; }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
@@ -274,6 +276,12 @@ struct GateJudge {
     if (!seen) return not_seen(host, look, facts, "nobody listens there");
     const auto certificate = pki::read_certificate(seen->pem);
     if (!certificate) return not_yet(certificate.error().text());
+    if (!wait.file.empty()) {
+      const auto* file = facts.seen<FileSeen>(host, FileLook{wait.file});
+      if (!file) return not_seen(host, FileLook{wait.file}, facts, wait.file + " is not there");
+      if (pki::read_certificate(file->content) != *certificate)
+        return not_yet("serial " + certificate->serial + " is served, not the one in " + wait.file);
+    }
     const std::string& name = certificate->shape.common_name;
     return name == wait.common_name ? holds("served") : not_yet("a certificate of " + name + " is served");
   }

@@ -111,10 +111,12 @@ struct CertificateServed {  ///< the TLS server at address:port serves a certifi
   std::string address;
   int port = 0;
   std::string common_name;
+  std::string file = {};
   static void fields(auto& visit, auto& it) {
     visit({"address"}, it.address);
     visit({"port"}, it.port);
     visit({"common_name"}, it.common_name);
+    visit({"file", "it is the very one in this file of the host, or empty"}, it.file);
   }
   bool operator==(const CertificateServed&) const = default;
 };

@@ -295,6 +295,8 @@ struct Desired {
   bool new_authority = false;  ///< what hosts trust is replaced by what [ca] dir has; likewise
   /// Nodes that need not have reported before a database is converted, nor are upgraded; likewise.
   std::set<std::string> convert_without;
+  /// Nodes that a replacement of the authority does not wait for where they are silent; likewise.
+  std::set<std::string> rotate_without;
   /// Fingerprints of certificates that are renewed though they are not due; likewise.
   std::set<std::string> reissued;
   bool new_database = false;  ///< where a database is lost for good a new one is made; likewise

@@ -93,6 +93,11 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.emplace_back(
         "the authority is replaced: hosts trust the one before it, too, until no daemon has a certificate of "
         "it; the round after that, or another apply, ends that");
+    for (const HostName& node : desired.rotate_without)
+      if (resources::is_left_behind(desired, facts, node))
+        plan.warnings.push_back(node +
+                                " is not waited for: its daemons are refused from then on, and trust whoever "
+                                "has the old key, until an apply reaches it");
   }
   for (std::string& problem : problems) plan.warnings.push_back(std::move(problem));
   for (std::string& unread : resources::unread_marks(desired, context.placement, facts))

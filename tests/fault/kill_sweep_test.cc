@@ -331,6 +331,14 @@ TEST(KillPoint, EveryActionMayBeSentTwice) {
   EXPECT_THAT(wrong, IsEmpty());
 }
 
+TEST(KilledWhileTheAuthorityIsReplaced, InEveryPhaseLeadsToTheSameEnd) {
+  Story story{.name = "another authority", .first = deployment(4), .then = deployment(4), .rotates = true};
+  story.then->new_authority = true;
+  const KilledEverywhere killed = kill_everywhere(story);
+  EXPECT_GT(killed.kills, 80U);
+  EXPECT_THAT(killed.wrong, IsEmpty());
+}
+
 /// Again and again, at places that the seed chooses.
 class KilledManyTimes : public ::testing::TestWithParam<std::uint64_t> {};
 

@@ -16,6 +16,7 @@ Lab Story::begin() const {
   lab.desired = first;
   lab.apply();
   lab.desired = *then;
+  if (rotates) lab.cluster.replace_authority(1);
   return lab;
 }
 
@@ -24,7 +25,7 @@ std::vector<std::string> apply_in_rounds(Lab& lab) {
   for (int round = 0; round < 3; ++round) {
     const Plan plan = lab.plan().plan;
     for (const std::string& step : steps_with(lab.execute(plan), StepStatus::failed)) failed.push_back(step);
-    if (plan.deferred() == 0 || plan.steps.empty()) break;
+    if ((plan.deferred() == 0 && !plan.goes_on) || plan.steps.empty()) break;
   }
   return failed;
 }

@@ -18,6 +18,7 @@ struct Story {
   Desired first;
   std::optional<Desired> then;
   std::uint64_t seed = 1;
+  bool rotates = false;  ///< [ca] dir has another authority by then
 
   /// The lab before the run that is of interest.
   Lab begin() const;

@@ -51,3 +51,32 @@ own_leaf() { # NAME
   run -1 on n4 cmp /etc/ssl/own.pem /etc/kiln/pki/ovn-controller/cert.pem
   assert_converged
 }
+
+# The local ports of all connections to the databases and between their members.
+sessions() {
+  local node
+  for node in n1 n2 n3 n4; do on "$node" ss -Htn state established '( dport >= 6641 and dport <= 6644 )'; done | awk '{ print $3, $4 }' | sort
+}
+
+@test "no session of a client, a member or a chassis ends while the authority is replaced" {
+  ping_begins n1 vm1 172.16.255.22
+  before=$(sessions)
+  for port in 6641 6642 6643 6644; do [[ $before == *:$port* ]]; done
+  run -0 kiln ca rotate "$file" -y
+  ping_ends n1
+  [ -z "$(comm -23 <(echo "$before") <(sessions))" ]
+  assert_converged
+}
+
+@test "a central and a chassis that were away for all of it are mended by one apply" {
+  lab kill n3 n4
+  run -4 kiln ca rotate "$file" -y
+  eventually 60 on n1 ovn-nbctl --timeout=5 show
+  run -7 kiln ca rotate "$file" -y --without n3 --without n4
+  shows "n3 is not waited for"
+  on n1 cat /etc/kiln/pki/ca.pem | cmp - pki/ca.pem
+  lab start n3 n4
+  run -0 apply
+  only_new
+  assert_converged
+}

@@ -309,9 +309,9 @@ Fact FakeNetwork::served_certificate(const ServedCertificateLook& look) const {
     if (freeze_listeners || !host.powered || !host.has_address(look.address)) continue;
     for (const Database database : {Database::northbound, Database::southbound}) {
       const FakeRaft::Cluster* cluster = raft(database).cluster_of(name);
-      if (look.port != client_port(database) || !raft(database).connected(name) || !cluster ||
-          !listens(cluster->data, database))
-        continue;
+      const bool for_clients = look.port == client_port(database) && raft(database).connected(name) &&
+                               cluster && listens(cluster->data, database);
+      if (!for_clients && look.port != raft_port(database)) continue;
       const FakeUnit* unit = unit_of(host, std::string(server_unit(database)));
       if (unit && !unit->certificate.empty()) return CertificateSeen{unit->certificate};
     }

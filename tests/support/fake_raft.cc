@@ -26,8 +26,9 @@ bool tls_works(const FakeHost& server, const std::string& server_certificate, co
                const std::string& client_certificate) {
   const std::string of_server = issuer_of(server_certificate);
   const std::string of_client = issuer_of(client_certificate);
-  return !of_server.empty() && !of_client.empty() && client.content(resources::kTrustPath) == of_server &&
-         server.content(resources::kTrustPath) == of_client;
+  return !of_server.empty() && !of_client.empty() &&
+         client.content(resources::kTrustPath).contains(of_server) &&
+         server.content(resources::kTrustPath).contains(of_client);
 }
 
 Result<transport::Outcome> FakeRaft::create(FakeHost& host, const CreateDatabase& action, Random& random) {

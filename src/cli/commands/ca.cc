@@ -45,6 +45,19 @@ ExitCode show(const survey::Trust& trust, const Desired& desired, Screen& screen
   return well ? ExitCode::done : ExitCode::failed;
 }
 
+/// An apply, and what has become of each certificate.
+ExitCode bring_hosts(const Wanted& wanted, const char* command, const Arguments& arguments, World& world,
+                     Screen& screen) {
+  const ExitCode code = converge(wanted, command, arguments, world, screen);
+  if (arguments.json || (code != ExitCode::done && code != ExitCode::partly)) return code;
+  Session session(wanted.desired, world, arguments, screen);
+  const survey::Trust trust = survey::read_trust(wanted.desired, session.seams(), session.limits());
+  screen.progress().clear_for_result();
+  screen.result('\n' +
+                render::certificates_text(trust.certificates, trust, screen.out_style(), arguments.verbose));
+  return code;
+}
+
 /// From here an apply with --new-authority does all; what is killed before it has done so is gone on with by
 /// this command, too.
 ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arguments, World& world,
@@ -58,14 +71,16 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
                  "nothing was changed");
     return ExitCode::gate_closed;
   }
-  if (begins && !trust.silent.empty()) {
+  if (begins && std::ranges::any_of(trust.silent, [&](const auto& node) {
+        return !desired.rotate_without.contains(node.first);
+      })) {
     for (const std::string& silent : told_together(trust.silent)) screen.error(silent, "");
-    screen.error("who does not answer would be cut off: bring it back, or take it out of the file",
+    screen.error("who does not answer would be cut off: bring it back, or go on --without NODE",
                  "nothing was changed");
     return ExitCode::gate_closed;
   }
   wanted.desired.new_authority = true;
-  if (!begins) return converge(wanted, "ca rotate", arguments, world, screen);
+  if (!begins) return bring_hosts(wanted, "ca rotate", arguments, world, screen);
   // The plan shows what comes in its place. Who says no to that keeps it.
   engine::AuthorityStore store(desired.ca, world.files, world.random, world.clock);
   const auto retired = store.retire();
@@ -73,7 +88,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
     screen.error(retired.error().text(), "nothing was changed");
     return ExitCode::failed;
   }
-  const ExitCode code = converge(wanted, "ca rotate", arguments, world, screen);
+  const ExitCode code = bring_hosts(wanted, "ca rotate", arguments, world, screen);
   if (const Result<> back = store.put_back(*retired); !back) screen.error(back.error().text(), "");
   return code;
 }
@@ -104,7 +119,7 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   const Result<bool> changed =
       engine::AuthorityStore(ca, world.files, world.random, world.clock).set(Secret(std::move(pem)));
   wanted.desired.new_authority = true;
-  if (changed && arguments.auto_approve) return converge(wanted, "ca set", arguments, world, screen);
+  if (changed && arguments.auto_approve) return bring_hosts(wanted, "ca set", arguments, world, screen);
   // Nobody can be asked by what has brought the key.
   const ExitCode code = tell_of_folder(changed, ca, screen);
   if (changed == true) screen.talk("`kiln ca rotate` brings hosts to it that trust another one\n");
@@ -140,7 +155,13 @@ CommandSpec ca_command() {
               "your own from stdin, checks them and puts them there; with --auto-approve it applies, too.",
           .example = "kiln ca rotate",
           .takes_file = true,
-          .options = {kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
+          .options = {kAutoApprove,
+                      {"--without", "NODE", "do not wait for this one, which is cut off then; repeatable",
+                       nullptr, take_nodes<&Arguments::without>, true},
+                      kLockTimeout,
+                      kDiagnostics,
+                      kJson,
+                      kJsonInto},
           .verbs = "show|rotate|init|set",
           .run = run_ca};
 }

@@ -154,6 +154,9 @@ class Besides {
 struct Standing {
   std::size_t ours = 0;
   std::size_t theirs = 0;
+  bool leader_is_ours =
+      false;  ///< the northbound is led by a host that stands for it, and so its majority does
+
   std::map<std::string, std::vector<HostName>> others;  ///< by what they trust, as PEM
   HostName silent;                                      ///< the first that has not said, or ""
   bool differs = false;                                 ///< some host's file is not ca.pem's own text
@@ -167,9 +170,13 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
     const FileLook look{kTrustPath};
     const auto* file = facts.seen<FileSeen>(node->name, look);
-    if (standing.silent.empty() && facts.unknown(node->name, look)) standing.silent = node->name;
+    if (standing.silent.empty() && facts.unknown(node->name, look) &&
+        !is_left_behind(desired, facts, node->name))
+      standing.silent = node->name;
     if (file && own && file->content == pki::bundle(own->content, desired.ca.anchors)) {
       ++standing.ours;
+      const auto* raft = facts.seen<RaftSeen>(node->name, RaftLook{Database::northbound});
+      if (raft && raft->role == "leader") standing.leader_is_ours = true;
       continue;
     }
     const Certificates trusted = trusted_in(file);
@@ -256,6 +263,10 @@ std::vector<Probe> probes_of_trust(const Desired& desired) {
   return probes;
 }
 
+bool is_left_behind(const Desired& desired, const Facts& facts, const HostName& node) {
+  return desired.rotate_without.contains(node) && facts.unknown(node, FileLook{kTrustPath});
+}
+
 KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
   KnownAuthority known;
   const FileLook look = authority_look(desired.ca);
@@ -271,7 +282,8 @@ KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
   known.unknown_to_some = standing.unknown_to_some;
   if (standing.ours == 0) known.silent = standing.silent;
   const auto most = most_of(standing.others);
-  const bool lacking = most && standing.ours <= standing.theirs;
+  const bool lacking =
+      most && standing.ours + (standing.leader_is_ours && standing.ours > 1 ? 1 : 0) <= standing.theirs;
   if (!lacking && (standing.ours > 0 || most)) known.elsewhere = why_not_ready(desired.ca, own, facts);
   if (!lacking) known.renewal = renewal_of(desired, facts, in_dir());
   if (known.renewal && !known.renewal->renewed.empty()) known.pem = known.renewal->renewed;

@@ -59,13 +59,17 @@ std::vector<Probe> probes_of_trust(const Desired& desired);
 /// An authority is lacking where hosts trust others and no more of them trust the one in [ca] dir: a folder
 /// without it, or with one that was made by mistake, is no reason to replace what they trust. Hosts whose
 /// trust, or whose certificates, are of the one in [ca] dir stand for it; those that say nothing count for
-/// none. What a host trusts besides it goes on to trust while a certificate is of it, and so do all others
-/// what more than half of them trust; one host alone makes no other trust anybody.
+/// none; of as many on each side, two or more, the leader of the northbound decides. What a host trusts
+/// besides it goes on to trust while a certificate is of it, and so do all others what more than half of them
+/// trust; one host alone makes no other trust anybody.
 KnownAuthority known_authority(const Desired& desired, const Facts& facts);
 
 /// Why no host may be told to trust what is in `pem`, or "": each certificate has to be of an authority, and
 /// to be valid by this machine's clock, where that is known; and the first needs its chain
 /// (pki::check_chain).
 std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& facts);
+
+/// It has not said whom it trusts, and whoever replaces the authority does not wait for it.
+bool is_left_behind(const Desired& desired, const Facts& facts, const HostName& node);
 
 }  // namespace kiln::resources

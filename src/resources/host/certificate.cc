@@ -120,17 +120,31 @@ class CertificateResource : public Resource {
     return state;
   }
 
-  Steps steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     Step step = make_step(change, "issue",
                           "issue the certificate of " + daemon_ + " (" + usage_names(shape_.usages) + ")");
     step.actions.push_back(
         IssueCertificate{.directory = certificate_directory(daemon_), .shape = shape_, .owner = owner_});
+    add_proof(facts, step);
     step.risk = change.verb == Verb::create ? Risk::none : Risk::control_plane;
     return only(std::move(step));
   }
 
  private:
+  /// A server that runs may go on with the one before (facts). Who only dials out shows it when he next does.
+  void add_proof(const Facts& facts, Step& step) const {
+    for (const Database database : kClustered) {
+      const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{std::string(server_unit(database))});
+      const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database});
+      const CertificateServed served{shape_.ip_addresses.front(), raft_port(database), shape_.common_name,
+                                     certificate_path(daemon_)};
+      if (unit && raft && raft->works() && raft->address == ssl_address(served.address, served.port) &&
+          std::ranges::count(unit->command_line, "--certificate=" + served.file) > 0)
+        step.gates.push_back({host(), served});
+    }
+  }
+
   static State describe(const pki::CertificateShape& shape) {
     std::set<std::string> names(shape.dns_names.begin(), shape.dns_names.end());
     names.insert(shape.ip_addresses.begin(), shape.ip_addresses.end());

@@ -219,6 +219,8 @@ void make_trust(const Context& context, Resources& resources) {
       all.push_back(resources.emplace_back(std::make_unique<Trust>(context, *node)).get());
     else if (!context.facts.absent(node->name, FileLook{kTrustPath}))
       resources.push_back(std::make_unique<UnwantedTrust>(*node, context.facts));
+  std::erase_if(
+      all, [&](const Resource* one) { return is_left_behind(context.desired, context.facts, one->host()); });
   if (context.authority->is_new_to_some())
     resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority", std::move(all)));
 }
