@@ -43,9 +43,6 @@ std::set<std::string> options_in(const std::string& content) {
   return {};
 }
 
-std::string arguments_path(const Daemon& daemon) {
-  return daemon.unit + " arguments";
-}
 std::string reload_path(const Daemon& daemon) {
   return daemon.unit + " definition";
 }
@@ -79,7 +76,7 @@ void Daemon::add_wanted(State& state) const {
   state[unit] = std::string(drained ? "masked" : "active");
   // What systemd knows of a masked unit, and how one that does not run was started, is of no matter.
   if (!drained) {
-    state[arguments_path(*this)] = arguments;
+    state[arguments_path()] = arguments;
     state[reload_path(*this)] = std::string("loaded");
   }
   state[environment_path] = std::set<std::string>(options.begin(), options.end());
@@ -98,7 +95,7 @@ std::optional<std::string> Daemon::add_observed(const Facts& facts, const HostNa
       if (arguments.contains(argument) ||
           std::ranges::any_of(watched, [&](const std::string& start) { return argument.starts_with(start); }))
         running.insert(argument);
-    if (!drained && !seen->command_line.empty()) state[arguments_path(*this)] = running;
+    if (!drained && !seen->command_line.empty()) state[arguments_path()] = running;
   }
   if (const auto* seen = facts.seen<FileSeen>(host, FileLook{environment_path}))
     state[environment_path] = options_in(seen->content);
@@ -137,7 +134,7 @@ std::vector<Action> Daemon::run(const Change& change) const {
   if (state == "failed") actions.push_back(UnitAction{unit, UnitVerb::reset_failed});
   if (inactive)
     actions.push_back(UnitAction{unit, UnitVerb::start});
-  else if (change.touches(arguments_path(*this)))
+  else if (change.touches(arguments_path()))
     actions.push_back(UnitAction{unit, UnitVerb::restart});
   return actions;
 }

@@ -25,8 +25,9 @@ struct Daemon {
   std::string cluster;
   std::string resource;  ///< for the files' headers
 
-  std::string environment() const;  ///< content of the EnvironmentFile
-  std::string drop_in() const;      ///< content of the drop-in
+  std::string environment() const;                                    ///< content of the EnvironmentFile
+  std::string drop_in() const;                                        ///< content of the drop-in
+  std::string arguments_path() const { return unit + " arguments"; }  ///< the attribute that has them
   std::vector<Probe> probes(const HostName& host) const;
   void add_wanted(State& state) const;
   /// Adds what was seen; an Unknown fact's reason comes back and nothing is added.

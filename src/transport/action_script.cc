@@ -49,9 +49,11 @@ std::string ask_member(const std::string& function, Database database, const std
 }
 
 std::string appctl(const Appctl& action) {
+  const bool ends =
+      !action.arguments.empty() && action.arguments.front() == "exit";  // the second time nobody answers
   const bool of_ovn = action.target.starts_with("ovn-") || action.target.starts_with("/run/ovn/");
   return std::string("timeout 30 ") + (of_ovn ? "ovn-appctl" : "ovs-appctl") + " -t" +
-         quote_words({action.target}) + quote_words(action.arguments);
+         quote_words({action.target}) + quote_words(action.arguments) + (ends ? " || exit 10" : "");
 }
 
 /// openssl-req(1), -subj: a slash or a plus ends a value and a backslash escapes.

@@ -190,6 +190,10 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
           KILN_TRY(set_levels(host.units.at(unit), {act.arguments.begin() + 1, act.arguments.end()}));
           return Outcome{};
         }
+      if (act.arguments.front() == "exit") {
+        stop_unit(host, act.target + ".service");
+        return Outcome{};
+      }
       // Its clusters number their rows alike: nothing is stale.
       if (act.arguments.front().ends_with("-cluster-state-reset")) return Outcome{};
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));

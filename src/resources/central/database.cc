@@ -20,12 +20,18 @@
 namespace kiln::resources {
 namespace {
 
+constexpr const char* kLeaveStep = "leave";
+constexpr const char* kKeysStep = "keys";
 constexpr const char* kLeads = "leads";
 constexpr const char* kStatus = "status";
 constexpr const char* kWorks = "works";
 constexpr const char* kFailed = "failed";
 constexpr const char* kJoins = "joining";
 constexpr const char* kClusteredAt = "clustered at ";
+bool is_plaintext(const std::string& address) {
+  return address.starts_with("tcp:");
+}
+
 class DatabaseMember : public Resource {
  public:
   DatabaseMember(const Context& context, const NodeSpec& node, Database database, Membership members)
@@ -52,7 +58,10 @@ class DatabaseMember : public Resource {
     const auto self = std::ranges::find(order, node.name);
     for (const auto& [member, address] : members_.addresses) {
       if (member == node.name) continue;
-      remotes_.push_back(address);
+      // Those before it in plaintext have joined anew by its turn.
+      const bool moves_first = is_plaintext(address) && std::ranges::find(order, member) < self;
+      remotes_.push_back(moves_first ? ssl_address(context.node(member).address, raft_port(database))
+                                     : address);
       const std::string& at = context.node(member).address;
       if (address == ssl_address(at, raft_port(database)) &&
           context.facts.seen<RaftSeen>(member, RaftLook{database}) && !context.desired.scope.excludes(member))
@@ -85,7 +94,10 @@ class DatabaseMember : public Resource {
     probes.push_back({host(), DatabaseLook{database_}});
     if (hands_over_) probes.push_back({host(), RaftLook{database_}});
     if (adopts_)
-      probes.insert(probes.end(), {{host(), served_}, {host(), HostLook{}}, {kController, authority_look_}});
+      probes.insert(probes.end(), {{host(), served_},
+                                   {host(), DatabaseLogLook{database_}},
+                                   {host(), HostLook{}},
+                                   {kController, authority_look_}});
     return probes;
   }
 
@@ -119,7 +131,18 @@ class DatabaseMember : public Resource {
     for (const std::string& stopped : members_.stopped)
       needs.push_back({database_id(stopped, database_), "members that are down come first", member});
     if (!previous_.empty() && !members_.stopped.contains(previous_))
-      needs.push_back({database_id(previous_, database_), "one RAFT membership change at a time", member});
+      needs.push_back({.resource = database_id(previous_, database_),
+                       .reason = "one RAFT membership change at a time",
+                       .order_only = member && !is_plain(),
+                       .step = is_plain() ? kLeaveStep : ""});
+    for (const auto& [other, address] : members_.addresses)
+      if (is_plain() && other != host() && other != previous_ && is_plaintext(address))
+        needs.push_back({.resource = database_id(other, database_),
+                         .reason = "it can speak TLS to who joins anew",
+                         .order_only = true,
+                         .step = kLeaveStep,
+                         .until = kKeysStep,
+                         .mutual = true});
     return needs;
   }
 
@@ -135,11 +158,6 @@ class DatabaseMember : public Resource {
       return state;
     }
     if (!file->clustered) return observe_standalone(*file, std::move(state));
-    if (!file->local_address.starts_with("ssl:"))
-      return Foreign{std::string(file_path(database_)) + " on " + host() + " is a member at " +
-                     file->local_address +
-                     "; members of kiln's talk by TLS alone: make its rows standalone (ovsdb-tool "
-                     "cluster-to-standalone), and `adopt = true` in [cluster] keeps them"};
     if (const auto other = other_addresses_.find(file->local_address); other != other_addresses_.end())
       return Foreign{std::string(file_path(database_)) + " on " + host() + " is of the member at " +
                      file->local_address + ", which is the address of " + other->second};
@@ -189,7 +207,18 @@ class DatabaseMember : public Resource {
     Step configure = make_step(change, "configure", "options of " + daemon_.unit);
     configure.actions = daemon_.configure(change);
     add_step(steps, std::move(configure));
-    if (change.touches("database") && (!standalone || members_join())) {
+    const bool needs_keys = is_plain() && !is_alone() && change.touches(daemon_.arguments_path());
+    if (needs_keys) steps.push_back(keys_step(change));
+    // Nobody leaves, or is let go, before all work: the next plan goes on.
+    if (is_plain() && !is_alone() && !members_.why_none_may_leave.empty())
+      return needs_keys && members_.stopped.contains(host())
+                 ? Steps(std::move(steps))
+                 : hindered(Reason::not_possible,
+                            host() + " stays in plaintext for now: " + members_.why_none_may_leave);
+    if (is_plain() && is_alone()) {
+      KILN_TRY_ASSIGN(Step anew, anew_step(change, facts));
+      steps.push_back(std::move(anew));
+    } else if (change.touches("database") && (!standalone || members_join())) {
       // The members still list a server at this address whose file is gone: nobody can take its place.
       if (members_.servers.contains(local_address_) && !members_.addresses.contains(host())) {
         if (facts.seen<RaftSeen>(host(), RaftLook{database_}))
@@ -250,7 +279,7 @@ class DatabaseMember : public Resource {
   /// authority one by one, and talk to those that are not yet: that authority has to be theirs.
   std::string why_not_taken_over(const Facts& facts) const {
     if (!adopts_) return "`adopt = true` in [cluster] takes it over, with its rows";
-    if (members_.addresses.size() < 2 && members_.servers.size() < 2) return "";
+    if (is_plain() || is_alone()) return "";
     const auto authority = authority_->certificate();
     const Result<> trusted =
         authority ? check_served(facts, host(), served_, *authority) : std::unexpected(authority.error());
@@ -258,6 +287,49 @@ class DatabaseMember : public Resource {
     return "its members would not trust kiln's (" + trusted.error().text() +
            "): give [ca] the authority that they have (`mode = \"provided\"`), or make its rows standalone "
            "(ovsdb-tool cluster-to-standalone)";
+  }
+
+  bool is_plain() const {
+    return members_.addresses.contains(host()) && is_plaintext(members_.addresses.at(host()));
+  }
+  bool is_alone() const {
+    return members_.addresses.size() < 2 && members_.servers.size() < 2 && members_.left.empty();
+  }
+
+  /// Its address stays what its file says.
+  Step keys_step(const Change& change) const {
+    Step step = make_step(
+        change, kKeysStep,
+        "restart " + std::string(schema_name(database_)) + " with key and certificate, still in plaintext");
+
+    step.actions.push_back(UnitAction{daemon_.unit, UnitVerb::restart});
+    step.gates.push_back({host(), DatabaseConnected{database_}, kAgreement});
+    step.risk = Risk::quorum;
+    if (members_.stopped.contains(host())) return step;  // it may need others that are stopped, too
+    step.guards.push_back(guard(others_than(members_.addresses.at(host()))));
+    step.pool = raft_pool(database_);
+    return step;
+  }
+
+  /// The only member has nobody to join. Its log has to say that it is: the others may be off, or not in the
+  /// file.
+  Result<Step> anew_step(const Change& change, const Facts& facts) const {
+    const auto* log = facts.seen<DatabaseLogSeen>(host(), DatabaseLogLook{database_});
+    if (!log || log->members.size() != 1 || members_.cluster_ids.empty())
+      return fail(ErrorCode::precondition,
+                  "it is not known to be the only member: it takes `adopt = true`, and all members as nodes "
+                  "that answer");
+    Step step =
+        make_step(change, "recreate",
+                  "make " + std::string(schema_name(database_)) +
+                      " anew from its rows, with TLS: another cluster id, and its clients connect anew");
+    step.actions = {
+        UnitAction{daemon_.unit, UnitVerb::stop},
+        RecreateDatabase{database_, *members_.cluster_ids.begin(), local_address_, election_timer_ms_}};
+    step.risk = Risk::quorum;
+    step.irreversible = true;
+    step.pool = raft_pool(database_);
+    return step;
   }
 
   /// Where several are in maintenance they would hand it to each other: to whom it goes is up to RAFT.
@@ -300,9 +372,12 @@ class DatabaseMember : public Resource {
                                           std::vector<Step>& steps) const {
     const std::string name(schema_name(database_));
     const std::string& old = members_.addresses.at(host());
+    if (members_.addresses.size() < 2 && is_plain())
+      return fail(ErrorCode::precondition,
+                  host() + " leaves plaintext once the other member has joined anew");
     if (members_.addresses.size() < 2)
       return hindered(Reason::last_central, host() + " does not move to its new address: " + kOnlyCentral);
-    if (members_.moved.front() != host())
+    if (members_.moved.front() != host() && !is_plain())
       return fail(ErrorCode::precondition, "one member of " + name + " after the other moves: " +
                                                members_.moved.front() + " is first");
     if (!why_not_moved_.empty())
@@ -322,7 +397,7 @@ class DatabaseMember : public Resource {
       steps.push_back(std::move(kick));
       return {};
     }
-    Step leave = make_step(change, "leave", "leave " + name + " at " + old + ", to join it anew");
+    Step leave = make_step(change, kLeaveStep, "leave " + name + " at " + old + ", to join it anew");
     leave.guards.push_back(guard(others_than(old)));
     leave.actions.push_back(LeaveDatabase{database_});
     for (const auto& [node, address] : members_.addresses)

@@ -169,6 +169,10 @@ class Chassis : public Resource {
     }
     Step run = make_step(change, "run", "run ovn-controller");
     run.actions = daemon_.run(change);
+    // The package's way to stop it takes tunnels and rows along (ovn-controller(8), exit).
+    if (!leaves && other.empty() &&
+        run.actions == std::vector<Action>{UnitAction{kControllerUnit, UnitVerb::restart}})
+      run.actions.insert(run.actions.begin(), Appctl{"ovn-controller", {"exit", "--restart"}});
     if ((leaves || !other.empty()) && run.actions.empty())
       run.actions.push_back(UnitAction{kControllerUnit, UnitVerb::start});
     const bool registers = !run.actions.empty() || !keys.actions.empty() || change.touches(kSouthbound);
