@@ -46,6 +46,7 @@ std::string describe(const Look& look) {
     std::string operator()(const UpgradeLook&) const { return "what apt-get would upgrade"; }
     std::string operator()(const ModesLook&) const { return "modes of files"; }
     std::string operator()(const FolderLook& at) const { return "folder " + at.path; }
+    std::string operator()(const RoleLook& at) const { return "the role at " + at.address; }
     std::string operator()(const FirewallLook&) const { return "the firewall"; }
     std::string operator()(const UnattendedLook&) const { return "what is upgraded unattended"; }
     std::string operator()(const ReleaseLook&) const { return "release of OVN"; }

@@ -174,11 +174,18 @@ struct FolderLook {
   auto operator<=>(const FolderLook&) const = default;
 };
 
-using Look =
-    std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
-                 RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
-                 DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
-                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook>;
+/// What the southbound's server on the host, at this address, says to a write that no chassis may do and that
+/// would change nothing, as a text: "refused" or "taken". Absent: it does not answer there.
+struct RoleLook {
+  std::string address;
+  auto operator<=>(const RoleLook&) const = default;
+};
+
+using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
+                          RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
+                          DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
+                          PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
+                          ModesLook, FolderLook, RoleLook>;
 
 /// Where and how to look.
 struct Probe {

@@ -11,6 +11,7 @@
 #include "resources/beside.h"
 #include "resources/central/firewall.h"
 #include "resources/central/quorum_needed.h"
+#include "resources/central/rbac.h"
 #include "resources/central/readiness.h"
 #include "resources/central/release_notes.h"
 #include "resources/context.h"
@@ -87,7 +88,7 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   for (std::string& warning : resources::warnings_of_upgrade(context))
     plan.warnings.push_back(std::move(warning));
   hinder(Reason::cannot_sign, context.authority->elsewhere);
-  plan.goes_on = resources::admits_for_now(context);
+  plan.goes_on = resources::admits_for_now(context) || resources::keeps_unrestricted(context);
   if (context.authority->rotates()) {
     plan.goes_on = true;
     plan.warnings.emplace_back(

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "model/silence.h"
+#include "resources/central/rbac.h"
+#include "resources/host/certificate.h"
 #include "survey/doctor_parts.h"
 
 // Check `ports` of `kiln doctor`: TCP ports of the databases, as those reach them who will need them. Who is
@@ -33,6 +35,38 @@ bool serves(const Facts& facts, const HostName& central) {
       kClustered, [&](Database database) { return facts.seen<RaftSeen>(central, RaftLook{database}); });
 }
 
+/// The ways around the role, from the first node that has no business there.
+std::vector<Probe> around_the_role(const Desired& desired, const resources::Placement& placement) {
+  std::vector<Probe> probes;
+  for (const auto& [name, node] : desired.nodes) {
+    if (!desired.central.rbac || !placement.has(name, "chassis") || placement.has(name, "central") ||
+        node.client || !resources::clients_on(desired, name).empty())
+      continue;
+    for (const HostName& central : placement.centrals)
+      probes.push_back({name, PortsLook{desired.nodes.at(central).address,
+                                        {raft_port(Database::southbound), resources::kUnrestrictedPort}}});
+    break;
+  }
+  return probes;
+}
+
+void judge_role(const Patient& patient, Examination& found) {
+  for (const Probe& probe : around_the_role(patient.desired(), patient.placement())) {
+    const auto* closed = patient.facts().seen<TextSeen>(probe.host, probe.look);
+    const auto& look = std::get<PortsLook>(probe.look);
+    for (const int port : look.ports)
+      if (closed && !closed->text.contains(std::to_string(port)))
+        found.warn(probe.host,
+                   fmt::format("its chassis gets around the role by {} port {}", look.address, port),
+                   "`manage` in [firewall], or a rule of your own");
+  }
+  const auto is_chassis = [&](const HostName& central) {
+    return patient.placement().has(central, "chassis");
+  };
+  if (patient.desired().central.rbac && std::ranges::any_of(patient.placement().centrals, is_chassis))
+    found.passed += "; the role does not bind a chassis on a central";
+}
+
 }  // namespace
 
 void judge_ports(const Patient& patient, Examination& found) {
@@ -54,6 +88,7 @@ void judge_ports(const Patient& patient, Examination& found) {
                            patient.context.node(what.first).address, what.second),
                "let them in there: a firewall on the way, or on the node itself, keeps them out");
   found.passed = "centrals reach each other, and every chassis reaches each of them";
+  judge_role(patient, found);
 }
 
 std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts) {
@@ -61,6 +96,7 @@ std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts
   if (!desired.cluster.central_ips.empty()) return probes;
   std::vector<std::string> unplaced;  // `hosts` says who does not answer
   const resources::Placement placement = resources::place(desired, facts, unplaced);
+  if (desired.firewall.manage == "none") probes = around_the_role(desired, placement);  // else `plan` tells
   for (const HostName& central : placement.centrals)
     if (serves(facts, central))
       for (const auto& [name, node] : desired.nodes)

@@ -27,7 +27,8 @@ rows() { on n1 ovn-sbctl --bare --columns=_uuid list Chassis | sort; }
   run -0 apply
   ping_ends n1
   [ "$(rows)" = "$before" ]
-  run -0 kiln doctor "$file"
+  run -1 kiln doctor "$file"
+  shows "its chassis gets around the role by $(address n1) port 16642"
   assert_converged
 }
 

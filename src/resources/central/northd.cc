@@ -53,11 +53,6 @@ Need need_of_own(const Context& context, const NodeSpec& node, Database database
   return {database_id(node.name, database), "ovn-central.service starts the servers of its node", runs};
 }
 
-bool uses_port(const Facts& facts, const HostName& host, int port) {
-  const auto* options = facts.seen<FileSeen>(host, FileLook{northd_environment_path()});
-  return options && options->content.contains(':' + std::to_string(port));
-}
-
 constexpr const char* kProgram = "program";
 constexpr const char* kHeld = "held";
 
@@ -98,7 +93,7 @@ class Northd : public Resource {
       needs_.push_back(need_of_own(context, node, database));
     }
     // Its port is there once their servers have been started anew.
-    if (context.desired.central.rbac && !uses_port(context.facts, node.name, kUnrestrictedPort))
+    if (context.desired.central.rbac && !uses_unrestricted(context.facts, node.name))
       for (const NodeSpec* central : context.nodes_with("central"))
         needs_.push_back({database_id(central->name, Database::southbound), "it listens without a role"});
     // Of a leader that leaves it knows nothing any more once it has its new arguments.

@@ -1,5 +1,7 @@
 #include "resources/central/rbac.h"
 
+#include <algorithm>
+
 #include "base/address.h"
 #include "base/text.h"
 #include "resources/central/central.h"
@@ -12,6 +14,8 @@
 namespace kiln::resources {
 namespace {
 
+constexpr const char* kNotHeeded = "not heeded on";
+
 class Rbac : public Resource {
  public:
   explicit Rbac(const Context& context)
@@ -20,6 +24,9 @@ class Rbac : public Resource {
     needs_.push_back({listener_id(Database::southbound), "it has the row"});
     for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
       if (!node->stays()) continue;
+      if (context.placement.has(node->name, "central"))
+        probes_.push_back(
+            {node->name, RoleLook{ssl_address(node->address, client_port(Database::southbound))}});
       needs_.push_back({client_id(node->name), "the tools use the other port first", true});
       if (context.placement.has(node->name, "central"))
         needs_.push_back(
@@ -27,19 +34,28 @@ class Rbac : public Resource {
     }
   }
 
-  std::vector<Probe> probes() const override { return {{kCluster, look_}}; }
+  std::vector<Probe> probes() const override { return probes_; }
   std::optional<State> wanted() const override { return State{{"role", std::string(kChassisRole)}}; }
   std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(kCluster, look_)) return Unknown{*why};
     const auto* rows = facts.seen<RowsSeen>(kCluster, look_);
     if (!rows || rows->owned(mark_).empty()) return Absent{};
-    return State{
+    State state{
         {"role", column(rows->rows().at(rows->owned(mark_).front()), "role").as_string().value_or("")}};
+    std::set<std::string> open;
+    for (const Probe& probe : probes_)
+      if (const auto* said = facts.seen<TextSeen>(probe.host, probe.look); said && said->text == "taken")
+        open.insert(probe.host);
+    if (state == wanted() && !open.empty()) state[kNotHeeded] = open;
+    return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "role", "let each chassis write only its own rows");
     const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, mark_}})}};
+    if (change.touches(kNotHeeded))
+      step.actions.push_back(Transact{Database::southbound,
+                                      {ovsdb::Update{"Connection", ours, {{"target", "pssl:6642:[::]"}}}}});
     step.actions.push_back(Transact{
         Database::southbound,
         {ovsdb::Update{"Connection", ours, {{"role", kChassisRole}, {"target", kRestrictedTarget}}}}});
@@ -49,6 +65,7 @@ class Rbac : public Resource {
 
  private:
   RowsLook look_ = connections_look(Database::southbound);
+  std::vector<Probe> probes_{{kCluster, look_}};
   std::string mark_;
   std::vector<Need> needs_;
 };
@@ -66,6 +83,23 @@ std::string unrestricted_endpoints(const Context& context) {
   for (const std::string& address : addresses_in(of_chassis))
     endpoints.push_back(ssl_address(address, kUnrestrictedPort));
   return join(endpoints, ",");
+}
+
+bool uses_unrestricted(const Facts& facts, const HostName& central) {
+  const auto is_at_it = [](const std::string& text) {
+    return text.contains(':' + std::to_string(kUnrestrictedPort));
+  };
+  const auto* options = facts.seen<FileSeen>(central, FileLook{northd_environment_path()});
+  const auto* unit = facts.seen<UnitSeen>(central, UnitLook{kNorthdUnit});
+  return (options && is_at_it(options->content)) ||
+         (unit && std::ranges::any_of(unit->command_line, is_at_it));
+}
+
+bool keeps_unrestricted(const Context& context) {
+  return !context.desired.central.rbac &&
+         std::ranges::any_of(context.placement.centrals, [&](const HostName& central) {
+           return uses_unrestricted(context.facts, central);
+         });
 }
 
 void make_rbac(const Context& context, Resources& resources) {

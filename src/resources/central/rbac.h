@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "model/fact.h"
 #include "model/spec.h"
 
 /// Role-based access control of the southbound (ovn-architecture(7)).
@@ -21,5 +22,11 @@ inline constexpr const char* kRestrictedTarget = "pssl:6642:[::0]";
 std::string unrestricted_remote(const NodeSpec& node);
 /// Where ovn-northd and the tools find the southbound.
 std::string unrestricted_endpoints(const Context& context);
+
+/// Its ovn-northd does, or will at its next start.
+bool uses_unrestricted(const Facts& facts, const HostName& central);
+/// The file wants no role any more, and the port stays until a plan after this one, as somebody still uses
+/// it.
+bool keeps_unrestricted(const Context& context);
 
 }  // namespace kiln::resources
