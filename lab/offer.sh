@@ -2,6 +2,7 @@
 # OVN's and Open vSwitch's packages of a later release, for hosts that are to be upgraded: an apt repository on disk, fetched once.
 #
 #   $cache/offer-<release of the hosts>-<release offered>-<hash>   what the base of the first lacks to OVN of the second
+#   $cache/offer-<release of the hosts>-<package>-<hash>           or to one more package of its own release
 
 offer_path() { # FROM TO
   echo "$cache/offer-$1-$2-$(sha256sum < "$here/offer.sh" | cut -c1-10)"
@@ -14,19 +15,21 @@ offer_build() ( # FROM TO
   hold "$offer.lock"
   [ ! -d "$offer" ] || exit 0
   base_build "$1" ''
-  say "fetching OVN of $2 for hosts of $1 (once)"
+  suite=$2 packages=(ovn-central ovn-host openvswitch-switch)
+  [[ $2 == @(trixie|sid) ]] || suite=$1 packages=("$2")
+  say "fetching ${packages[*]} of $suite for hosts of $1 (once)"
   rm -rf "$new"
   trap 'rm -rf "$new"' EXIT
   mkdir -p "$new"/{repo,state/lists/partial,cache/archives/partial}
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) $2 main" > "$new/sources.list"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) $suite main" > "$new/sources.list"
   apt=(apt-get -q -y -o Dir::State="$new/state" -o Dir::State::status="$(base_path "$1" '')/root/var/lib/dpkg/status"
     -o Dir::Cache="$new/cache" -o Dir::Etc::sourcelist="$new/sources.list" -o Dir::Etc::sourceparts=-
     -o Acquire::Languages=none -o Acquire::Check-Valid-Until=false)
   # `update` succeeds where it has reached nobody.
-  if ! { "${apt[@]}" update && "${apt[@]}" --no-install-recommends --download-only install ovn-central ovn-host openvswitch-switch &&
+  if ! { "${apt[@]}" update && "${apt[@]}" --no-install-recommends --download-only install "${packages[@]}" &&
     compgen -G "$new/cache/archives/*.deb"; } > "$offer.log" 2>&1; then
     tail -n 15 "$offer.log" >&2
-    die "OVN of $2 could not be fetched; all of it is in $offer.log (from lab/lab apart no mirror can be reached: lab/lab base --offer $2, outside)"
+    die "${packages[*]} of $suite could not be fetched; all of it is in $offer.log (from lab/lab apart no mirror can be reached: lab/lab base --offer $2, outside)"
   fi
   mv "$new"/cache/archives/*.deb "$new/repo/"
   base_index "$new/repo"

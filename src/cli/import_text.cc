@@ -53,7 +53,10 @@ std::string central_text(const survey::Imported& imported) {
       entry("election-timer-ms", central.election_timer_ms, otherwise.election_timer_ms) +
       entry("inactivity-probe-ms", central.inactivity_probe_ms, otherwise.inactivity_probe_ms) +
       entry("northd-threads", central.northd_threads, otherwise.northd_threads) +
-      entry("rbac", central.rbac, false);
+      entry("rbac", central.rbac, false) +
+      (central.tls.min_version == otherwise.tls.min_version
+           ? ""
+           : entry("tls.min-version", central.tls.min_version));
   return text.empty() ? "" : "[central]\n" + text + '\n';
 }
 

@@ -70,6 +70,9 @@ std::string describe(const Action& action) {
     std::string operator()(const LinkCertificate& act) const {
       return "link " + act.directory + " to " + act.certificate;
     }
+    std::string operator()(const LoadPolicy& act) const {
+      return "have firewalld read " + act.path + " again";
+    }
     std::string operator()(const RemoveKept&) const { return "remove what was put aside of the databases"; }
     std::string operator()(const JoinDatabase& act) const {
       return "join " + std::string(schema_name(act.database)) + " as " + act.local_address;

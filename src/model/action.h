@@ -374,12 +374,26 @@ struct LinkCertificate {
   bool operator==(const LinkCertificate&) const = default;
 };
 
+/// Writes the file of a policy of firewalld, or removes it where `content` is empty, and waits until that is
+/// in force.
+struct LoadPolicy {
+  static constexpr const char* kType = "load-policy";
+  std::string path;
+  std::string content;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"path"}, it.path);
+    visit({"content"}, it.content);
+  }
+  bool operator==(const LoadPolicy&) const = default;
+};
+
 using Action =
     std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
                  WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
                  RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
                  AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
-                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate>;
+                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate, LoadPolicy>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

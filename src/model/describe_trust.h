@@ -10,18 +10,23 @@ namespace kiln {
 template <typename Visitor>
 void describe(Visitor& visit, FirewallSpec& firewall) {
   visit({.name = "manage",
-         .doc = "`nftables`: a table of kiln's own on each central lets to the ports of the databases only "
-                "who needs them; it touches no other port.",
-         .choices = {"none", "nftables"},
+         .doc = "`nftables`: a table of kiln's own on each node lets to the ports of the databases and the "
+                "tunnels only who needs them, and touches no other port; `firewalld`: a policy does.",
+         .choices = {"none", "nftables", "firewalld"},
          .example = "\"nftables\""},
         firewall.manage);
+  visit({.name = "zone",
+         .doc = "The zone of firewalld that the rules are for; without it, whichever an interface is in.",
+         .format = Format::user,
+         .example = "\"internal\""},
+        firewall.zone);
   visit({.name = "clients",
          .doc = "Networks of others who use both databases, such as a cloud management system.",
          .format = Format::network,
          .example = "[\"192.0.2.200/32\"]"},
         firewall.clients);
   visit({.name = "chassis",
-         .doc = "Networks of chassis that are no nodes of this file.",
+         .doc = "Networks of chassis that are no nodes of this file, and of the ends of their tunnels.",
          .format = Format::network,
          .example = "[\"198.51.100.0/24\"]"},
         firewall.chassis);

@@ -181,11 +181,17 @@ struct RoleLook {
   auto operator<=>(const RoleLook&) const = default;
 };
 
+/// As a text: a line with the zones of firewalld, then the rules of kiln's policy that are in force. Absent:
+/// it does not run.
+struct FirewalldLook {
+  auto operator<=>(const FirewalldLook&) const = default;
+};
+
 using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
                           RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
                           DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
                           PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
-                          ModesLook, FolderLook, RoleLook>;
+                          ModesLook, FolderLook, RoleLook, FirewalldLook>;
 
 /// Where and how to look.
 struct Probe {

@@ -108,7 +108,8 @@ struct RolloutSpec {
 };
 
 struct FirewallSpec {
-  std::string manage = "none";       ///< or "nftables"
+  std::string manage = "none";       ///< or "nftables", "firewalld"
+  std::string zone;                  ///< of firewalld; "" = all
   std::vector<std::string> clients;  ///< networks, in normal form
   std::vector<std::string> chassis;
   Places places;

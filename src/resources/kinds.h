@@ -33,6 +33,7 @@ void make_bridges(const Context& context, Resources& resources);
 void make_chassis(const Context& context, Resources& resources);
 void make_workloads(const Context& context, Resources& resources);
 void make_modes(const Context& context, Resources& resources);
+void make_policies(const Context& context, Resources& resources);
 void make_nodes(const Context& context, Resources& resources);
 void make_deployment(const Context& context, Resources& resources);
 

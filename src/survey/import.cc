@@ -10,6 +10,7 @@
 #include "resources/central/central.h"
 #include "resources/central/firewall.h"
 #include "resources/central/rbac.h"
+#include "resources/central/server.h"
 #include "resources/host/logging.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -85,10 +86,10 @@ void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
       facts.seen<FileSeen>(host, FileLook{resources::server_environment_path(Database::southbound)});
   if (options && options->content.contains("pssl:" + std::to_string(resources::kUnrestrictedPort)))
     to.central.rbac = true;
-  const auto* rules = facts.seen<FileSeen>(host, FileLook{resources::kRulesPath});
-  if (!rules || to.firewall.manage != "none") return;
-  to.firewall.manage = "nftables";
-  resources::Admitted admitted = resources::admitted_in(rules->content);
+  if (options && options->content.contains(resources::kOnlyTls13)) to.central.tls.min_version = "1.3";
+  resources::Admitted admitted = resources::admitted_on(facts, host);
+  if (!admitted.contains(client_port(Database::southbound)) || to.firewall.manage != "none") return;
+  to.firewall.manage = facts.seen(host, FileLook{resources::kRulesPath}) ? "nftables" : "firewalld";
   const std::set<std::string>& clients = admitted[client_port(Database::northbound)];
   for (const std::string& peer : admitted[client_port(Database::southbound)])
     if (peer.contains('/'))
@@ -107,6 +108,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
   for (const NodeSpec* host : hosts.nodes_in_file_order()) {
     const auto add = [&](Look look) { probes.push_back({host->name, std::move(look)}); };
     add(HostLook{});
+    add(FileLook{resources::kPolicyPath});
     for (const LoggedDaemon& daemon : logged_daemons()) {
       add(UnitLook{std::string(daemon.unit)});
       add(FileLook{resources::levels_path(daemon.name)});

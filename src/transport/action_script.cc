@@ -126,6 +126,10 @@ struct Body {
     return std::string(shell::certificates) + "link_certificate" +
            quote_words({act.directory, act.key, act.certificate});
   }
+  std::string operator()(const LoadPolicy& act) const {
+    return std::string(shell::write_file) + shell::firewalld + "load_policy" +
+           quote_words({act.path, escape_for_printf(act.content)});
+  }
   std::string operator()(const RemoveKept&) const {
     const std::string_view file = file_path(Database::northbound);
     return database_files("remove_kept" + quote_words({file.substr(0, file.rfind('/'))}));

@@ -246,6 +246,8 @@ void add_look(Builder& builder, const Look& look) {
     builder.add_look(look, {{shell::look_files}, "look_at_folder", quote_words({at->path})}, read_text);
   if (const auto* at = std::get_if<RoleLook>(&look))
     builder.add_look(look, {{shell::look_network}, "look_at_role", quote_words({at->address})}, read_text);
+  if (std::holds_alternative<FirewalldLook>(look))
+    builder.add_look(look, {{shell::firewalld}, "look_at_firewalld", ""}, read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

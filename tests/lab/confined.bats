@@ -93,7 +93,8 @@ has_table() { on "$1" nft list table inet kiln; }
   run -0 apply
   reaches n4 6643
   run ! reaches n3 6643
-  run ! has_table n3
+  run -0 has_table n3
+  [[ $output == *"udp dport 6081 drop"* && $output != *tcp* ]]
   assert_converged
 }
 

@@ -4,16 +4,13 @@
 
 #include <algorithm>
 
-#include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "resources/central/central.h"
-#include "resources/central/rbac.h"
 #include "resources/kinds.h"
 #include "resources/steps.h"
 
-// Kind `firewall/<node>`: one table of nftables on a central, which names the ports of the databases and no
-// other.
+// Kind `firewall/<node>`: one table of nftables on a node, which names the ports of OVN and no other.
 
 namespace kiln::resources {
 namespace {
@@ -30,7 +27,7 @@ ExecReload=-/usr/sbin/nft -f {0}
 ExecStopPost=-/usr/sbin/nft -f {0}
 )";
 constexpr const char* kFirewallUnitText = R"([Unit]
-Description=kiln: who reaches the databases of OVN
+Description=kiln: who reaches the ports of OVN
 DefaultDependencies=no
 After=local-fs.target nftables.service
 Before=ovn-ovsdb-server-nb.service ovn-ovsdb-server-sb.service
@@ -51,59 +48,26 @@ ResourceId firewall_id(const HostName& node) {
   return {"firewall", node};
 }
 
-/// What somebody may reach; each has what those before it have.
-enum class Rank { chassis, client, member };
-
-void admit(Admitted& to, const std::string& address, Rank rank) {
-  to[client_port(Database::southbound)].insert(address);
-  if (rank >= Rank::client)
-    for (const int port : {client_port(Database::northbound), kUnrestrictedPort}) to[port].insert(address);
-  if (rank == Rank::member)
-    for (const Database database : kClustered) to[raft_port(database)].insert(address);
-}
-
-Admitted admitted_by_file(const Context& context) {
-  Admitted all;
-  for (const std::string& network : context.desired.firewall.chassis) admit(all, network, Rank::chassis);
-  for (const std::string& network : context.desired.firewall.clients) admit(all, network, Rank::client);
-  for (const auto& [name, node] : context.desired.nodes) {
-    if (context.placement.has(name, "chassis")) admit(all, node.address, Rank::chassis);
-    if (node.stays() && node.client) admit(all, node.address, Rank::client);
-    if (context.placement.has(name, "central")) admit(all, node.address, Rank::member);
-  }
-  return all;
-}
-
-bool is_among(const IpAddress& peer, const std::set<std::string>& listed) {
-  return listed.contains(peer.text) || std::ranges::any_of(listed, [&](const std::string& text) {
-           const auto network = IpInterface::parse(text);
-           return network && network->contains(peer);
-         });
-}
-
 class Firewall : public Resource {
  public:
-  Firewall(const Context& context, const NodeSpec& node)
+  Firewall(const Context& context, const NodeSpec& node, Filter filter)
       : Resource(firewall_id(node.name), node.name, context.desired.firewall.places.at("manage")),
-        admitted_(admitted(context)),
-        centrals_(context.placement.centrals) {
+        filter_(std::move(filter)) {
     const std::string header = file_header(context.desired.cluster.name, id().text());
-    rules_ = header + firewall_rules(admitted_);
+    rules_ = header + firewall_rules(filter_.admitted);
     drop_in_ = header + fmt::format(kLoadAgain, kRulesPath);
     unit_ = header + fmt::format(kFirewallUnitText, fmt::format(kLoadRules, kRulesPath));
   }
 
   std::vector<Probe> probes() const override {
-    return {{host(), FileLook{kRulesPath}},
-            {host(), FileLook{unit_path(kFirewallUnit)}},
-            {host(), FileLook{drop_in_path(kNftablesUnit)}},
-            {host(), UnitLook{kFirewallUnit}},
-            {host(), FirewallLook{}}};
+    std::vector<Probe> probes{{host(), FileLook{kRulesPath}},
+                              {host(), FileLook{unit_path(kFirewallUnit)}},
+                              {host(), FileLook{drop_in_path(kNftablesUnit)}},
+                              {host(), UnitLook{kFirewallUnit}}};
+    probes.insert(probes.end(), filter_.probes.begin(), filter_.probes.end());
+    return probes;
   }
-  std::vector<Need> needs() const override {
-    return {{packages_id(host()), "they bring nft", true},
-            {guard_id(host()), "it would take the change back"}};
-  }
+  std::vector<Need> needs() const override { return filter_.needs; }
   std::optional<State> wanted() const override {
     State state{{kTable, std::string(kLoaded)},
                 {kFirewallUnit, std::string("active")},
@@ -115,11 +79,11 @@ class Firewall : public Resource {
   }
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+      if (auto why = facts.unknown(host(), probe.look); why && probe.host == host()) return Unknown{*why};
     const auto* rules = facts.seen<FileSeen>(host(), FileLook{kRulesPath});
     if (!rules) return Absent{};
     State state{{kRulesPath, lines_of_rules(rules->content)}};
-    for (const auto& words : told(facts, host(), "table", 2)) state[kTable] = words[1];
+    for (const std::string& how : firewall_says(facts, host(), "table")) state[kTable] = how;
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kFirewallUnit}))
       state[kFirewallUnit] = unit->active_state;
     if (auto why = add_enabled_seen(facts, host(), kFirewallUnit, state)) return Unknown{*why};
@@ -128,10 +92,9 @@ class Firewall : public Resource {
     if (auto why = add_unit_file_seen(facts, host(), kFirewallUnit, unit_, state)) return Unknown{*why};
     return state;
   }
-  Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (change.verb == Verb::create)
-      for (const HostName& central : centrals_) KILN_TRY(check_sessions(facts, central));
-    Step step = make_step(change, "load", "let to the databases only who needs them");
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    if (!filter_.why_not.empty()) return fail(ErrorCode::precondition, filter_.why_not);
+    Step step = make_step(change, "load", "let to the ports of OVN only who needs them");
     step.actions = {WriteFile{kRulesPath, rules_, 0644},
                     WriteFile{unit_path(kFirewallUnit), unit_, 0644},
                     WriteFile{drop_in_path(kNftablesUnit), drop_in_, 0644},
@@ -155,36 +118,7 @@ class Firewall : public Resource {
     return lines;
   }
 
-  /// Lines of the look that begin so, and have so many words.
-  static std::vector<std::vector<std::string>> told(const Facts& facts, const HostName& central,
-                                                    const char* first, std::size_t count) {
-    std::vector<std::vector<std::string>> lines;
-    const auto* seen = facts.seen<TextSeen>(central, FirewallLook{});
-    for (const std::string& line : split(seen ? seen->text : "", '\n'))
-      if (auto words = split(line, ' '); words.size() == count && words[0] == first)
-        lines.push_back(std::move(words));
-    return lines;
-  }
-
-  /// Whoever works with the databases now, and is not listed, was forgotten. He may come here after the next
-  /// election.
-  Result<> check_sessions(const Facts& facts, const HostName& central) const {
-    for (const auto& words : told(facts, central, "session", 3)) {
-      const auto listed = admitted_.find(number_in<int>(words[1]).value_or(0));
-      const auto peer = IpAddress::parse(words[2]);
-      if (listed == admitted_.end() || !peer || is_among(*peer, listed->second) ||
-          is_among(*peer, {"127.0.0.0/8", "::1"}))
-        continue;
-      return fail(ErrorCode::precondition,
-                  fmt::format("{} has a session on port {} of {}, and would be shut out: end it, or add it "
-                              "to `clients` or `chassis` in [firewall]",
-                              peer->text, listed->first, central));
-    }
-    return {};
-  }
-
-  Admitted admitted_;
-  std::vector<HostName> centrals_;
+  Filter filter_;
   std::string rules_;
   std::string unit_;
   std::string drop_in_;
@@ -193,17 +127,12 @@ class Firewall : public Resource {
 /// Its rules go last: by them a run that was killed is found.
 class UnwantedFirewall : public Resource {
  public:
-  UnwantedFirewall(const NodeSpec& node, bool goes_first)
-      : Resource(firewall_id(node.name), node.name, node.places.self), goes_first_(goes_first) {}
+  UnwantedFirewall(const NodeSpec& node, std::vector<Need> needs)
+      : Resource(firewall_id(node.name), node.name, node.places.self), needs_(std::move(needs)) {}
   std::vector<Probe> probes() const override { return marks_of_firewall(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override {
-    std::vector<Need> needs{{guard_id(host()), "it would take the change back"}};
-    if (!goes_first_)
-      for (const Database database : kClustered)
-        needs.push_back({database_id(host(), database), "the servers go first"});
-    return needs;
-  }
+  std::vector<Need> needs() const override { return needs_; }
+
   Observation observe(const Facts&) const override { return State{{kRulesPath, std::string("there")}}; }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "remove kiln's table of nftables");
@@ -218,55 +147,85 @@ class UnwantedFirewall : public Resource {
   }
 
  private:
-  bool goes_first_;
+  std::vector<Need> needs_;
 };
 
-bool has_rules(const Context& context, const HostName& node) {
-  return context.facts.seen(node, FileLook{kRulesPath});
+/// A kind of firewall.
+struct Backend {
+  const char* manage;
+  const char* kind;
+  const char* path;
+};
+constexpr Backend kBackends[] = {{"nftables", "firewall", kRulesPath},
+                                 {"firewalld", "firewalld", kPolicyPath}};
+
+bool is_member(const Context& context, const HostName& node) {
+  return std::ranges::any_of(context.memberships,
+                             [&](const auto& of) { return of.second.addresses.contains(node); });
 }
 
-bool wants_rules(const Context& context, const HostName& node) {
-  return context.desired.firewall.manage != "none" && context.placement.has(node, "central");
+/// The rules of a central that leaves stay as long as its servers, and let in who joins: they go in the next
+/// plan.
+Filter filter_of(const Context& context, const Backend& backend, const HostName& node, const Admitted& all) {
+  Filter filter{.admitted = {},
+                .why_not = {},
+                .needs = {{guard_id(node), "it would take the change back"}},
+                .probes = probes_of_sessions(node, context.desired.cluster.central_ips.empty())};
+  if (context.desired.firewall.manage != backend.manage) {
+    for (const Backend& other : kBackends)
+      if (context.desired.firewall.manage == other.manage)
+        filter.needs.push_back({{other.kind, node}, "it takes over"});
+    return filter;
+  }
+  filter.admitted = admitted_to(context, node, all);
+  const bool leaves = is_member(context, node) && !context.placement.has(node, "central");
+  if (leaves && context.node(node).stays() && context.facts.seen(node, FileLook{backend.path}) &&
+      !context.placement.centrals.empty())
+    filter.admitted = all;
+  if (filter.admitted.empty()) return filter;
+  filter.needs.push_back({packages_id(node), "they bring nft", true});
+  // Whoever waits for the centrals has been let in by all.
+  if (context.placement.has(node, "central"))
+    for (const NodeSpec* other : context.nodes_with("chassis"))
+      if (!context.placement.has(other->name, "central"))
+        filter.needs.push_back({{backend.kind, other->name}, "tunnels are let in first", true});
+  return filter;
 }
 
-/// A table that is no longer wanted stays as long as the servers of a central that leaves, unless it would
-/// keep out one that joins.
-bool goes_first(const Context& context, const HostName& node) {
-  return context.placement.has(node, "central") ||
-         std::ranges::any_of(context.nodes_with("central"), [&](const NodeSpec* central) {
-           return std::ranges::any_of(context.memberships, [&](const auto& of) {
-             return !of.second.has(*central, of.first) && !of.second.put_off.contains(central->name);
-           });
-         });
+/// Rules that go stay as long as the servers of a central that leaves, unless they would keep out one that
+/// joins.
+bool outlast_servers(const Context& context, const HostName& node) {
+  const auto joins = [&](const HostName& central) {
+    return !is_member(context, central) &&
+           !context.memberships.at(Database::northbound).put_off.contains(central);
+  };
+  return is_member(context, node) && (!context.node(node).stays() || context.placement.centrals.empty()) &&
+         std::ranges::none_of(context.placement.centrals, joins);
+}
+
+void make_filters(const Context& context, const Backend& backend, Resources& resources) {
+  const bool is_wanted = context.desired.firewall.manage == backend.manage;
+  const Admitted all = is_wanted ? admitted(context) : Admitted{};
+  const std::string why_not = is_wanted ? why_somebody_is_shut_out(context, all) : "";
+  for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
+    Filter filter = filter_of(context, backend, node->name, all);
+    const Admitted before = admitted_on(context.facts, node->name);
+    if (std::ranges::any_of(filter.admitted, [&](const auto& of) { return !before.contains(of.first); }))
+      filter.why_not = why_not;
+    if (filter.admitted.empty() && !context.facts.seen(node->name, FileLook{backend.path})) continue;
+    if (filter.admitted.empty() && outlast_servers(context, node->name))
+      for (const Database database : kClustered)
+        filter.needs.push_back({database_id(node->name, database), "the servers go first"});
+    if (backend.path == std::string_view(kPolicyPath))
+      resources.push_back(make_policy(context, *node, std::move(filter)));
+    else if (filter.admitted.empty())
+      resources.push_back(std::make_unique<UnwantedFirewall>(*node, std::move(filter.needs)));
+    else
+      resources.push_back(std::make_unique<Firewall>(context, *node, std::move(filter)));
+  }
 }
 
 }  // namespace
-
-Admitted admitted(const Context& context) {
-  Admitted all = admitted_by_file(context);
-  // Any node may say that it is a member: that keeps it in, and gets nobody in.
-  std::set<std::string> inside;
-  for (const HostName& central : context.placement.centrals)
-    if (const auto* rules = context.facts.seen<FileSeen>(central, FileLook{kRulesPath}))
-      inside.merge(admitted_in(rules->content)[raft_port(Database::northbound)]);
-  const auto keep = [&](const std::string& server) {
-    for (const std::string& address : addresses_in(server))
-      if (inside.empty() || inside.contains(address)) admit(all, address, Rank::member);
-  };
-  for (const auto& [database, members] : context.memberships) {
-    for (const auto& [server, id] : members.servers) keep(server);
-    for (const auto& [node, server] : members.addresses) keep(server);
-  }
-  for (const auto& [name, node] : context.desired.nodes)
-    if (context.facts.seen(name, FileLook{controller_environment_path()}))
-      admit(all, node.address, Rank::chassis);
-  return all;
-}
-
-bool admits_for_now(const Context& context) {
-  return !context.placement.centrals.empty() && wants_rules(context, context.placement.centrals.front()) &&
-         admitted(context) != admitted_by_file(context);
-}
 
 std::string firewall_rules(const Admitted& admitted) {
   std::string text = fmt::format("{0}\ndelete {0}\n{0} {{\n  chain input {{\n", kTable) +
@@ -275,8 +234,9 @@ std::string firewall_rules(const Admitted& admitted) {
     std::map<std::string, std::vector<std::string>> by_family;
     for (const std::string& peer : peers) by_family[peer.contains(':') ? "ip6" : "ip"].push_back(peer);
     for (const auto& [family, listed] : by_family)
-      text += fmt::format("    tcp dport {} {} saddr {{ {} }} accept\n", port, family, join(listed, ", "));
-    text += fmt::format("    tcp dport {} drop\n", port);
+      text += fmt::format("    {} dport {} {} saddr {{ {} }} accept\n", protocol_of(port), port, family,
+                          join(listed, ", "));
+    text += fmt::format("    {} dport {} drop\n", protocol_of(port), port);
   }
   return text + "  }\n}\n";
 }
@@ -286,7 +246,7 @@ Admitted admitted_in(const std::string& rules) {
   for (const std::string& line : split(rules, '\n')) {
     const std::vector<std::string> words = split(trim(line), ' ');
     // tcp dport PORT ip saddr { A, B } accept
-    for (std::size_t at = 6; at + 2 < words.size() && words[0] == "tcp"; ++at)
+    for (std::size_t at = 6; at + 2 < words.size() && words[1] == "dport"; ++at)
       all[number_in<int>(words[2]).value_or(0)].insert(words[at].substr(0, words[at].find(',')));
   }
   return all;
@@ -298,22 +258,31 @@ std::vector<Need> needs_of_firewalls(const Context& context) {
     for (const auto& [node, server] : members.addresses) nodes.insert(node);
   std::vector<Need> needs;
   for (const HostName& node : nodes)
-    if (wants_rules(context, node) || (has_rules(context, node) && goes_first(context, node)))
-      needs.push_back({firewall_id(node), "it is let in first", !has_rules(context, node)});
+    for (const Backend& backend : kBackends) {
+      const bool is_there = context.facts.seen(node, FileLook{backend.path});
+      if ((is_there || context.desired.firewall.manage == backend.manage) && !outlast_servers(context, node))
+        needs.push_back({{backend.kind, node}, "it is let in first", !is_there});
+    }
   return needs;
 }
 
 std::vector<Probe> marks_of_firewall(const HostName& node) {
-  return {{node, FileLook{kRulesPath}}};
+  return {{node, FileLook{kRulesPath}}, {node, FileLook{kPolicyPath}}};
+}
+
+Admitted admitted_on(const Facts& facts, const HostName& node) {
+  if (const auto* rules = facts.seen<FileSeen>(node, FileLook{kRulesPath}))
+    return admitted_in(rules->content);
+  const auto* policy = facts.seen<FileSeen>(node, FileLook{kPolicyPath});
+  return policy ? admitted_in_policy(policy->content) : Admitted{};
 }
 
 void make_firewalls(const Context& context, Resources& resources) {
-  for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
-    if (wants_rules(context, node->name))
-      resources.push_back(std::make_unique<Firewall>(context, *node));
-    else if (has_rules(context, node->name))
-      resources.push_back(std::make_unique<UnwantedFirewall>(*node, goes_first(context, node->name)));
-  }
+  make_filters(context, kBackends[0], resources);
+}
+
+void make_policies(const Context& context, Resources& resources) {
+  make_filters(context, kBackends[1], resources);
 }
 
 }  // namespace kiln::resources

@@ -1,9 +1,8 @@
 #pragma once
 
-#include <map>
-#include <set>
 #include <string>
 
+#include "resources/central/admitted.h"
 #include "resources/resource.h"
 
 namespace kiln::resources {
@@ -11,18 +10,26 @@ namespace kiln::resources {
 struct Context;
 
 inline constexpr const char* kRulesPath = "/etc/kiln/firewall.nft";
+/// firewalld.policy(5)
+inline constexpr const char* kPolicyPath = "/etc/firewalld/policies/kiln.xml";
 
-/// Addresses and networks, by the TCP port of a central that they may reach.
-using Admitted = std::map<int, std::set<std::string>>;
-
-/// Who needs them by the file, and whoever is to leave until he has.
-Admitted admitted(const Context& context);
-/// Somebody is let in only until he has left: the plan after that shuts him out.
-bool admits_for_now(const Context& context);
 /// For nft(8) -f: replaces the table, in one transaction.
 std::string firewall_rules(const Admitted& admitted);
 /// The other way round.
 Admitted admitted_in(const std::string& rules);
+
+/// By the file of either firewall on the node.
+Admitted admitted_on(const Facts& facts, const HostName& node);
+Admitted admitted_in_policy(const std::string& policy);
+
+/// What a node's firewall is made of, of whichever kind.
+struct Filter {
+  Admitted admitted;    ///< none: it is to go
+  std::string why_not;  ///< no port is closed that was open, or ""
+  std::vector<Need> needs;
+  std::vector<Probe> probes;
+};
+std::unique_ptr<const Resource> make_policy(const Context& context, const NodeSpec& node, Filter filter);
 
 /// Of what connects to the centrals: each has let it in, or taken its firewall away, as far as it answers.
 std::vector<Need> needs_of_firewalls(const Context& context);

@@ -23,6 +23,8 @@ table inet kiln {
   chain input {
     type filter hook input priority filter; policy accept;
     iifname lo accept
+    udp dport 6081 ip saddr { 192.0.2.11, 192.0.2.12 } accept
+    udp dport 6081 drop
     tcp dport 6641 ip saddr { 192.0.2.11 } accept
     tcp dport 6641 ip6 saddr { 2001:db8::/64 } accept
     tcp dport 6641 drop

@@ -176,7 +176,8 @@ class Packages : public Resource {
     if (placement.has(node.name, "central")) packages.push_back("ovn-central");
     if (placement.has(node.name, "chassis")) packages.push_back("ovn-host");
     if (placement.has(node.name, "switch")) packages.push_back("openvswitch-switch");
-    if (placement.has(node.name, "central") && context.desired.firewall.manage == "nftables")
+    if ((placement.has(node.name, "central") || placement.has(node.name, "chassis")) &&
+        context.desired.firewall.manage == "nftables")
       packages.push_back("nftables");
     if (node.client) packages.push_back("ovn-common");
     // Of one release with openvswitch-switch, which apt-get does not see to by itself.

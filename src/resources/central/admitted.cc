@@ -1,0 +1,175 @@
+#include "resources/central/admitted.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/address.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "resources/central/firewall.h"
+#include "resources/central/rbac.h"
+#include "resources/context.h"
+#include "resources/host/certificate.h"
+#include "resources/ovs/rows.h"
+#include "resources/paths.h"
+
+namespace kiln::resources {
+namespace {
+
+constexpr int kGenevePort = 6081;  ///< RFC 8926
+constexpr int kVxlanPort = 4789;   ///< RFC 7348
+
+struct TunnelEnd {
+  std::string chassis;
+  std::string ip;
+  int port;
+};
+
+int tunnel_port(const std::string& type) {
+  return type == "vxlan" ? kVxlanPort : kGenevePort;
+}
+
+std::vector<TunnelEnd> registered_ends(const Facts& facts) {
+  std::vector<TunnelEnd> ends;
+  if (const auto* encaps = facts.seen<RowsSeen>(kCluster, encaps_look()))
+    for (const auto& [uuid, row] : encaps->rows())
+      if (const auto ip = IpAddress::parse(column(row, "ip").as_string().value_or("")))
+        ends.push_back({column(row, "chassis_name").as_string().value_or(""), ip->text,
+                        tunnel_port(column(row, "type").as_string().value_or(""))});
+  return ends;
+}
+
+/// Nobody here knows the chassis of other people's centrals, unless the file names them.
+void admit_tunnels(const Context& context, Admitted& all) {
+  const std::vector<std::string>& others = context.desired.firewall.chassis;
+  if (!context.desired.cluster.central_ips.empty() && others.empty()) return;
+  for (const NodeSpec* node : context.nodes_with("chassis"))
+    for (const std::string& type : node->encap.types)
+      for (const auto& peers : {node->encap_ips(), others})
+        all[tunnel_port(type)].insert(peers.begin(), peers.end());
+}
+
+/// What somebody may reach; each has what those before it have.
+enum class Rank { chassis, client, member };
+
+void admit(Admitted& to, const std::string& address, Rank rank) {
+  to[client_port(Database::southbound)].insert(address);
+  if (rank >= Rank::client)
+    for (const int port : {client_port(Database::northbound), kUnrestrictedPort}) to[port].insert(address);
+  if (rank == Rank::member)
+    for (const Database database : kClustered) to[raft_port(database)].insert(address);
+}
+
+Admitted admitted_by_file(const Context& context) {
+  Admitted all;
+  admit_tunnels(context, all);
+  for (const std::string& network : context.desired.firewall.chassis) admit(all, network, Rank::chassis);
+  for (const std::string& network : context.desired.firewall.clients) admit(all, network, Rank::client);
+  for (const auto& [name, node] : context.desired.nodes) {
+    if (context.placement.has(name, "chassis")) admit(all, node.address, Rank::chassis);
+    if (node.stays() && (node.client || !clients_on(context.desired, name).empty()))
+      admit(all, node.address, Rank::client);
+    if (context.placement.has(name, "central")) admit(all, node.address, Rank::member);
+  }
+  return all;
+}
+
+bool is_among(const IpAddress& peer, const std::set<std::string>& listed) {
+  return listed.contains(peer.text) || std::ranges::any_of(listed, [&](const std::string& text) {
+           const auto network = IpInterface::parse(text);
+           return network && network->contains(peer);
+         });
+}
+
+}  // namespace
+
+const char* protocol_of(int port) {
+  return port == kGenevePort || port == kVxlanPort ? "udp" : "tcp";
+}
+
+Admitted admitted(const Context& context) {
+  Admitted all = admitted_by_file(context);
+  for (const TunnelEnd& end : registered_ends(context.facts)) {
+    if (!context.desired.nodes.contains(end.chassis) ||
+        is_among({end.ip, end.ip.contains(':')}, all[end.port]))
+      continue;
+    // A chassis writes these rows: that keeps an address in, and gets none in.
+    const auto lacks = [&](const NodeSpec* node) {
+      const Admitted now = admitted_on(context.facts, node->name);
+      return now.contains(end.port) && !now.at(end.port).contains(end.ip);
+    };
+    if (std::ranges::none_of(context.nodes_with("chassis"), lacks)) all[end.port].insert(end.ip);
+  }
+  // Any node may say that it is a member: that keeps it in, and gets nobody in.
+  std::set<std::string> inside;
+  for (const HostName& central : context.placement.centrals)
+    inside.merge(admitted_on(context.facts, central)[raft_port(Database::northbound)]);
+  const auto keep = [&](const std::string& server) {
+    for (const std::string& address : addresses_in(server))
+      if (inside.empty() || inside.contains(address)) admit(all, address, Rank::member);
+  };
+  for (const auto& [database, members] : context.memberships) {
+    for (const auto& [server, id] : members.servers) keep(server);
+    for (const auto& [node, server] : members.addresses) keep(server);
+  }
+  for (const auto& [name, node] : context.desired.nodes)
+    if (context.facts.seen(name, FileLook{controller_environment_path()}))
+      admit(all, node.address, Rank::chassis);
+  return all;
+}
+
+bool admits_for_now(const Context& context) {
+  return !context.placement.centrals.empty() && context.desired.firewall.manage != "none" &&
+         admitted(context) != admitted_by_file(context);
+}
+
+Admitted admitted_to(const Context& context, const HostName& node, Admitted all) {
+  std::erase_if(all, [&](const auto& of) {
+    return context.desired.firewall.manage == "none" ||
+           !context.placement.has(node,
+                                  protocol_of(of.first) == std::string_view("udp") ? "chassis" : "central");
+  });
+  return all;
+}
+
+std::string why_somebody_is_shut_out(const Context& context, const Admitted& all) {
+  const auto is_out = [&](int port, const std::string& address) {
+    const auto peer = IpAddress::parse(address);
+    return all.contains(port) && peer && !is_among(*peer, all.at(port)) &&
+           !is_among(*peer, {"127.0.0.0/8", "::1"});
+  };
+  // Who has a session with one central may come to another after the next election.
+  for (const HostName& central : context.placement.centrals)
+    for (const std::string& session : firewall_says(context.facts, central, "session"))
+      if (const auto words = split(session, ' ');
+          words.size() == 2 && is_out(number_in<int>(words[0]).value_or(0), words[1]))
+        return fmt::format(
+            "{} has a session on port {} of {}, and would be shut out: end it, or add it to `clients` or "
+            "`chassis` in [firewall]",
+            words[1], words[0], central);
+  if (!context.placement.centrals.empty() && context.facts.unknown(kCluster, encaps_look()))
+    return "the southbound has not said where tunnels come from";
+  for (const TunnelEnd& end : registered_ends(context.facts))
+    if (is_out(end.port, end.ip) && !context.desired.dead.contains(end.chassis))
+      return fmt::format(
+          "the tunnels of chassis {} come from {}, and would be shut out: add it to `chassis` in [firewall]",
+          end.chassis, end.ip);
+  return "";
+}
+
+std::vector<Probe> probes_of_sessions(const HostName& node, bool own_centrals) {
+  std::vector<Probe> probes{{node, FirewallLook{}}};
+  if (own_centrals) probes.push_back({kCluster, encaps_look()});
+  return probes;
+}
+
+std::vector<std::string> firewall_says(const Facts& facts, const HostName& node, const std::string& first) {
+  std::vector<std::string> lines;
+  const auto* seen = facts.seen<TextSeen>(node, FirewallLook{});
+  for (const std::string& line : split(seen ? seen->text : "", '\n'))
+    if (line.starts_with(first + ' ')) lines.push_back(line.substr(first.size() + 1));
+  return lines;
+}
+
+}  // namespace kiln::resources
