@@ -69,7 +69,8 @@ struct EventOf {
             {{"action", "issue_certificate"},
              {"node", step.host},
              {"service", act.shape.organizational_unit},
-             {"subject", act.shape.common_name}}};
+             {"subject", act.shape.common_name},
+             {"auto_renew", act.due ? "true" : "false"}}};
   }
   SecurityEvent operator()(const RemoveCertificate& act) const {
     return {"AUTHN",
@@ -143,6 +144,18 @@ std::string value_text(const std::string& value) {
 
 SecurityEvent security_event(const Step& step, const Action& action) {
   return std::visit(EventOf{step}, action);
+}
+
+SecurityEvent authority_event(const std::string& action, const std::string& subject,
+                              const std::string& result) {
+  const SecurityEvent event{
+      "AUTHN", "authn_password_changed", {{"action", action}, {"node", kController}, {"subject", subject}}};
+  return result.empty() ? event : not_done(event, result);
+}
+
+SecurityEvent not_done(SecurityEvent event, const std::string& result) {
+  event.event = "authn_password_change_fail";
+  return with(std::move(event), "result", result);
 }
 
 std::string to_text(const SecurityEvent& event, const std::string& run) {

@@ -21,6 +21,13 @@ struct SecurityEvent {
 /// Of every action that changes something on a host or in a database. No secret is in it.
 SecurityEvent security_event(const Step& step, const Action& action);
 
+/// Of what is done to an authority outside a plan, or of a plan that would sign. `result`: "" where it was
+/// done.
+SecurityEvent authority_event(const std::string& action, const std::string& subject,
+                              const std::string& result);
+/// One of category AUTHN that was "refused", or has "failed".
+SecurityEvent not_done(SecurityEvent event, const std::string& result);
+
 /// "security=true category=AUTHZ event=authz_admin action=enable_service node=n1 service=chassis": values
 /// with anything but letters, digits and ._:/@- are quoted as JSON strings.
 std::string to_text(const SecurityEvent& event, const std::string& run);

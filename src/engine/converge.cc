@@ -46,7 +46,10 @@ Consent ask(const Planned& planned, bool approved, const Policy& policy, Session
     if (refuse(check_last_central(plan))) return consent;
     if (refuse(check_history(plan))) return consent;
     if (refuse(check_budget(plan, planned.desired, policy.allow_delete))) return consent;
-    if (refuse(check_authority(plan, session.authority()))) return consent;
+    if (refuse(check_authority(plan, session.authority()))) {
+      session.audit(authority_event("issue_certificate", plan.cluster, "refused"));
+      return consent;
+    }
     if (!approved && !policy.approved && declined(&Observer::approves)) return consent;
   }
   refuse(back_up_what_ends(plan, planned.desired, policy.backups, session, observer));
@@ -192,6 +195,8 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
                             [&] { return session.interrupted(); });
       continue;
     }
+    if (const Change* refused = refused_change(plan); refused && refused->reason == Reason::cannot_sign)
+      session.audit(authority_event("issue_certificate", refused->id.text(), "refused"));
     run.ending = ending_of_round(plan, *run.report);
     run.plan = std::move(planned->plan);
     return run;

@@ -68,8 +68,9 @@ class FileJournal : public Journal {
         {"event", "result"}, {"step", step.id}, {"host", step.host}, {"action", describe(action)}};
     line["changed"] = changed;
     if (!error.empty()) line["error"] = error;
-    if (audit_ && changed && error.empty()) {
-      const SecurityEvent event = security_event(step, action);
+    if (SecurityEvent event = security_event(step, action);
+        audit_ && (error.empty() ? changed : event.category == "AUTHN")) {
+      if (!error.empty()) event = not_done(std::move(event), "failed");
       OrderedJson fields{{"category", event.category}, {"event", event.event}};
       for (const auto& [name, value] : event.fields) fields[name] = value;
       line["security"] = std::move(fields);

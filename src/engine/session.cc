@@ -81,8 +81,25 @@ Desired Session::with_ways(Desired desired) const {
 Result<std::unique_ptr<Journal>> Session::open_journal(const Desired& planned) {
   if (!machine_.journal) return std::unexpected(machine_.journal.error());
   if (desired_.audit.enabled && !audit_) audit_ = std::make_unique<SystemAuditLog>();
-  return Journal::open(*machine_.journal, machine_.clock, machine_.random, audit_.get(), user_at_host(),
-                       ways(planned));
+  auto journal = Journal::open(*machine_.journal, machine_.clock, machine_.random, audit_.get(),
+                               user_at_host(), ways(planned));
+  if (journal) note_whether_audited();
+  return journal;
+}
+
+void Session::audit(const SecurityEvent& event) {
+  if (desired_.audit.enabled) SystemAuditLog().write(to_text(event, "-"));
+}
+
+void Session::note_whether_audited() {
+  const std::string told = *machine_.journal + ".unaudited";
+  if (desired_.audit.enabled != files().is_there(told)) return;
+  SystemAuditLog().write(to_text({"SYS",
+                                  desired_.audit.enabled ? "sys_monitor_enabled" : "sys_monitor_disabled",
+                                  {{"node", kController}, {"by", user_at_host()}}},
+                                 "-"));
+  static_cast<void>(desired_.audit.enabled ? files().remove(told)
+                                           : files().write(told, "", 0600));  // or it is told again
 }
 
 }  // namespace kiln::engine

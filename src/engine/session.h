@@ -62,7 +62,13 @@ class Session {
   /// a run that dies has to find them again. An error says why it cannot be. The session outlives it.
   Result<std::unique_ptr<Journal>> open_journal(const Desired& planned);
 
+  /// One that is of no action; nothing with `[audit] enabled = false`.
+  void audit(const SecurityEvent& event);
+
  private:
+  /// That there are no more is the last event: a file beside the journal says that it was told.
+  void note_whether_audited();
+
   const Desired& desired_;
   const Machine machine_;
   AuthorityStore authority_;

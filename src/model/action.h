@@ -139,10 +139,12 @@ struct IssueCertificate {
   std::string directory;
   pki::CertificateShape shape;
   std::string owner = "root";
+  bool due = false;
   static void fields(auto& visit, auto& it) {
     visit({"directory"}, it.directory);
     visit({"shape"}, it.shape);
     visit({"owner", "user of the host who owns key.pem (0600)"}, it.owner);
+    visit({"due", "the one before nears its end, and nobody has asked"}, it.due);
   }
   bool operator==(const IssueCertificate&) const = default;
 };

@@ -107,6 +107,13 @@ ExitCode tell_of_folder(const Result<bool>& changed, const CaSpec& ca, Screen& s
   return ExitCode::done;
 }
 
+void audit(const char* action, const Result<bool>& changed, const Desired& desired,
+           const Arguments& arguments, World& world, Screen& screen) {
+  if (changed != false)
+    Session(desired, world, arguments, screen)
+        .audit(engine::authority_event(action, desired.cluster.name, changed ? "" : "refused"));
+}
+
 ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   const CaSpec& ca = wanted.desired.ca;
   if (ca.mode != "provided" || world.in_terminal) {
@@ -118,6 +125,7 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   pem.resize(static_cast<std::size_t>(world.in.read(pem.data(), std::ssize(pem)).gcount()));
   const Result<bool> changed =
       engine::AuthorityStore(ca, world.files, world.random, world.clock).set(Secret(std::move(pem)));
+  audit("set_custom_ca", changed, wanted.desired, arguments, world, screen);
   wanted.desired.new_authority = true;
   if (changed && arguments.auto_approve) return bring_hosts(wanted, "ca set", arguments, world, screen);
   // Nobody can be asked by what has brought the key.
@@ -132,7 +140,9 @@ ExitCode run_ca(const Arguments& arguments, World& world, Screen& screen) {
   if (arguments.word == "set") return set_authority(*wanted, arguments, world, screen);
   if (const CaSpec& ca = wanted->desired.ca; arguments.word == "init") {
     engine::AuthorityStore store(ca, world.files, world.random, world.clock);
-    return tell_of_folder(store.create({wanted->desired.cluster.name, ca.lifetime_days}), ca, screen);
+    const Result<bool> made = store.create({wanted->desired.cluster.name, ca.lifetime_days});
+    audit("create_ca", made, wanted->desired, arguments, world, screen);
+    return tell_of_folder(made, ca, screen);
   }
   Session session(wanted->desired, world, arguments, screen);
   const survey::Trust trust = survey::read_trust(wanted->desired, session.seams(), session.limits());

@@ -124,8 +124,11 @@ class CertificateResource : public Resource {
     if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     Step step = make_step(change, "issue",
                           "issue the certificate of " + daemon_ + " (" + usage_names(shape_.usages) + ")");
-    step.actions.push_back(
-        IssueCertificate{.directory = certificate_directory(daemon_), .shape = shape_, .owner = owner_});
+    step.actions.push_back(IssueCertificate{
+        .directory = certificate_directory(daemon_),
+        .shape = shape_,
+        .owner = owner_,
+        .due = change.verb == Verb::update && change.touches(kRenewal) && reissued_.empty()});
     add_proof(facts, step);
     step.risk = change.verb == Verb::create ? Risk::none : Risk::control_plane;
     return only(std::move(step));
