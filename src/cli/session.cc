@@ -109,7 +109,7 @@ namespace {
 
 /// It reads the file and what was written down on this machine, and asks no host.
 bool stays_here(const std::string& command) {
-  return command == "validate" || command == "history";
+  return command == "validate" || command == "history" || command == "sudoers";
 }
 
 /// Which commit the files are of, and whether that will do.

@@ -41,6 +41,10 @@ void describe(Visitor& visit, SignSpec& sign) {
          .example = "[\"./sign\"]",
          .repeats = true},
         sign.command);
+  visit({.name = "environment",
+         .doc = "Variables with its secrets: no other program that kiln starts gets them.",
+         .example = "[\"VAULT_TOKEN\"]"},
+        sign.environment);
 }
 
 template <typename Visitor>

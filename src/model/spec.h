@@ -140,7 +140,8 @@ struct LoggingSpec {
 };
 
 struct SignSpec {
-  std::vector<std::string> command;  ///< reads a request, prints the certificate
+  std::vector<std::string> command;           ///< reads a request, prints the certificate
+  std::vector<std::string> environment = {};  ///< variables that no other program gets
 };
 
 struct CaSpec {

@@ -142,4 +142,27 @@ Result<std::string> pinned_known_hosts(const Target& target, const std::string& 
               target.address + " shows the host key " + shown + ", the file pins " + target.ssh.host_key);
 }
 
+Result<std::string> scan_host_key(const Target& target, const std::string& directory, FileIo& files) {
+  KILN_TRY_ASSIGN(Target unpinned, with_files(target, directory, files));
+  unpinned.ssh.host_key.clear();
+  const std::string path = directory + "/scanned";
+  // Not ssh-keyscan(1), which knows neither jump hosts nor ssh_config(5).
+  const auto command = ssh_arguments(unpinned, "none", path,
+                                     {"-o", "StrictHostKeyChecking=accept-new", "-o", "HashKnownHosts=no",
+                                      "-o", "PreferredAuthentications=none"});
+  KILN_TRY_ASSIGN(const Ended tried, run_process(command, "", Duration{30000}, target.hidden));
+  const Result<std::string> lines = files.read(path);
+  if (!lines) return fail(ErrorCode::unreachable, last_words(tried.errors));
+  KILN_TRY_ASSIGN(const Ended print,
+                  run_process({"ssh-keygen", "-l", "-f", path}, "", Duration{5000}, target.hidden));
+  return "# " + target.name + ": " + last_line(print.output) + '\n' + *lines;
+}
+
+Hidden secret_variables(const Desired& desired) {
+  Hidden hidden = desired.ca.sign.environment;
+  if (desired.ca.passphrase.source == SecretReference::Source::environment)
+    hidden.push_back(desired.ca.passphrase.value);
+  return hidden;
+}
+
 }  // namespace kiln::transport

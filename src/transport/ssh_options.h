@@ -38,4 +38,11 @@ std::vector<std::string> ssh_arguments(const Target& target, const std::string& 
 /// nobody can ask it beforehand: ssh does, when it connects.
 Result<std::string> pinned_known_hosts(const Target& target, const std::string& directory, FileIo& files);
 
+/// The lines of known_hosts for the key that the host shows, below a comment with its fingerprint. Nothing
+/// vouches for it, and nobody logs in. `directory` is private, and of this call alone.
+Result<std::string> scan_host_key(const Target& target, const std::string& directory, FileIo& files);
+
+/// Those that the file names as holding a secret.
+Hidden secret_variables(const Desired& desired);
+
 }  // namespace kiln::transport

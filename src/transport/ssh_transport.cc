@@ -64,8 +64,7 @@ class RealTransport : public Transport {
   RealTransport(const Desired& desired, Signer& signer, FileIo& files, const Clock& clock, Random& random,
                 const std::vector<std::string>& places)
       : places_(places), directory_(places), signer_(signer), files_(files), clock_(clock), random_(random) {
-    const SecretReference& passphrase = desired.ca.passphrase;
-    if (passphrase.source == SecretReference::Source::environment) hidden_.push_back(passphrase.value);
+    hidden_ = secret_variables(desired);
     for (const auto* nodes : {&desired.nodes, &desired.dead})
       for (const auto& [name, node] : *nodes) RealTransport::add(node);
   }

@@ -10,12 +10,19 @@ setup_file() {
   lab_setup --nodes 2
   deployment --become
   for node in n1 n2; do
-    on "$node" sh -c 'sed -i "1i echo welcome; echo friend >&2" /home/kiln/.bashrc
-      echo "kiln ALL=(root) NOPASSWD: /bin/sh -s" > /etc/sudoers.d/kiln'
+    on "$node" sh -c 'sed -i "1i echo welcome; echo friend >&2" /home/kiln/.bashrc'
+    kiln sudoers "$file" | on "$node" tee /etc/sudoers.d/kiln
   done
 }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
+
+@test "the keys that were scanned are those of the hosts, and do as known-hosts" {
+  sed -i 's|^known-hosts = .*|known-hosts = "scanned"|' "$file"
+  kiln trust scan "$file" > scanned
+  grep -qF "# n2: $(on n2 ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key | cut -d' ' -f1,2)" scanned
+  run -2 kiln plan "$file" --detailed-exitcode
+}
 
 @test "apply as a user with sudo" {
   grep -q 'become = "sudo"' "$file"
@@ -45,6 +52,12 @@ setup() { the_file; }
     [ -z "$output" ]
     run ! on "$node" pgrep -u kiln -fa 'socat|python3|sudo'
   done
+}
+
+@test "the rest of its life takes no more than that one line of sudoers" {
+  run -0 kiln ca rotate "$file" -y
+  run -0 kiln destroy "$file" --name lab --purge
+  run -0 apply
 }
 
 @test "a user who may not use sudo is told so, and nothing is planned" {

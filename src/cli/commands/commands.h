@@ -30,6 +30,8 @@ CommandSpec ca_command();
 CommandSpec init_command();
 CommandSpec import_command();
 CommandSpec fmt_command();
+CommandSpec trust_command();
+CommandSpec sudoers_command();
 CommandSpec schema_command();
 CommandSpec completion_command();
 CommandSpec man_command();

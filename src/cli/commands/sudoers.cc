@@ -1,0 +1,42 @@
+#include <set>
+
+#include "cli/commands/commands.h"
+#include "cli/option_values.h"
+#include "cli/screen.h"
+#include "cli/session.h"
+
+namespace kiln::cli {
+namespace {
+
+ExitCode run_sudoers(const Arguments& arguments, World& world, Screen& screen) {
+  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  if (!wanted) return ExitCode::invalid;
+  std::set<std::string> users;
+  for (const auto& [name, node] : wanted->desired.nodes)
+    if (node.ssh.become == "sudo" && wanted->desired.scope.has(name)) users.insert(node.ssh.user);
+  if (users.empty()) {
+    screen.error("no node is reached with `become = \"sudo\"`", "");
+    return ExitCode::failed;
+  }
+  std::string text = "# /etc/sudoers.d/kiln, mode 0440. Who may run this is root.\n";
+  for (const std::string& user : users) text += '"' + user + "\" ALL=(root) NOPASSWD: /bin/sh -s\n";
+  screen.result(text);
+  return ExitCode::done;
+}
+
+}  // namespace
+
+CommandSpec sudoers_command() {
+  return {.name = "sudoers",
+          .group = "Write",
+          .summary = "print the smallest sudoers file that kiln works with",
+          .detail =
+              "It allows one command, a shell: who installs packages and writes units is root, whatever\n"
+              "a longer list would say.",
+          .example = "kiln sudoers",
+          .takes_file = true,
+          .options = {kNode},
+          .run = run_sudoers};
+}
+
+}  // namespace kiln::cli
