@@ -64,6 +64,14 @@ const std::map<std::string, Edit>& edits() {
   static const std::map<std::string, Edit> kEdits = {
       {"central.election-timer-ms", [](Desired& desired) { desired.central.election_timer_ms = 4000; }},
       {"central.inactivity-probe-ms", [](Desired& desired) { desired.central.inactivity_probe_ms = 7000; }},
+      {"central.tls.ciphers",
+       [](Desired& desired) { desired.central.tls.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384"}; }},
+      {"central.tls.min-version", [](Desired& desired) { desired.central.tls.min_version = "1.3"; }},
+      {"clients.node",
+       [](Desired& desired) {
+         desired.clients["cms"].name = "cms";
+         desired.clients["cms"].node = "n2";
+       }},
       {"central.northd-threads", [](Desired& desired) { desired.central.northd_threads = 4; }},
       {"logging.nb.levels", levels(&LoggingSpec::nb)},
       {"logging.sb.levels", levels(&LoggingSpec::sb)},
@@ -147,6 +155,14 @@ const std::map<std::string, std::string>& excused() {
       "another deployment, or members of it: centrals.bats, leaving.bats, adopt.bats";
   static const std::map<std::string, std::string> kExcused = {
       {"include", kHow},
+      {"ca.sign.environment", kHow},
+      {"firewall.zone", "firewalld.bats"},
+      {"clients.user", "clients.bats"},
+      {"clients.common-name", "clients.bats"},
+      {"clients.lifetime-days", "clients.bats"},
+      {"nodes.certs.key", "clients.bats"},
+      {"nodes.certs.certificate", "clients.bats"},
+
       {"cluster.name", "required"},
       {"cluster.central-ips", kWhich},
       {"cluster.adopt", "what was adopted stays"},
