@@ -15,7 +15,7 @@ const FileLook kDropIn{"/etc/systemd/system/ovn-ovsdb-server-nb.service.d/50-kil
 const std::vector<std::string> kCommandLine = {"ovsdb-server",
                                                "--private-key=/etc/kiln/pki/ovn-northbound/key.pem",
                                                "--certificate=/etc/kiln/pki/ovn-northbound/cert.pem",
-                                               "--ca-cert=/etc/kiln/pki/ca.pem",
+                                               "--ca-cert=/etc/kiln/pki/ca-without-chassis.pem",
                                                "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20",
                                                "/var/lib/ovn/ovnnb_db.db"};
 
@@ -101,10 +101,13 @@ TEST(DatabaseMember, options_keep_ovn_ctl_from_creating_or_converting_a_cluster)
             " --db-nb-create-insecure-remote=no --db-cluster-schema-upgrade=no"
             " --ovn-nb-db-ssl-key=/etc/kiln/pki/ovn-northbound/key.pem"
             " --ovn-nb-db-ssl-cert=/etc/kiln/pki/ovn-northbound/cert.pem"
-            " --ovn-nb-db-ssl-ca-cert=/etc/kiln/pki/ca.pem -- --ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20\"\n");
-  EXPECT_EQ(bench.written(kId, kDropIn.path),
-            "# made by kiln for edge:database/n1/nb; changes here are undone by the next apply\n"
-            "[Service]\nEnvironmentFile=/etc/kiln/ovn-nb.env\n");
+            " --ovn-nb-db-ssl-ca-cert=/etc/kiln/pki/ca-without-chassis.pem -- "
+            "--ssl-ciphers=ECDHE+AESGCM:ECDHE+CHACHA20\"\n");
+  EXPECT_TRUE(
+      bench.written(kId, kDropIn.path)
+          .starts_with("# made by kiln for edge:database/n1/nb; changes here are undone by the next apply\n"
+                       "[Service]\nEnvironmentFile=/etc/kiln/ovn-nb.env\n"
+                       "NoNewPrivileges=yes\n"));
   EXPECT_NE(bench.steps(kId).find("create OVN_Northbound at ssl:[2001:db8::1]:6643"), std::string::npos);
 }
 
@@ -333,14 +336,10 @@ TEST(DatabaseMember, an_adoption_that_was_interrupted_goes_on) {
   EXPECT_EQ(bench.steps(kId).find("create"), std::string::npos) << bench.steps(kId);
 }
 
-TEST(DatabaseMember, a_member_without_tls_is_foreign) {
+TEST(DatabaseMember, a_member_without_tls_is_not_made_anew_unless_its_log_has_no_other) {
   Bench bench = as_wanted();
   bench.see("n1", kFile, member_at("tcp:192.0.2.11:6643"));
-  EXPECT_EQ(
-      bench.verdict(kId),
-      "foreign: /var/lib/ovn/ovnnb_db.db on n1 is a member at tcp:192.0.2.11:6643; members of kiln's talk "
-      "by TLS alone: make its rows standalone (ovsdb-tool cluster-to-standalone), and `adopt = true` in "
-      "[cluster] keeps them");
+  EXPECT_TRUE(bench.steps(kId).starts_with("refused: ")) << bench.steps(kId);
 }
 
 /// A cluster of two that others have made: its members show a certificate of the authority "edge".

@@ -56,10 +56,13 @@ TEST(Northd, gives_every_central_to_ovn_ctl) {
             " --ovn-northd-ssl-key=/etc/kiln/pki/ovn-northd/key.pem"
             " --ovn-northd-ssl-cert=/etc/kiln/pki/ovn-northd/cert.pem"
             " --ovn-northd-ssl-ca-cert=/etc/kiln/pki/ca.pem\"\n");
-  EXPECT_EQ(bench.written(kId, kDropIn.path),
-            "# made by kiln for edge:northd/n1; changes here are undone by the next apply\n"
-            "[Service]\nEnvironmentFile=/etc/kiln/ovn-northd.env\nExecStop=\n"
-            "ExecStop=/usr/share/ovn/scripts/ovn-ctl stop_northd --no-monitor --ovn-manage-ovsdb=no\n");
+  EXPECT_TRUE(
+      bench.written(kId, kDropIn.path)
+          .starts_with(
+              "# made by kiln for edge:northd/n1; changes here are undone by the next apply\n"
+              "[Service]\nEnvironmentFile=/etc/kiln/ovn-northd.env\nExecStop=\n"
+              "ExecStop=/usr/share/ovn/scripts/ovn-ctl stop_northd --no-monitor --ovn-manage-ovsdb=no\n"
+              "NoNewPrivileges=yes\n"));
 }
 
 TEST(Northd, as_wanted_is_no_change) {

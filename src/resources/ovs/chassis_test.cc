@@ -207,7 +207,9 @@ TEST(Chassis, a_controller_with_other_arguments_is_restarted_until_it_is_registe
       "ovn-controller.service arguments: {--ca-cert=/etc/kiln/pki/ca.pem} -> {--ca-cert=/etc/kiln/pki/ca.pem,"
       " --certificate=/etc/kiln/pki/ovn-controller/cert.pem,"
       " --private-key=/etc/kiln/pki/ovn-controller/key.pem}\n");
-  EXPECT_EQ(bench.steps(kId), kRun + std::string("  restart ovn-controller.service\n") + kGate);
+  EXPECT_EQ(bench.steps(kId),
+            kRun + std::string("  appctl ovn-controller exit --restart\n  restart ovn-controller.service\n") +
+                kGate);
 }
 
 TEST(Chassis, a_drop_in_that_differs_is_written) {
