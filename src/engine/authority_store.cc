@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/secret_source.h"
+#include "pki/anchor.h"
 #include "pki/chain.h"
 #include "pki/request.h"
 #include "resources/host/authority.h"
@@ -31,9 +32,12 @@ AuthorityStore::~AuthorityStore() = default;
 Result<std::string> AuthorityStore::sign(const std::string& request_pem, const pki::CertificateShape& shape) {
   const std::lock_guard lock(mutex_);
   KILN_TRY_ASSIGN(const pki::Request request, pki::read_request(request_pem));
-  if (spec_.is_external()) return ask_signer(request, shape);
-  KILN_TRY_ASSIGN(const pki::Authority* authority, open());
-  return authority->sign(request, shape, random_, clock_.now());
+  KILN_TRY_ASSIGN(const pki::Authority* authority, spec_.is_external() ? nullptr : open());
+  KILN_TRY_ASSIGN(std::string leaf, authority ? authority->sign(request, shape, random_, clock_.now())
+                                              : ask_signer(request, shape));
+  KILN_TRY_ASSIGN(const std::string chain, trust());
+  KILN_TRY(pki::check_names(leaf, chain));
+  return leaf;
 }
 
 /// The request is a host's, and may ask for anything: what is not as planned never gets to it.

@@ -48,6 +48,7 @@ std::string describe(const Look& look) {
     std::string operator()(const FolderLook& at) const { return "folder " + at.path; }
     std::string operator()(const RoleLook& at) const { return "the role at " + at.address; }
     std::string operator()(const FirewalldLook&) const { return "firewalld"; }
+    std::string operator()(const WrongKeysLook&) const { return "keys of certificates"; }
     std::string operator()(const FirewallLook&) const { return "the firewall"; }
     std::string operator()(const UnattendedLook&) const { return "what is upgraded unattended"; }
     std::string operator()(const ReleaseLook&) const { return "release of OVN"; }

@@ -187,11 +187,17 @@ struct FirewalldLook {
   auto operator<=>(const FirewalldLook&) const = default;
 };
 
+/// Folders of certificates whose key was written after its certificate and is not of it, a line each, as a
+/// text.
+struct WrongKeysLook {
+  auto operator<=>(const WrongKeysLook&) const = default;
+};
+
 using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
                           RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
                           DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
                           PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
-                          ModesLook, FolderLook, RoleLook, FirewalldLook>;
+                          ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook>;
 
 /// Where and how to look.
 struct Probe {

@@ -8,9 +8,15 @@
 namespace kiln::pki {
 namespace {
 
+using Constraints = std::unique_ptr<NAME_CONSTRAINTS, Deleter<NAME_CONSTRAINTS_free>>;
+
+Constraints constraints_of(const X509* authority) {
+  return Constraints(
+      static_cast<NAME_CONSTRAINTS*>(X509_get_ext_d2i(authority, NID_name_constraints, nullptr, nullptr)));
+}
+
 bool exclude_chassis(X509* root) {
-  std::unique_ptr<NAME_CONSTRAINTS, Deleter<NAME_CONSTRAINTS_free>> constraints(
-      static_cast<NAME_CONSTRAINTS*>(X509_get_ext_d2i(root, NID_name_constraints, nullptr, nullptr)));
+  Constraints constraints = constraints_of(root);
   if (!constraints) constraints.reset(NAME_CONSTRAINTS_new());
   std::unique_ptr<GENERAL_SUBTREE, Deleter<GENERAL_SUBTREE_free>> chassis(GENERAL_SUBTREE_new());
   if (!constraints || !chassis ||
@@ -40,6 +46,20 @@ Result<std::string> constrained(const std::string& pem) {
 Result<std::string> without_chassis(const std::string& pem) {
   static Memo<std::string, Result<std::string>> memo;
   return memo.of(pem, [&] { return constrained(pem); });
+}
+
+Result<> check_names(const std::string& leaf_pem, const std::string& chain) {
+  const ErrorQueue errors;
+  KILN_TRY_ASSIGN(const X509Certificate leaf, parse_certificate(leaf_pem));
+  X509_check_purpose(leaf.get(), -1, 0);  // reads its alternative names
+  KILN_TRY_ASSIGN(const Bio all, open_pem(chain));
+  while (const X509Certificate authority = next_certificate(all.get()))
+    if (const Constraints constraints = constraints_of(authority.get());
+        constraints && NAME_CONSTRAINTS_check(leaf.get(), constraints.get()) != X509_V_OK)
+      return fail(ErrorCode::denied, std::string("the authority's name constraints have to allow the node's "
+                                                 "name and address, and of a chassis ") +
+                                         kChassisName);
+  return {};
 }
 
 }  // namespace kiln::pki

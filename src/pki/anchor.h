@@ -14,4 +14,8 @@ inline constexpr const char* kChassisName = "chassis.kiln.invalid";
 /// so that this takes no key. The same text for the same `pem`; malformed where that has no certificate.
 Result<std::string> without_chassis(const std::string& pem);
 
+/// Denied where a name of the leaf is outside what a certificate of `chain` is constrained to: nobody would
+/// take it.
+Result<> check_names(const std::string& leaf_pem, const std::string& chain);
+
 }  // namespace kiln::pki

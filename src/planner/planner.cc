@@ -15,6 +15,7 @@
 #include "resources/central/readiness.h"
 #include "resources/central/release_notes.h"
 #include "resources/context.h"
+#include "resources/host/certificate.h"
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
@@ -86,6 +87,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   for (std::string& fewer : resources::shrunk_includes(desired, facts))
     plan.warnings.push_back(std::move(fewer));
   for (std::string& warning : resources::warnings_of_upgrade(context))
+    plan.warnings.push_back(std::move(warning));
+  for (std::string& warning : resources::warnings_of_certificates(context))
     plan.warnings.push_back(std::move(warning));
   hinder(Reason::cannot_sign, context.authority->elsewhere);
   plan.goes_on = resources::admits_for_now(context) || resources::keeps_unrestricted(context);

@@ -248,6 +248,8 @@ void add_look(Builder& builder, const Look& look) {
     builder.add_look(look, {{shell::look_network}, "look_at_role", quote_words({at->address})}, read_text);
   if (std::holds_alternative<FirewalldLook>(look))
     builder.add_look(look, {{shell::firewalld}, "look_at_firewalld", ""}, read_text);
+  if (std::holds_alternative<WrongKeysLook>(look))
+    builder.add_look(look, {{shell::look_modes}, "look_at_keys", ""}, read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

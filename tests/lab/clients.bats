@@ -30,6 +30,22 @@ as_cms() {
   assert_converged
 }
 
+@test "a key that is not of its certificate is drift" {
+  on n4 sh -c 'echo junk > /etc/kiln/pki/ovn-controller/key.pem'
+  [ "$(changes)" = "certificate/n4/ovn-controller key.pem not of its certificate 0600 root" ]
+  run -0 apply
+  assert_converged
+}
+
+@test "an old checkout does not bring back the authority that was replaced" {
+  mkdir -p old/pki
+  cp "$file" old/
+  for part in pem key; do cp "pki/ca.$part.kept-1" "old/pki/ca.$part"; done
+  run -4 kiln ca rotate "old/$file" -y
+  shows "is older than the one that the hosts trust"
+  assert_converged
+}
+
 own_leaf() { # NAME
   on n4 openssl req -new -newkey rsa:2048 -nodes -keyout /etc/ssl/own.key -subj "/CN=$1" |
     openssl x509 -req -CA pki/ca.pem -CAkey pki/ca.key -passin env:KILN_CA_PASSPHRASE -days 30 | on n4 tee /etc/ssl/own.pem
@@ -44,6 +60,7 @@ own_leaf() { # NAME
   run -0 apply
   as_chassis n4 6642 ovn-sbctl show
   run kiln certs reissue n4 "$file" -y
+  shows "the northbound lets in the certificate that the chassis has on n4"
   on n4 cmp /etc/ssl/own.pem /etc/kiln/pki/ovn-controller/cert.pem
   assert_converged
   cp base.toml "$file"

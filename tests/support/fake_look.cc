@@ -180,6 +180,7 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     }
     Fact operator()(const RoleLook&) const { return Absent{}; }
     Fact operator()(const FirewalldLook&) const { return Absent{}; }
+    Fact operator()(const WrongKeysLook&) const { return TextSeen{}; }
     Fact operator()(const FirewallLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const UnattendedLook&) const { return Absent{}; }
     Fact operator()(const ReleaseLook&) const { return see_release(host); }

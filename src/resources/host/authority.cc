@@ -197,9 +197,30 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
   return standing;
 }
 
+/// Those who go on would be cut off from the majority, or "".
+std::string why_not_without(const Desired& desired, const Facts& facts) {
+  if (desired.rotate_without.empty()) return "";
+  std::size_t answering = 0;
+  std::size_t members = 0;
+  for (const auto& [name, node] : desired.nodes)
+    if (const auto* raft = facts.seen<RaftSeen>(name, RaftLook{Database::northbound})) {
+      ++answering;
+      members = std::max(members, raft->servers.size());
+    }
+  if (2 * answering > members || !desired.cluster.central_ips.empty()) return "";
+  return "the centrals that answer are no majority: " + std::string(kSignsNothing);
+}
+
 /// Why the one that hosts trust is not replaced now, though somebody wants it, or "".
 std::string why_not_replaced(const Desired& desired, const Facts& facts, const FileSeen* own,
-                             const HostName& silent, const Besides& besides) {
+                             const HostName& silent, const Besides& besides, const Others& most) {
+  if (const Certificates ours = trusted_in(own);
+      desired.ca.is_kilns() && !ours.empty() &&
+      ours.front().not_before < certificates_in(most.pem).front().not_before)
+    return "the authority in " + desired.ca.dir +
+           " is older than the one that the hosts trust, and may have been replaced for a reason: " +
+           kSignsNothing + "; `git pull`, or move its ca.pem away for a new one";
+  if (const std::string why = why_not_without(desired, facts); !why.empty()) return why;
   if (!silent.empty())
     return silent + " has not said whom it trusts, and would be cut off: " + kSignsNothing +
            "; bring it back before --new-authority";
@@ -256,7 +277,7 @@ FileLook authority_key_look(const CaSpec& ca) {
 std::vector<Probe> probes_of_trust(const Desired& desired) {
   std::vector<Probe> probes{{kController, authority_key_look(desired.ca)}};
   for (const auto& [name, node] : desired.nodes) {
-    probes.push_back({name, FileLook{kTrustPath}});
+    probes.insert(probes.end(), {{name, FileLook{kTrustPath}}, {name, WrongKeysLook{}}});
     for (const std::string& daemon : certified_on(desired, name))
       probes.insert(probes.end(), {{name, FileLook{certificate_path(daemon)}}, {name, origin_look(daemon)}});
   }
@@ -291,8 +312,9 @@ KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
   if (!standing.differs) return known;
   const Besides besides(desired, facts, in_dir(), !standing.silent.empty());
   if (lacking)
-    known.elsewhere = desired.new_authority ? why_not_replaced(desired, facts, own, standing.silent, besides)
-                                            : why_elsewhere(*most, desired.ca.dir, own, in_dir(), facts);
+    known.elsewhere = desired.new_authority
+                          ? why_not_replaced(desired, facts, own, standing.silent, besides, *most)
+                          : why_elsewhere(*most, desired.ca.dir, own, in_dir(), facts);
   known.replaces = lacking && known.elsewhere.empty();
   if (lacking && !known.replaces)
     known.pem = most->pem;

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "base/time_span.h"
+#include "model/silence.h"
 #include "pki/anchor.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
@@ -65,7 +66,9 @@ class CertificateResource : public Resource {
  public:
   CertificateResource(const Context& context, const NodeSpec& node, const std::string& daemon,
                       std::string owner)
-      : Resource(certificate_id(node.name, daemon), node.name, node.places.at("address")),
+      : Resource(certificate_id(node.name, daemon), node.name,
+                 find_client(context.desired, daemon) ? find_client(context.desired, daemon)->places.self
+                                                      : node.places.at("address")),
         daemon_(daemon),
         owner_(std::move(owner)),
         cluster_(context.desired.cluster.name),
@@ -111,6 +114,9 @@ class CertificateResource : public Resource {
     if (!certificate) return State{{"issuer", "unreadable: " + certificate.error().text()}};
     State state = describe(certificate->shape);
     state["key.pem"] = fmt::format("{:04o} {}", key->mode, key->owner);
+    if (const auto* wrong = facts.seen<TextSeen>(host(), WrongKeysLook{});
+        wrong && std::ranges::count(split(wrong->text, '\n'), certificate_directory(daemon_)) > 0)
+      state["key.pem"] = std::string("not of its certificate");
     const auto* seen_host = facts.seen<HostSeen>(host(), HostLook{});
     if (!seen_host) return Unknown{host() + " has not told its time"};
     const TimePoint now{Duration{seen_host->time_ms}};
@@ -278,6 +284,26 @@ void make_certificates(const Context& context, Resources& resources) {
         resources.push_back(std::make_unique<UnwantedCertificate>(*node, daemon));
     }
   }
+}
+
+std::vector<std::string> warnings_of_certificates(const Context& context) {
+  std::vector<std::string> warnings;
+  std::vector<HostName> unnamed;
+  for (const NodeSpec* node : context.nodes_with("chassis")) {
+    const auto* file = context.facts.seen<FileSeen>(node->name, FileLook{certificate_path(kControllerName)});
+    const std::vector<pki::Certificate> chain = certificates_in(file ? file->content : "");
+    if (chain.empty()) continue;
+    const pki::CertificateShape& shape = chain.front().shape;
+    if (!std::ranges::binary_search(shape.dns_names, pki::kChassisName)) unnamed.push_back(node->name);
+    if (shape.usages != std::vector{pki::Usage::client})
+      warnings.push_back("the certificate of chassis " + node->name +
+                         " is not for clientAuth alone: with its key one can pose as a database");
+  }
+  if (!unnamed.empty())
+    warnings.push_back("the northbound lets in the certificate that the chassis has on " +
+                       hosts_in_short(unnamed) + ", as it lacks the name " + pki::kChassisName +
+                       "; once it is replaced, `kiln ca rotate` makes copies of it worthless");
+  return warnings;
 }
 
 }  // namespace kiln::resources

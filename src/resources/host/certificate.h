@@ -24,4 +24,7 @@ FileLook origin_look(const std::string& daemon);
 std::unique_ptr<const Resource> own_certificate(const Context& context, const NodeSpec& node,
                                                 const std::string& daemon, pki::CertificateShape shape);
 
+/// Of chassis whose certificate opens more than it should.
+std::vector<std::string> warnings_of_certificates(const Context& context);
+
 }  // namespace kiln::resources

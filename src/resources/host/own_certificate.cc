@@ -69,8 +69,9 @@ class OwnCertificate : public Resource {
     const auto* file = facts.seen<FileSeen>(host(), FileLook{own_.certificate});
     const auto* there = facts.seen<HostSeen>(host(), HostLook{});
     if (!file || !there) return fail(ErrorCode::not_found, "it is not there");
-    if (facts.absent(host(), FileLook{own_.key, false}))
-      return fail(ErrorCode::not_found, own_.key + " is not there");
+    const auto* key = facts.seen<FileSeen>(host(), FileLook{own_.key, false});
+    if (!key || (key->mode & 07U) != 0)
+      return fail(ErrorCode::denied, own_.key + (key ? " is open to all users" : " is not there"));
     KILN_TRY_ASSIGN(const pki::Certificate leaf, pki::read_certificate(file->content));
     const TimePoint now{Duration{there->time_ms}};
     KILN_TRY(pki::valid_at(leaf, now));

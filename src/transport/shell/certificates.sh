@@ -3,6 +3,7 @@
 # request_certificate DIRECTORY SUFFIX SUBJECT OWNER ALTERNATIVE-NAMES USAGES   a new folder with a key; prints the request
 request_certificate() {
   n=$1.$2
+  [ "$4" = root ] || id -- "$4" >/dev/null
   umask 022
   mkdir -p -- "$n"
   umask 077

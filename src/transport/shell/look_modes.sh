@@ -12,3 +12,13 @@ look_at_modes() {
     \( -path '*/kiln*' -o -name ovn \) ! -perm -1000 \( -perm /022 -o ! -uid 0 \) -printf '%m %u 22 root %p\n' 2>/dev/null
   [ $? -le 1 ]
 }
+
+# look_at_keys   one that nobody has touched takes no process
+look_at_keys() {
+  for leaf in /etc/kiln/pki/*; do
+    # shellcheck disable=SC3013  # dash knows -nt
+    if [ -L "$leaf" ] && [ "$leaf/key.pem" -nt "$leaf/cert.pem" ]; then
+      [ "$(openssl pkey -pubout -passin pass: -in "$leaf/key.pem")" = "$(openssl x509 -noout -pubkey -in "$leaf/cert.pem")" ] || echo "$leaf"
+    fi
+  done 2>/dev/null
+}
