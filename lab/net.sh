@@ -48,7 +48,7 @@ net_down() {
 # A new namespace for each boot, as a rebooted host has; the MACs stay, or every neighbour would
 # talk to the old ones for ten seconds.
 net_plug() {
-  local n=$1 i=${1#n}
+  local n=$1 i=${1#n} card bridge
   net_unplug "$n"
   ip netns add "$id-$n"
   ip -n "$id" -batch - <<EOF
@@ -57,6 +57,11 @@ link add $n-underlay type veth peer name eth1 netns $id-$n address $(mac "$i" 1)
 link set $n-mgmt up
 link set $n-underlay up
 EOF
+  [ ! -e "$dir/nodes/$n/wires" ] || while read -r card bridge; do
+    ip -n "$id" link add "$bridge" up type bridge mcast_snooping 0 2> /dev/null || true # the other end's
+    ip -n "$id" link delete "$n-$card" 2> /dev/null || true                             # of the boot before
+    ip -n "$id" link add "$n-$card" up master "$bridge" type veth peer name "$card" netns "$id-$n" address "$(mac "$i" "${card#eth}")"
+  done < "$dir/nodes/$n/wires"
   net_attach "$n"
 }
 

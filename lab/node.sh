@@ -102,7 +102,7 @@ node_pause() {
 node_paused() { grep -qx 'frozen 1' "$(node_cgroup "$1")/cgroup.events" 2>/dev/null; }
 
 # Made aside and renamed, so that a host is there whole or not at all.
-node_create() (
+node_create() ( # NODE BASE RELEASE [FUNCTION that adds to it]
   n=$1 base=$2 release=$3 d=$dir/nodes/.$1
   rm -rf "$d"
   mkdir -p "$d"/{work,root,up/etc/ssh,up/etc/systemd/network}
@@ -125,6 +125,8 @@ Gateway=$net.126
 LinkLocalAddressing=no
 IPv6AcceptRA=no
 EOF
+  cd "$d" || exit
+  [ -z "${4:-}" ] || "$4" "$n" "$release"
   mv "$d" "$dir/nodes/$n"
 )
 
@@ -190,7 +192,7 @@ node_life() {
   while [ "$(<"$d/want")" = on ]; do
     node_clean "$n"
     mount -t overlay "$id-$n" "$d/root" \
-      -o "lowerdir=$(<"$d/base")/root,upperdir=$d/up,workdir=$d/work"
+      -o "lowerdir=$([ ! -e "$d/layer" ] || echo "$(<"$d/layer"):")$(<"$d/base")/root,upperdir=$d/up,workdir=$d/work"
     net_plug "$n"
     rc=0
     node_boot "$n" || rc=$?
@@ -207,6 +209,7 @@ node_boot() (
     mkdir -p "$cgroup"
     echo "$BASHPID" > "$cgroup/cgroup.procs"
   done
+  ! has_kernel "$n" || kernel_boot "$n"
   repo=$(<"$d/base")/repo
   [ ! -d "$repo" ] || binds=(--bind-ro="$repo:/srv/lab-repo")
   export SYSTEMD_NSPAWN_API_VFS_WRITABLE=network SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1
@@ -218,9 +221,9 @@ node_boot() (
 
 # Waits until sshd of a boot with a PID 1 other than OLD answers.
 node_wait() {
-  local n=$1 old=${2:-} d=$dir/nodes/$1 leader deadline=$((SECONDS + 60))
+  local n=$1 old=${2:-} d=$dir/nodes/$1 leader deadline=$((SECONDS + 120))
   while ((SECONDS < deadline)); do
-    if leader=$(node_leader "$n") && [ "$leader" != "$old" ] && node_listens "$n" "$leader"; then
+    if leader=$(node_leader "$n") && [ "$leader" != "$old" ] && { has_kernel "$n" || node_listens "$n" "$leader"; }; then
       # It cannot be reached while it is cut: that it listens must do.
       [ ! -e "$d/cut" ] && ! sshd_answers "$(node_address "$n")" || return 0
     fi
@@ -230,7 +233,7 @@ node_wait() {
     fi
     sleep 0.1
   done
-  die "$n: no sshd after 60 s; see $d/console.log and lab/lab journal $n"
+  die "$n: no sshd after 120 s; see $d/console.log and lab/lab journal $n"
 }
 
 # Whether it has its address and somebody on port 22, as its own tables say. Asking over the wire
@@ -303,6 +306,7 @@ node_exec() {
   local n=$1 leader
   shift
   find_leader "$n" || die "$n is off: lab/lab start $n"
+  ! has_kernel "$n" || lab_ssh "$n" "${*@Q}"
   umask 022
   exec nsenter -t "$leader" -m -u -i -n -p -r -- /usr/bin/env -i -C /root HOME=/root USER=root \
     LOGNAME=root SHELL=/bin/bash PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"

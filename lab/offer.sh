@@ -17,6 +17,8 @@ offer_build() ( # FROM TO
   base_build "$1" ''
   suite=$2 packages=(ovn-central ovn-host openvswitch-switch)
   [[ $2 == @(trixie|sid) ]] || suite=$1 packages=("$2")
+  [ "$2" != frr ] || packages+=(kmod socat)
+  [ "$2" != user-mode-linux ] || suite=sid
   say "fetching ${packages[*]} of $suite for hosts of $1 (once)"
   rm -rf "$new"
   trap 'rm -rf "$new"' EXIT

@@ -177,7 +177,7 @@ print_toml() {
   fi
   printf 'identity-file = "%s"\nknown-hosts = "%s"\n' "$dir/key" "$dir/known_hosts"
   for n in $(nodes); do
-    node_leader "$n" > /dev/null || continue
+    node_leader "$n" > /dev/null && ! is_peer "$n" || continue
     cat <<EOF
 
 [nodes.$n]
