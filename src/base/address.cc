@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/number.h"
 #include "base/text.h"
 
 namespace kiln {
@@ -107,6 +108,18 @@ std::vector<std::string> addresses_in(std::string_view endpoints) {
     if (const auto address = IpAddress::parse(host)) addresses.push_back(address->text);
   }
   return addresses;
+}
+
+std::optional<Endpoint> Endpoint::parse(std::string_view text) {
+  if (const auto alone = IpAddress::parse(text)) return Endpoint{*alone};
+  const std::size_t colon = text.rfind(':');
+  if (colon == std::string_view::npos) return std::nullopt;
+  const std::string_view host = text.substr(0, colon);
+  const bool v6 = host.starts_with('[') && host.ends_with(']');
+  const auto address = IpAddress::parse(v6 ? host.substr(1, host.size() - 2) : host);
+  const int port = number_in<int>(text.substr(colon + 1)).value_or(0);
+  if (!address || address->v6 != v6 || port < 1 || port > 65535) return std::nullopt;
+  return Endpoint{*address, port};
 }
 
 }  // namespace kiln

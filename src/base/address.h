@@ -45,4 +45,12 @@ std::string normal_words(std::string_view text);
 /// normal forms. What has no address between two colons is left out.
 std::vector<std::string> addresses_in(std::string_view endpoints);
 
+/// "192.0.2.1:80", "[fd00::1]:80", or an address alone, as ovn-nb(5) has them in Load_Balancer.vips.
+struct Endpoint {
+  IpAddress address;
+  int port = 0;  ///< 0: none
+
+  static std::optional<Endpoint> parse(std::string_view text);
+};
+
 }  // namespace kiln

@@ -14,11 +14,19 @@ namespace kiln::catalog {
 /// block of another, or refer to it, come after it.
 #define KILN_ROW_KINDS(KIND) \
   KIND(dhcp_options)         \
+  KIND(load_balancer)        \
   KIND(logical_switch)       \
   KIND(logical_switch_port)  \
   KIND(address_set)          \
   KIND(port_group)           \
-  KIND(acl)
+  KIND(acl)                  \
+  KIND(ha_chassis_group)     \
+  KIND(ha_chassis)           \
+  KIND(logical_router)       \
+  KIND(logical_router_port)  \
+  KIND(nat)                  \
+  KIND(static_route)         \
+  KIND(router_policy)
 
 #define KILN_DECLARE_ROW_KIND(kind) const RowKind& kind();
 KILN_ROW_KINDS(KILN_DECLARE_ROW_KIND)

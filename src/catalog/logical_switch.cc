@@ -40,15 +40,22 @@ const RowKind& logical_switch() {
                                          "dynamic-routing-vxlan-ifname", "exclude_ips", "fdb_age_threshold",
                                          "ic-vxlan_mode", "interconn-ts", "ipv6_prefix", "mcast_eth_src"}},
                 .otherwise = TextMap(),
-                .column = "other_config"}},
+                .column = "other_config"},
+               {.field = {.name = "load-balancers",
+                          .doc = "Logical_Switch.load_balancer; those of others stay.",
+                          .format = Format::network_name,
+                          .reference = "load-balancers",
+                          .example = "[\"web\"]"},
+                .otherwise = std::vector<std::string>(),
+                .column = "load_balancer",
+                .refers_to = load_balancer}},
       .moved = {.name = "moved",
                 .doc =
                     "Name that it had in the file before: its row is renamed and stays, and so do those of "
                     "its ports.",
                 .format = Format::network_name,
                 .example = "\"ls0\""},
-      .also_read = {"acls", "copp", "dns_records", "forwarding_groups", "load_balancer",
-                    "load_balancer_group", "qos_rules"},
+      .also_read = {"acls", "copp", "dns_records", "forwarding_groups", "load_balancer_group", "qos_rules"},
       .steers = Steers::never};
   return kKind;
 }

@@ -1,7 +1,7 @@
 #include "catalog/catalog.h"
 
-// ovn-nb(5), Logical_Switch_Port: it lives only while its switch refers to it. A port without a type, of a
-// VIF, of no container and no ha_chassis_group, is what the file can say.
+// ovn-nb(5), Logical_Switch_Port: it lives only while its switch refers to it. A port of no container and no
+// ha_chassis_group, is what the file can say.
 
 namespace kiln::catalog {
 namespace {
@@ -106,7 +106,22 @@ const RowKind& logical_switch_port() {
                       .reference = "dhcp-options",
                       .example = "\"office\""},
             .column = "dhcpv4_options",
-            .refers_to = dhcp_options}},
+            .refers_to = dhcp_options},
+           {.field = {.name = "type",
+                      .doc = "Logical_Switch_Port.type, with what it needs in `options`; without it, that of "
+                             "a workload.",
+                      .choices = {"router", "localnet", "localport"},
+                      .example = "\"localport\"",
+                      .own = true},
+            .column = "type"},
+           {.field = {.name = "tag-request",
+                      .doc = "Logical_Switch_Port.tag_request: the VLAN of a localnet port.",
+                      .minimum = 1,
+                      .maximum = 4095,
+                      .example = "100",
+                      .own = true},
+            .otherwise = std::optional<int>(),
+            .column = "tag_request"}},
       .moved = {.name = "moved",
                 .doc = "What it was in the file before, as `<switch>/<port>`: its row is renamed and stays, "
                        "instead of one that goes and one that comes. A port that keeps its `name` needs no "

@@ -126,7 +126,7 @@ class ByHand : public ::testing::Test {
            {{"name", "half"},
             {"addresses", addresses},
             {"port_security", ovsdb::Value::strings(std::vector<std::string>{"02:ac:10:ff:00:11"})}}}});
-    rows(kCluster, RowsLook{Database::northbound, "Logical_Router", {"external_ids"}}, {{row(30), {}}});
+    rows(kCluster, RowsLook{Database::northbound, "Meter", {"external_ids"}}, {{row(30), {}}});
     rows(kCluster, resources::look_of(catalog::dhcp_options()),
          {{row(31),
            {{"cidr", "172.16.255.0/24"},

@@ -24,7 +24,7 @@ std::string form_of(const std::string& text, const char* form) {
 }  // namespace
 
 std::string take_node(InitAnswers& answers, const std::string& text) {
-  constexpr const char* kForm = "NAME=ADDRESS[,services=A+B][,encap=IP][,zone=Z]";
+  constexpr const char* kForm = "NAME=ADDRESS[,services=A+B][,encap=IP][,zone=Z][,bgp=IF+IF]";
   const std::vector<std::string> parts = split(text, ',');
   InitNode node;
   std::tie(node.name, node.address) = cut(parts.empty() ? "" : parts.front(), '=');
@@ -38,8 +38,10 @@ std::string take_node(InitAnswers& answers, const std::string& text) {
       node.encap = value;
     } else if (key == "zone") {
       node.zone = value;
+    } else if (key == "bgp") {
+      node.bgp = split(value, '+');
     } else {
-      return fmt::format("`{}` is not one of services, encap, zone", key);
+      return fmt::format("`{}` is not one of services, encap, zone, bgp", key);
     }
   }
   answers.nodes.push_back(std::move(node));

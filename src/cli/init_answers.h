@@ -21,6 +21,7 @@ struct InitNode {
   std::vector<std::string> services;  ///< empty = auto
   std::string encap;
   std::string zone;
+  std::vector<std::string> bgp = {};  ///< interfaces
 };
 
 /// What is "" is left out of the file.

@@ -48,8 +48,9 @@ class Questions {
     if (answers_.cluster.empty() &&
         !ask("name of the cluster", "edge", answers_.cluster, form(Format::label)))
       return false;
-    if (answers_.nodes.empty() && !ask_nodes()) return false;
-    return ask_authority() && ask_ssh();
+    const bool asks_nodes = answers_.nodes.empty();
+    if (asks_nodes && !ask_nodes()) return false;
+    return ask_authority() && ask_ssh() && (!asks_nodes || ask_bgp());
   }
 
  private:
@@ -144,6 +145,21 @@ class Questions {
     if (node.encap == node.address) node.encap.clear();
     return ask_optional(whose + "zone", node.zone, form(Format::text)) &&
            ask_optional(whose + "bridge, as br-phys=eth1,10.0.1.11/24", bridge, check_bridge);
+  }
+
+  bool ask_bgp() {
+    const auto check = [&](const std::string& text) {
+      for (const std::string& name : split(text, '+'))
+        if (std::string wrong = form(Format::link_name)(name); !wrong.empty()) return wrong;
+      return std::string();
+    };
+    std::string interfaces;
+    if (!ask_optional("interfaces on which every chassis speaks BGP, as eth2+eth3", interfaces, check))
+      return false;
+    for (InitNode& node : answers_.nodes)
+      if (node.services.empty() || std::ranges::count(node.services, "chassis") > 0)
+        node.bgp = split(interfaces, '+');
+    return true;
   }
 
   bool ask_authority() {

@@ -58,6 +58,7 @@ std::string node_text(const InitNode& node, const std::vector<InitBridge>& bridg
   }
   text += entry("zone", node.zone);
   if (!node.encap.empty()) text += fmt::format("encap = {{ ip = {} }}\n", quoted(node.encap));
+  if (!node.bgp.empty()) text += fmt::format("bgp = {{ interfaces = {} }}\n", list_of(node.bgp));
   text += '\n';
   for (const InitBridge& bridge : bridges)
     if (bridge.node == node.name)

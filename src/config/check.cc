@@ -18,6 +18,8 @@ void check(const Decoded& decoded, Diags& diags) {
   check_network(decoded.desired, found);
   check_filters(decoded.desired, found);
   check_workloads(decoded.desired, found);
+  check_bgp(decoded.desired, found);
+  if (readable && !found.has_errors()) check_routers(decoded.desired, found);
 
   // What rests on a value that was refused, or on the number of nodes while some could not be read, is no
   // finding.

@@ -57,7 +57,11 @@ void describe(Visitor& visit, Desired& desired) {
   visit.table({.name = "audit", .doc = "What is told to whoever watches over security."}, desired.audit);
   visit.table({.name = "logging", .doc = "What the daemons log; `kiln logs` shows it."}, desired.logging);
   visit.table({.name = "ca", .doc = "The certificate authority of the deployment."}, desired.ca);
+  visit.table(
+      {.name = "bgp", .doc = "What nodes that speak BGP have in common; a node's own `bgp` comes over it."},
+      BgpDefaults{desired.bgp, desired.bgp.places});
   NodeSpec node;
+  node.bgp = desired.bgp;
   node.ssh = desired.ssh;
   std::vector<RowSpec> rows = catalog::fresh_rows();
   visit.table({.name = "defaults", .doc = "What nodes and ports have in common."},

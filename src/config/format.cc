@@ -387,6 +387,13 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
       return set_address(text);
     case Format::network:
       return network(format, text);
+    case Format::mac:
+      return normal_mac(text) && port_address(text) ? port_address(text) : refuse(format, "bad-address");
+    case Format::ip_or_network:
+      return IpAddress::parse(text) ? ip(text) : network(format, text);
+    case Format::next_hop:
+      return text == "discard" || IpAddress::parse(text) ? Normal(normal_words(text))
+                                                         : refuse(format, "bad-address");
   }
   return std::string(text);
 }
@@ -460,6 +467,12 @@ std::string wanted(Format format) {
       return "an IP address, a network such as `198.51.100.0/24`, or a MAC address";
     case Format::network:
       return "a network such as `198.51.100.0/24`";
+    case Format::mac:
+      return "the MAC address of one interface, such as `02:ac:10:ff:00:01`,";
+    case Format::ip_or_network:
+      return "an IP address, or a network such as `198.51.100.0/24`,";
+    case Format::next_hop:
+      return "an IP address, or `discard`,";
   }
   return "";
 }

@@ -9,6 +9,7 @@ void take_out(NodeSpec& node) {
   node.services.clear();
   node.client.reset();
   node.bridges.clear();
+  node.bgp.interfaces.clear();
 }
 
 Desired taken_out(Desired desired) {

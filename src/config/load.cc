@@ -8,6 +8,7 @@
 #include "config/anchors.h"
 #include "config/check.h"
 #include "config/decode.h"
+#include "config/expand.h"
 #include "config/include.h"
 #include "config/package_files.h"
 #include "config/paths.h"
@@ -48,6 +49,9 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
     read_anchors(desired.ca, files, loaded.diags);
     check(decoded, loaded.diags);
     // The tables fit each other, or an error says so.
+    if (!loaded.diags.has_errors()) expand(desired, loaded.diags);
+    if (!loaded.diags.has_errors()) check_port_names(desired, loaded.diags);
+    // What keys stand for is there as rows and bridges.
     desired.files = document.files;
     desired.includes = document.includes;
     std::erase_if(desired.nodes, [&](const auto& named) {

@@ -11,13 +11,14 @@ constexpr std::string_view kBridge = "[nodes.n1.bridges.br-phys]\nport = \"eth1\
 constexpr std::string_view kRelease = "[packages]\novn = \"25.03\"";
 constexpr std::string_view kLeftAlone = "; what `ovn-nbctl` makes beside kiln's rows is left alone";
 
-/// Things that kiln does not do yet, wherever they are written.
+/// Things that are elsewhere, or that kiln does not do yet, wherever they are written.
 void add_what_is_not_there(std::vector<OtherWords>& list) {
-  static const std::string kNoRouters = "kiln makes no logical routers yet" + std::string(kLeftAlone);
-  static const std::string kNoAcls =
-      "kiln makes no ACLs yet, only `port-security` of a port" + std::string(kLeftAlone);
-  static const std::string kNoNat = "kiln makes no NAT yet" + std::string(kLeftAlone);
-  static const std::string kNoBalancers = "kiln makes no load balancers yet" + std::string(kLeftAlone);
+  static const std::string kRouters =
+      "a router is [routers.r1], with `ports`, `routes` and an `uplink` in it";
+  static const std::string kAcls = "ACLs are of a port group: [port-groups.web.acls.http]";
+  static const std::string kNat = "NAT is of a router: [routers.r1.nat.NAME]";
+  static const std::string kBalancers =
+      "a load balancer is [load-balancers.web], which routers and switches name in `load-balancers`";
   static const std::string kDhcp =
       "OVN answers the DHCPv4 requests of a port that names a set: [dhcp-options.office], and in the port "
       "dhcpv4-options = \"office\"";
@@ -29,19 +30,19 @@ void add_what_is_not_there(std::vector<OtherWords>& list) {
        .words =
            "router routers logical-router logical-routers lr lrp route routes static-routes gateway gateways "
            "gateway-chassis distributed-gateway",
-       .why = kNoRouters},
+       .why = kRouters},
       {.table = "*",
        .words = "acl acls security-group security-groups firewall network-policy policies port-group "
                 "port-groups address-set address-sets",
-       .why = kNoAcls},
-      {.table = "*", .words = "nat snat dnat masquerade floating-ip floating-ips external-ip", .why = kNoNat},
-      {.table = "*", .words = "load-balancer load-balancers lb lbs vip vips", .why = kNoBalancers},
+       .why = kAcls},
+      {.table = "*", .words = "nat snat dnat masquerade floating-ip floating-ips external-ip", .why = kNat},
+      {.table = "*", .words = "load-balancer load-balancers lb lbs vip vips", .why = kBalancers},
       {.table = "*", .words = "dhcp dhcp4 dhcp6 dhcp-options dhcpv6-options", .why = kDhcp},
       {.table = "*", .words = "dns dns-servers nameservers dns-nameservers", .why = kNoDns},
       {.table = "*", .words = "qos bandwidth rate-limit meter meters", .why = kNoQos},
       {.table = "*",
-       .words = "bgp ext-connection asn-range asn vrf frr evpn",
-       .why = "kiln sets up no BGP yet; what MicroOVN's or somebody's FRR does on the hosts is left alone"},
+       .words = "bgp ext-connection asn-range asn vrf frr",
+       .why = "BGP is of a node, bgp = { interfaces = [\"eth2\"] }, over what [bgp] says for all"},
       {.table = "*",
        .words = "tls ssl https certificates",
        .why = "TLS is always on, with a certificate for each daemon; whose authority signs them is in [ca]"},
@@ -317,9 +318,8 @@ void add_words_of_networks(std::vector<OtherWords>& list) {
        .why = "what the file has is there: a port that is to go leaves the file with its table"},
       {.table = "switches.ports", .words = "id iface-id interface-id", .write = "name = \"ls1-vm1\""},
       {.table = "switches.ports",
-       .words = "type tag vlan vlan-id",
-       .why = "kiln makes ports of workloads only yet; one of another type that `ovn-nbctl` makes is left "
-              "alone"},
+       .words = "tag vlan vlan-id",
+       .why = "a port has `type`, `tag-request` and `options`; that of a router names its `switch`"},
       {.table = "switches.ports",
        .words = "node host chassis requested-chassis binding-host-id",
        .write = kWorkload,
@@ -343,7 +343,7 @@ void add_words_of_networks(std::vector<OtherWords>& list) {
        .why = "leave it out: a workload with a new name is made anew, with a short interruption"},
       {.table = "workloads",
        .words = "gateway gateway-ip",
-       .why = "leave it out: kiln sets no routes in a workload, and makes no routers yet"},
+       .why = "leave it out: its gateway is the router port that names its `switch`"},
   };
   list.insert(list.end(), words.begin(), words.end());
   for (const std::string_view table : {"switches", "switches.ports", "workloads"})
@@ -367,7 +367,7 @@ void add_values(std::vector<OtherWords>& list) {
        .write = "services = [\"switch\"]"},
       {.table = "nodes.services",
        .words = "bgp gateway frr",
-       .why = "kiln has no such service yet; `central`, `chassis` and `switch` are what there is"},
+       .why = "BGP is a key of the node: bgp = { interfaces = [\"eth2\"] }"},
       {.table = "nodes.state",
        .words = "drain drained cordoned disabled stopped offline",
        .write = "state = \"maintenance\""},

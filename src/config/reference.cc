@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <concepts>
 #include <vector>
 
 #include "base/text.h"
@@ -51,7 +52,11 @@ class TableRows {
   void operator()(const Field& field, int& member) {
     add(field, integer_type(field), fmt::format("`{}`", member));
   }
-  void operator()(const Field& field, std::optional<int>& /*member*/) { add(field, integer_type(field)); }
+  void operator()(const Field& field, OrAuto /*member*/) { add(field, "boolean, or `\"auto\"`", "`false`"); }
+  template <std::integral Number>
+  void operator()(const Field& field, std::optional<Number>& /*member*/) {
+    add(field, integer_type(field));
+  }
   void operator()(const Field& field, std::vector<std::string>& member) {
     std::vector<std::string> elements;
     for (const std::string& element : member) elements.push_back('"' + element + '"');

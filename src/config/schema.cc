@@ -1,5 +1,6 @@
 #include "config/schema.h"
 
+#include <concepts>
 #include <nlohmann/json.hpp>
 
 #include "config/file.h"
@@ -23,7 +24,13 @@ class SchemaWriter {
     add(field, {{"type", "integer"}, {"minimum", field.minimum}, {"maximum", field.maximum}})["default"] =
         member;
   }
-  void operator()(const Field& field, std::optional<int>& /*member*/) {
+  void operator()(const Field& field, OrAuto /*member*/) {
+    add(field,
+        {{"anyOf", {Json{{"type", "boolean"}}, Json{{"type", "string"}, {"enum", {"auto"}}}}}})["default"] =
+        false;
+  }
+  template <std::integral Number>
+  void operator()(const Field& field, std::optional<Number>& /*member*/) {
     add(field, {{"type", "integer"}, {"minimum", field.minimum}, {"maximum", field.maximum}});
   }
   void operator()(const Field& field, std::vector<std::string>& member) {

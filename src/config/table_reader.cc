@@ -87,11 +87,24 @@ void TableReader::operator()(const Field& field, int& member) {
 }
 
 void TableReader::operator()(const Field& field, std::optional<int>& member) {
+  std::optional<std::int64_t> number;
+  (*this)(field, number);
+  if (number) member = static_cast<int>(*number);
+}
+
+void TableReader::operator()(const Field& field, OrAuto member) {
+  const Entry* entry = table_.find(field.name);
+  member.automatic = entry && entry->value.is(Value::Type::string) && entry->value.text == "auto";
+  if (!member.automatic) return (*this)(field, member.on);
+  member.on = take(field) != nullptr;
+}
+
+void TableReader::operator()(const Field& field, std::optional<std::int64_t>& member) {
   const Entry* entry = take(field, Value::Type::integer);
   if (!entry) return;
   const std::int64_t number = entry->value.integer;
   if (number >= field.minimum && number <= field.maximum) {
-    member = static_cast<int>(number);
+    member = number;
     return;
   }
   bad_value("out-of-range", entry->value.span, field.name, std::to_string(number), range_text(field));

@@ -36,6 +36,8 @@ class TableReader {
   void operator()(const Field& field, TextMap& member);
   void operator()(const Field& field, std::optional<std::string>& member);
   void operator()(const Field& field, SecretReference& member);
+  void operator()(const Field& field, std::optional<std::int64_t>& member);
+  void operator()(const Field& field, OrAuto member);
   void operator()(const Field& field, Services member);
 
   template <typename Spec>

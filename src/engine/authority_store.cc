@@ -1,5 +1,6 @@
 #include "engine/authority_store.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "engine/secret_source.h"
@@ -182,6 +183,22 @@ Result<const pki::Authority*> AuthorityStore::open() {
   if (!authority) return fail(std::move(authority).error(), "while opening the authority in " + spec_.dir);
   authority_ = std::make_unique<pki::Authority>(std::move(*authority));
   return authority_.get();
+}
+
+Result<std::string_view> AuthorityStore::password(const std::string& reference) {
+  const std::lock_guard lock(mutex_);
+  if (!passwords_.contains(reference)) {
+    KILN_TRY_ASSIGN(Secret read,
+                    read_secret(SecretReference::parse(reference), "the password of BGP", files_));
+    passwords_.emplace(reference, std::move(read));
+  }
+  const std::string_view text = passwords_.at(reference).reveal();
+  if (text.size() <= 80 && std::ranges::all_of(text, [](char c) {
+        return c > ' ' && c <= '~' && c != '"' && c != '\\' && c != '?';
+      }))
+    return text;
+  return fail(ErrorCode::failed,
+              "the password of BGP has to be at most 80 characters of ASCII without space, \", \\ and ?");
 }
 
 }  // namespace kiln::engine

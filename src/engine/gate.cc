@@ -6,6 +6,7 @@
 #include "engine/quorum.h"
 #include "engine/verdict.h"
 #include "pki/certificate.h"
+#include "resources/bgp/seen.h"
 #include "resources/central/central.h"
 #include "resources/central/rollout.h"
 #include "resources/ovs/rows.h"
@@ -93,6 +94,7 @@ struct ProbesOf {
     return probes;
   }
   std::vector<Probe> operator()(const PortUp&) const { return {{kCluster, ports_look()}}; }
+  std::vector<Probe> operator()(const BgpEstablished& wait) const { return {{host, BgpLook{wait.daemon}}}; }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
   std::vector<Probe> operator()(const PortsReached& wait) const {
     return {{host, PortsLook{wait.address, wait.ports}}};
@@ -295,6 +297,17 @@ struct GateJudge {
     const auto up = column(rows->rows().at(named->second), "up").as_bool();
     if (!up) return not_yet("up is not set");
     return *up ? holds("up") : not_yet("down");
+  }
+
+  Verdict operator()(const BgpEstablished& wait) const {
+    const auto seen = resources::bgp_on(facts, host, wait.daemon);
+    if (!seen) return not_seen(host, BgpLook{wait.daemon}, facts, "");
+    std::vector<std::string> states;
+    for (const resources::BgpSession& session : seen->sessions) {
+      if (session.is_established()) return holds("with " + session.peer);
+      states.push_back(session.state + (session.error.empty() ? "" : " (" + session.error + ')'));
+    }
+    return not_yet(states.empty() ? "it has none" : join(states, ", "));
   }
 
   Verdict operator()(const PackagesFree&) const {

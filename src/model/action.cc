@@ -73,6 +73,10 @@ std::string describe(const Action& action) {
     std::string operator()(const LoadPolicy& act) const {
       return "have firewalld read " + act.path + " again";
     }
+    std::string operator()(const ConfigureBgp& act) const { return "configure " + act.daemon; }
+    std::string operator()(const ReleaseBgp& act) const {
+      return "give " + act.daemon + " its former configuration";
+    }
     std::string operator()(const RemoveKept&) const { return "remove what was put aside of the databases"; }
     std::string operator()(const JoinDatabase& act) const {
       return "join " + std::string(schema_name(act.database)) + " as " + act.local_address;

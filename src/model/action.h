@@ -385,17 +385,45 @@ struct LoadPolicy {
 
   static void fields(auto& visit, auto& it) {
     visit({"path"}, it.path);
-    visit({"content"}, it.content);
+    visit({.name = "content", .many_lines = true}, it.content);
   }
   bool operator==(const LoadPolicy&) const = default;
 };
 
-using Action =
-    std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
-                 WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
-                 RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
-                 AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
-                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate, LoadPolicy>;
+inline constexpr const char* kPasswordMark = "@PASSWORD@";
+
+/// "bird" or "frr" runs with this configuration, also after a boot, once its own parser has taken it.
+/// kPasswordMark in it stands for the secret that `password` refers to. The file of before kiln, and one that
+/// was edited, are kept beside.
+struct ConfigureBgp {
+  static constexpr const char* kType = "configure-bgp";
+  std::string daemon;
+  std::string content;
+  std::string password;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"daemon"}, it.daemon);
+    visit({.name = "content", .many_lines = true}, it.content);
+    visit({"password"}, it.password);
+  }
+  bool operator==(const ConfigureBgp&) const = default;
+};
+
+/// The daemon has the configuration of before kiln again, and runs if it did.
+struct ReleaseBgp {
+  static constexpr const char* kType = "release-bgp";
+  std::string daemon;
+
+  static void fields(auto& visit, auto& it) { visit({"daemon"}, it.daemon); }
+  bool operator==(const ReleaseBgp&) const = default;
+};
+
+using Action = std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
+                            WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl,
+                            LeaveDatabase, RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase,
+                            HandOver, Reboot, AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase,
+                            CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority, SetMode,
+                            LinkCertificate, LoadPolicy, ConfigureBgp, ReleaseBgp>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

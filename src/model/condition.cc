@@ -53,6 +53,9 @@ std::string describe(const Condition& condition) {
     std::string operator()(const NoDatabase& wait) const {
       return "no " + std::string(schema_name(wait.database)) + " on any other host";
     }
+    std::string operator()(const BgpEstablished& wait) const {
+      return "a session of " + wait.daemon + " established";
+    }
     std::string operator()(const PackagesFree&) const { return "dpkg's lock free"; }
     std::string operator()(const MayUpgrade& wait) const { return "OVN " + wait.release + " may come"; }
     std::string operator()(const MembersUnderstand& wait) const {

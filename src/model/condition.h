@@ -236,11 +236,19 @@ struct SchemaServed {  ///< the server on `host` has the database with this vers
   }
   bool operator==(const SchemaServed&) const = default;
 };
+struct BgpEstablished {  ///< the daemon on `host` has a session
+  static constexpr const char* kType = "bgp-established";
+  std::string daemon;
+
+  static void fields(auto& visit, auto& it) { visit({"daemon"}, it.daemon); }
+  bool operator==(const BgpEstablished&) const = default;
+};
+
 using Condition =
     std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
                  CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone, ElectionTimer,
                  LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted, QuorumKept, NoDatabase,
-                 PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed>;
+                 PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed, BgpEstablished>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

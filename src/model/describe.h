@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "model/describe_bgp.h"
 #include "model/describe_trust.h"
 #include "model/field.h"
 #include "model/spec.h"
@@ -29,6 +30,12 @@ namespace kiln {
 struct Services {
   bool& automatic;
   std::vector<std::string>& list;
+};
+
+/// True, false or "auto", which sets both.
+struct OrAuto {
+  bool& on;
+  bool& automatic;
 };
 
 /// `[ssh]`: what every node's `ssh` starts with.
@@ -207,9 +214,9 @@ void describe(Visitor& visit, CentralSpec& central) {
   visit({.name = "rbac",
          .doc = "True: a chassis may write only its own rows of the southbound (Connection.role, "
                 "ovn-architecture(7)). ovn-northd and the tools then use port 16642, which a firewall has to "
-                "keep chassis from.",
+                "keep chassis from. `auto`: true unless OVN is one that would learn no route by BGP then.",
          .example = "true"},
-        central.rbac);
+        OrAuto{central.rbac, central.rbac_where_possible});
   visit.table({.name = "tls",
                .doc = "What the servers of both databases speak, to clients and to each other.",
                .example = "{ min-version = \"1.3\" }"},
@@ -432,6 +439,9 @@ void describe(Visitor& visit, NodeSpec& node) {
              .format = Format::bridge_name,
              .example = "br-phys"},
             node.bridges, BridgeSpec{});
+  visit.table(
+      {.name = "bgp", .doc = "BGP on this node, over [bgp].", .example = "{ interfaces = [\"eth2\"] }"},
+      node.bgp);
   visit.map({.name = "certs",
              .doc = "Keys and certificates that are on the node already, by daemon as `kiln certs` names "
                     "them: kiln checks them, and never renews them.",
@@ -451,11 +461,14 @@ void describe(Visitor& visit, NodeSpec& node) {
 template <typename Visitor>
 void describe(Visitor& visit, RowSpec& row) {
   for (const RowSpec& fresh : row.fresh) visit.map(fresh.kind->block, row.blocks[fresh.kind->name], fresh);
-  for (const RowKey& key : row.kind->keys) {
-    RowValue value = row.at(key.field.name);
-    std::visit([&](auto& member) { visit(key.field, member); }, value);
-    if (value != row.at(key.field.name)) row[key.field.name] = std::move(value);
-  }
+  if (row.kind->has_uplinks)
+    visit.array({.name = "uplink", .doc = "How it reaches the world outside; one so far."}, row.uplinks);
+  for (const auto* keys : {&row.kind->keys, &row.kind->sugar})
+    for (const RowKey& key : *keys) {
+      RowValue value = row.at(key.field.name);
+      std::visit([&](auto& member) { visit(key.field, member); }, value);
+      if (value != row.at(key.field.name)) row[key.field.name] = std::move(value);
+    }
   visit({.name = "protect",
          .doc =
              "True: kiln does not delete it, not even when its block is gone, until an apply has set this to "

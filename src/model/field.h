@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 #include <vector>
 
@@ -33,6 +34,9 @@ enum class Format {
   set_address,      ///< ovn-nb(5), Address_Set.addresses: an address, a network or a MAC
   rule_key,         ///< <port group>/<rule>
   network,          ///< address/prefix length, no bit set that the length leaves out
+  mac,              ///< of one interface
+  ip_or_network,    ///< ip, or network
+  next_hop,         ///< ip, link-local too, or "discard"
 };
 
 /// Of a key in the file.
@@ -41,8 +45,8 @@ struct Field {
   std::string_view doc{};                   ///< one sentence, with the column or option of OVN behind it
   Format format = Format::text;             ///< of a text, of each text of a list, of the names of a map
   std::vector<std::string_view> choices{};  ///< the texts that are allowed, if not empty
-  int minimum = 0;  ///< of an integer, or a text that holds one; the least length of a list
-  int maximum = 0;
+  std::int64_t minimum = 0;  ///< of an integer, or a text that holds one; the least length of a list
+  std::int64_t maximum = 0;
   std::string_view unit{};       ///< of an integer
   std::string_view reference{};  ///< the text names one of this table: "nodes", "ports"
   std::string_view example{};    ///< a value as it is written in the file

@@ -193,11 +193,30 @@ struct WrongKeysLook {
   auto operator<=>(const WrongKeysLook&) const = default;
 };
 
-using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
-                          RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
-                          DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
-                          PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
-                          ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook>;
+/// Whether the host can have a VRF with this table, and what is in it, as the text of shell/look_bgp.sh.
+struct VrfLook {
+  int table = 0;
+  auto operator<=>(const VrfLook&) const = default;
+};
+
+/// Configuration and sessions of "bird" or "frr", likewise. No password is in it.
+struct BgpLook {
+  std::string daemon;
+  auto operator<=>(const BgpLook&) const = default;
+};
+
+/// At kController: SHA-256 of a secret, as a text. It is compared, and never shown.
+struct SecretLook {
+  std::string reference;  ///< SecretReference::text()
+  auto operator<=>(const SecretLook&) const = default;
+};
+
+using Look =
+    std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
+                 RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
+                 DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
+                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook,
+                 RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook>;
 
 /// Where and how to look.
 struct Probe {

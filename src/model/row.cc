@@ -10,8 +10,10 @@ namespace kiln {
 namespace {
 
 const RowKey& key_called(const RowKind& kind, std::string_view name) {
-  const auto found = std::ranges::find(kind.keys, name, [](const RowKey& each) { return each.field.name; });
-  KILN_ASSERT(found != kind.keys.end());
+  const auto name_of = [](const RowKey& each) { return each.field.name; };
+  if (const auto key = std::ranges::find(kind.keys, name, name_of); key != kind.keys.end()) return *key;
+  const auto found = std::ranges::find(kind.sugar, name, name_of);
+  KILN_ASSERT(found != kind.sugar.end());
   return *found;
 }
 
@@ -51,6 +53,13 @@ const std::string& RowSpec::text(std::string_view key) const {
 
 const std::vector<std::string>& RowSpec::texts(std::string_view key) const {
   return std::get<std::vector<std::string>>(at(key));
+}
+
+bool RowSpec::empties(std::string_view column) const {
+  return std::ranges::find(kind->emptied, column) != kind->emptied.end() &&
+         std::ranges::none_of(values, [&](const auto& said) {
+           return said.first->column == column && said.second != said.first->otherwise;
+         });
 }
 
 bool RowSpec::flag(std::string_view key) const {

@@ -74,11 +74,23 @@ struct RowKind {
   /// Column that tells people which row it is, where nothing else does: key(), 63 octets of it.
   const char* label_column = "";
   bool unique_names = false;  ///< the server takes no second row of a name
-  /// Columns that the file has no key for and that would make another thing of the row: it has them empty.
+  /// Columns that would make another thing of the row: it has them empty, unless a key of the file says
+  /// otherwise.
   std::vector<const char*> emptied = {};
   std::vector<const char*> also_read = {};  ///< columns that others look at
   std::vector<const char*> telling = {};    ///< columns that tell most of a new one
   Steers steers = Steers::when_changed;
+  std::vector<RowKey> sugar = {};  ///< keys without a column: config/expand.h makes other rows of them
+  bool has_uplinks = false;        ///< likewise
+};
+
+/// How a router reaches the world outside.
+struct UplinkSpec {
+  std::vector<std::string> bgp;  ///< nodes; the first that answers is the gateway
+  std::string snat = "none";     ///< or "auto": of the networks of all its ports, to `address`
+  std::string address;
+  int order = 0;
+  Places places;
 };
 
 /// By RowSpec::key().
@@ -94,6 +106,7 @@ struct RowSpec {
   std::string parent;  ///< key() of the row in whose block its own stands, or ""
   std::string name;    ///< of its block
   std::vector<std::pair<const RowKey*, RowValue>> values;  ///< of other keys RowKey::otherwise holds
+  std::vector<UplinkSpec> uplinks;
   bool protect = false;  ///< kept in its row, so that deleting the block does not lift it
   std::string moved;     ///< the key() that it had before, or ""
   Places places;
@@ -108,6 +121,8 @@ struct RowSpec {
 
   const std::string& text(std::string_view key) const;
   const std::vector<std::string>& texts(std::string_view key) const;
+  /// The column is one of RowKind::emptied, and no key says otherwise.
+  bool empties(std::string_view column) const;
   bool flag(std::string_view key) const;
   /// Good until another key is asked for so.
   RowValue& operator[](std::string_view key);

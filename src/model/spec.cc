@@ -78,4 +78,29 @@ RowSpec& Desired::row(const RowKind& kind, const std::string& key) {
   return rows[kind.name].change().try_emplace(key, kind, key).first->second;
 }
 
+bool BgpSpec::advertises(std::string_view what) const {
+  return std::ranges::find(advertise, what) != advertise.end();
+}
+
+std::string SecretReference::text() const {
+  switch (source) {
+    case Source::environment:
+      return "env:" + value;
+    case Source::file:
+      return "file:" + value;
+    case Source::command:
+      return "command:" + value;
+    case Source::none:
+      break;
+  }
+  return "";
+}
+
+SecretReference SecretReference::parse(const std::string& text) {
+  for (const Source source : {Source::environment, Source::file, Source::command})
+    if (SecretReference reference{source, text.substr(text.find(':') + 1)}; reference.text() == text)
+      return reference;
+  return {};
+}
+
 }  // namespace kiln

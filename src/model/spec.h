@@ -27,6 +27,10 @@ struct SecretReference {
   std::string
       value;  ///< the variable's name, the path (beside the TOML file unless absolute), or the command
   bool operator==(const SecretReference&) const = default;
+
+  /// "env:NAME", "file:PATH", "command:COMMAND", or "" of none.
+  std::string text() const;
+  static SecretReference parse(const std::string& text);
 };
 
 struct ClusterSpec {
@@ -84,6 +88,8 @@ struct CentralSpec {
   int inactivity_probe_ms = 60000;
   int northd_threads = 1;
   bool rbac = false;
+  bool rbac_where_possible = false;  ///< "auto": `rbac` holds unless BGP could not learn routes then
+
   TlsSpec tls;
   Places places;
 };
@@ -190,7 +196,30 @@ struct BridgeSpec {
   std::string datapath = "system";  ///< "system" or "netdev"
   std::string port;                 ///< the host interface that becomes its port, or ""
   std::string address;              ///< "10.0.1.11/24" on the bridge itself, or ""
+  bool of_bgp = false;              ///< its port is one of `bgp.interfaces`
   Places places;
+};
+
+/// [bgp], and a node's own over it.
+struct BgpSpec {
+  std::vector<std::string> interfaces;  ///< none: the node speaks no BGP
+  TextMap peers;                    ///< link-local addresses, by interface; of the others whoever connects
+  std::optional<int> vrf;           ///< its routing table; once loaded it is set where there are interfaces
+  std::optional<std::int64_t> asn;  ///< unset: one of the range
+  std::string asn_range = "4210000000-4294967294";
+  std::string daemon = "bird";  ///< or "frr", "none"
+  SecretReference password;
+  bool ttl_security = false;
+  std::vector<std::string> import;  ///< networks; none: all
+  int max_prefixes = 1000;
+  std::vector<std::string> advertise{"nat", "lb"};
+  bool bfd = false;
+  bool graceful_restart = false;
+  int hold_time_s = 9;
+  Places places;
+
+  bool is_on() const { return !interfaces.empty(); }
+  bool advertises(std::string_view what) const;
 };
 
 struct NodeSpec {
@@ -208,6 +237,7 @@ struct NodeSpec {
       datapath;  ///< of the integration bridge: "system", "netdev", or "" (netdev if any bridge here is)
   std::optional<std::string> client;  ///< user who may use ovn-nbctl here; unset: root on centrals
   std::map<std::string, BridgeSpec> bridges;
+  BgpSpec bgp;
   std::map<std::string, OwnCertificateSpec> certs;  ///< by daemon
   LoggingSpec logging;                              ///< comes over [logging]
   SshSpec ssh;                                      ///< [ssh] with the node's own over it
@@ -234,9 +264,10 @@ struct NodeSpec {
 struct WorkloadSpec {
   std::string name;
   std::string node;
-  std::string port;  ///< "<switch>/<port>"
-  std::string ip;    ///< "172.16.255.11/24"
-  int mtu = 1400;    ///< fits Geneve over an underlay of 1500
+  std::string port;          ///< "<switch>/<port>"
+  std::string ip;            ///< "172.16.255.11/24"
+  std::string gateway = {};  ///< of the router port on its switch whose network has `ip`, or ""
+  int mtu = 1400;            ///< fits Geneve over an underlay of 1500
   bool protect = false;
   Places places;
 };
@@ -276,6 +307,7 @@ struct Desired {
   AuditSpec audit;
   LoggingSpec logging;
   CaSpec ca;
+  BgpSpec bgp;  ///< what a node's own comes over
   std::map<std::string, ClientSpec> clients;
   std::map<std::string, NodeSpec> nodes;        ///< but those that are dead
   std::map<std::string, NodeSpec> dead;         ///< powered off for good; the others let them go

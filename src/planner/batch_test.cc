@@ -189,6 +189,7 @@ resources::Resources renamed_switch(std::size_t ports, Facts& facts) {
                           {"ports", ovsdb::Value::set(uuids)}};
   facts.set({kCluster, resources::switches_look()}, Seen(RowsSeen(std::move(switches))));
   facts.set({kCluster, resources::look_of(catalog::dhcp_options())}, Seen(RowsSeen()));
+  facts.set({kCluster, resources::look_of(catalog::load_balancer())}, Seen(RowsSeen()));
   resources::Placement placement;
   placement.centrals = {"n1"};
   resources::Resources resources = resources::make_resources(desired, placement, facts);

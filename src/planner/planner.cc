@@ -9,6 +9,7 @@
 #include "planner/fingerprint.h"
 #include "planner/purge.h"
 #include "resources/beside.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/firewall.h"
 #include "resources/central/quorum_needed.h"
 #include "resources/central/rbac.h"
@@ -90,6 +91,9 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.push_back(std::move(warning));
   for (std::string& warning : resources::warnings_of_certificates(context))
     plan.warnings.push_back(std::move(warning));
+  if (desired.central.rbac_where_possible && !context.rbac)
+    plan.warnings.push_back("`rbac` is off: " +
+                            resources::why_no_rbac(desired, context.placement.centrals, facts));
   hinder(Reason::cannot_sign, context.authority->elsewhere);
   plan.goes_on = resources::admits_for_now(context) || resources::keeps_unrestricted(context);
   if (context.authority->rotates()) {

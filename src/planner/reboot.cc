@@ -175,6 +175,8 @@ class RebootPlanning {
     }
     reboot.gates.push_back(
         {node.name, ChassisRegistered{node.name, node.encap_ips(), node.encap.types}, kReady});
+    if (node.bgp.is_on() && node.bgp.daemon != "none")
+      reboot.gates.push_back({node.name, BgpEstablished{node.bgp.daemon}, kReady});
     if (const auto ports = ports_.find(node.name); ports != ports_.end())
       for (const std::string& port : ports->second) reboot.gates.push_back({kCluster, PortUp{port}, kReady});
   }

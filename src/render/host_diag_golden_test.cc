@@ -66,6 +66,11 @@ struct Hosts {
 
 const std::map<std::string, std::function<void(Hosts&)>> kCases = {
     {"address-not-on-node", [](Hosts& hosts) { hosts.n1.links[1].addresses = {"10.0.1.12/24"}; }},
+    {"bgp-not-possible",
+     [](Hosts& hosts) {
+       hosts.file += "\n[nodes.n2.bgp]\ninterfaces = [\"eth2\"]\nvrf = 10\n";
+       hosts.facts.set({"n2", VrfLook{10}}, TextSeen{"vrf blue 10\n"});
+     }},
     {"clock-off", [](Hosts& hosts) { hosts.n1.time_ms -= 90000; }},
     {"disk-almost-full",
      [](Hosts& hosts) {

@@ -70,6 +70,14 @@ json list_of(const std::vector<Entry>& entries, ToJson to_json) {
   return list;
 }
 
+json bgp_json(const survey::BgpStatus& link) {
+  return {
+      {"node", link.node},           {"interface", link.interface},       {"asn", link.asn},
+      {"peer", link.session.peer},   {"state", link.session.state},       {"since", link.session.since},
+      {"bfd", link.session.bfd},     {"received", link.session.received}, {"advertised", link.vrf.advertised},
+      {"learned", link.vrf.learned}, {"ecmp", link.vrf.multipath}};
+}
+
 }  // namespace
 
 json status_json(const survey::Status& status) {
@@ -81,6 +89,7 @@ json status_json(const survey::Status& status) {
           {"databases", list_of(status.databases, database_json)},
           {"readiness", list_of(status.readiness, readiness_json)},
           {"chassis", list_of(status.chassis, chassis_json)},
+          {"bgp", list_of(status.bgp, bgp_json)},
           {"certificates", list_of(status.certificates, certificate_json)},
           {"troubles", troubles_json(status.troubles)},
           {"beside", beside_json(status.beside)},

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "base/text.h"
 #include "model/silence.h"
@@ -139,6 +140,22 @@ std::string certificates_text(const survey::Status& status, const Style& style) 
 }
 
 /// Which commit runs, and whether the file at hand is older.
+std::string bgp_text(const survey::Status& status, const Style& style) {
+  if (status.bgp.empty()) return "";
+  Table sessions({"NODE", "INTERFACE", "PEER", "STATE", "SINCE", "BFD", "RECEIVED"});
+  Table routes({"NODE", "AS", "ADVERTISED", "LEARNED", "ECMP"});
+  std::string last;
+  for (const auto& [node, interface, asn, session, vrf] : status.bgp) {
+    sessions.row({node, interface, or_dash(session.peer),
+                  Table::Cell(session.state, session.is_established() ? Tone::good : Tone::warn),
+                  or_dash(session.since), or_dash(session.bfd), std::to_string(session.received)});
+    if (std::exchange(last, node) != node)
+      routes.row({node, or_dash(asn == 0 ? "" : std::to_string(asn)), std::to_string(vrf.advertised.size()),
+                  std::to_string(vrf.learned), std::to_string(vrf.multipath)});
+  }
+  return section("BGP sessions", sessions, {}, style) + section("BGP routes", routes, {}, style);
+}
+
 std::string commit_text(const survey::Status& status, const Style& style) {
   if (status.commit.empty()) return "";
   if (!status.older_commit.empty())
@@ -166,9 +183,9 @@ std::string status_text(const survey::Status& status, const Style& style, bool v
                        status.cluster + ": no host can be looked at, so that nothing else is known") +
            '\n';
   std::string text = nodes_text(status, style) + databases_text(status, style) + chassis_text(status, style) +
-                     certificates_text(status, style) + troubles_text(status.troubles, style) +
-                     pending_text(status.pending, style) + commit_text(status, style) +
-                     beside_text(status.beside, style, verbose);
+                     bgp_text(status, style) + certificates_text(status, style) +
+                     troubles_text(status.troubles, style) + pending_text(status.pending, style) +
+                     commit_text(status, style) + beside_text(status.beside, style, verbose);
   const std::string sentence = status.healthy() ? "all is well" : "not all is well: see above";
   return text + style.paint(status.healthy() ? Tone::good : Tone::bad, status.cluster + ": " + sentence) +
          '\n';

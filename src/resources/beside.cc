@@ -197,7 +197,7 @@ class Neighbours {
   void add_columns(const ovsdb::Row& row, std::span<const Column> columns) {
     for (const Column& of : columns)
       for (const Uuid& uuid : column(row, of.name).as_uuids())
-        if (!is_ours(dhcp_options_, uuid))
+        if (!is_ours(dhcp_options_, uuid) && !is_ours(rows_of(load_balancers_look()), uuid))
           add(of.kind, "of " + row_name(row) + ": " + of.does, true,
               of.may_stop ? logical_switch_id(row_name(row)) : ResourceId{});
   }
@@ -323,9 +323,10 @@ class Neighbours {
       if (!is_ours(switches_, on)) continue;
       for (const Uuid& uuid : load_balancers_of(row)) {
         const auto balancer = balancers.find(uuid);
-        if (balancer == balancers.end()) continue;
+        if (balancer == balancers.end() || is_of(balancer->second, cluster_)) continue;
         for (const auto& [vip, backends] : column(balancer->second, "vips").as_string_map())
-          theirs.emplace(std::pair(on, address_of_vip(vip)), row_name(balancer->second));
+          if (const auto endpoint = Endpoint::parse(vip))
+            theirs.emplace(std::pair(on, endpoint->address.text), row_name(balancer->second));
       }
     }
     judge_ports(theirs, [&](const Uuid& on, const std::string& balancer, const std::string& address) {
@@ -345,14 +346,6 @@ class Neighbours {
         all.insert(all.end(), more.begin(), more.end());
       }
     return all;
-  }
-
-  /// "192.0.2.1:80", "[fd00::1]:80", or without a port.
-  static std::string address_of_vip(const std::string& vip) {
-    if (vip.starts_with('[')) return normal_words(vip.substr(1, vip.find(']') - 1));
-    const std::size_t colon = vip.find(':');
-    const bool v6 = colon != std::string::npos && vip.find(':', colon + 1) != std::string::npos;
-    return normal_words(v6 ? vip : vip.substr(0, colon));
   }
 
   std::map<std::string, Uuid> owned_names_of_ports() const {

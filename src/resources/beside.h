@@ -12,7 +12,7 @@ inline RowsLook global_options_look() {
   return {Database::northbound, "NB_Global", {"options"}};
 }
 inline RowsLook load_balancers_look() {
-  return {Database::northbound, "Load_Balancer", {"name", "vips"}};
+  return {Database::northbound, "Load_Balancer", {"external_ids", "name", "vips"}};
 }
 
 /// What beside() and obstacles() look at.

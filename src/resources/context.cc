@@ -4,6 +4,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/upgrade.h"
 #include "resources/ovs/plugged.h"
 #include "resources/rows/owned.h"
@@ -15,7 +16,8 @@ Context::Context(const Desired& the_desired, const Placement& the_placement, con
       placement(the_placement),
       facts(the_facts),
       authority(std::make_shared<const KnownAuthority>(known_authority(the_desired, the_facts))),
-      identity(resources::identity(the_desired, the_facts)) {
+      identity(resources::identity(the_desired, the_facts)),
+      rbac(the_desired.central.rbac && why_no_rbac(the_desired, the_placement.centrals, the_facts).empty()) {
   for (const NodeSpec* node : desired.nodes_in_file_order())
     for (const char* service : {"central", "chassis", "switch"})
       if (placement.has(node->name, service)) nodes_[service].push_back(node);

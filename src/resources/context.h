@@ -31,6 +31,7 @@ struct Context {
   std::map<Database, Membership> memberships;       ///< of both clustered databases
   std::shared_ptr<const KnownAuthority> authority;  ///< every certificate's resource asks it
   Identity identity;
+  bool rbac;  ///< the southbound is to have its role
 
   std::string mark(const ResourceId& id) const { return owner_mark(desired.cluster.name, id); }
   const NodeSpec& node(const std::string& name) const { return desired.nodes.at(name); }

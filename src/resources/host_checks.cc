@@ -4,6 +4,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/server.h"
 #include "resources/context.h"
 #include "resources/nb/roster.h"
@@ -98,7 +99,8 @@ std::string candidates(const Context& context, const NodeSpec& node, const HostS
 void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen& host,
                   const Context& context, Diags& diags) {
   if (bridge.port.empty()) return;
-  const std::string where = "[nodes." + node.name + ".bridges." + bridge.name + "]";
+  const std::string where =
+      bridge.of_bgp ? "a bridge for BGP" : "[nodes." + node.name + ".bridges." + bridge.name + "]";
   const std::string names = candidates(context, node, host);
   const std::string help = names.empty() ? "no other interface of " + node.name + " is free"
                                          : "interfaces of " + node.name + " that are free: " + names;
@@ -116,6 +118,13 @@ void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen
                                  "); it cannot become a port of " + where);
     diag.notes.push_back({"the host would lose its connection", {}});
     diag.help = help;
+    return;
+  }
+  if (const std::string use = bridge.of_bgp ? use_of_link(context.facts, node, *link) : ""; !use.empty()) {
+    diags
+        .error("interface-in-use", place,
+               '`' + bridge.port + "` of " + node.name + " has " + use + ", which BGP would cut off")
+        .help = help;
     return;
   }
   const std::string owner = owner_of(context, node, *link);
@@ -395,6 +404,7 @@ void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diag
   const Context context(desired, placement, facts);
   check_identity(context, diags);
   check_renamed(context, diags);
+  check_bgp_hosts(context, diags);
   if (std::string why = why_not_this_tls(context); !why.empty())
     diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =
         "upgrade it first: `ovs` in [packages]";

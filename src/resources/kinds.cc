@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "resources/bgp/bgp.h"
 #include "resources/context.h"
 #include "resources/host/logging.h"
 #include "resources/kinds.h"
@@ -239,6 +240,37 @@ std::vector<Kind> kinds_by_hand() {
        .make = make_workloads,
        .marks_on = marks_of_workloads,
        .telling = {"address", "iface-id"}},
+      {.name = "asn",
+       .ids = "asn/NODE",
+       .what = "The number that a node has from the range; it outlives the node.",
+       .from = "`[bgp] asn-range`",
+       .holds = "NB_Global `external_ids:kiln-asn-NODE`.",
+       .make = make_asns,
+       .telling = {"asn"},
+       .majority = Majority::northbound},
+      {.name = "vrf",
+       .ids = "vrf/NODE",
+       .what = "Where OVN and the daemon of BGP exchange routes.",
+       .from = "`[nodes.NAME] bgp`",
+       .holds = "Links `kilnvrf`, `vIF-bgp` and `vIF-brg`; `/etc/kiln/bgp-links`; unit `kiln-bgp-links`.",
+       .make = make_vrfs,
+       .marks_on = marks_of_bgp,
+       .no_loss = any,
+       .telling = {"table"}},
+      {.name = "bgp-ports",
+       .ids = "bgp-ports/NODE",
+       .what = "How ovn-controller finds the links of BGP.",
+       .from = "`[nodes.NAME] bgp`",
+       .holds = "Ports `vIF-brg` of br-int; elements `kiln-bgp-…` of `ovn-bridge-mappings` and "
+                "`dynamic-routing-port-mapping`.",
+       .make = make_bgp_ports,
+       .no_loss = any},
+      {.name = "bgp-daemon",
+       .ids = "bgp-daemon/NODE/DAEMON",
+       .what = "BIRD or FRR, with its whole configuration.",
+       .from = "`[bgp]`, `[nodes.NAME] bgp`",
+       .holds = "`/etc/bird/bird.conf`, or `/etc/frr/frr.conf` and two lines of `daemons`; its unit.",
+       .make = make_bgp_daemons},
       {.name = kNodeKind,
        .ids = "node/NAME",
        .what = "Where a node is, kept where the deployment's other rows are, so that one that is no longer "

@@ -34,6 +34,10 @@ void make_chassis(const Context& context, Resources& resources);
 void make_workloads(const Context& context, Resources& resources);
 void make_modes(const Context& context, Resources& resources);
 void make_policies(const Context& context, Resources& resources);
+void make_asns(const Context& context, Resources& resources);
+void make_vrfs(const Context& context, Resources& resources);
+void make_bgp_ports(const Context& context, Resources& resources);
+void make_bgp_daemons(const Context& context, Resources& resources);
 void make_nodes(const Context& context, Resources& resources);
 void make_deployment(const Context& context, Resources& resources);
 

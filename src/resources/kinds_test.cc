@@ -184,6 +184,8 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   Bench bench = deployment();
   bench.desired.logging.nb.levels = {"raft:file:dbg"};
   bench.desired.central.rbac = true;
+  bench.desired.nodes.at("n2").bgp.interfaces = {"eth2"};
+  bench.desired.nodes.at("n2").bgp.vrf = 10;
   bench.desired.firewall.manage = "nftables";
   bench.desired.packages.ovs = "3.5";
   bench.desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};

@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "pki/anchor.h"
 #include "pki/workbench_for_test.h"
+#include "resources/beside.h"
 #include "resources/daemon.h"
 #include "resources/nb/rows.h"
 #include "resources/operation_text_for_test.h"
@@ -56,6 +57,14 @@ Look Bench::rows_look(Database database, const std::string& table) const {
 }
 
 void Bench::see_rows(const HostName& host, Database database, const std::string& table, ovsdb::Table rows) {
+  // Switches refer to them.
+  if (table == "Logical_Switch" && !facts.seen(host, load_balancers_look()))
+    see_rows(host, database, "Load_Balancer", {});
+  for (const Probe& probe : probes_of_beside(desired, placement))
+    if (const auto* look = std::get_if<RowsLook>(&probe.look);
+        look && look->database == database && look->table == table &&
+        (table == "Load_Balancer" || table == "Logical_Router"))
+      see(host, *look, RowsSeen(rows));
   see(host, rows_look(database, table), RowsSeen(std::move(rows)));
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "model/silence.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/membership.h"
 #include "resources/central/upgrade.h"
@@ -46,6 +47,7 @@ std::vector<Probe> probes_of_placement(const Desired& desired) {
   if (desired.cluster.central_ips.empty()) probes.push_back({kCluster, roster_look()});
   // Whether the authority in [ca] dir is that of the hosts.
   for (Probe& probe : probes_of_trust(desired)) probes.push_back(std::move(probe));
+  for (Probe& probe : probes_of_bgp(desired)) probes.push_back(std::move(probe));
   // Which deployment it is.
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kMarkPath}});
   for (const auto& [name, node] : desired.dead) probes.push_back({name, HostLook{}});
@@ -183,7 +185,8 @@ std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>&
   });
   // Whose turn it is on the way to another release depends on all nodes.
   if (std::ranges::any_of(ids, [](const ResourceId& id) {
-        return id == packages_id(id.name) || id.kind == kNorthdKind || id.kind == kSchemaKind;
+        return id == packages_id(id.name) || id == openvswitch_package_id(id.name) ||
+               id.kind == kNorthdKind || id.kind == kSchemaKind;
       }))
     for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
   // The others are no longer in the file, and are found by their marks.

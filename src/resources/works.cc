@@ -6,6 +6,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "resources/beside.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
 #include "resources/nb/rows.h"
@@ -52,6 +53,7 @@ class Judge {
     for (std::vector<Trouble> more : {openings(context_), obstacles(context_)})
       troubles_.insert(troubles_.end(), more.begin(), more.end());
     add_key_troubles(context_, troubles_);
+    add_bgp_troubles(context_, troubles_);
     judge_northd();
     add_upgrade_troubles(context_, troubles_);
     return std::move(troubles_);

@@ -7,6 +7,7 @@
 #include "config/format.h"
 #include "model/logging.h"
 #include "model/silence.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/firewall.h"
 #include "resources/central/rbac.h"
@@ -21,8 +22,7 @@ namespace {
 
 /// Tables of the northbound that the file has no words for.
 const std::vector<std::string>& other_tables() {
-  static const std::vector<std::string> kTables = {
-      "Logical_Router", "NAT", "Load_Balancer", "DHCP_Options", "DNS", "QoS", "Meter"};
+  static const std::vector<std::string> kTables = {"DHCP_Options", "DNS", "QoS", "Meter"};
   return kTables;
 }
 
@@ -108,6 +108,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
   for (const NodeSpec* host : hosts.nodes_in_file_order()) {
     const auto add = [&](Look look) { probes.push_back({host->name, std::move(look)}); };
     add(HostLook{});
+    add(FileLook{resources::kBgpLinksPath});
     add(FileLook{resources::kPolicyPath});
     for (const LoggedDaemon& daemon : logged_daemons()) {
       add(UnitLook{std::string(daemon.unit)});
@@ -164,7 +165,13 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   imported.desired.cluster.adopt = imported.desired.cluster.name != marked;
   if (cluster.empty() && marked.empty()) note_guess(imported);
   import_nodes(source, imported);
-  for (const auto& [host, name] : source.names) import_confinement(source.facts, host, imported.desired);
+  for (const auto& [host, name] : source.names) {
+    import_confinement(source.facts, host, imported.desired);
+    if (source.facts.seen(host, FileLook{resources::kBgpLinksPath}))
+      imported.notes[""].push_back("Is not in this file, so that `kiln apply` would end it: BGP of " + name +
+                                   ". Write its `bgp`, and the uplinks, in the place of their rows and "
+                                   "bridges; its AS number is kept.");
+  }
   import_network(source.facts, imported);
   import_workloads(source, imported);
   for (const std::string& table : other_tables()) {

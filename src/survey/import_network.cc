@@ -5,6 +5,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "config/check.h"
 #include "config/format.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/columns.h"
@@ -100,7 +101,9 @@ class Network {
   std::string fill(RowSpec& spec, const ovsdb::Row& row, const std::string& nb_name) const {
     const RowKind& kind = *spec.kind;
     for (const char* name : kind.emptied)
-      if (const std::string value = resources::text_of(column(row, name)); !value.empty())
+      if (const std::string value = resources::text_of(column(row, name));
+          !value.empty() && (resources::is_unmarked(row) ||
+                             std::ranges::count(kind.keys, std::string_view(name), &RowKey::column) == 0))
         return std::string(name) + ' ' + value;
     for (const RowKey& key : kind.keys)
       if (std::string why =
@@ -111,6 +114,9 @@ class Network {
       if (key.derived && resources::column_attribute(key, column(row, key.column)) !=
                              resources::column_attribute(key, resources::column_value(key, spec)))
         return std::string("a ") + key.column + " that is not its addresses";
+    if (&kind == &catalog::load_balancer())
+      for (const auto& [vip, backends] : column(row, "vips").as_string_map())
+        if (!config::is_vip(vip, backends)) return "vips:" + vip + " = " + backends;
     spec.protect = !resources::protection(row).empty();
     return "";
   }

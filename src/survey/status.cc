@@ -6,6 +6,7 @@
 #include "engine/former_nodes.h"
 #include "engine/settle.h"
 #include "resources/beside.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/readiness.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
@@ -50,6 +51,21 @@ bool well(const CertificateStatus& certificate) {
   return certificate.problem.empty() && certificate.days_left >= 0;
 }
 
+std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
+  std::vector<BgpStatus> links;
+  auto asns = resources::asns_of(desired, facts);
+  for (const NodeSpec* node : resources::bgp_nodes(desired)) {
+    const auto seen = resources::bgp_on(facts, node->name, node->bgp.daemon);
+    for (const BgpLink& link : bgp_links(desired.cluster.name, *node))
+      links.push_back({node->name, link.interface, asns[node->name],
+                       seen && !seen->sessions.empty()
+                           ? seen->of(link)
+                           : resources::BgpSession{.veth = link.veth, .state = "unknown"},
+                       resources::vrf_on(facts, *node).value_or(resources::VrfSeen{})});
+  }
+  return links;
+}
+
 std::vector<Probe> status_probes(const Desired& desired) {
   std::vector<Probe> probes = engine::plan_probes(desired);
   for (std::vector<Probe> more :
@@ -88,6 +104,7 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   status.chassis = chassis_of(desired, facts, status.nodes);
   const resources::Context context(desired, placement, facts);
   status.certificates = certificates_of(context, seams.clock.now());
+  status.bgp = bgp_of(desired, facts);
   status.readiness = resources::readiness(context);
   status.beside = resources::beside(context);
   for (Trouble& trouble : resources::troubles(context))

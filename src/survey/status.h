@@ -6,6 +6,7 @@
 
 #include "engine/engine.h"
 #include "engine/pending.h"
+#include "resources/bgp/seen.h"
 
 namespace kiln::survey {
 
@@ -65,6 +66,15 @@ struct CertificateStatus {
   std::string serial = {};
   std::string fingerprint = {};
 };
+/// One of `bgp.interfaces`.
+struct BgpStatus {
+  std::string node;
+  std::string interface;
+  std::int64_t asn = 0;  ///< 0: the daemon is somebody else's
+  resources::BgpSession session;
+  resources::VrfSeen vrf;  ///< of the node
+};
+
 struct Status {
   std::string cluster;
   std::string commit;        ///< of the files that were applied last, or ""
@@ -73,6 +83,7 @@ struct Status {
   std::vector<DatabaseClusterStatus> databases;
   std::vector<Readiness> readiness;  ///< while the databases wait for nodes
   std::vector<ChassisStatus> chassis;
+  std::vector<BgpStatus> bgp;
   std::vector<CertificateStatus> certificates;
   std::vector<Trouble> troubles;  ///< what else runs and does not do its work
   std::vector<Beside> beside;     ///< what others have, no problem by itself

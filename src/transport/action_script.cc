@@ -130,6 +130,10 @@ struct Body {
     return std::string(shell::write_file) + shell::firewalld + "load_policy" +
            quote_words({act.path, escape_for_printf(act.content)});
   }
+  std::string operator()(const ConfigureBgp&) const { return {}; }
+  std::string operator()(const ReleaseBgp& act) const {
+    return std::string(shell::bgp_daemon) + "release_bgp" + quote_words({act.daemon});
+  }
   std::string operator()(const RemoveKept&) const {
     const std::string_view file = file_path(Database::northbound);
     return database_files("remove_kept" + quote_words({file.substr(0, file.rfind('/'))}));
@@ -192,6 +196,11 @@ std::string install_script(const IssueCertificate& action, const std::string& su
                            const std::string& certificate_pem) {
   return script(std::string(shell::certificates) + "install_certificate" +
                 quote_words({action.directory, suffix, certificate_pem}));
+}
+
+std::string bgp_script(const ConfigureBgp& action, std::string_view password) {
+  return script(std::string(shell::bgp_daemon) + "configure_bgp" +
+                quote_words({action.daemon, action.content, password}));
 }
 
 }  // namespace kiln::transport

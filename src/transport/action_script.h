@@ -28,4 +28,7 @@ std::string copy_script(Database database, int timeout_s);
 /// `copy_file`: the same of the database's file.
 std::string copy_file_script(Database database);
 
+/// The password is in no process's arguments.
+std::string bgp_script(const ConfigureBgp& action, std::string_view password);
+
 }  // namespace kiln::transport

@@ -250,6 +250,12 @@ void add_look(Builder& builder, const Look& look) {
     builder.add_look(look, {{shell::firewalld}, "look_at_firewalld", ""}, read_text);
   if (std::holds_alternative<WrongKeysLook>(look))
     builder.add_look(look, {{shell::look_modes}, "look_at_keys", ""}, read_text);
+  if (const auto* at = std::get_if<VrfLook>(&look))
+    builder.add_look(look, {{shell::look_bgp}, "look_at_vrf", quote_words({std::to_string(at->table)})},
+                     read_text);
+  if (const auto* at = std::get_if<BgpLook>(&look))
+    builder.add_look(look, {{shell::bgp_daemon, shell::look_bgp}, "look_at_bgp", quote_words({at->daemon})},
+                     read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

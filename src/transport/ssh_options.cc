@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <string_view>
 #include <system_error>
@@ -162,6 +163,10 @@ Hidden secret_variables(const Desired& desired) {
   Hidden hidden = desired.ca.sign.environment;
   if (desired.ca.passphrase.source == SecretReference::Source::environment)
     hidden.push_back(desired.ca.passphrase.value);
+  for (const auto& [name, node] : desired.nodes)
+    if (node.bgp.password.source == SecretReference::Source::environment &&
+        std::ranges::count(hidden, node.bgp.password.value) == 0)
+      hidden.push_back(node.bgp.password.value);
   return hidden;
 }
 

@@ -199,6 +199,10 @@ class RealTransport : public Transport {
     for (const Look& look : looks) {
       Fact fact = Unknown{"this machine is not looked at for that"};
       if (const auto* file = std::get_if<FileLook>(&look)) fact = read_here(*file);
+      if (const auto* secret = std::get_if<SecretLook>(&look)) {
+        const auto text = signer_.password(secret->reference);
+        fact = text ? Fact(TextSeen{pki::sha256(*text)}) : Fact(Unknown{text.error().text()});
+      }
       if (std::holds_alternative<HostLook>(look)) {
         HostSeen seen;
         seen.hostname = host_name();
@@ -349,6 +353,11 @@ class RealTransport : public Transport {
       KILN_TRY_ASSIGN(const std::string pem, signer_.trust());
       KILN_TRY_ASSIGN(const std::string content, trust->content(pem));
       return run_script(host, write_script(trust->path, content, 0644), timeout);
+    }
+    if (const auto* bgp = std::get_if<ConfigureBgp>(&action)) {
+      KILN_TRY_ASSIGN(const std::string_view password,
+                      bgp->password.empty() ? std::string_view() : signer_.password(bgp->password));
+      return run_script(host, bgp_script(*bgp, password), timeout);
     }
     if (const auto* copy = std::get_if<CopyFile>(&action)) {
       KILN_TRY_ASSIGN(const std::string content, files_.read(copy->from));

@@ -100,7 +100,8 @@ class Transport {
   virtual void add(const NodeSpec& /*node*/) {}
 };
 
-/// The certificate authority, as the transport needs it: implemented by the engine, on the controller.
+/// The certificate authority and other secrets, as the transport needs them: implemented by the engine, on
+/// the controller.
 class Signer {
  public:
   virtual ~Signer() = default;
@@ -110,6 +111,10 @@ class Signer {
   virtual Result<std::string> trust() = 0;
   /// Makes the authority unless it is there; false if it was.
   virtual Result<bool> create(const CreateAuthority& action) = 0;
+  /// That of BGP which this refers to (SecretReference::text()); it lives as long as this does.
+  virtual Result<std::string_view> password(const std::string& /*reference*/) {
+    return fail(ErrorCode::failed, "no secret can be read here");
+  }
   /// False if it had been renewed.
   virtual Result<bool> renew(const RenewAuthority& /*action*/) {
     return fail(ErrorCode::failed, "it cannot be renewed here");

@@ -39,14 +39,20 @@ const std::map<std::string, Edit>& edits() {
 
 /// Kinds of which one goes only with its node, or with the deployment: leaving.bats and destroy.bats take
 /// those; and guard.bats the one that no file asks for. What the fake does not play is in confined.bats,
-/// firewalld.bats and hardened.bats.
-const std::set<std::string> kNeverAlone = {
-    "authority",  "certificate",    "chassis",     "database",
-    "deployment", "election-timer", "firewall",    "firewalld",
-    "modes",      "guard",          "listener",    "mark",
-    "node",       "northd",         "openvswitch", "openvswitch-package",
-    "packages",   "rbac",           "reach",       "schema",
-    "trust"};
+/// firewalld.bats, bgp.bats and hardened.bats.
+const std::set<std::string> kNeverAlone = {"authority",   "certificate",
+                                           "chassis",     "database",
+                                           "deployment",  "election-timer",
+                                           "firewall",    "firewalld",
+                                           "modes",       "guard",
+                                           "listener",    "mark",
+                                           "node",        "northd",
+                                           "openvswitch", "openvswitch-package",
+                                           "packages",    "rbac",
+                                           "reach",       "schema",
+                                           "trust",       "asn",
+                                           "vrf",         "bgp-ports",
+                                           "bgp-daemon"};
 
 class EveryKind : public ::testing::TestWithParam<std::string> {};
 

@@ -38,7 +38,8 @@ TEST_P(Example, is_planned_as_the_golden_says) {
                         render::plan_text(planned.plan, {hosts, {}}, {false, true, 100}, false));
 }
 
-/// All but datapath-only.toml, whose centrals are somebody else's and real: tests/lab/datapath_only.bats.
+/// All but datapath-only.toml, whose centrals are somebody else's and real: tests/lab/datapath_only.bats;
+/// and bgp.toml, whose peers are: bgp.bats.
 class AppliedExample : public Example {};
 
 TEST_P(AppliedExample, leaves_nothing_to_do_after_one_apply) {
@@ -50,7 +51,7 @@ TEST_P(AppliedExample, leaves_nothing_to_do_after_one_apply) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Example,
-                         ::testing::Values("single-node", "three-nodes", "primer", "datapath-only",
+                         ::testing::Values("single-node", "three-nodes", "primer", "datapath-only", "bgp",
                                            "everything"));
 INSTANTIATE_TEST_SUITE_P(All, AppliedExample,
                          ::testing::Values("single-node", "three-nodes", "primer", "everything"));

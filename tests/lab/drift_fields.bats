@@ -236,7 +236,7 @@ reissue() {
   changed n1 certificate/n1/ovn-northd 'extended key usage' true
   reissue n1 ovn-client ovn-client.n1 ovn-client clientAuth DNS:else
   changed n1 certificate/n1/ovn-client 'subject alternative names' true
-  reissue n1 ovn-controller n1 ovn-controller clientAuth "$san" 70
+  reissue n1 ovn-controller n1 ovn-controller clientAuth "$san,DNS:chassis.kiln.invalid" 70
   changed n1 certificate/n1/ovn-controller renewal true
   changed n3 certificate/n3/ovn-northbound 'issuer' 'cd /etc/kiln/pki/ovn-northbound
     openssl req -x509 -key key.pem -days 300 -subj "/OU=ovn-northbound/CN=ovn-northbound.n3" -addext extendedKeyUsage=serverAuth,clientAuth \

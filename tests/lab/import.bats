@@ -58,7 +58,8 @@ import() { kiln import --force --ssh-known-hosts "$(lab path)/known_hosts" --ssh
   grep -q '^\[nodes.box4.bridges.br-ex\]$' hand.toml
   grep -q '^\[switches.web.ports.a\]$' hand.toml
   grep -q '^# .*port `web-lr` of web (type router)' hand.toml
-  grep -q '^# .*1 row of Logical_Router\.' hand.toml
+  grep -q '^\[routers.lr.ports.web\]$' hand.toml
+  run ! grep 'row of Logical_Router' hand.toml
 }
 
 @test "its plan puts marks on what the file names, and its apply keeps the rows" {
@@ -68,9 +69,9 @@ import() { kiln import --force --ssh-known-hosts "$(lab path)/known_hosts" --ssh
     'bridge/box4/br-int kiln-owner None hand:bridge/box4/br-int' \
     'logical-switch/web kiln-owner None hand:logical-switch/web' 'logical-switch-port/web/a kiln-owner None hand:logical-switch-port/web/a')" ] ||
     { cat seen; false; }
-  on n4 sh -c 'ovn-nbctl -f csv list Logical_Router_Port; ovn-nbctl -f csv --columns=_uuid,name,addresses,type list Logical_Switch_Port | sort' > before
+  on n4 sh -c 'ovn-nbctl -f csv --columns=_uuid,name,mac,networks list Logical_Router_Port; ovn-nbctl -f csv --columns=_uuid,name,addresses,type list Logical_Switch_Port | sort' > before
   apply
-  on n4 sh -c 'ovn-nbctl -f csv list Logical_Router_Port; ovn-nbctl -f csv --columns=_uuid,name,addresses,type list Logical_Switch_Port | sort' | diff before -
+  on n4 sh -c 'ovn-nbctl -f csv --columns=_uuid,name,mac,networks list Logical_Router_Port; ovn-nbctl -f csv --columns=_uuid,name,addresses,type list Logical_Switch_Port | sort' | diff before -
   [ "$(on n4 ovn-sbctl --bare --columns=name list Chassis)" = box4 ]
   assert_converged
   sed -i '/^adopt = true$/d' hand.toml

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/assert.h"
+#include "base/text.h"
 #include "config/decode.h"
 #include "config/read.h"
 
@@ -29,11 +30,10 @@ inline void add_example(const RowKind& kind, Desired& desired) {
   std::string text;
   for (const RowKind* each = &kind; each; each = each->parent ? &each->parent() : nullptr)
     text += example_block(*each);
-  for (const RowKey& key : kind.keys)
-    if (key.refers_to_one()) {
-      const std::string quoted(key.field.example);
-      text += example_block(key.refers_to(), quoted.substr(1, quoted.size() - 2));
-    }
+  for (const RowKind* each = &kind; each; each = each->parent ? &each->parent() : nullptr)
+    for (const RowKey& key : each->keys)
+      if (key.refers_to && !key.refers_to().parent)
+        text += example_block(key.refers_to(), split(key.field.example, '"')[1]);
   Diags diags;
   const auto root = config::read("example", text, diags);
   KILN_ASSERT(root.has_value());

@@ -154,6 +154,12 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     Result<Outcome> operator()(const LoadPolicy& act) const {
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));
     }
+    Result<Outcome> operator()(const ConfigureBgp& act) const {
+      return fail(ErrorCode::failed, "the fake knows no " + describe(act));
+    }
+    Result<Outcome> operator()(const ReleaseBgp& act) const {
+      return fail(ErrorCode::failed, "the fake knows no " + describe(act));
+    }
     Result<Outcome> operator()(const RemoveKept&) const {
       const auto removed = std::erase_if(
           host.files, [](const auto& file) { return file.first.starts_with("/var/lib/ovn/kiln-"); });

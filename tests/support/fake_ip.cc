@@ -101,6 +101,7 @@ Result<> run_ip(FakeHost& host, const std::string& arguments) {
   if (words[0] == "link" && words[1] == "add" && words.size() > 7) return add_veth(host, words);
   if (words[0] == "link" && words[1] == "set") return set_link(*links, words);
   if (words[0] == "address" && words[1] == "replace") return replace_address(*links, words);
+  if (words[0] == "route") return {};  // its pings stay on their switch
   if (words[0] == "netns" && words[1] != "exec") return change_namespace(host, words[1], words[2]);
   if (words[0] == "netns" && words[3] == "/usr/sbin/ethtool")
     return host.packages.contains("ethtool") ? Result<>() : fail(ErrorCode::failed, "ethtool: not found");

@@ -181,6 +181,9 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     Fact operator()(const RoleLook&) const { return Absent{}; }
     Fact operator()(const FirewalldLook&) const { return Absent{}; }
     Fact operator()(const WrongKeysLook&) const { return TextSeen{}; }
+    Fact operator()(const VrfLook&) const { return TextSeen{}; }
+    Fact operator()(const BgpLook&) const { return TextSeen{}; }
+    Fact operator()(const SecretLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const FirewallLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const UnattendedLook&) const { return Absent{}; }
     Fact operator()(const ReleaseLook&) const { return see_release(host); }

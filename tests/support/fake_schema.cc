@@ -1,4 +1,5 @@
 #include "support/fake_schema.h"
+#include "catalog/catalog.h"
 
 namespace kiln::test {
 namespace {
@@ -137,10 +138,31 @@ Schema open_vswitch() {
             .knows = {}}}};
 }
 
+/// What the kinds say of their tables, which tests/fault/fake_schema_test.cc holds against the real ones.
+Schema with_catalog(Schema schema) {
+  for (const RowKind* kind : catalog::row_kinds()) {
+    FakeTable& table = schema[kind->table];
+    table.root = !kind->parent;
+    table.index = kind->unique_names ? kind->name_column : "";
+    table.columns.insert("external_ids");
+    if (kind->name_column[0] != '\0') table.columns.insert(kind->name_column);
+    for (const RowKey& key : kind->keys) {
+      table.columns.insert(key.column);
+      if (key.refers_to)
+        (key.refers_to == catalog::ha_chassis_group ? table.owns : table.knows)[key.column] =
+            key.refers_to().table;
+    }
+    if (!kind->parent) continue;
+    schema[kind->parent().table].columns.insert(kind->held_in);
+    schema[kind->parent().table].owns[kind->held_in] = kind->table;
+  }
+  return schema;
+}
+
 }  // namespace
 
 const std::map<std::string, FakeTable>& fake_schema(Database database) {
-  static const Schema kNorthbound = northbound();
+  static const Schema kNorthbound = with_catalog(northbound());
   static const Schema kSouthbound = southbound();
   static const Schema kOpenVswitch = open_vswitch();
   if (database == Database::northbound) return kNorthbound;

@@ -81,7 +81,7 @@ CommandSpec init_command() {
       .takes_file = true,
       .options =
           {{"--name", "NAME", "of the cluster", nullptr, take_init<&InitAnswers::cluster>},
-           {"--node", "NODE", "NAME=ADDRESS[,services=S][,encap=IP][,zone=Z]; repeatable", nullptr,
+           {"--node", "NODE", "NAME=ADDRESS[,services=S][,encap=IP][,zone=Z][,bgp=IF]; repeatable", nullptr,
             [](Arguments& to, const std::string& value) { return take_node(to.init, value); }, true},
            {"--bridge", "BRIDGE", "NODE:br-phys=eth1[,ADDRESS/LENGTH]; repeatable", nullptr,
             [](Arguments& to, const std::string& value) { return take_bridge(to.init, value); }, true},

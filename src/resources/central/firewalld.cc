@@ -29,6 +29,10 @@ class Policy : public Resource {
         "name=\"{}\"/>\n  <egress-zone name=\"HOST\"/>\n",
         trim(file_header(context.desired.cluster.name, id().text())), zone.empty() ? "ANY" : zone);
     for (const auto& [port, peers] : filter_.admitted) add_rules(port, peers);
+    if (node.bgp.is_on()) {  // others may speak BGP elsewhere
+      add_peer("fe80::/10", R"(port port="179" protocol="tcp")");
+      add_peer("fe80::/10", R"(port port="3784" protocol="udp")");
+    }
     text_ += "</policy>\n";
     zone_ = zone;
   }
@@ -81,14 +85,16 @@ class Policy : public Resource {
   /// Of one priority, what drops comes first (firewalld.richlanguage(5)).
   void add_rules(int port, const std::set<std::string>& peers) {
     const std::string to = fmt::format(R"(port port="{}" protocol="{}")", port, protocol_of(port));
-    for (const std::string& peer : peers) {
-      const char* const family = peer.contains(':') ? "ipv6" : "ipv4";
-      text_ += fmt::format("  <rule family=\"{}\"><source address=\"{}\"/><{}/><accept/></rule>\n", family,
-                           peer, to);
-      rules_.insert(fmt::format(R"(rule family="{}" source address="{}" {} accept)", family, peer, to));
-    }
+    for (const std::string& peer : peers) add_peer(peer, to);
     text_ += fmt::format("  <rule priority=\"1\"><{}/><drop/></rule>\n", to);
     rules_.insert(fmt::format(R"(rule priority="1" {} drop)", to));
+  }
+
+  void add_peer(const std::string& peer, const std::string& to) {
+    const char* const family = peer.contains(':') ? "ipv6" : "ipv4";
+    text_ += fmt::format("  <rule family=\"{}\"><source address=\"{}\"/><{}/><accept/></rule>\n", family,
+                         peer, to);
+    rules_.insert(fmt::format(R"(rule family="{}" source address="{}" {} accept)", family, peer, to));
   }
 
   Filter filter_;

@@ -24,7 +24,7 @@ class Listener : public Resource {
         target_("pssl:" + std::to_string(client_port(database)) + ":[::]"),
         adopts_(context.desired.cluster.adopt),
         probe_ms_(context.desired.central.inactivity_probe_ms),
-        has_role_(context.desired.central.rbac && database == Database::southbound) {
+        has_role_(context.rbac && database == Database::southbound) {
     const auto* rows = context.facts.seen<RowsSeen>(kCluster, connections());
     if (const auto uuid = has_role_ && rows ? find(*rows) : std::nullopt)
       if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole) target_ = kRestrictedTarget;

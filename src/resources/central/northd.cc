@@ -93,7 +93,7 @@ class Northd : public Resource {
       needs_.push_back(need_of_own(context, node, database));
     }
     // Its port is there once their servers have been started anew.
-    if (context.desired.central.rbac && !uses_unrestricted(context.facts, node.name))
+    if (context.rbac && !uses_unrestricted(context.facts, node.name))
       for (const NodeSpec* central : context.nodes_with("central"))
         needs_.push_back({database_id(central->name, Database::southbound), "it listens without a role"});
     // Of a leader that leaves it knows nothing any more once it has its new arguments.

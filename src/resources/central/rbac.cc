@@ -78,7 +78,7 @@ std::string unrestricted_remote(const NodeSpec& node) {
 
 std::string unrestricted_endpoints(const Context& context) {
   const std::string& of_chassis = context.endpoints(Database::southbound);
-  if (!context.desired.central.rbac || !context.desired.cluster.central_ips.empty()) return of_chassis;
+  if (!context.rbac || !context.desired.cluster.central_ips.empty()) return of_chassis;
   std::vector<std::string> endpoints;
   for (const std::string& address : addresses_in(of_chassis))
     endpoints.push_back(ssl_address(address, kUnrestrictedPort));
@@ -96,14 +96,13 @@ bool uses_unrestricted(const Facts& facts, const HostName& central) {
 }
 
 bool keeps_unrestricted(const Context& context) {
-  return !context.desired.central.rbac &&
-         std::ranges::any_of(context.placement.centrals, [&](const HostName& central) {
-           return uses_unrestricted(context.facts, central);
-         });
+  return !context.rbac && std::ranges::any_of(context.placement.centrals, [&](const HostName& central) {
+    return uses_unrestricted(context.facts, central);
+  });
 }
 
 void make_rbac(const Context& context, Resources& resources) {
-  if (context.desired.central.rbac && !context.placement.centrals.empty())
+  if (context.rbac && !context.placement.centrals.empty())
     resources.push_back(std::make_unique<Rbac>(context));
 }
 

@@ -55,7 +55,7 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
   daemon.watched = {kOnlyTls13};
   if (database == Database::northbound) return daemon;
   daemon.watched.push_back(unrestricted_remote(node));
-  if (context.desired.central.rbac || keeps_unrestricted(context)) {
+  if (context.rbac || keeps_unrestricted(context)) {
     daemon.options.push_back(unrestricted_remote(node));
     daemon.arguments.insert(unrestricted_remote(node));
   }

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/uuid.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/kinds.h"
@@ -93,7 +94,10 @@ class UnwantedMark : public Resource {
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
     const std::string reason = "it goes last";
-    return {{trust_id(host()), reason}, {packages_id(host()), reason}, {openvswitch_id(host()), reason}};
+    return {{trust_id(host()), reason},
+            {packages_id(host()), reason},
+            {openvswitch_id(host()), reason},
+            {vrf_id(host()), reason}};
   }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), FileLook{kMarkPath})) return Unknown{*why};

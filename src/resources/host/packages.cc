@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
@@ -185,8 +186,10 @@ class Packages : public Resource {
       packages.push_back("openvswitch-common");
     const auto here = [&](const auto& named) { return named.second.node == node.name; };
     // Workloads on the userspace datapath need their checksum offload switched off.
-    if (node.integration_datapath() == "netdev" && std::ranges::any_of(context.desired.workloads, here))
+    if (node.bgp.is_on() ||
+        (node.integration_datapath() == "netdev" && std::ranges::any_of(context.desired.workloads, here)))
       packages.push_back("ethtool");
+    if (node.bgp.is_on() && node.bgp.daemon != "none") packages.push_back(bgp_package(node, context.facts));
     std::ranges::sort(packages);
     return packages;
   }

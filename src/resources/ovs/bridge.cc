@@ -159,6 +159,10 @@ class Bridge : public Resource {
     std::string text = file_header(cluster_, id().text()) + "[Unit]\nDescription=kiln: " + what +
                        " of bridge " + spec_.name + "\nAfter=" + kSwitchUnit + "\nBindsTo=" + kSwitchUnit +
                        "\n\n[Service]\nType=oneshot\nRemainAfterExit=yes\n";
+    // The peer's router advertisements are not for the host.
+    if (spec_.of_bgp)
+      text += "ExecStart=/bin/sh -c 'cd /proc/sys/net/ipv6/conf && echo 1 >" + spec_.name +
+              "/disable_ipv6 && echo 0 >" + spec_.port + "/accept_ra'\n";
     if (!spec_.port.empty()) text += "ExecStart=/usr/sbin/ip link set dev " + spec_.port + " up\n";
     text += "ExecStart=/usr/sbin/ip link set dev " + spec_.name + " up\n";
     if (!spec_.address.empty()) text += kAddressLine + spec_.address + " dev " + spec_.name + '\n';

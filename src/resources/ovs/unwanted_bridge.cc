@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "resources/bgp/bgp.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -24,6 +25,8 @@ class UnwantedBridge : public Resource {
         row_(row),
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller no longer works with it"});
+    if (context.facts.seen(node.name, FileLook{kBgpLinksPath}))
+      needs_.push_back({bgp_ports_id(node.name), "no mapping names it any more"});
     for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "its ports go first"});
     if (!context.placement.has(node.name, "switch")) return;  // nobody takes anything over

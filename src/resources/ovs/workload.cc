@@ -249,6 +249,7 @@ class Workload : public Resource {
     text += inside() + "link set dev lo up\n";
     text += inside() + "link set dev " + kInnerLink + " mtu " + std::to_string(spec_.mtu) + " up\n";
     if (!spec_.ip.empty()) text += inside() + kGiveAddress + spec_.ip + " dev " + kInnerLink + '\n';
+    if (!spec_.gateway.empty()) text += inside() + "route add default via " + spec_.gateway + '\n';
     // The userspace datapath reads raw frames: a checksum left to hardware would never be filled in, and TCP
     // would hang while ping works.
     if (userspace_)

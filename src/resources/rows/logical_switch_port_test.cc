@@ -127,7 +127,7 @@ TEST(LogicalSwitchPort, of_another_type_is_not_adopted) {
   Bench bench = with_ports({{row(2), port}}, {{row(1), {{"name", "ls1"}, {"ports", ovsdb::Value(row(2))}}}});
   bench.desired.cluster.adopt = true;
   EXPECT_EQ(bench.verdict(kId),
-            "foreign: the logical switch port ls1-vm1 has type localnet, which the file cannot say: it is "
+            "foreign: the logical switch port ls1-vm1 has type localnet, which the file does not say: it is "
             "not adopted");
 }
 

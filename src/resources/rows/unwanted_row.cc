@@ -37,6 +37,7 @@ class UnwantedRow : public Resource {
       for (const Uuid& held : column(row, each->held_in).as_uuids())
         if (const auto whose = below.find(held); whose != below.end())
           needs_.push_back({whose->second, "its " + std::string(each->block.name) + " go first"});
+    if (&kind == &catalog::ha_chassis_group()) follow_router_ports(context);
   }
 
   std::vector<Probe> probes() const override {
@@ -78,6 +79,18 @@ class UnwantedRow : public Resource {
   }
 
  private:
+  /// Theirs is the one strong reference that is no parent's: the server refuses to delete what it leads to.
+  void follow_router_ports(const Context& context) {
+    const RowKind& port = catalog::logical_router_port();
+    const RowsSeen* ports = rows_seen(context.facts, port);
+    if (!ports) return;
+    const std::string start = cluster_ + ':' + port.name + '/';
+    for (const auto& [uuid, row] : ports->rows())
+      if (const std::string mark = column(row, "external_ids").at(kOwnerKey).value_or("");
+          mark.starts_with(start) && column(row, "ha_chassis_group").as_uuids() == std::vector{uuid_})
+        needs_.push_back({{port.name, mark.substr(start.size())}, "it refers to the group"});
+  }
+
   /// Where the block of a protected row went with all that was in it, nothing of it goes.
   void keep_with(const Context& context, const Uuid& holder) {
     const RowKind& parent = kind_.parent();

@@ -165,7 +165,7 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = own_name();
     for (const RowKey& key : kind_.keys) {
-      if (is_name(key)) continue;
+      if (is_name(key) || spec_.empties(key.column)) continue;
       if (key.refers_to)
         rare().references.at(key.column).show(names_in(spec_.at(key.field.name)), key.column, state);
       else if (const auto value = column_attribute(key, column_value(key, spec_)))
@@ -289,7 +289,7 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = name_in(row);
     for (const RowKey& key : kind_.keys) {
-      if (is_name(key)) continue;
+      if (is_name(key) || spec_.empties(key.column)) continue;
       const ovsdb::Value& value = column(row, key.column);
       if (key.refers_to)
         rare()
@@ -305,10 +305,10 @@ class WantedRow : public Resource {
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     for (const char* name : kind_.emptied) {
       const std::string value = text_of(column(row, name));
-      if (value.empty()) continue;
+      if (value.empty() || !spec_.empties(name)) continue;
       if (!mark)
         return Foreign{"the " + std::string(kind_.called) + ' ' + own_name() + " has " + name + ' ' + value +
-                       ", which the file cannot say: it is not adopted"};
+                       ", which the file does not say: it is not adopted"};
       state[name] = value;
     }
     if (!marked_ && mark) state[kOwnerKey] = *mark;
@@ -330,7 +330,7 @@ class WantedRow : public Resource {
     row.reserve(kind_.keys.size() + 2);  // the name, and external_ids
     if (has_name()) row.emplace(kind_.name_column, own_name());
     for (const RowKey& key : kind_.keys)
-      if (!is_name(key))
+      if (!is_name(key) && !spec_.empties(key.column))
         row.emplace(key.column,
                     key.refers_to ? rare().references.at(key.column).value() : column_value(key, spec_));
     if (has_label()) row.emplace(kind_.label_column, label());
@@ -339,7 +339,7 @@ class WantedRow : public Resource {
 
   /// A new row says nothing there: the schema may not have the column.
   bool is_unused(const RowKey& key) const {
-    return (key.since[0] != '\0' || key.is_map() || key.refers_to_one()) &&
+    return (key.since[0] != '\0' || key.is_map() || key.refers_to) &&
            spec_.at(key.field.name) == key.otherwise;
   }
 

@@ -1,0 +1,63 @@
+#include "catalog/catalog.h"
+
+namespace kiln::catalog {
+
+const RowKind& static_route() {
+  static const RowKind kKind{
+      .name = "static-route",
+      .called = "static route",
+      .one = "route",
+      .what = "A route of a logical router (ovn-nb(5)).",
+      .table = "Logical_Router_Static_Route",
+      .block = {.name = "routes",
+                .doc = "Logical_Router_Static_Route, by a name that only the file has.",
+                .format = Format::network_name,
+                .example = "office"},
+      .parent = logical_router,
+      .held_in = "static_routes",
+      .on = "router",
+      .needs_parent = "it is of this router",
+      .keeps_parent = true,
+      .keys =
+          {{.field = {.name = "ip-prefix",
+                      .doc = "Logical_Router_Static_Route.ip_prefix.",
+                      .format = Format::ip_or_network,
+                      .example = "\"198.51.100.0/24\"",
+                      .required = true},
+            .column = "ip_prefix"},
+           {.field = {.name = "nexthop",
+                      .doc = "Logical_Router_Static_Route.nexthop.",
+                      .format = Format::next_hop,
+                      .example = "\"172.16.255.22\"",
+                      .required = true},
+            .column = "nexthop"},
+           {.field = {.name = "policy",
+                      .doc =
+                          "Logical_Router_Static_Route.policy: which address is matched; without it, dst-ip.",
+                      .choices = {"dst-ip", "src-ip"},
+                      .example = "\"dst-ip\""},
+            .column = "policy"},
+           {.field = {.name = "output-port",
+                      .doc = "Logical_Router_Static_Route.output_port; without it, the one whose network has "
+                             "the next hop.",
+                      .format = Format::northbound_name,
+                      .example = "\"r1-inside\""},
+            .column = "output_port"},
+           {.field = {.name = "options",
+                      .doc = "Logical_Router_Static_Route.options, with OVN's names of the keys; what others "
+                             "have set there stays.",
+                      .example = "{ ecmp_symmetric_reply = \"true\" }"},
+            .otherwise = TextMap(),
+            .column = "options"}},
+      .moved = {.name = "moved",
+                .doc = "What it was in the file before, as `<router>/<name>`: its row stays.",
+                .format = Format::northbound_name,
+                .example = "\"old/office\"",
+                .own = true},
+      .name_column = "",
+      .telling = {"ip_prefix", "nexthop"},
+      .steers = Steers::always};
+  return kKind;
+}
+
+}  // namespace kiln::catalog

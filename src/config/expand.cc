@@ -1,0 +1,103 @@
+#include "config/expand.h"
+
+#include "base/address.h"
+#include "catalog/catalog.h"
+#include "config/first_use.h"
+#include "model/bgp.h"
+
+namespace kiln::config {
+namespace {
+
+void wire_router_ports(Expansion& to) {
+  Desired& desired = to.desired();
+  for (auto& [key, port] : desired.rows[catalog::logical_router_port().name].change()) {
+    if (port.text("mac").empty()) port["mac"] = stable_mac(desired.cluster.name, port.row_name());
+    const std::string& on = port.text("switch");
+    if (on.empty()) continue;
+    to.at(port.places.at("switch"));
+    to.add(catalog::logical_switch_port(), on + "/to." + port.parent + '.' + port.name,
+           {{"type", "router"},
+            {"addresses", std::vector<std::string>{"router"}},
+            {"options", TextMap{{"router-port", port.row_name()}}}});
+  }
+}
+
+/// By the switches' ports: an imported file has those, and no `switch`.
+void give_gateways(Desired& desired) {
+  std::map<std::string, const RowSpec*> router_ports;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
+    router_ports[port.row_name()] = &port;
+  if (router_ports.empty()) return;
+  std::multimap<std::string, IpInterface> gateways;  // by switch
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    const auto& options = std::get<TextMap>(port.at("options"));
+    const auto named = options.find("router-port");
+    if (named == options.end() || !router_ports.contains(named->second)) continue;
+    for (const std::string& network : router_ports.at(named->second)->texts("networks"))
+      gateways.emplace(port.parent, *IpInterface::parse(network));
+  }
+  for (auto& [name, workload] : desired.workloads) {
+    const auto own = IpInterface::parse(workload.ip);
+    const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
+    if (!own || !port) continue;
+    for (auto [at, end] = gateways.equal_range(port->parent); at != end && workload.gateway.empty(); ++at)
+      if (own->contains(at->second.address)) workload.gateway = at->second.address.text;
+  }
+}
+
+/// A gateway router would share the packets out between the two.
+void check_advertised(const Desired& desired, Diags& diags) {
+  for (const auto& [name, node] : desired.nodes) {
+    if (!node.bgp.is_on()) continue;
+    FirstUse prefixes;
+    for (const RowSpec* route : rows_in(desired, *desired.find(catalog::logical_router(), bgp_router(name)),
+                                        catalog::static_route()))
+      if (const auto* first = prefixes.claim(route->text("ip-prefix"), route->name, route->places.self))
+        report_twice(diags, "bad-address", route->places.self,
+                     "two routers would advertise " + route->text("ip-prefix") + " through " + name, *first)
+            .help = "give each its own addresses";
+  }
+}
+
+}  // namespace
+
+void expand(Desired& desired, Diags& diags) {
+  Expansion to(desired, diags);
+  expand_bgp(to);
+  expand_uplinks(to);
+  wire_router_ports(to);
+  give_gateways(desired);
+  check_advertised(desired, diags);
+}
+
+void Expansion::add(const RowKind& kind, const std::string& key,
+                    std::vector<std::pair<const char*, RowValue>> values) {
+  if (const RowSpec* other = desired_.find(kind, key))
+    return report_taken(kind.called + (" `" + key + '`'), other->places.self);
+  RowSpec& row = desired_.row(kind, key);
+  row.places.self = span_;
+  for (auto& [name, value] : values) row[name] = std::move(value);
+}
+
+void Expansion::add_bridge(NodeSpec& node, BridgeSpec bridge) {
+  bridge.places.self = span_;
+  const auto [other, is_new] = node.bridges.emplace(bridge.name, bridge);
+  if (!is_new) report_taken("bridge `" + bridge.name + '`', other->second.places.self);
+}
+
+void Expansion::report_taken(const std::string& what, const Span& other) {
+  Diag& diag = diags_.error("bad-name", other, "the " + what + " has a name that kiln needs");
+  diag.notes.push_back({.text = "it makes one for this", .span = span_});
+  diag.help = "give yours another name";
+}
+
+std::vector<const RowSpec*> rows_in(const Desired& desired, const RowSpec& parent, const RowKind& kind) {
+  std::vector<const RowSpec*> found;
+  const Rows& rows = desired.rows_of(kind);
+  for (auto at = rows.lower_bound(parent.key() + '/'); at != rows.end() && at->second.parent == parent.key();
+       ++at)
+    found.push_back(&at->second);
+  return found;
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,172 @@
+#include <algorithm>
+
+#include "base/text.h"
+#include "base/version.h"
+#include "resources/bgp/bgp.h"
+#include "resources/bgp/seen.h"
+#include "resources/context.h"
+#include "resources/daemon.h"
+#include "resources/ids.h"
+#include "resources/kinds.h"
+#include "resources/paths.h"
+#include "resources/steps.h"
+
+// Kind `bgp-daemon/<node>/<bird|frr>`: its whole configuration, and that it runs with it.
+
+namespace kiln::resources {
+namespace {
+
+constexpr const char* kPassword = "password";
+
+/// So that a plan shows those that change.
+std::set<std::string> each_line(const std::vector<std::string>& lines) {
+  std::set<std::string> trimmed;
+  for (const std::string& line : lines)
+    if (!line.empty()) trimmed.emplace(trim(line));
+  return trimmed;
+}
+
+class BgpDaemon : public Resource {
+ public:
+  BgpDaemon(const Context& context, const NodeSpec& node, std::int64_t asn)
+      : Resource(bgp_daemon_id(node.name, node.bgp.daemon), node.name, node.bgp.places.self),
+        daemon_(node.bgp.daemon),
+        unit_(daemon_ + ".service"),
+        path_("/etc/" + daemon_ + '/' + daemon_ + ".conf"),
+        password_(node.bgp.password.text()),
+        package_{bgp_package(node, context.facts)},
+        header_(file_header(context.desired.cluster.name, id().text())),
+        adopts_(context.desired.cluster.adopt) {
+    const auto* package = context.facts.seen<PackageSeen>(host(), package_);
+    text_ = bgp_configuration(context.desired.cluster.name, node, asn,
+                              package ? upstream_version(package->version) : "");
+  }
+
+  std::vector<Probe> probes() const override {
+    std::vector<Probe> probes{{host(), BgpLook{daemon_}},
+                              {host(), UnitLook{unit_}},
+                              {host(), package_},
+                              {host(), bgp_daemon_mark(daemon_)}};
+    if (!password_.empty()) probes.push_back({kController, SecretLook{password_}});
+    return probes;
+  }
+
+  std::vector<Need> needs() const override {
+    return {{asn_id(host()), "its number is written down first"},
+            {bgp_ports_id(host()), "its peers are behind them"},
+            {guard_id(host()), "it would take the change back"},
+            {bgp_daemon_id(host(), daemon_ == "bird" ? "frr" : "bird"), "one daemon has the port"}};
+  }
+
+  std::optional<State> wanted() const override {
+    State state{
+        {path_, each_line(split(text_, '\n'))}, {"mode", "640 " + daemon_}, {unit_, std::string("active")}};
+    add_enabled(state, unit_);
+    return state;
+  }
+
+  Observation observe(const Facts& facts) const override {
+    for (const Probe& probe : probes())
+      if (auto why = facts.unknown(host(), probe.look); why && probe.host == host()) return Unknown{*why};
+    if (facts.absent(host(), package_))
+      return Unknown{"which version of " + package_.package + " it gets is known once that is installed"};
+    const BgpSeen seen = bgp_on(facts, host(), daemon_).value_or(BgpSeen{});
+    if (facts.absent(host(), bgp_daemon_mark(daemon_))) {
+      if (adopts_ || !routes_for_others(seen)) return Absent{};
+      return Foreign{
+          path_ + " on " + host() +
+          " is somebody's: `daemon = \"none\"` leaves it to him, `adopt = true` in [cluster] replaces it"};
+    }
+    State state{{path_, each_line(seen.lines)}, {"mode", seen.file}};
+    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{unit_})) state[unit_] = unit->active_state;
+    if (auto why = add_enabled_seen(facts, host(), unit_, state)) return Unknown{*why};
+    if (seen.unread) state["runs with"] = std::string("another configuration");
+    // Who lacks the secret plans all else.
+    if (const auto* digest = facts.seen<TextSeen>(kController, SecretLook{password_});
+        digest && digest->text != seen.password)
+      state[kPassword] = std::string("another one");
+    for (const BgpSession& session : seen.sessions)
+      if (session.state == "Down" && !session.is_over_limit())
+        state["session on " + session.veth] = std::string("disabled");
+    return state;
+  }
+
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    if (auto why = facts.unknown(kController, SecretLook{password_}); why && !password_.empty())
+      return hindered(Reason::unknown, *why);
+    Step step =
+        make_step(change, "configure", daemon_ == "frr" ? "configure and restart FRR" : "configure BIRD");
+    step.actions.push_back(ConfigureBgp{daemon_, header_ + text_, password_});
+    const BgpSeen seen = bgp_on(facts, host(), daemon_).value_or(BgpSeen{});
+    // The host may be reached by its routes.
+    if (change.verb == Verb::create && routes_for_others(seen))
+      arm(step,
+          {.unit = unit_, .files = {path_, bgp_daemon_mark(daemon_).path}, .links = {}, .within_s = 60});
+    if (std::ranges::none_of(seen.sessions, &BgpSession::is_established)) return only(std::move(step));
+    // What cuts one node from its peers does not come to the next.
+    step.gates.push_back({host(), BgpEstablished{daemon_}, Duration{45000}});
+    step.pool = "bgp";
+    step.pool_limits.max_failed = 0;
+    step.risk = Risk::data_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  /// More than a package's own has.
+  static bool routes_for_others(const BgpSeen& seen) {
+    return std::ranges::any_of(seen.lines, [](const std::string& line) {
+      for (const char* word : {"bgp", "ospf", "rip", "babel", "isis", "route ", "include "})
+        if (line.substr(0, line.find('#')).contains(word)) return true;
+      return false;
+    });
+  }
+
+  std::string daemon_;
+  std::string unit_;
+  std::string path_;
+  std::string password_;  ///< its reference, or ""
+  PackageLook package_;
+  std::string header_;
+  std::string text_;
+  bool adopts_;
+};
+
+class UnwantedBgpDaemon : public Resource {
+ public:
+  UnwantedBgpDaemon(const NodeSpec& node, const std::string& daemon)
+      : Resource(bgp_daemon_id(node.name, daemon), node.name, node.places.self), daemon_(daemon) {}
+
+  std::vector<Probe> probes() const override { return {{host(), bgp_daemon_mark(daemon_)}}; }
+  std::optional<State> wanted() const override { return std::nullopt; }
+  Observation observe(const Facts&) const override { return State{{"daemon", daemon_}}; }
+
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    Step step = make_step(change, "release",
+                          "end the sessions of " + daemon_ + ", and give it its former configuration");
+    step.actions.push_back(ReleaseBgp{daemon_});
+    step.risk = Risk::data_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  std::string daemon_;
+};
+
+}  // namespace
+
+std::string bgp_package(const NodeSpec& node, const Facts& facts) {
+  if (node.bgp.daemon == "bird") return facts.seen(node.name, PackageLook{"bird2"}) ? "bird2" : "bird3";
+  return node.bgp.daemon == "frr" ? "frr" : "";
+}
+
+void make_bgp_daemons(const Context& context, Resources& resources) {
+  for (const auto& [node, asn] : asns_of(context.desired, context.facts))
+    resources.push_back(std::make_unique<BgpDaemon>(context, context.node(node), asn));
+  for (const NodeSpec* node : context.desired.nodes_in_file_order())
+    for (const char* daemon : kBgpDaemons)
+      if ((!node->bgp.is_on() || node->bgp.daemon != daemon) &&
+          context.facts.seen(node->name, bgp_daemon_mark(daemon)))
+        resources.push_back(std::make_unique<UnwantedBgpDaemon>(*node, daemon));
+}
+
+}  // namespace kiln::resources

@@ -1,0 +1,158 @@
+#include "base/text.h"
+#include "resources/bgp/bgp.h"
+#include "resources/context.h"
+#include "resources/ids.h"
+#include "resources/kinds.h"
+#include "resources/ovs/rows.h"
+#include "resources/steps.h"
+
+// Kind `bgp-ports/<node>`: the veths in the integration bridge, and kiln's elements of two lists that others
+// write to as well (ovn-controller(8)).
+
+namespace kiln::resources {
+namespace {
+
+constexpr const char* kBridgeMappings = "ovn-bridge-mappings";
+constexpr const char* kPortMapping = "dynamic-routing-port-mapping";
+
+class BgpPorts : public Resource {
+ public:
+  BgpPorts(const Context& context, const NodeSpec& node)
+      : Resource(bgp_ports_id(node.name), node.name,
+                 node.bgp.is_on() ? node.bgp.places.at("interfaces") : node.places.self),
+        mark_(context.mark(id())),
+        links_(bgp_links(context.desired.cluster.name, node)) {
+    for (const BgpLink& link : links_) {
+      mappings_[kBridgeMappings].insert(link.physnet + ':' + link.bridge);
+      mappings_[kPortMapping].insert({link.physnet + '=' + link.veth, std::string(kNoBgpLink) + "=none"});
+    }
+  }
+
+  std::vector<Probe> probes() const override {
+    return {{host(), open_vswitch_look()}, {host(), ports_look()}, {host(), interfaces_look()}};
+  }
+
+  std::vector<Need> needs() const override {
+    if (links_.empty())
+      return {{bgp_daemon_id(host(), "bird"), "it says goodbye first"},
+              {bgp_daemon_id(host(), "frr"), "it says goodbye first"}};
+    std::vector<Need> needs{{vrf_id(host()), "it makes the veths"},
+                            {bridge_id(host(), kIntegrationBridge), "they become its ports"}};
+    for (const BgpLink& link : links_)
+      needs.push_back({bridge_id(host(), link.bridge), "a mapping names it"});
+    return needs;
+  }
+
+  std::optional<State> wanted() const override {
+    if (links_.empty()) return std::nullopt;
+    State state(mappings_.begin(), mappings_.end());
+    for (const BgpLink& link : links_) state[link.veth_peer] = link.daemon_port();
+    return state;
+  }
+
+  Observation observe(const Facts& facts) const override {
+    for (const Probe& probe : probes())
+      if (auto why = facts.unknown(host(), probe.look); why && !links_.empty()) return Unknown{*why};
+    State state;
+    for (const char* key : {kBridgeMappings, kPortMapping})
+      if (const auto ours = elements(facts, key, true); !ours.empty())
+        state[key] = std::set<std::string>(ours.begin(), ours.end());
+    const auto* interfaces = facts.seen<RowsSeen>(host(), interfaces_look());
+    for (const auto& [name, port] : own_ports(facts)) {
+      const bool is_known = interfaces && interfaces->names().contains(name);
+      state[name] =
+          is_known ? column(interfaces->rows().at(interfaces->names().find(name)->second), "external_ids")
+                         .at("iface-id")
+                         .value_or("")
+                   : "";
+    }
+    return state.empty() ? Observation(Absent{}) : Observation(state);
+  }
+
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    Step step = make_step(change, "rows",
+                          links_.empty() ? "take veths and mappings of BGP out of Open vSwitch"
+                                         : "wire the links of BGP to OVN");
+    ovsdb::Transaction out;
+    for (const auto& [name, port] : own_ports(facts))
+      if (change.touches(name))
+        out.push_back(ovsdb::Mutate{"Bridge", {}, {{"ports", "delete", ovsdb::Value(port)}}});
+    ovsdb::Transaction in;
+    for (const char* key : {kBridgeMappings, kPortMapping})
+      if (change.touches(key)) in.push_back(set_mappings(facts, key));
+    for (const BgpLink& link : links_)
+      if (change.touches(link.veth_peer)) add_port(link, in);
+    for (ovsdb::Transaction* each : {&out, &in})
+      if (!each->empty()) step.actions.push_back(Transact{Database::open_vswitch, std::move(*each)});
+    step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  std::optional<std::string> list_in(const Facts& facts, const char* key) const {
+    const ovsdb::Value* ids = switch_external_ids(facts, host());
+    return ids ? ids->at(key) : std::nullopt;
+  }
+
+  std::vector<std::string> elements(const Facts& facts, const char* key, bool ours) const {
+    std::vector<std::string> all = split(list_in(facts, key).value_or(""), ',');
+    std::erase_if(all,
+                  [&](const std::string& one) { return one.empty() || one.starts_with(kBgpPrefix) != ours; });
+    return all;
+  }
+
+  std::map<std::string, Uuid> own_ports(const Facts& facts) const {
+    std::map<std::string, Uuid> own;
+    if (const auto* ports = facts.seen<RowsSeen>(host(), ports_look()))
+      for (const Uuid& uuid : ports->owned(mark_))
+        own[column(ports->rows().at(uuid), "name").as_string().value_or("")] = uuid;
+    return own;
+  }
+
+  /// Nothing changes where somebody has written the list since: the pair is not found, and the key is there.
+  ovsdb::Mutate set_mappings(const Facts& facts, const char* key) const {
+    std::vector<std::string> all = elements(facts, key, false);
+    if (mappings_.contains(key)) all.insert(all.end(), mappings_.at(key).begin(), mappings_.at(key).end());
+    ovsdb::Mutate mutate{"Open_vSwitch", {}, {}};
+    if (const auto before = list_in(facts, key))
+      mutate.mutations.push_back({"external_ids", "delete", ovsdb::Value::string_map({{key, *before}})});
+    if (!all.empty())
+      mutate.mutations.push_back(
+          {"external_ids", "insert", ovsdb::Value::string_map({{key, join(all, ",")}})});
+    return mutate;
+  }
+
+  void add_port(const BgpLink& link, ovsdb::Transaction& transaction) const {
+    const Uuid interface = row_uuid(mark_ + "#interface/" + link.veth_peer);
+    const Uuid port = row_uuid(mark_ + "#port/" + link.veth_peer);
+    transaction.push_back(ovsdb::Insert{
+        "Interface",
+        {{"name", link.veth_peer},
+         {"external_ids", ovsdb::Value::string_map({{kOwnerKey, mark_}, {"iface-id", link.daemon_port()}})}},
+        interface,
+        {}});
+    transaction.push_back(ovsdb::Insert{"Port",
+                                        {{"name", link.veth_peer},
+                                         {"interfaces", interface},
+                                         {"external_ids", ovsdb::Value::string_map({{kOwnerKey, mark_}})}},
+                                        port,
+                                        {}});
+    transaction.push_back(ovsdb::Mutate{
+        "Bridge", {{"name", "==", kIntegrationBridge}}, {{"ports", "insert", ovsdb::Value(port)}}});
+  }
+
+  std::string mark_;
+  std::vector<BgpLink> links_;                             ///< none: all is to go
+  std::map<std::string, std::set<std::string>> mappings_;  ///< kiln's elements, by key
+};
+
+}  // namespace
+
+void make_bgp_ports(const Context& context, Resources& resources) {
+  for (const NodeSpec* node : context.desired.nodes_in_file_order())
+    if (auto ports = std::make_unique<BgpPorts>(context, *node);
+        node->bgp.is_on() || std::holds_alternative<State>(ports->observe(context.facts)))
+      resources.push_back(std::move(ports));
+}
+
+}  // namespace kiln::resources

@@ -1,0 +1,109 @@
+#include <algorithm>
+
+#include "catalog/catalog.h"
+#include "resources/bgp/bgp.h"
+#include "resources/bgp/seen.h"
+#include "resources/context.h"
+#include "resources/ids.h"
+#include "resources/nb/rows.h"
+#include "resources/rows/owned.h"
+#include "resources/works_parts.h"
+
+// BGP that is as written, and carries nothing.
+
+namespace kiln::resources {
+namespace {
+
+RowsLook mac_bindings_look() {
+  return {Database::southbound, "MAC_Binding", {"ip", "logical_port"}};
+}
+RowsLook learned_routes_look() {
+  return {Database::southbound, "Learned_Route", {"nexthop"}};
+}
+
+Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& session) {
+  Trouble trouble{bgp_daemon_id(node.name, node.bgp.daemon), node.name,
+                  "the session on " + link.interface + " is " + session.state +
+                      (session.error.empty() ? "" : ": " + session.error),
+                  "see that the peer is up, and has the same password", Passing::after_steps};
+  if (session.is_over_limit()) {
+    trouble.mend =
+        std::string("narrow `import`, or raise `max-prefixes`; once the peer sends less, ") +
+        (node.bgp.daemon == "bird" ? "`birdc enable all`" : "`vtysh -c 'clear bgp vrf kilnvrf *'`") +
+        " there";
+    trouble.passing = Passing::by_hand;
+  } else if (session.peer.empty()) {
+    trouble.seen =
+        "no peer has connected on " + link.interface + ", and " + node.name + " does not know its address";
+    trouble.mend += "; where it waits, too, name it in `peers`, or make it an interface neighbour there";
+  }
+  return trouble;
+}
+
+/// It is known that no row has these texts in these columns.
+bool lacks_row(const Facts& facts, const RowsLook& look, const TextMap& columns) {
+  const auto* rows = facts.seen<RowsSeen>(kCluster, look);
+  return rows && std::ranges::none_of(rows->rows(), [&](const auto& row) {
+           return std::ranges::all_of(columns, [&](const auto& wanted) {
+             return column(row.second, wanted.first).as_string() == wanted.second;
+           });
+         });
+}
+
+void judge_next_hops(const Facts& facts, const HostName& host, const BgpLink& link, const VrfSeen& vrf,
+                     std::vector<Trouble>& troubles) {
+  for (const auto& [veth, hop] : vrf.next_hops) {
+    if (veth != link.veth) continue;
+    if (lacks_row(facts, learned_routes_look(), {{"nexthop", hop}}))
+      troubles.push_back({vrf_id(host), host, "OVN has learned no route by " + hop + " on " + link.interface,
+                          "`kiln logs " + host + " ovn-controller` says why"});
+    else if (lacks_row(facts, mac_bindings_look(), {{"ip", hop}, {"logical_port", link.logical_switch}}))
+      troubles.push_back(
+          {vrf_id(host), host,
+           "OVN has no MAC_Binding of " + hop + " on " + link.interface + ", and drops what goes there",
+           "`systemctl restart kiln-bgp-links` there"});
+  }
+}
+
+/// The first address that its router has a route for, and its table has not.
+void judge_advertised(const Context& context, const HostName& host, const VrfSeen& vrf,
+                      std::vector<Trouble>& troubles) {
+  const Rows& routes = context.desired.rows_of(catalog::static_route());
+  for (auto at = routes.lower_bound(bgp_router(host) + '/');
+       at != routes.end() && at->second.parent == bgp_router(host); ++at)
+    if (const std::string& address = at->second.text("ip-prefix");
+        !address.contains('/') && row_of(context, at->second) && !vrf.advertised.contains(address))
+      return troubles.push_back(
+          {vrf_id(host), host,
+           "ovn-controller has not put " + address + " into the VRF, so that it is not advertised",
+           "`ovn-appctl -t ovn-controller inc-engine/recompute` there; `kiln logs` says more"});
+}
+
+}  // namespace
+
+std::vector<Probe> probes_of_bgp(const Desired& desired) {
+  std::vector<Probe> probes;
+  for (const NodeSpec* node : bgp_nodes(desired)) probes.push_back({node->name, PackageLook{"bird2"}});
+  if (probes.empty()) return probes;
+  for (const auto& [name, node] : desired.nodes) probes.push_back({name, PackageLook{"ovn-central"}});
+  probes.insert(probes.end(), {{kCluster, mac_bindings_look()}, {kCluster, learned_routes_look()}});
+  return probes;
+}
+
+void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
+  const Facts& facts = context.facts;
+  for (const NodeSpec* node : bgp_nodes(context.desired)) {
+    const auto vrf = vrf_on(facts, *node);
+    if (!vrf || !vrf->tables.contains(kVrf) || !is_active(facts, node->name, "ovn-controller.service"))
+      continue;
+    const auto bgp = bgp_on(facts, node->name, node->bgp.daemon);
+    for (const BgpLink& link : bgp_links(context.desired.cluster.name, *node)) {
+      if (bgp && !bgp->sessions.empty() && !bgp->of(link).is_established())
+        troubles.push_back(trouble_of(*node, link, bgp->of(link)));
+      judge_next_hops(facts, node->name, link, *vrf, troubles);
+    }
+    judge_advertised(context, node->name, *vrf, troubles);
+  }
+}
+
+}  // namespace kiln::resources

@@ -1,0 +1,176 @@
+#include <fmt/format.h>
+
+#include "base/quote.h"
+#include "catalog/catalog.h"
+#include "resources/bgp/bgp.h"
+#include "resources/bgp/seen.h"
+#include "resources/context.h"
+#include "resources/daemon.h"
+#include "resources/ids.h"
+#include "resources/kinds.h"
+#include "resources/paths.h"
+#include "resources/shell.h"
+#include "resources/steps.h"
+
+// Kind `vrf/<node>`. It is kiln's and not ovn-controller's, which would take it away whenever it stops.
+
+namespace kiln::resources {
+namespace {
+
+constexpr const char* kLinksUnit = "kiln-bgp-links.service";
+constexpr const char* kLinksUnitText = R"([Unit]
+Description=kiln: VRF and veths for BGP
+Before=ovn-controller.service bird.service frr.service
+
+[Service]
+ExecStartPre=/bin/sh {0} up
+ExecStart=/bin/sh {0} ask_neighbours
+Restart=always
+RestartSec=2
+
+[Install]
+WantedBy=multi-user.target ovn-controller.service
+)";
+
+class Vrf : public Resource {
+ public:
+  Vrf(const Context& context, const NodeSpec& node)
+      : Resource(vrf_id(node.name), node.name, node.bgp.places.at("interfaces")),
+        look_{*node.bgp.vrf},
+        links_(bgp_links(context.desired.cluster.name, node)) {
+    const std::string header = file_header(context.desired.cluster.name, id().text());
+    unit_ = header + fmt::format(kLinksUnitText, kBgpLinksPath);
+    script_ = header + "set -e\n" + shell::bgp_links + "up() { links_up " + std::to_string(look_.table);
+    for (const BgpLink& link : links_)
+      script_ += quote_words({link.veth + '/' + link.veth_peer + '/' + link.mac});
+    script_ += "; }\n\"$1\"\n";
+  }
+
+  std::vector<Probe> probes() const override {
+    return {{host(), look_},
+            {host(), HostLook{}},
+            {host(), UnitLook{kLinksUnit}},
+            {host(), FileLook{kBgpLinksPath}},
+            {host(), FileLook{unit_path(kLinksUnit)}}};
+  }
+  std::vector<Need> needs() const override { return {{packages_id(host()), "they bring ethtool"}}; }
+
+  std::optional<State> wanted() const override {
+    State state{
+        {"table", std::to_string(look_.table)}, {"rule l3mdev", true}, {kLinksUnit, std::string("active")}};
+    for (const BgpLink& link : links_) state[link.veth] = link.mac + ", up in " + kVrf;
+    add_enabled(state, kLinksUnit);
+    add_file_wanted(state, kBgpLinksPath);
+    add_file_wanted(state, unit_path(kLinksUnit));
+    return state;
+  }
+
+  Observation observe(const Facts& facts) const override {
+    for (const Probe& probe : probes())
+      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    const auto* text = facts.seen<TextSeen>(host(), look_);
+    const auto* there = facts.seen<HostSeen>(host(), HostLook{});
+    if (!text || !there) return Absent{};
+    if (facts.absent(host(), FileLook{kBgpLinksPath})) {
+      for (const BgpLink& link : links_)
+        if (const LinkSeen* veth = there->find_link(link.veth); veth && veth->mac != link.mac)
+          return Foreign{"interface " + link.veth + " on " + host() + " is there and is not kiln's"};
+      return Absent{};
+    }
+    const VrfSeen vrf = read_vrf(text->text);
+    const auto is_up = [&](const std::string& name) {
+      return there->find_link(name) && there->find_link(name)->up;
+    };
+    State state{{"rule l3mdev", vrf.rules >= 2}};
+    if (vrf.tables.contains(kVrf)) state["table"] = vrf.tables.at(kVrf) + (is_up(kVrf) ? "" : ", down");
+    for (const BgpLink& link : links_)
+      if (const LinkSeen* veth = there->find_link(link.veth))
+        state[link.veth] = veth->mac + (veth->up && is_up(link.veth_peer) ? ", up in " : ", down in ") +
+                           (veth->master.empty() ? "no VRF" : veth->master);
+    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kLinksUnit}))
+      state[kLinksUnit] = unit->active_state;
+    if (auto why = add_enabled_seen(facts, host(), kLinksUnit, state)) return Unknown{*why};
+    if (auto why = add_file_seen(facts, host(), kBgpLinksPath, script_, state)) return Unknown{*why};
+    if (auto why = add_unit_file_seen(facts, host(), kLinksUnit, unit_, state)) return Unknown{*why};
+    return state;
+  }
+
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    Step step = make_step(change, "links", "the VRF for BGP, and its veths");
+    // Stopped first: a run that is killed leaves no new script that has not run.
+    step.actions = {UnitAction{kLinksUnit, UnitVerb::stop}, WriteFile{kBgpLinksPath, script_, 0644},
+                    WriteFile{unit_path(kLinksUnit), unit_, 0644}, UnitAction{kLinksUnit, UnitVerb::enable},
+                    UnitAction{kLinksUnit, UnitVerb::start}};
+    step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  VrfLook look_;
+  std::vector<BgpLink> links_;
+  std::string unit_;
+  std::string script_;
+};
+
+class UnwantedVrf : public Resource {
+ public:
+  explicit UnwantedVrf(const NodeSpec& node) : Resource(vrf_id(node.name), node.name, node.places.self) {}
+
+  std::vector<Probe> probes() const override { return {{host(), FileLook{kBgpLinksPath}}}; }
+  std::optional<State> wanted() const override { return std::nullopt; }
+  Observation observe(const Facts&) const override { return State{{"vrf", std::string(kVrf)}}; }
+
+  std::vector<Need> needs() const override {
+    std::vector<Need> needs{
+        {bgp_ports_id(host()), "its veths are in the switch"},
+        {{catalog::logical_router().name, bgp_router(host())}, "OVN writes into its table", true}};
+    for (const char* daemon : kBgpDaemons)
+      needs.push_back({bgp_daemon_id(host(), daemon), "it says goodbye first"});
+    return needs;
+  }
+
+  /// The unit's last run takes the links away. The script goes last: by it a run that was killed is found.
+  Steps steps(const Change& change, const Facts&, Random&) const override {
+    Step step = make_step(change, "remove", "remove the VRF for BGP, and its veths");
+    step.actions = {
+        UnitAction{kLinksUnit, UnitVerb::disable},
+        UnitAction{kLinksUnit, UnitVerb::stop},
+        WriteFile{
+            unit_path(kLinksUnit),
+            fmt::format("[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh {} links_down\n",
+                        kBgpLinksPath),
+            0644},
+        DaemonReload{},
+        UnitAction{kLinksUnit, UnitVerb::start},
+        UnitAction{kLinksUnit, UnitVerb::stop},
+        RemoveFile{unit_path(kLinksUnit)},
+        DaemonReload{},
+        RemoveFile{kBgpLinksPath}};
+    step.risk = Risk::data_plane;
+    return only(std::move(step));
+  }
+};
+
+}  // namespace
+
+std::vector<const NodeSpec*> bgp_nodes(const Desired& desired) {
+  std::vector<const NodeSpec*> nodes = desired.nodes_in_file_order();
+  std::erase_if(nodes, [](const NodeSpec* node) { return !node->bgp.is_on(); });
+  return nodes;
+}
+
+std::vector<Probe> marks_of_bgp(const HostName& node) {
+  std::vector<Probe> probes{{node, FileLook{kBgpLinksPath}}};
+  for (const char* daemon : kBgpDaemons) probes.push_back({node, bgp_daemon_mark(daemon)});
+  return probes;
+}
+
+void make_vrfs(const Context& context, Resources& resources) {
+  for (const NodeSpec* node : context.desired.nodes_in_file_order())
+    if (node->bgp.is_on())
+      resources.push_back(std::make_unique<Vrf>(context, *node));
+    else if (context.facts.seen(node->name, FileLook{kBgpLinksPath}))
+      resources.push_back(std::make_unique<UnwantedVrf>(*node));
+}
+
+}  // namespace kiln::resources

@@ -1,0 +1,72 @@
+# The configuration of DAEMON, bird or frr:
+#
+#     /etc/DAEMON/DAEMON.conf      and beside it .kiln-former, of before kiln, and .kiln-edited-TIME
+#     /etc/kiln/DAEMON.was         ACTIVE-STATE FILE-STATE before kiln; written first, removed last
+#     /etc/kiln/DAEMON.conf        the last one that was loaded, without its password
+#     /etc/kiln/frr.running        what FRR made of that, likewise
+
+masked() { sed -E 's/(password "?)[^"]*/\1@PASSWORD@/' "$@"; }
+frr_runs_with() { timeout 10 vtysh -c 'show running-config' | masked; }
+
+# configure_bgp DAEMON TEXT PASSWORD
+configure_bgp() {
+  f=/etc/$1/$1.conf
+  trap 'rm -f "$f.kiln-new"' EXIT
+  case $2 in
+    *@PASSWORD@*) printf %s "${2%%@PASSWORD@*}$3${2#*@PASSWORD@}" ;;
+    *) printf %s "$2" ;;
+  esac >"$f.kiln-new"
+  chgrp "$1" "$f.kiln-new"
+  chmod 640 "$f.kiln-new"
+  sync "$f.kiln-new"
+  if [ "$1" = bird ]; then discreetly bird -p -c "$f.kiln-new"; else discreetly vtysh --dryrun -f "$f.kiln-new"; fi
+  if [ -s "/etc/kiln/$1.was" ]; then keep_edited "$1"; else keep_former "$1"; fi
+  # Until the daemon has read it, this tells that it has not.
+  : >"/etc/kiln/$1.loading"
+  mv -fT "$f.kiln-new" "$f"
+  systemctl --quiet enable "$1.service"
+  "load_$1"
+  printf %s "$2" >"/etc/kiln/$1.conf"
+  rm "/etc/kiln/$1.loading"
+}
+
+# discreetly COMMAND…   a parser quotes the line that it refuses
+discreetly() { said=$("$@" 2>&1) || { printf '%s\n' "$said" | masked >&2; exit 1; }; }
+
+keep_former() {
+  for file in "$f" "/etc/$1/daemons"; do [ ! -e "$file" ] || { cp -p "$file" "$file.kiln-former" && sync "$file.kiln-former"; }; done
+  echo "$(systemctl is-active "$1.service") $(systemctl is-enabled "$1.service")" >"/etc/kiln/$1.was"
+  sync "/etc/kiln/$1.was"
+}
+
+keep_edited() {
+  [ ! -e "$f" ] || masked "$f" | cmp -s - "/etc/kiln/$1.conf" || cp -p "$f" "$f.kiln-edited-$(date -u +%Y%m%dT%H%M%SZ)"
+}
+
+# Sessions stay where they can. birdc ends well whatever the daemon says.
+load_bird() {
+  systemctl --quiet is-active bird.service || { systemctl restart bird.service; return; }
+  said=$(birdc configure)
+  case $said in *Reconfigur*) birdc 'enable "kiln_*"' ;; *) printf '%s\n' "$said" >&2 && exit 1 ;; esac
+}
+
+# frr-reload.py would have the password in its log, and in arguments.
+load_frr() {
+  sed -i -E 's/^(bgpd|bfdd)=no/\1=yes/' /etc/frr/daemons
+  systemctl reset-failed frr.service || true
+  systemctl restart frr.service
+  frr_runs_with >/etc/kiln/frr.running
+}
+
+# release_bgp DAEMON
+release_bgp() {
+  f=/etc/$1/$1.conf
+  [ -e "/etc/kiln/$1.was" ] || exit 10
+  read -r ran enabled <"/etc/kiln/$1.was" || true
+  ! systemctl --quiet is-active "$1.service" || systemctl stop "$1.service"
+  if [ -e "$f.kiln-former" ] || grep -qs '^. made by kiln for ' "$f"; then keep_edited "$1" && rm -f "$f"; fi
+  for file in "$f" "/etc/$1/daemons"; do [ ! -e "$file.kiln-former" ] || mv -fT "$file.kiln-former" "$file"; done
+  [ "$enabled" = enabled ] || ! systemctl --quiet is-enabled "$1.service" || systemctl --quiet disable "$1.service"
+  [ "$ran" != active ] || [ ! -e "$f" ] || systemctl start "$1.service"
+  rm -f "/etc/kiln/$1.conf" "/etc/kiln/$1.running" "/etc/kiln/$1.loading" "/etc/kiln/$1.was"
+}

@@ -1,0 +1,43 @@
+# What resources/bgp/seen.cc reads: lines that begin with a word.
+
+# look_at_vrf TABLE
+#
+#     kernel lacks vrf
+#     vrf NAME TABLE      of all
+#     rule l3mdev         or `table`, for one that looks this table up
+#     default LINK        that a default route of the host's leaves by
+#     route …             ip-route(8), of this table
+look_at_vrf() {
+  [ -d /sys/module/vrf ] || modprobe -n -q vrf 2>/dev/null || echo kernel lacks vrf
+  ip -o -d link show type vrf | sed -En 's/^[0-9]+: ([^:]+):.* vrf table ([0-9]+).*/vrf \1 \2/p'
+  for family in 4 6; do
+    printf 'rule show\nroute show default\n' | ip -N -o "-$family" -batch - |
+      sed -En "s/.*l3mdev-table.*/rule l3mdev/p; s/.* lookup $1( .*)?\$/rule table/p; /^default/ { s/ dev ([^ ]+)/\ndefault \1\n/gp; }"
+    ip -N -o "-$family" route show table "$1" 2>/dev/null | sed 's/^/route /'
+  done
+}
+
+# look_at_bgp DAEMON   needs bgp_daemon.sh
+#
+#     file MODE GROUP
+#     line …              of its configuration, but for comments
+#     password SHA-256
+#     unread              it runs with another one
+#     says …              what it tells of its sessions
+look_at_bgp() {
+  f=/etc/$1/$1.conf
+  if [ -f "$f" ]; then
+    stat -c 'file %a %G' "$f"
+    masked "$f" | sed -En '/^[[:space:]]*([#!]|$)/d; s/^[[:space:]]*/line /p'
+    echo "password $(sed -En '/^[[:space:]]*[#!]/d; s/^[^"]*password "?([^"]*).*/\1/p' "$f" | tr -d '\n' | sha256sum)"
+  fi
+  [ ! -e "/etc/kiln/$1.loading" ] || echo unread
+  systemctl --quiet is-active "$1.service" || return 0
+  if [ "$1" = bird ]; then
+    said=$(timeout 10 birdc 'show protocols all' && { timeout 10 birdc 'show bfd sessions' || true; }) || return 1
+  else
+    said=$(timeout 10 vtysh -c 'show bgp vrf kilnvrf neighbors') || [ $? != 124 ] || return 124
+    frr_runs_with | cmp -s - /etc/kiln/frr.running || echo unread
+  fi
+  printf '%s\n' "$said" | sed 's/^/says /'
+}

@@ -1,0 +1,56 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+# What the scenarios of BGP share: examples/bgp.toml on n1, a container, and n2 and n3 with kernels of their own.
+
+export KILN_BGP_PASSWORD=canary-of-bgp
+
+# Nothing is done at the peers but to give them the password.
+example() {
+  the_file
+  lab peer
+  for peer in n91 n92; do eventually 60 at_peer "$peer" "neighbor hosts password $KILN_BGP_PASSWORD"; done
+  { sed '/^\[nodes/,$d' "$root/examples/bgp.toml"; lab toml; } > "$file"
+  awk '/^\[nodes/ { node = substr($0, 8, 2) } node && /^bgp/ { print node, $0 }' "$root/examples/bgp.toml" |
+    while read -r node line; do key "$node" "$line"; done
+  # Processes are dear in those kernels.
+  key n1 'services = ["central", "chassis", "switch"]'
+  for node in n2 n3; do key "$node" 'services = ["chassis", "switch"]'; done
+}
+
+# at_peer PEER LINE...: of its `router bgp`.
+at_peer() {
+  local peer=$1 line words=()
+  shift
+  for line; do words+=(-c "$line"); done
+  on "$peer" vtysh -c configure -c 'router bgp 65000' "${words[@]}"
+}
+
+outside() { on n91 ip netns exec outside "$@"; }
+answers() { outside ping -n -q -c 3 -i 0.2 -w 2 203.0.113.11; }
+
+# ways PEER ADDRESS COUNT: by so many hosts.
+ways() { [ "$(on "$1" ip route show "$2" | grep -c 'via inet6')" = "$3" ]; }
+
+# In by NAT and the load balancer, out by SNAT: each tells from which address it was asked.
+carries() {
+  on n1 systemctl -q is-active web || on n1 systemd-run -q -u web ip netns exec vm2 systemd-socket-activate -a --inetd -l 8080 echo web
+  on n91 systemctl -q is-active who ||
+    on n91 systemd-run -q -u who ip netns exec outside socat TCP4-LISTEN:80,fork 'EXEC:printenv SOCAT_PEERADDR'
+  eventually 60 answers
+  eventually 20 outside timeout 3 bash -c 'grep web < /dev/tcp/203.0.113.80/80'
+  eventually 20 on n1 ip netns exec vm2 timeout 3 bash -c 'grep -x 203.0.113.1 < /dev/tcp/198.51.100.100/80'
+}
+
+# costs WHAT COMMAND...: says how long the outside had no answer, once it has again.
+costs() {
+  local what=$1
+  shift
+  eventually 60 answers
+  outside ping -n -i 0.1 203.0.113.11 > outside.log &
+  "$@"
+  eventually 120 answers
+  on n91 pkill -INT -x ping
+  wait $! || true
+  awk -v what="$what" '/transmitted/ { printf "# %s: %.1f s without an answer\n", what, ($1 - $4) / 10 }' outside.log >&3
+}
+
+all_well() { kiln plan "$file" --detailed-exitcode; }

@@ -1,0 +1,107 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+# bats file_tags=often
+#
+# OVN 25.03: two gateway nodes, with BIRD and with FRR, each with a link to each of two peers.
+
+# shellcheck source=common.bash
+load common
+load bgp
+
+setup_file() {
+  lab_setup --nodes 1
+  lab up --nodes 3 --kernel
+  example
+}
+teardown_file() { lab_teardown; }
+setup() { the_file; }
+
+@test "what cannot be is refused, with the reason" {
+  cp "$file" good.toml
+  key n1 'bgp = { interfaces = ["eth0", "eth9"], vrf = 77 }'
+  on n1 ip route add blackhole 10.9.9.9 table 77
+  printf '[central]\nrbac = true\n' >> "$file"
+  run -3 kiln plan "$file"
+  mv good.toml "$file"
+  shows '`eth0` is the way kiln reaches n1'
+  shows 'n1 has no interface `eth9`'
+  shows "routing table 77 of n1 is in use"
+  shows "lets no chassis write the routes that it learns"
+}
+
+@test "from a cold start addresses go to both peers, default routes come from both, and packets follow" {
+  on n2 sh -c 'systemctl start openvswitch-switch; ovs-vsctl set open . external_ids:ovn-bridge-mappings=theirs:br-theirs'
+  on n2 cat /etc/bird/bird.conf > former.conf
+  kiln plan "$file" -v -o first.plan > plan.log
+  run -0 apply -v --json-into report.json
+  for peer in n91 n92; do for address in 203.0.113.{1,11,80}; do eventually 60 ways "$peer" "$address" 2; done; done
+  carries
+  [ "$(on n1 ovn-sbctl --bare --columns=ip_prefix list Learned_Route | grep . | LC_ALL=C sort | uniq -c | xargs)" = "4 0.0.0.0/0 4 ::/0" ]
+  run -0 kiln status "$file"
+  shows "n2 eth3 fe80::92 Established*n3 eth2 fe80::91 Established*n2 4210000000 3 2 2 n3 4210000001 3 2 2"
+  assert_converged
+}
+
+@test "the password is in the daemon's file, and nowhere else" {
+  run -1 grep -rl "$KILN_BGP_PASSWORD" .
+  [ "$(on n2 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/bird/bird.conf ]
+  [ "$(on n3 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/frr/frr.conf ]
+  KILN_BGP_PASSWORD='' all_well
+}
+
+learned() { on "$1" ip route show vrf kilnvrf | grep "^$2"; }
+tells() { run kiln status "$file"; shows "$1"; }
+
+@test "a foreign prefix is not taken, none goes on to the other peer, and too many end the session" {
+  at_peer n91 'address-family ipv4' 'network 10.98.0.0/24' 'network 10.99.1.0/24'
+  for node in n2 n3; do
+    eventually 30 learned "$node" 10.99.1
+    run ! learned "$node" 10.98
+  done
+  [ "$(on n92 vtysh -c 'show bgp ipv4 unicast summary json' | field peers.eth12.pfxRcd)" = 3 ]
+  at_peer n91 'address-family ipv4' 'network 10.99.'{2..5}.0/24
+  eventually 60 tells "birdc enable all*clear bgp vrf kilnvrf"
+  at_peer n91 'address-family ipv4' 'no network 10.99.'{1..5}.0/24
+  on n2 birdc enable all
+  on n3 vtysh -c 'clear bgp vrf kilnvrf *'
+  eventually 90 all_well
+}
+
+@test "each piece that is changed by hand is drift" {
+  on n2 sh -ec 'birdc disable kiln_eth3; echo "debug protocols off;" >> /etc/bird/bird.conf; ip link delete kilnvrf
+    ovs-vsctl del-port veth2-brg'
+  on n3 sh -ec 'vtysh -c configure -c "ip prefix-list import seq 1 permit any"; ip rule delete priority 1000'
+  on n1 ovn-nbctl lr-nat-del r1 dnat_and_snat -- set Load_Balancer web protocol=udp
+  run -0 changes
+  for told in 'n2/bird /etc/bird/bird.conf' 'n2/bird session on veth3-bgp disabled' 'vrf/n2 table' 'vrf/n2 veth2-bgp' \
+    'bgp-ports/n2 veth2-brg' 'n3/frr runs with' 'vrf/n3 rule' nat/r1/vm1 'web protocol udp'; do shows "$told"; done
+  run -0 apply
+  on n2 sh -c 'grep "debug protocols" /etc/bird/bird.conf.kiln-edited-* && rm /etc/bird/bird.conf.kiln-edited-*'
+  carries
+  assert_converged
+}
+
+@test "the other node carries all while the gateway is in maintenance, or loses its power" {
+  key n2 'state = "maintenance"'
+  costs maintenance apply
+  ways n91 203.0.113.11 1
+  key n2 'state = "present"'
+  run -0 apply
+  costs "power cut" lab kill n2
+  carries
+  lab start n2
+  eventually 120 all_well
+}
+
+@test "without the key nothing is left but a rule, and what others have" {
+  sed -i '/^bgp = {/d; /^\[\[routers.r1.uplink/,/^$/d' "$file"
+  run -0 apply --allow-delete 100
+  for node in n2 n3; do
+    run -0 on "$node" sh -c 'ip -br link; ip route show table all; ovs-vsctl show; ovs-vsctl get open . external_ids
+      ls -R /etc/kiln /etc/bird /etc/frr /etc/systemd/system; pgrep -l "bird|zebra"; true'
+    run -1 grep -E 'bgp|vrf|br-eth|blackhole|\.kiln|\.was|[0-9] (bird|zebra)' <<< "$output"
+  done
+  [ "$(on n2 ovs-vsctl get open . external_ids:ovn-bridge-mappings)" = '"theirs:br-theirs"' ]
+  on n2 cat /etc/bird/bird.conf | cmp - former.conf
+  [[ $(on n1 ovn-nbctl show) != *@(bgp|uplink)* ]]
+  assert_converged
+}

@@ -1,0 +1,59 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+#
+# OVN 26.03, with its role: one gateway node, and what it comes back from by itself.
+
+# shellcheck source=common.bash
+load common
+load bgp
+
+setup_file() {
+  lab_setup --nodes 1 --release sid
+  lab up --nodes 2 --release sid --kernel
+  example
+  sed -i 's/"n2", "n3"/"n2"/' "$file"
+}
+teardown_file() { lab_teardown; }
+setup() { the_file; }
+
+bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
+
+@test "one link to a peer that is named, with BFD" {
+  key n2 'bgp = { interfaces = ["eth2"], peers.eth2 = "fe80::91", bfd = true, ttl-security = true, vrf = 10, asn = 65001 }'
+  at_peer n91 'neighbor hosts bfd' 'neighbor hosts ttl-security hops 1'
+  printf '[central]\nrbac = "auto"\n' >> "$file"
+  run -0 apply
+  carries
+  [[ $(on n1 ovn-sbctl get-connection) == *ovn-controller* ]]
+  eventually 60 bfd_is_up
+  assert_converged
+}
+
+@test "it comes back from restarts and a reboot without kiln" {
+  for unit in ovn-controller openvswitch-switch bird; do costs "restart of $unit" on n2 systemctl restart "$unit"; done
+  costs "kill -9 of ovn-controller" on n2 pkill -9 -x ovn-controller
+  costs reboot lab reboot n2
+  eventually 60 all_well
+}
+
+@test "a wrong password is drift, and the peer refuses it" {
+  on n2 sh -ec 'sed -i s/canary/wrong/ /etc/bird/bird.conf; birdc configure; birdc restart kiln_eth2'
+  eventually 60 on n91 awk '/^TcpExt/ { for (i = 1; i <= NF; i++) if ($i == "TCPMD5Failure") at = i; n = $at } END { exit !n }' /proc/net/netstat
+  [ "$(changes)" = "bgp-daemon/n2/bird password another one None" ]
+  on n2 cat /etc/bird/bird.conf | sed 's/wrong/canary/; 1d' > theirs.conf
+  run -0 apply
+  carries
+}
+
+@test "FRR takes the place of BIRD, and then somebody's own daemon" {
+  sed -i 's/asn = 65001/&, daemon = "frr"/' "$file"
+  run -0 apply
+  carries
+  sed -i 's/"frr"/"none"/' "$file"
+  run -0 apply
+  on n2 sh -c 'cat > /etc/bird/bird.conf; systemctl start bird' < theirs.conf
+  carries
+  assert_converged
+  sed -i 's/"none"/"bird"/' "$file"
+  run -7 apply
+  shows "/etc/bird/bird.conf on n2 is somebody's"
+}
