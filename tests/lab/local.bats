@@ -60,11 +60,12 @@ on_n1() { on n1 sh -c 'cd /root/site && LD_LIBRARY_PATH=/opt/kiln exec /opt/kiln
   [ "$(cat in-journal)" = "$(wc -l < events)" ]
 }
 
-@test "[audit] enabled = false says nothing, and anything but a boolean is refused" {
+@test "[audit] enabled = false says that and nothing more, and anything but a boolean is refused" {
   before=$(on n1 journalctl -t kiln -o cat | wc -l)
   on n1 sh -c 'printf "[audit]\nenabled = false\n" >> /root/site/kiln.toml; systemctl stop ovn-controller'
   run -0 on_n1 apply --auto-approve
-  [ "$before" = "$(on n1 journalctl -t kiln -o cat | wc -l)" ]
+  eventually 30 on n1 sh -c 'journalctl -t kiln -o cat | grep sys_monitor_disabled'
+  [ $((before + 1)) = "$(on n1 journalctl -t kiln -o cat | wc -l)" ]
   on n1 sed -i 's/^enabled = false/enabled = "no"/' /root/site/kiln.toml
   run -3 on_n1 validate
   [[ $output == *'`true` or `false` is expected'* ]]
