@@ -53,7 +53,7 @@ std::string argument_of(const std::string& option) {
   const std::string value = equals == std::string::npos ? "" : option.substr(equals);
   for (const auto& [from, to] : kNames)
     if (name == from) return to + value;
-  if (name == "--ssl-ciphers" || name == "--remote") return option;
+  if (name.starts_with("--ssl-") || name == "--remote") return option;
   if (name.ends_with("-ssl-ca-cert")) return "--ca-cert" + value;
   if (name.ends_with("-ssl-cert")) return "--certificate" + value;
   if (name.ends_with("-ssl-key")) return "--private-key" + value;
