@@ -7,7 +7,6 @@
 #include "base/time_span.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
-#include "resources/host/certificate.h"
 #include "resources/paths.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"
@@ -110,12 +109,8 @@ void judge_certificates(const Patient& patient, Examination& found) {
   judge_authority(patient, found);
   for (const NodeSpec* node : patient.desired().nodes_in_file_order()) {
     std::map<std::string, std::optional<pki::Certificate>> files;
-    std::vector<std::string> daemons = certified_daemons(patient.placement(), node->name);
-    if (patient.facts().seen<FileSeen>(node->name, certificate_look(kClientName)))
-      daemons.emplace_back(kClientName);
-    for (std::string& client : resources::clients_on(patient.desired(), node->name))
-      daemons.push_back(std::move(client));
-    for (const std::string& daemon : daemons) {
+    for (const std::string& daemon :
+         certified_daemons(patient.desired(), patient.placement(), patient.facts(), node->name)) {
       files[daemon] = read_file(patient, node->name, certificate_look(daemon), found);
       if (files[daemon])
         judge_leaf(*files[daemon], node->name, "the certificate of " + daemon, patient, found, soonest);

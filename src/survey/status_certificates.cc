@@ -61,10 +61,14 @@ FileLook certificate_look(const std::string& daemon) {
   return {resources::certificate_path(daemon), true};
 }
 
-std::vector<std::string> certified_daemons(const resources::Placement& placement, const HostName& node) {
+std::vector<std::string> certified_daemons(const Desired& desired, const resources::Placement& placement,
+                                           const Facts& facts, const HostName& node) {
   std::vector<std::string> daemons;
   if (placement.has(node, "central")) daemons = {kNorthboundName, kSouthboundName, kNorthdName};
   if (placement.has(node, "chassis")) daemons.emplace_back(kControllerName);
+  // Where a client has been set up its certificate is one more to watch.
+  if (facts.seen<FileSeen>(node, certificate_look(kClientName))) daemons.emplace_back(kClientName);
+  for (std::string& client : resources::clients_on(desired, node)) daemons.push_back(std::move(client));
   return daemons;
 }
 
@@ -85,12 +89,7 @@ std::vector<CertificateStatus> certificates_of(const resources::Context& context
   std::vector<CertificateStatus> certificates;
   certificates.push_back(authority_of(context, now));
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
-    std::vector<std::string> daemons = certified_daemons(context.placement, node->name);
-    // Where a client has been set up its certificate is one more to watch.
-    if (facts.seen<FileSeen>(node->name, certificate_look(kClientName))) daemons.emplace_back(kClientName);
-    for (std::string& client : resources::clients_on(context.desired, node->name))
-      daemons.push_back(std::move(client));
-    for (const std::string& daemon : daemons)
+    for (const std::string& daemon : certified_daemons(context.desired, context.placement, facts, node->name))
       certificates.push_back(read(node->name, daemon, certificate_look(daemon), facts, now));
   }
   return certificates;

@@ -36,8 +36,9 @@ std::vector<Probe> chassis_probes();
 std::vector<ChassisStatus> chassis_of(const Desired& desired, const Facts& facts,
                                       std::vector<NodeStatus>& nodes);
 
-/// The daemons of the node that need a certificate.
-std::vector<std::string> certified_daemons(const resources::Placement& placement, const HostName& node);
+/// The daemons of the node that need a certificate, and its clients.
+std::vector<std::string> certified_daemons(const Desired& desired, const resources::Placement& placement,
+                                           const Facts& facts, const HostName& node);
 FileLook certificate_look(const std::string& daemon);
 /// What a database's server shows to its clients.
 ServedCertificateLook served_look(const NodeSpec& node, Database database);
