@@ -139,7 +139,6 @@ std::string certificates_text(const survey::Status& status, const Style& style) 
   return section("Certificates", table, problems, style);
 }
 
-/// Which commit runs, and whether the file at hand is older.
 std::string bgp_text(const survey::Status& status, const Style& style) {
   if (status.bgp.empty()) return "";
   Table sessions({"NODE", "INTERFACE", "PEER", "STATE", "SINCE", "BFD", "RECEIVED"});
@@ -156,6 +155,7 @@ std::string bgp_text(const survey::Status& status, const Style& style) {
   return section("BGP sessions", sessions, {}, style) + section("BGP routes", routes, {}, style);
 }
 
+/// Which commit runs, and whether the file at hand is older.
 std::string commit_text(const survey::Status& status, const Style& style) {
   if (status.commit.empty()) return "";
   if (!status.older_commit.empty())
