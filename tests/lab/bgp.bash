@@ -30,14 +30,15 @@ answers() { outside ping -n -q -c 3 -i 0.2 -w 2 203.0.113.11; }
 # ways PEER ADDRESS COUNT: by so many hosts.
 ways() { [ "$(on "$1" ip route show "$2" | grep -c 'via inet6')" = "$3" ]; }
 
-# In by NAT and the load balancer, out by SNAT: each tells from which address it was asked.
+# carries [NODE-OF-VM2]: in by NAT and the load balancer, out by SNAT: each tells from which address it was asked.
 carries() {
-  on n1 systemctl -q is-active web || on n1 systemd-run -q -u web ip netns exec vm2 systemd-socket-activate -a --inetd -l 8080 echo web
+  local node=${1:-n1}
+  on "$node" systemctl -q is-active web || on "$node" systemd-run -q -u web ip netns exec vm2 systemd-socket-activate -a --inetd -l 8080 echo web
   on n91 systemctl -q is-active who ||
     on n91 systemd-run -q -u who ip netns exec outside socat TCP4-LISTEN:80,fork 'EXEC:printenv SOCAT_PEERADDR'
   eventually 60 answers
   eventually 20 outside timeout 3 bash -c 'grep web < /dev/tcp/203.0.113.80/80'
-  eventually 20 on n1 ip netns exec vm2 timeout 3 bash -c 'grep -x 203.0.113.1 < /dev/tcp/198.51.100.100/80'
+  eventually 20 on "$node" ip netns exec vm2 timeout 3 bash -c 'grep -x 203.0.113.1 < /dev/tcp/198.51.100.100/80'
 }
 
 # costs WHAT COMMAND...: says how long the outside had no answer, once it has again.
