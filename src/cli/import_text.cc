@@ -88,13 +88,30 @@ std::string encap_text(const NodeSpec& node) {
   return keys.empty() ? "" : "encap = { " + join(keys, ", ") + " }\n";
 }
 
+std::string speaker_text(const NodeSpec& node) {
+  const BgpSpec& bgp = node.bgp;
+  const BgpSpec otherwise;
+  if (!bgp.is_on()) return "";
+  std::string text = "[nodes." + as_key(node.name) + ".bgp]\ninterfaces = " + list_of(bgp.interfaces) + '\n' +
+                     entry("daemon", bgp.daemon) + entry("vrf", bgp.vrf.value_or(0), 0);
+  if (bgp.asn) text += "asn = " + std::to_string(*bgp.asn) + '\n';
+  if (!bgp.peers.empty()) text += "peers = " + table_of(bgp.peers) + '\n';
+  if (!bgp.password.value.empty()) text += "password = " + table_of({{"env", bgp.password.value}}) + '\n';
+  if (!bgp.import.empty()) text += "import = " + list_of(bgp.import) + '\n';
+  return text + "advertise = " + list_of(bgp.advertise) + '\n' +
+         entry("max-prefixes", bgp.max_prefixes, otherwise.max_prefixes) +
+         entry("hold-time-s", bgp.hold_time_s, otherwise.hold_time_s) + entry("bfd", bgp.bfd, false) +
+         entry("ttl-security", bgp.ttl_security, false) +
+         entry("graceful-restart", bgp.graceful_restart, false) + '\n';
+}
+
 std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   std::string text = comments(notes, "nodes." + node.name) + "[nodes." + as_key(node.name) + "]\n" +
                      entry("address", node.address);
   if (!node.ssh.host.empty()) text += "ssh = { host = " + quoted(node.ssh.host) + " }\n";
   text += "services = " + list_of(node.services) + '\n' + encap_text(node) + entry("datapath", node.datapath);
   if (node.client) text += entry("client", *node.client);
-  text += '\n';
+  text += '\n' + speaker_text(node);
   for (const auto& [name, bridge] : node.bridges)
     text += "[nodes." + as_key(node.name) + ".bridges." + as_key(name) + "]\n" +
             (bridge.datapath == "system" ? "" : entry("datapath", bridge.datapath)) +
@@ -121,12 +138,11 @@ std::string row_text(const Desired& desired, const RowSpec& row, const std::stri
   for (const RowKey& key : row.kind->keys) keys += key_text(key, row.at(key.field.name));
   keys += entry("protect", row.protect, false);
   std::string below;
-  const std::string start = row.key() + '/';
-  for (const RowKind* kind : catalog::kinds_in(*row.kind)) {
-    const Rows& rows = desired.rows_of(*kind);
-    for (auto at = rows.lower_bound(start); at != rows.end() && at->first.starts_with(start); ++at)
-      below += row_text(desired, at->second, path + '.');
-  }
+  for (const RowKind* kind : catalog::kinds_in(*row.kind))
+    for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each, path + '.');
+  for (const UplinkSpec& uplink : row.uplinks)
+    below += "[[" + path + ".uplink]]\nbgp = " + list_of(uplink.bgp) + '\n' + entry("snat", uplink.snat) +
+             entry("address", uplink.address) + '\n';
   return (keys.empty() && !below.empty() ? "" : '[' + path + "]\n" + keys + '\n') + below;
 }
 

@@ -4,7 +4,6 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/check.h"
-#include "config/expand.h"
 #include "config/first_use.h"
 
 // Routers and load balancers: what OVN would take, and do nothing with.
@@ -81,8 +80,8 @@ void check_routers(const Desired& desired, Diags& diags) {
   for (const auto& [key, rule] : desired.rows_of(catalog::nat())) check_nat(rule, diags);
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
     if (!router.uplinks.empty()) check_uplink(router, desired, diags);
-    const auto ports = rows_in(desired, router, catalog::logical_router_port());
-    for (const RowSpec* route : rows_in(desired, router, catalog::static_route()))
+    const auto ports = desired.rows_in(router, catalog::logical_router_port());
+    for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
       check_next_hop(*route, ports, diags);
   }
 }

@@ -50,8 +50,8 @@ void check_advertised(const Desired& desired, Diags& diags) {
   for (const auto& [name, node] : desired.nodes) {
     if (!node.bgp.is_on()) continue;
     FirstUse prefixes;
-    for (const RowSpec* route : rows_in(desired, *desired.find(catalog::logical_router(), bgp_router(name)),
-                                        catalog::static_route()))
+    for (const RowSpec* route :
+         desired.rows_in(*desired.find(catalog::logical_router(), bgp_router(name)), catalog::static_route()))
       if (const auto* first = prefixes.claim(route->text("ip-prefix"), route->name, route->places.self))
         report_twice(diags, "bad-address", route->places.self,
                      "two routers would advertise " + route->text("ip-prefix") + " through " + name, *first)
@@ -89,15 +89,6 @@ void Expansion::report_taken(const std::string& what, const Span& other) {
   Diag& diag = diags_.error("bad-name", other, "the " + what + " has a name that kiln needs");
   diag.notes.push_back({.text = "it makes one for this", .span = span_});
   diag.help = "give yours another name";
-}
-
-std::vector<const RowSpec*> rows_in(const Desired& desired, const RowSpec& parent, const RowKind& kind) {
-  std::vector<const RowSpec*> found;
-  const Rows& rows = desired.rows_of(kind);
-  for (auto at = rows.lower_bound(parent.key() + '/'); at != rows.end() && at->second.parent == parent.key();
-       ++at)
-    found.push_back(&at->second);
-  return found;
 }
 
 }  // namespace kiln::config

@@ -33,7 +33,4 @@ class Expansion {
 void expand_bgp(Expansion& to);
 void expand_uplinks(Expansion& to);
 
-/// The rows of this kind in the block of `parent`.
-std::vector<const RowSpec*> rows_in(const Desired& desired, const RowSpec& parent, const RowKind& kind);
-
 }  // namespace kiln::config

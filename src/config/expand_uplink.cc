@@ -75,14 +75,14 @@ class Uplink {
 
  private:
   bool has_default_route(const Family& family) const {
-    return std::ranges::any_of(
-        rows_in(desired_, router_, catalog::static_route()),
-        [&](const RowSpec* route) { return route->text("ip-prefix") == family.everything; });
+    return std::ranges::any_of(desired_.rows_in(router_, catalog::static_route()), [&](const RowSpec* route) {
+      return route->text("ip-prefix") == family.everything;
+    });
   }
 
   std::set<std::string> connected() const {
     std::set<std::string> networks;
-    for (const RowSpec* port : rows_in(desired_, router_, catalog::logical_router_port()))
+    for (const RowSpec* port : desired_.rows_in(router_, catalog::logical_router_port()))
       for (const std::string& text : port->texts("networks")) {
         const IpInterface own = *IpInterface::parse(text);
         networks.insert(IpInterface{own.network(), own.prefix_length}.text());
@@ -101,14 +101,14 @@ class Uplink {
   std::set<std::string> advertised(const BgpSpec& bgp) const {
     std::set<std::string> prefixes = bgp.advertises("connected") ? connected() : std::set<std::string>{};
     if (bgp.advertises("nat"))
-      for (const RowSpec* rule : rows_in(desired_, router_, catalog::nat()))
+      for (const RowSpec* rule : desired_.rows_in(router_, catalog::nat()))
         prefixes.insert(rule->text("external-ip"));
     if (bgp.advertises("lb"))
       for (const std::string& balancer : router_.texts("load-balancers"))
         for (const auto& [vip, backends] :
              std::get<TextMap>(desired_.find(catalog::load_balancer(), balancer)->at("vips")))
           prefixes.insert(Endpoint::parse(vip)->address.text);
-    for (const RowSpec* route : rows_in(desired_, router_, catalog::static_route()))
+    for (const RowSpec* route : desired_.rows_in(router_, catalog::static_route()))
       if (route->text("policy") != "src-ip" &&
           bgp.advertises(route->text("ip-prefix").ends_with("/0") ? "default" : "static"))
         prefixes.insert(route->text("ip-prefix"));

@@ -56,7 +56,7 @@ class AuthorityStore : public transport::Signer {
   Random& random_;
   const Clock& clock_;
   std::mutex mutex_;
-  std::map<std::string, Secret> passwords_;  ///< a command is asked once
+  std::map<std::string, Secret> passwords_;  ///< by reference
 
   std::unique_ptr<pki::Authority> authority_;
 };

@@ -68,6 +68,15 @@ const Rows& Desired::rows_of(const RowKind& kind) const {
   return found == rows.end() ? kNone : found->second.all();
 }
 
+std::vector<const RowSpec*> Desired::rows_in(const RowSpec& parent, const RowKind& kind) const {
+  std::vector<const RowSpec*> found;
+  const Rows& all = rows_of(kind);
+  for (auto at = all.lower_bound(parent.key() + '/'); at != all.end() && at->second.parent == parent.key();
+       ++at)
+    found.push_back(&at->second);
+  return found;
+}
+
 const RowSpec* Desired::find(const RowKind& kind, const std::string& key) const {
   const Rows& all = rows_of(kind);
   const auto found = all.find(key);

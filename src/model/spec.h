@@ -359,6 +359,8 @@ struct Desired {
 
   std::vector<const NodeSpec*> nodes_in_file_order() const;
   const Rows& rows_of(const RowKind& kind) const;
+  /// Those of this kind in the block of `parent`.
+  std::vector<const RowSpec*> rows_in(const RowSpec& parent, const RowKind& kind) const;
   const RowSpec* find(const RowKind& kind, const std::string& key) const;  ///< or null
   /// The row, made where there is none.
   RowSpec& row(const RowKind& kind, const std::string& key);

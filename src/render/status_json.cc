@@ -71,11 +71,17 @@ json list_of(const std::vector<Entry>& entries, ToJson to_json) {
 }
 
 json bgp_json(const survey::BgpStatus& link) {
-  return {
-      {"node", link.node},           {"interface", link.interface},       {"asn", link.asn},
-      {"peer", link.session.peer},   {"state", link.session.state},       {"since", link.session.since},
-      {"bfd", link.session.bfd},     {"received", link.session.received}, {"advertised", link.vrf.advertised},
-      {"learned", link.vrf.learned}, {"ecmp", link.vrf.multipath}};
+  return {{"node", link.node},
+          {"interface", link.interface},
+          {"asn", link.asn},
+          {"peer", link.session.peer},
+          {"state", link.session.state},
+          {"since", link.session.since},
+          {"bfd", link.session.bfd},
+          {"received", link.session.received},
+          {"advertised", link.vrf ? json(link.vrf->advertised) : json()},
+          {"learned", link.vrf ? json(link.vrf->learned) : json()},
+          {"ecmp", link.vrf ? json(link.vrf->multipath) : json()}};
 }
 
 }  // namespace

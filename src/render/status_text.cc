@@ -149,8 +149,10 @@ std::string bgp_text(const survey::Status& status, const Style& style) {
                   Table::Cell(session.state, session.is_established() ? Tone::good : Tone::warn),
                   or_dash(session.since), or_dash(session.bfd), std::to_string(session.received)});
     if (std::exchange(last, node) != node)
-      routes.row({node, or_dash(asn == 0 ? "" : std::to_string(asn)), std::to_string(vrf.advertised.size()),
-                  std::to_string(vrf.learned), std::to_string(vrf.multipath)});
+      routes.row({node, or_dash(asn == 0 ? "" : std::to_string(asn)),
+                  vrf ? std::to_string(vrf->advertised.size()) : "unknown",
+                  vrf ? std::to_string(vrf->learned) : "unknown",
+                  vrf ? std::to_string(vrf->multipath) : "unknown"});
   }
   return section("BGP sessions", sessions, {}, style) + section("BGP routes", routes, {}, style);
 }

@@ -1,5 +1,7 @@
 #include "survey/doctor.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -225,6 +227,16 @@ void judge_works(const Patient& patient, Examination& found) {
       found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host, trouble.seen,
                  trouble.mend);
   found.passed = "ports and links are made, ovn-controller is connected, one ovn-northd is active";
+  for (const BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {
+    const NodeSpec& node = patient.desired().nodes.at(link.node);
+    note_unknown(patient, link.node, VrfLook{*node.bgp.vrf}, found);
+    if (node.bgp.daemon != "none") note_unknown(patient, link.node, BgpLook{node.bgp.daemon}, found);
+    if (link.session.is_established() && link.vrf)
+      found.passed += fmt::format(
+          "; BGP of {} on {} is up (since {}{}, {} advertised, {} learned, {} by ECMP)", link.node,
+          link.interface, link.session.since, link.session.bfd.empty() ? "" : ", BFD " + link.session.bfd,
+          link.vrf->advertised.size(), link.vrf->learned, link.vrf->multipath);
+  }
 }
 
 bool note_unknown(const Patient& patient, const HostName& host, const Look& look, Examination& found) {

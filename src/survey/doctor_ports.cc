@@ -51,6 +51,7 @@ std::vector<Probe> around_the_role(const Desired& desired, const resources::Plac
 }
 
 void judge_role(const Patient& patient, Examination& found) {
+  if (!patient.context.rbac) return;
   for (const Probe& probe : around_the_role(patient.desired(), patient.placement())) {
     const auto* closed = patient.facts().seen<TextSeen>(probe.host, probe.look);
     const auto& look = std::get<PortsLook>(probe.look);
@@ -63,7 +64,7 @@ void judge_role(const Patient& patient, Examination& found) {
   const auto is_chassis = [&](const HostName& central) {
     return patient.placement().has(central, "chassis");
   };
-  if (patient.desired().central.rbac && std::ranges::any_of(patient.placement().centrals, is_chassis))
+  if (std::ranges::any_of(patient.placement().centrals, is_chassis))
     found.passed += "; the role does not bind a chassis on a central";
 }
 

@@ -108,7 +108,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
   for (const NodeSpec* host : hosts.nodes_in_file_order()) {
     const auto add = [&](Look look) { probes.push_back({host->name, std::move(look)}); };
     add(HostLook{});
-    add(FileLook{resources::kBgpLinksPath});
+    for (const char* daemon : resources::kBgpDaemons) add(resources::last_bgp_configuration(daemon));
     add(FileLook{resources::kPolicyPath});
     for (const LoggedDaemon& daemon : logged_daemons()) {
       add(UnitLook{std::string(daemon.unit)});
@@ -165,15 +165,10 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   imported.desired.cluster.adopt = imported.desired.cluster.name != marked;
   if (cluster.empty() && marked.empty()) note_guess(imported);
   import_nodes(source, imported);
-  for (const auto& [host, name] : source.names) {
-    import_confinement(source.facts, host, imported.desired);
-    if (source.facts.seen(host, FileLook{resources::kBgpLinksPath}))
-      imported.notes[""].push_back("Is not in this file, so that `kiln apply` would end it: BGP of " + name +
-                                   ". Write its `bgp`, and the uplinks, in the place of their rows and "
-                                   "bridges; its AS number is kept.");
-  }
+  for (const auto& [host, name] : source.names) import_confinement(source.facts, host, imported.desired);
   import_network(source.facts, imported);
   import_workloads(source, imported);
+  import_bgp(source, imported);
   for (const std::string& table : other_tables()) {
     const auto* rows = source.facts.seen<RowsSeen>(kCluster, table_look(table));
     if (rows && !rows->rows().empty())

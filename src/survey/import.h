@@ -48,6 +48,8 @@ void note_guess(Imported& to);
 /// Rows of the kinds that the file has; what else the northbound holds becomes a note.
 void import_network(const Facts& facts, Imported& to);
 void import_workloads(const ImportSource& source, Imported& to);
+/// `bgp` and `uplink` in the place of the rows and bridges that they stand for, which have been read.
+void import_bgp(const ImportSource& source, Imported& to);
 
 /// What import_hosts() looks at, and then for what it has found.
 std::vector<Probe> import_probes(const Desired& hosts);

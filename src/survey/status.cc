@@ -51,6 +51,16 @@ bool well(const CertificateStatus& certificate) {
   return certificate.problem.empty() && certificate.days_left >= 0;
 }
 
+std::vector<Probe> status_probes(const Desired& desired) {
+  std::vector<Probe> probes = engine::plan_probes(desired);
+  for (std::vector<Probe> more :
+       {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired)})
+    probes.insert(probes.end(), more.begin(), more.end());
+  return probes;
+}
+
+}  // namespace
+
 std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
   std::vector<BgpStatus> links;
   auto asns = resources::asns_of(desired, facts);
@@ -61,20 +71,10 @@ std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
                        seen && !seen->sessions.empty()
                            ? seen->of(link)
                            : resources::BgpSession{.veth = link.veth, .state = "unknown"},
-                       resources::vrf_on(facts, *node).value_or(resources::VrfSeen{})});
+                       resources::vrf_on(facts, *node)});
   }
   return links;
 }
-
-std::vector<Probe> status_probes(const Desired& desired) {
-  std::vector<Probe> probes = engine::plan_probes(desired);
-  for (std::vector<Probe> more :
-       {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired)})
-    probes.insert(probes.end(), more.begin(), more.end());
-  return probes;
-}
-
-}  // namespace
 
 bool Status::healthy() const {
   const auto is_well = [](const auto& part) { return well(part); };

@@ -72,7 +72,7 @@ struct BgpStatus {
   std::string interface;
   std::int64_t asn = 0;  ///< 0: the daemon is somebody else's
   resources::BgpSession session;
-  resources::VrfSeen vrf;  ///< of the node
+  std::optional<resources::VrfSeen> vrf;  ///< of the node; nothing where it is not known
 };
 
 struct Status {

@@ -45,4 +45,6 @@ ServedCertificateLook served_look(const NodeSpec& node, Database database);
 std::vector<Probe> certificate_probes(const Desired& desired);
 std::vector<CertificateStatus> certificates_of(const resources::Context& context, TimePoint now);
 
+std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts);
+
 }  // namespace kiln::survey

@@ -48,6 +48,21 @@ setup() { the_file; }
   KILN_BGP_PASSWORD='' all_well
 }
 
+@test "doctor tells of the sessions, and import writes a file that changes nothing" {
+  run kiln doctor "$file"
+  shows "BGP of n3 on eth2 is up*3 advertised, 2 learned, 2 by ECMP"
+  kiln import --ssh-known-hosts "$(lab path)/known_hosts" --ssh-identity "$(lab path)/key" \
+    --host "$(address n1)" --host "$(address n2)" --host "$(address n3)" imported.toml
+  grep -x 'asn = 4210000001' imported.toml
+  run -0 kiln plan imported.toml --detailed-exitcode
+}
+
+@test "nodes change their daemons one after the other" {
+  sed 's/, daemon = "frr"//; t; s/^bgp = {/& daemon = "frr",/' "$file" > swapped.toml
+  run -0 kiln explain bgp-daemon/n3/frr:release swapped.toml
+  shows "after bgp-daemon/n2/frr:configure"
+}
+
 learned() { on "$1" ip route show vrf kilnvrf | grep "^$2"; }
 tells() { run kiln status "$file"; shows "$1"; }
 

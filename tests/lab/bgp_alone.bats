@@ -57,3 +57,21 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
   run -7 apply
   shows "/etc/bird/bird.conf on n2 is somebody's"
 }
+
+@test "where kiln's way back is a route of that daemon, the host takes its adoption back" {
+  here=$(address n2)
+  here=${here%.*}.126
+  printf 'router id 10.0.0.1; protocol device {}\nprotocol kernel { ipv4 { export all; }; }
+    protocol static { ipv4; route %s/32 via "eth0"; }\n' "$here" > theirs.conf
+  on n2 sh -c 'cat > /etc/bird/bird.conf; systemctl restart bird' < theirs.conf
+  eventually 30 on n2 sh -c 'ip route show proto bird | grep .'
+  on n2 ip route add blackhole "$here" metric 100
+  sed -i 's/^\[cluster\]/&\nadopt = true/' "$file"
+  run -8 apply
+  shows "n2 has taken the step back, and answers"
+  on n2 cat /etc/bird/bird.conf | cmp - theirs.conf
+  on n2 ip route delete blackhole "$here" metric 100
+  run -0 apply
+  carries
+  assert_converged
+}

@@ -38,6 +38,11 @@ std::vector<Probe> marks_of_bgp(const HostName& node);
 inline FileLook bgp_daemon_mark(const std::string& daemon) {
   return {"/etc/kiln/" + daemon + ".was", false};
 }
+/// The one that was loaded last, without its password.
+inline FileLook last_bgp_configuration(const std::string& daemon) {
+  return {"/etc/kiln/" + daemon + ".conf"};
+}
+
 /// What its resources, checks and troubles look at beside each one's own.
 std::vector<Probe> probes_of_bgp(const Desired& desired);
 
@@ -53,6 +58,9 @@ std::map<HostName, std::int64_t> asns_of(const Desired& desired, const Facts& fa
 /// The whole configuration of the node's daemon in this version, but for its first line.
 std::string bgp_configuration(const std::string& cluster, const NodeSpec& node, std::int64_t asn,
                               const std::string& version);
+
+/// The other way: what such a text tells of `node.bgp`, whose daemon and interfaces are known.
+void read_bgp_configuration(const std::string& text, NodeSpec& node);
 
 /// What the host has on the link, "the address 192.0.2.11/24", or "".
 std::string use_of_link(const Facts& facts, const NodeSpec& node, const LinkSeen& link);

@@ -37,6 +37,13 @@ TEST(Bgp, configurations_are_the_goldens) {
     node.bgp.import = {"0.0.0.0/0", "10.99.0.0/16"};
     node.bgp.password = SecretReference::parse("env:KILN_BGP_PASSWORD");
     expect_golden(daemon + '-' + version, bgp_configuration("edge", node, 65001, version));
+    node.bgp.hold_time_s = 31;
+    node.bgp.max_prefixes = 7;
+    node.bgp.advertise.emplace_back("default");
+    const std::string text = bgp_configuration("edge", node, 65001, version);
+    NodeSpec read = speaker(daemon);
+    read_bgp_configuration(text, read);
+    EXPECT_EQ(bgp_configuration("edge", read, read.bgp.asn.value_or(0), version), text);
   }
 }
 

@@ -1,5 +1,8 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "base/number.h"
 #include "base/text.h"
 #include "base/version.h"
 #include "resources/bgp/bgp.h"
@@ -130,7 +133,42 @@ std::string frr_text(const NodeSpec& node, const std::vector<BgpLink>& links, st
   return text;
 }
 
+/// Each key in the words of BIRD, and of FRR.
+void read_configured(const std::string& line, const std::vector<BgpLink>& links, BgpSpec& bgp) {
+  std::vector<std::string> words = split(line, ' ');
+  for (std::string& word : words)
+    std::erase_if(word, [](char c) { return std::string_view(";,+\"").contains(c); });
+  const auto after = [&](const char* word) {
+    const auto at = std::ranges::find(words, word);
+    return words.end() - at > 1 ? at[1] : "";
+  };
+  for (const char* word : {"as", "bgp"})
+    if (const auto number = number_in<std::int64_t>(after(word))) bgp.asn = number;
+  for (const char* word : {"limit", "maximum-prefix"})
+    bgp.max_prefixes = number_in<int>(after(word)).value_or(bgp.max_prefixes);
+  if (line.contains("hold time ") || number_in<int>(after("timers")))
+    bgp.hold_time_s = number_in<int>(words.back()).value_or(bgp.hold_time_s);
+  if (line.contains(kPasswordMark)) bgp.password = SecretReference::parse("env:KILN_BGP_PASSWORD");
+  if (line.ends_with(" bfd on;") || line.ends_with(" bfd")) bgp.bfd = true;
+  if (line.contains(" ttl")) bgp.ttl_security = true;
+  if (line.contains(" graceful")) bgp.graceful_restart = true;
+  if (line.starts_with("filter import") || line.contains("prefix-list import permit"))
+    for (const std::string& word : words)
+      if (word.contains('/')) bgp.import.push_back(word);
+  for (const BgpLink& link : links)
+    if (after("interface") == link.veth && after("neighbor").contains(':'))
+      bgp.peers[link.interface] = after("neighbor");
+}
+
 }  // namespace
+
+void read_bgp_configuration(const std::string& text, NodeSpec& node) {
+  const std::vector<BgpLink> links = bgp_links("", node);
+  for (const std::string& line : split(text, '\n'))
+    if (!line.starts_with('#')) read_configured(line, links, node.bgp);
+  if (!text.contains("net.len > 0") && !text.contains("export deny"))
+    node.bgp.advertise.emplace_back("default");
+}
 
 std::string bgp_configuration(const std::string& cluster, const NodeSpec& node, std::int64_t asn,
                               const std::string& version) {

@@ -55,7 +55,7 @@ class BgpDaemon : public Resource {
     return {{asn_id(host()), "its number is written down first"},
             {bgp_ports_id(host()), "its peers are behind them"},
             {guard_id(host()), "it would take the change back"},
-            {bgp_daemon_id(host(), daemon_ == "bird" ? "frr" : "bird"), "one daemon has the port"}};
+            {bgp_daemon_id(host(), other()), "one daemon has the port"}};
   }
 
   std::optional<State> wanted() const override {
@@ -100,9 +100,15 @@ class BgpDaemon : public Resource {
     const BgpSeen seen = bgp_on(facts, host(), daemon_).value_or(BgpSeen{});
     // The host may be reached by its routes.
     if (change.verb == Verb::create && routes_for_others(seen))
-      arm(step,
-          {.unit = unit_, .files = {path_, bgp_daemon_mark(daemon_).path}, .links = {}, .within_s = 60});
-    if (std::ranges::none_of(seen.sessions, &BgpSession::is_established)) return only(std::move(step));
+      arm(step, {.unit = unit_,
+                 .files = {path_, path_ + ".kiln-former", "/etc/" + daemon_ + "/daemons",
+                           "/etc/" + daemon_ + "/daemons.kiln-former", last_bgp_configuration(daemon_).path,
+                           "/etc/kiln/" + daemon_ + ".running", "/etc/kiln/" + daemon_ + ".loading",
+                           bgp_daemon_mark(daemon_).path},
+                 .links = {},
+                 .within_s = 60});
+    if (!has_session(facts, host(), daemon_) && !facts.seen(host(), bgp_daemon_mark(other())))
+      return only(std::move(step));
     // What cuts one node from its peers does not come to the next.
     step.gates.push_back({host(), BgpEstablished{daemon_}, Duration{45000}});
     step.pool = "bgp";
@@ -112,6 +118,8 @@ class BgpDaemon : public Resource {
   }
 
  private:
+  const char* other() const { return daemon_ == "bird" ? "frr" : "bird"; }
+
   /// More than a package's own has.
   static bool routes_for_others(const BgpSeen& seen) {
     return std::ranges::any_of(seen.lines, [](const std::string& line) {
@@ -133,14 +141,23 @@ class BgpDaemon : public Resource {
 
 class UnwantedBgpDaemon : public Resource {
  public:
-  UnwantedBgpDaemon(const NodeSpec& node, const std::string& daemon)
-      : Resource(bgp_daemon_id(node.name, daemon), node.name, node.places.self), daemon_(daemon) {}
+  /// `successor`: the package of the daemon that takes its place, or "".
+  UnwantedBgpDaemon(const NodeSpec& node, const std::string& daemon, std::string successor,
+                    std::vector<Need> needs)
+      : Resource(bgp_daemon_id(node.name, daemon), node.name, node.places.self),
+        daemon_(daemon),
+        successor_(std::move(successor)),
+        needs_(std::move(needs)) {}
+
+  std::vector<Need> needs() const override { return needs_; }
 
   std::vector<Probe> probes() const override { return {{host(), bgp_daemon_mark(daemon_)}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
   Observation observe(const Facts&) const override { return State{{"daemon", daemon_}}; }
 
-  Steps steps(const Change& change, const Facts&, Random&) const override {
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    if (!successor_.empty() && facts.absent(host(), PackageLook{successor_}))
+      return hindered(Reason::unknown, "it goes on until " + successor_ + " is installed");
     Step step = make_step(change, "release",
                           "end the sessions of " + daemon_ + ", and give it its former configuration");
     step.actions.push_back(ReleaseBgp{daemon_});
@@ -150,6 +167,8 @@ class UnwantedBgpDaemon : public Resource {
 
  private:
   std::string daemon_;
+  std::string successor_;
+  std::vector<Need> needs_;
 };
 
 }  // namespace
@@ -162,11 +181,19 @@ std::string bgp_package(const NodeSpec& node, const Facts& facts) {
 void make_bgp_daemons(const Context& context, Resources& resources) {
   for (const auto& [node, asn] : asns_of(context.desired, context.facts))
     resources.push_back(std::make_unique<BgpDaemon>(context, context.node(node), asn));
+  std::vector<Need> earlier;
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
-    for (const char* daemon : kBgpDaemons)
-      if ((!node->bgp.is_on() || node->bgp.daemon != daemon) &&
-          context.facts.seen(node->name, bgp_daemon_mark(daemon)))
-        resources.push_back(std::make_unique<UnwantedBgpDaemon>(*node, daemon));
+    for (const char* daemon : kBgpDaemons) {
+      if ((node->bgp.is_on() && node->bgp.daemon == daemon) ||
+          !context.facts.seen(node->name, bgp_daemon_mark(daemon)))
+        continue;
+      const std::string successor = node->bgp.is_on() ? bgp_package(*node, context.facts) : "";
+      resources.push_back(std::make_unique<UnwantedBgpDaemon>(
+          *node, daemon, successor, successor.empty() ? std::vector<Need>{} : earlier));
+      if (!successor.empty())
+        earlier = {{bgp_daemon_id(node->name, node->bgp.daemon),
+                    "one node after the other changes its daemon", true}};
+    }
 }
 
 }  // namespace kiln::resources

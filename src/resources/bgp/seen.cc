@@ -148,4 +148,9 @@ std::optional<BgpSeen> bgp_on(const Facts& facts, const HostName& host, const st
   return seen ? std::optional(read_bgp(daemon, seen->text)) : std::nullopt;
 }
 
+bool has_session(const Facts& facts, const HostName& host, const std::string& daemon) {
+  const auto seen = bgp_on(facts, host, daemon);
+  return seen && std::ranges::any_of(seen->sessions, &BgpSession::is_established);
+}
+
 }  // namespace kiln::resources

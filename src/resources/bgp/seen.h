@@ -57,4 +57,7 @@ BgpSeen read_bgp(const std::string& daemon, const std::string& text);
 std::optional<VrfSeen> vrf_on(const Facts& facts, const NodeSpec& node);
 std::optional<BgpSeen> bgp_on(const Facts& facts, const HostName& host, const std::string& daemon);
 
+/// One is known to be established.
+bool has_session(const Facts& facts, const HostName& host, const std::string& daemon);
+
 }  // namespace kiln::resources

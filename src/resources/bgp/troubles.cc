@@ -18,12 +18,15 @@ RowsLook mac_bindings_look() {
   return {Database::southbound, "MAC_Binding", {"ip", "logical_port"}};
 }
 RowsLook learned_routes_look() {
-  return {Database::southbound, "Learned_Route", {"nexthop"}};
+  return {Database::southbound, "Learned_Route", {"datapath", "nexthop"}};
+}
+RowsLook datapaths_look() {
+  return {Database::southbound, "Datapath_Binding", {"external_ids"}};
 }
 
 Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& session) {
   Trouble trouble{bgp_daemon_id(node.name, node.bgp.daemon), node.name,
-                  "the session on " + link.interface + " is " + session.state +
+                  "the session on " + link.interface + " is not up, but " + session.state +
                       (session.error.empty() ? "" : ": " + session.error),
                   "see that the peer is up, and has the same password", Passing::after_steps};
   if (session.is_over_limit()) {
@@ -40,24 +43,39 @@ Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& 
   return trouble;
 }
 
-/// It is known that no row has these texts in these columns.
-bool lacks_row(const Facts& facts, const RowsLook& look, const TextMap& columns) {
-  const auto* rows = facts.seen<RowsSeen>(kCluster, look);
-  return rows && std::ranges::none_of(rows->rows(), [&](const auto& row) {
-           return std::ranges::all_of(columns, [&](const auto& wanted) {
-             return column(row.second, wanted.first).as_string() == wanted.second;
-           });
-         });
+/// What the southbound has of them.
+struct NextHops {
+  std::set<std::pair<std::string, std::string>> learned;  ///< router and address
+  std::set<std::pair<std::string, std::string>> bound;    ///< router port and address
+};
+
+std::optional<NextHops> next_hops_in(const Facts& facts) {
+  const auto* routes = facts.seen<RowsSeen>(kCluster, learned_routes_look());
+  const auto* datapaths = facts.seen<RowsSeen>(kCluster, datapaths_look());
+  const auto* bindings = facts.seen<RowsSeen>(kCluster, mac_bindings_look());
+  if (!routes || !datapaths || !bindings) return std::nullopt;
+  const auto text = [](const ovsdb::Row& row, const char* name) {
+    return column(row, name).as_string().value_or("");
+  };
+  NextHops hops;
+  for (const auto& [uuid, row] : routes->rows())
+    for (const Uuid& datapath : column(row, "datapath").as_uuids())
+      if (datapaths->rows().contains(datapath))
+        hops.learned.emplace(column(datapaths->rows().at(datapath), "external_ids").at("name").value_or(""),
+                             text(row, "nexthop"));
+  for (const auto& [uuid, row] : bindings->rows())
+    hops.bound.emplace(text(row, "logical_port"), text(row, "ip"));
+  return hops;
 }
 
-void judge_next_hops(const Facts& facts, const HostName& host, const BgpLink& link, const VrfSeen& vrf,
+void judge_next_hops(const NextHops& known, const HostName& host, const BgpLink& link, const VrfSeen& vrf,
                      std::vector<Trouble>& troubles) {
   for (const auto& [veth, hop] : vrf.next_hops) {
     if (veth != link.veth) continue;
-    if (lacks_row(facts, learned_routes_look(), {{"nexthop", hop}}))
+    if (!known.learned.contains({bgp_router(host), hop}))
       troubles.push_back({vrf_id(host), host, "OVN has learned no route by " + hop + " on " + link.interface,
                           "`kiln logs " + host + " ovn-controller` says why"});
-    else if (lacks_row(facts, mac_bindings_look(), {{"ip", hop}, {"logical_port", link.logical_switch}}))
+    else if (!known.bound.contains({link.logical_switch, hop}))
       troubles.push_back(
           {vrf_id(host), host,
            "OVN has no MAC_Binding of " + hop + " on " + link.interface + ", and drops what goes there",
@@ -68,11 +86,11 @@ void judge_next_hops(const Facts& facts, const HostName& host, const BgpLink& li
 /// The first address that its router has a route for, and its table has not.
 void judge_advertised(const Context& context, const HostName& host, const VrfSeen& vrf,
                       std::vector<Trouble>& troubles) {
-  const Rows& routes = context.desired.rows_of(catalog::static_route());
-  for (auto at = routes.lower_bound(bgp_router(host) + '/');
-       at != routes.end() && at->second.parent == bgp_router(host); ++at)
-    if (const std::string& address = at->second.text("ip-prefix");
-        !address.contains('/') && row_of(context, at->second) && !vrf.advertised.contains(address))
+  const RowSpec* router = context.desired.find(catalog::logical_router(), bgp_router(host));
+  if (!router) return;
+  for (const RowSpec* route : context.desired.rows_in(*router, catalog::static_route()))
+    if (const std::string& address = route->text("ip-prefix");
+        !address.contains('/') && row_of(context, *route) && !vrf.advertised.contains(address))
       return troubles.push_back(
           {vrf_id(host), host,
            "ovn-controller has not put " + address + " into the VRF, so that it is not advertised",
@@ -86,12 +104,15 @@ std::vector<Probe> probes_of_bgp(const Desired& desired) {
   for (const NodeSpec* node : bgp_nodes(desired)) probes.push_back({node->name, PackageLook{"bird2"}});
   if (probes.empty()) return probes;
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, PackageLook{"ovn-central"}});
-  probes.insert(probes.end(), {{kCluster, mac_bindings_look()}, {kCluster, learned_routes_look()}});
+  probes.insert(
+      probes.end(),
+      {{kCluster, mac_bindings_look()}, {kCluster, learned_routes_look()}, {kCluster, datapaths_look()}});
   return probes;
 }
 
 void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
   const Facts& facts = context.facts;
+  const std::optional<NextHops> known = next_hops_in(facts);
   for (const NodeSpec* node : bgp_nodes(context.desired)) {
     const auto vrf = vrf_on(facts, *node);
     if (!vrf || !vrf->tables.contains(kVrf) || !is_active(facts, node->name, "ovn-controller.service"))
@@ -100,7 +121,7 @@ void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
     for (const BgpLink& link : bgp_links(context.desired.cluster.name, *node)) {
       if (bgp && !bgp->sessions.empty() && !bgp->of(link).is_established())
         troubles.push_back(trouble_of(*node, link, bgp->of(link)));
-      judge_next_hops(facts, node->name, link, *vrf, troubles);
+      if (known) judge_next_hops(*known, node->name, link, *vrf, troubles);
     }
     judge_advertised(context, node->name, *vrf, troubles);
   }

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "base/time_span.h"
 #include "base/version.h"
+#include "resources/bgp/seen.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
@@ -67,6 +68,7 @@ class OpenVswitchPackage : public Resource {
         why_it_waits_(turns.why_no_place.empty() ? why_canaries_soak(context, node.name)
                                                  : turns.why_no_place),
         batch_(turns.batch) {
+    if (has_session(context.facts, node.name, node.bgp.daemon)) bgp_daemon_ = node.bgp.daemon;
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();
     needs_.push_back({packages_id(node.name), "OVN's packages come first", differ});
@@ -189,6 +191,7 @@ class OpenVswitchPackage : public Resource {
     for (const std::string& unit : bridge_units_) step.actions.push_back(UnitAction{unit, UnitVerb::start});
     step.gates.push_back({host(), DatabaseConnected{Database::open_vswitch}, Duration{30000}});
     step.gates.push_back({host(), UnitActive{kSwitchUnit}, Duration{30000}});
+    if (!bgp_daemon_.empty()) step.gates.push_back({host(), BgpEstablished{bgp_daemon_}, Duration{45000}});
     step.risk = Risk::data_plane;
     return step;
   }
@@ -216,6 +219,7 @@ class OpenVswitchPackage : public Resource {
   std::string why_not_;
   std::map<Database, QuorumKept> servers_;  ///< of the node, and what must hold when one is restarted
   std::vector<std::string> bridge_units_;
+  std::string bgp_daemon_;  ///< that has a session, or ""
   std::vector<Need> needs_;
 };
 

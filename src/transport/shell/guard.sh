@@ -89,12 +89,12 @@ put_back() {
     [ ! -e "$kept" ] || put_addresses_back "${kept##*/}" || code=1
   done
   read -r unit ran enabled <"$guard/unit"
-  if [ -e "/etc/systemd/system/$unit" ]; then
+  if [ -e "/etc/systemd/system/$unit" ] || [ -e "/lib/systemd/system/$unit" ]; then
     [ "$ran" = active ] || systemctl stop -- "$unit" || code=1
     [ "$enabled" = enabled ] || systemctl --quiet --no-reload disable -- "$unit" || code=1
   fi
   while IFS= read -r path; do
-    if [ -e "$guard/files$path" ]; then cp -- "$guard/files$path" "$path" && sync "$path"; else rm -f -- "$path"; fi || code=1
+    if [ -e "$guard/files$path" ]; then cp -p -- "$guard/files$path" "$path" && sync "$path"; else rm -f -- "$path"; fi || code=1
     [ ! -d "${path%/*}" ] || sync "${path%/*}" || code=1
   done <"$guard/paths"
   systemctl daemon-reload || code=1
