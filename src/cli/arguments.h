@@ -28,6 +28,7 @@ struct Arguments {
   bool markdown = false;
   std::string graph;                   ///< "dot", "mermaid" or ""
   std::string revision;                ///< of git: the files are read as they are there, if not ""
+  std::string allowed_signers;         ///< beside those of [git], or ""
   std::string run;                     ///< of the journal: the first digits of its id, or "" for all
   std::string cluster;                 ///< to destroy or restore, said by its name
   std::string backup;                  ///< to restore: its folder
@@ -42,7 +43,7 @@ struct Arguments {
   std::string from;                    ///< of import: "microovn", or "" for hosts
   std::string tree;                    ///< of import: the folder with what was recorded
   std::vector<std::string> words;      ///< of logs: nodes and daemons
-  std::string since;                   ///< of logs, as it was written; it is a time
+  std::string since;                   ///< of logs a time, as it was written; of plan a commit
   std::size_t lines = 0;               ///< of logs; 0: not said
   std::size_t newest = 20;
   std::size_t allow_delete = 0;  ///< so many deletions are meant

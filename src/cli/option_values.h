@@ -66,6 +66,9 @@ inline constexpr OptionSpec kRequireClean{"--require-clean", "",
                                           "only if the files are as they are in the commit (default of apply "
                                           "where CI=true)",
                                           &Arguments::require_clean};
+inline constexpr OptionSpec kAllowedSigners{"--allowed-signers", "FILE",
+                                            "only a commit that one of these SSH keys has signed", nullptr,
+                                            take_text<&Arguments::allowed_signers>};
 inline constexpr OptionSpec kAllowOlder{
     "--allow-older", "", "a newer commit was applied, and is meant to be undone", &Arguments::allow_older};
 inline constexpr OptionSpec kOnly{"--only", "WHAT", "`renew`: certificates that are due, and nothing else",

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "cli/interrupt.h"
+#include "cli/options.h"
 #include "config/git_files.h"
 #include "config/git_revision.h"
 #include "config/identities.h"
@@ -14,7 +15,9 @@
 #include "engine/former_nodes.h"
 #include "engine/journal_read.h"
 #include "engine/remembered.h"
+#include "engine/signature.h"
 #include "model/silence.h"
+#include "pki/digest.h"
 
 namespace kiln::cli {
 namespace {
@@ -128,6 +131,27 @@ bool note_revision(Desired& desired, const Arguments& arguments, const std::stri
   return false;
 }
 
+/// Whoever only looks at the hosts needs none, nor who plans what is not committed yet.
+bool needs_signature(const Desired& desired, const Arguments& arguments) {
+  if (arguments.command == "plan" || arguments.command == "validate")
+    return !arguments.out.empty() || !arguments.allowed_signers.empty() ||
+           !(desired.revision.empty() || desired.revision.ends_with("-dirty"));
+  if (arguments.command == "certs") return !arguments.words.empty() && arguments.words.front() == "reissue";
+  return find_command(arguments.command)->group == std::string_view("Change") &&
+         arguments.command != "lock" && arguments.word != "show";
+}
+
+/// A commit that is named cannot say for itself that it needs none: the checkout has a say.
+Result<> check_signers(const Desired& desired, const Arguments& arguments, const World& world) {
+  if (!needs_signature(desired, arguments)) return {};
+  KILN_TRY(engine::check_signature(desired, {arguments.allowed_signers, {}, {}}));
+  if (!arguments.revision.empty())
+    if (const auto checkout = config::load(arguments.file, world.files).desired;
+        checkout && checkout->git.wants_signature())
+      return engine::check_signature(desired, checkout->git);
+  return engine::check_signature(desired, desired.git);
+}
+
 }  // namespace
 
 std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Screen& screen) {
@@ -153,6 +177,11 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   if (!good || !scope_fits(*loaded.desired, arguments, screen) ||
       !note_revision(*loaded.desired, arguments, commit.commit, world, screen))
     return std::nullopt;
+  if (const Result<> allowed = check_signers(*loaded.desired, arguments, world); !allowed) {
+    screen.error(allowed.error().text(), "nothing was changed");
+    return std::nullopt;
+  }
+  for (const auto& [path, text] : loaded.sources) loaded.desired->digests[path] = pki::sha256(text);
   loaded.desired->scope = {arguments.nodes, arguments.excluded, arguments.renewals};
   loaded.desired->purge = arguments.purge;
   loaded.desired->new_authority = arguments.new_authority;

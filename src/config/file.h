@@ -55,6 +55,7 @@ void describe(Visitor& visit, Desired& desired) {
   visit.table({.name = "safety", .doc = "What one apply may not do unasked."}, desired.safety);
   visit.table({.name = "firewall", .doc = "Who reaches the databases."}, desired.firewall);
   visit.table({.name = "audit", .doc = "What is told to whoever watches over security."}, desired.audit);
+  visit.table({.name = "git", .doc = "Whose commits are applied."}, desired.git);
   visit.table({.name = "logging", .doc = "What the daemons log; `kiln logs` shows it."}, desired.logging);
   visit.table({.name = "ca", .doc = "The certificate authority of the deployment."}, desired.ca);
   visit.table(

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/seams.h"
 #include "config/git_handles.h"
 
 namespace kiln::config {
@@ -45,6 +46,11 @@ GitRepository repository_around(const std::string& file) {
 }
 
 GitCommit commit_called(git_repository* repository, const std::string& word) {
+  // Whoever may push a tag could call it like the id of another commit.
+  if (git_oid id{}; word.size() >= 12 && git_oid_fromstrn(&id, word.data(), word.size()) == 0) {
+    git_commit* commit = nullptr;
+    return git_commit_lookup_prefix(&commit, repository, &id, word.size()) == 0 ? GitCommit(commit) : nullptr;
+  }
   git_object* found = nullptr;
   if (git_revparse_single(&found, repository, (word + "^{commit}").c_str()) != 0) return nullptr;
   return GitCommit(reinterpret_cast<git_commit*>(found));
@@ -105,6 +111,50 @@ Descent git_descent(const std::string& file, const std::string& ours, const std:
   // A shallow clone ends before they meet.
   const bool whole = newer == 0 && older == 0 && git_repository_is_shallow(repository.get()) == 0;
   return whole ? Descent::apart : Descent::unknown;
+}
+
+std::optional<Commit> find_commit(const std::string& file, const std::string& word) {
+  const GitLibrary library;
+  const GitRepository repository = repository_around(file);
+  const GitCommit found = repository ? commit_called(repository.get(), word) : nullptr;
+  if (!found) return std::nullopt;
+  git_oid id = *git_commit_id(found.get());
+  Commit commit{git_oid_tostr_s(&id), {}, {}};
+  git_buf signature{};
+  git_buf text{};
+  if (git_commit_extract_signature(&signature, &text, repository.get(), &id, nullptr) == 0) {
+    commit.signature.assign(signature.ptr, signature.size);
+    commit.signed_text.assign(text.ptr, text.size);
+  }
+  git_buf_dispose(&signature);
+  git_buf_dispose(&text);
+  return commit;
+}
+
+std::string who_wrote(const std::string& file, int line, const std::string& revision) {
+  constexpr const char* kNoHistory = "its history is not in this clone";
+  const GitLibrary library;
+  const GitRepository repository = repository_around(file);
+  const GitCommit newest = repository ? commit_called(repository.get(), without_dirty(revision)) : nullptr;
+  const auto inside = newest ? name_in_tree(repository.get(), file) : std::nullopt;
+  if (!inside || git_repository_is_shallow(repository.get()) != 0) return kNoHistory;
+  if (revision.ends_with(kDirty) && !is_in(tree_of(newest), repository.get(), file))
+    return "the file has changes that are not committed";
+  git_blame_options options{};
+  git_blame_options_init(&options, GIT_BLAME_OPTIONS_VERSION);
+  options.newest_commit = *git_commit_id(newest.get());
+  git_blame* made = nullptr;
+  if (git_blame_file(&made, repository.get(), inside->c_str(), &options) != 0) return kNoHistory;
+  const std::unique_ptr<git_blame, GitFreed<git_blame_free>> blame(made);
+  const git_blame_hunk* hunk = git_blame_get_hunk_byline(made, static_cast<std::size_t>(line));
+  const GitCommit commit =
+      hunk ? commit_called(repository.get(), git_oid_tostr_s(&hunk->final_commit_id)) : nullptr;
+  if (!commit) return kNoHistory;
+  const git_signature* author = git_commit_author(commit.get());
+  const char* summary = git_commit_summary(commit.get());
+  const std::chrono::seconds when(std::clamp<git_time_t>(author->when.time, 0, 9'000'000'000));
+  return "commit " + id_of(commit) + ", " + author->name + ", " + format_utc(TimePoint(when)).substr(0, 10) +
+         ": " + (summary ? summary : "");
 }
 
 }  // namespace kiln::config

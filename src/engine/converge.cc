@@ -112,6 +112,7 @@ std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& sessio
   if (planned && session.ask_for_ways(planned->desired, observer)) planned = look();
   if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
   planned->plan.revision = desired.revision;
+  planned->plan.digests = desired.digests;
   observer.found(planned->diags);
   if (planned->diags.has_errors()) {
     const bool whose = std::ranges::any_of(planned->diags.all(),

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "model/describe_bgp.h"
+#include "model/describe_git.h"
 #include "model/describe_trust.h"
 #include "model/field.h"
 #include "model/spec.h"

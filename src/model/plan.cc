@@ -18,6 +18,18 @@ std::string_view to_string(Risk risk) {
   return "unknown";
 }
 
+std::string_view to_string(Origin origin) {
+  switch (origin) {
+    case Origin::commits:
+      return "commits";
+    case Origin::drift:
+      return "drift";
+    case Origin::both:
+      return "both";
+  }
+  return "unknown";
+}
+
 std::size_t Plan::deferred() const {
   return static_cast<std::size_t>(std::ranges::count(changes, Verb::defer, &Change::verb));
 }

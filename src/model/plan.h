@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -66,6 +67,10 @@ struct Step {
   }
 };
 
+/// Why a step is in a plan, as seen from an earlier commit.
+enum class Origin { commits, drift, both };
+std::string_view to_string(Origin origin);
+
 /// Everything that plan shows and apply does.
 struct Plan {
   std::string cluster;
@@ -81,8 +86,11 @@ struct Plan {
   std::vector<Hindrance> hindrances;  ///< those of the warnings that may keep a run from beginning
   std::vector<Trouble> troubles;      ///< what is as wanted and does not work: nothing that steps would mend
   std::vector<Beside> beside;         ///< what others have, sorted by kind and text; no part of the plan's id
-  std::vector<ReleaseNote> release_notes;  ///< of the way to another release; no part of its id either
-  std::vector<Readiness> readiness;        ///< of all nodes while the databases wait for some; likewise
+  std::vector<ReleaseNote> release_notes;      ///< of the way to another release; no part of its id either
+  std::vector<Readiness> readiness;            ///< of all nodes while the databases wait for some; likewise
+  std::map<std::string, std::string> digests;  ///< SHA-256 of its files, by path; likewise
+  std::string since;                           ///< an earlier commit, or ""; likewise
+  std::map<std::string, Origin> origins;       ///< by step, as seen from that
   bool operator==(const Plan&) const = default;
 
   bool empty() const { return steps.empty() && changes.empty(); }

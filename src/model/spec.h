@@ -285,6 +285,15 @@ struct CheckSpec {
   Places places;
 };
 
+/// Who may have made a commit that is applied. Paths; with neither, anybody.
+struct GitSpec {
+  std::string allowed_signers;  ///< ssh-keygen(1), ALLOWED SIGNERS
+  std::string gpg_keyring;      ///< gpgv(1)
+  Places places;
+
+  bool wants_signature() const { return !allowed_signers.empty() || !gpg_keyring.empty(); }
+};
+
 /// What a run is about; the file does not say that, whoever starts the run does.
 struct Scope {
   std::vector<std::string> only;  ///< these nodes, and what their changes need; empty: all
@@ -305,6 +314,7 @@ struct Desired {
   SafetySpec safety;
   FirewallSpec firewall;
   AuditSpec audit;
+  GitSpec git;
   LoggingSpec logging;
   CaSpec ca;
   BgpSpec bgp;  ///< what a node's own comes over
@@ -351,7 +361,8 @@ struct Desired {
   std::vector<std::string> files;  ///< read, as given; the first is the one named on the command line
   /// The commit that they are of, and "-dirty" where they differ from it; "" outside git.
   std::string revision;
-  /// How it stands to another one.
+  TextMap digests;  ///< SHA-256 of `files`, by path
+                    /// How `revision` stands to another commit.
   std::function<Descent(const std::string& other)> descent = [](const std::string&) {
     return Descent::unknown;
   };

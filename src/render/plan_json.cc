@@ -112,6 +112,8 @@ json frame_json(const Plan& plan, const Answers& answers) {
       {"cluster", plan.cluster},
       {"plan_id", plan.id},
       {"revision", plan.revision},
+      {"dirty", plan.revision.ends_with("-dirty")},
+      {"digests", plan.digests},
       {"hosts", {{"total", answers.total}, {"answered", answers.answered()}, {"silent", answers.silent}}},
       {"part", plan.part},
       {"summary", summary_json(plan)},
@@ -119,6 +121,8 @@ json frame_json(const Plan& plan, const Answers& answers) {
       {"troubles", troubles_json(plan.troubles)},
       {"beside", beside_json(plan.beside)},
       {"release_notes", release_notes_json(plan.release_notes)}};
+  if (!plan.since.empty()) frame["since"] = plan.since;
+  for (const auto& [step, origin] : plan.origins) frame["origins"][step] = to_string(origin);
   for (const Hindrance& one : plan.hindrances)
     frame["hindrances"].push_back({{"reason", to_string(one.reason)}, {"why", one.why}});
   return frame;

@@ -99,10 +99,12 @@ std::string verdict(const Plan& plan) {
          works;
 }
 
-std::string step_line(const Step& step) {
+std::string step_line(const Plan& plan, const Step& step) {
+  const std::string origin = origin_text(plan, step);
   const std::string tags = tags_of(step);
   return "- " + plain(step.title) + (tags.empty() ? "" : " **" + plain(tags) + "**") +
-         (step.why.empty() ? "" : ": " + plain(step.why.front())) + '\n';
+         (step.why.empty() ? "" : ": " + plain(step.why.front())) +
+         (origin.empty() ? "" : " (" + plain(origin) + ')') + '\n';
 }
 
 void add_risks(const Plan& plan, Comment& comment) {
@@ -110,7 +112,7 @@ void add_risks(const Plan& plan, Comment& comment) {
   std::size_t steps = 0;
   for (const Step& step : plan.steps)
     if (!tags_of(step).empty()) {
-      text += "- " + plain(step.host) + ':' + step_line(step).substr(1);
+      text += "- " + plain(step.host) + ':' + step_line(plan, step).substr(1);
       ++steps;
     }
   if (steps > 0) comment.add("#### What may hurt\n\n" + text + '\n');
@@ -130,7 +132,7 @@ void add_node(const HostName& host, const Plan& plan, const Answers& answers, Co
           steps))
     return;
   for (const Step& step : plan.steps)
-    if (step.host == host) comment.add(step_line(step), 1);
+    if (step.host == host) comment.add(step_line(plan, step), 1);
   comment.end(steps == 0 ? "</details>\n\n" : "\n</details>\n\n");
 }
 

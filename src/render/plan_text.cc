@@ -62,6 +62,17 @@ std::string warnings_text(const Plan& plan, const Style& style) {
   return text.empty() ? text : text + '\n';
 }
 
+std::string origins_text(const Plan& plan, const Style& style) {
+  std::map<std::string, std::string> steps;  // by origin
+  for (const Step& step : plan.steps)
+    if (plan.origins.contains(step.id))
+      steps[origin_text(plan, step)] += hanging("  " + step.host + "  ", one_line(step.title), style);
+  std::string text;
+  for (const auto& [origin, lines] : steps)
+    text += style.paint(Tone::strong, "Steps " + origin + ':') + '\n' + lines + '\n';
+  return text;
+}
+
 std::string plural_of(const std::string& word) {
   const bool hisses = word.ends_with("ch") || word.ends_with("sh") || word.ends_with("s");
   if (word.ends_with("cy")) return word.substr(0, word.size() - 1) + "ies";
@@ -128,6 +139,13 @@ std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Styl
   return text + '\n';
 }
 
+std::string origin_text(const Plan& plan, const Step& step) {
+  const auto found = plan.origins.find(step.id);
+  if (found == plan.origins.end()) return "";
+  if (found->second == Origin::drift) return "from drift";
+  return "from what changed since " + plan.since + (found->second == Origin::both ? ", and from drift" : "");
+}
+
 std::string answers_text(const Answers& answers) {
   std::string text =
       fmt::format("{} of {} answered", answers.answered(), count_of(answers.total, "host", "hosts"));
@@ -144,7 +162,7 @@ std::string plan_text(const Plan& plan, const Answers& answers, const Style& sty
           beside_text(plan.beside, style, verbose);
   if (!plan.changes.empty()) text += changes_text(plan.changes, answers, style, verbose, full) + '\n';
   if (!plan.steps.empty()) text += (verbose ? steps_text(plan, style) : waves_text(plan, style)) + '\n';
-  return text + summary_text(plan, style);
+  return text + origins_text(plan, style) + summary_text(plan, style);
 }
 
 }  // namespace kiln::render

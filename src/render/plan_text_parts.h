@@ -27,4 +27,7 @@ std::string steps_text(const Plan& plan, const Style& style);
 /// "[quorum, irreversible]", or "".
 std::string tags_of(const Step& step);
 
+/// "from drift", "from what changed since 9c0ffee12345"; "" without Plan::since.
+std::string origin_text(const Plan& plan, const Step& step);
+
 }  // namespace kiln::render

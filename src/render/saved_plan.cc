@@ -154,6 +154,14 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
   plan.id = fields.at("plan_id").line();
   plan.revision = fields.at("revision").line();
   plan.warnings = fields.at("warnings").texts();
+  if (fields.has("digests"))
+    for (const auto& [path, digest] : fields.at("digests").json().items())
+      plan.digests[path] = Fields(digest, "/digests").line();
+  if (fields.has("since")) plan.since = fields.at("since").line();
+  if (fields.has("origins"))
+    for (const auto& [step, origin] : fields.at("origins").json().items())
+      plan.origins[step] =
+          Fields(origin, "/origins").word<Origin>({Origin::commits, Origin::drift, Origin::both});
   if (fields.has("hindrances"))
     for (const Fields& one : fields.at("hindrances").items())
       plan.hindrances.emplace_back(read_reason(one), one.at("why").text());

@@ -38,6 +38,7 @@ CommandSpec apply_command() {
                       kEmptyInclude,
                       kRevision,
                       kRequireClean,
+                      kAllowedSigners,
                       kAllowOlder,
                       {"--allow-delete", "N", "N deletions are meant ([safety] max-delete)", nullptr,
                        take_allow_delete},

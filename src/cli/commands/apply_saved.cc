@@ -27,6 +27,11 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
         "nothing was changed");
     return ExitCode::usage;
   }
+  if (!arguments.allowed_signers.empty()) {
+    screen.error("a saved plan has no signature: give --allowed-signers to `kiln plan -o`",
+                 "nothing was changed");
+    return ExitCode::usage;
+  }
   const std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);

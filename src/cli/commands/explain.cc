@@ -1,12 +1,16 @@
 #include <algorithm>
+#include <set>
 
 #include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
+#include "config/git_revision.h"
 #include "model/slugs.h"
+#include "render/line.h"
 #include "render/plan_graph.h"
 #include "render/slug_text.h"
+#include "resources/nb/deployment.h"
 
 namespace kiln::cli {
 namespace {
@@ -48,6 +52,29 @@ ExitCode explain_slug(const std::string& slug, Screen& screen) {
   return ExitCode::failed;
 }
 
+/// Of the first lines that ask for the step.
+std::string blame_text(const Plan& plan, const Step& step) {
+  constexpr std::size_t kMostBlamed = 10;
+  if (plan.revision.empty()) return "";
+  std::set<std::pair<std::string, int>> lines;
+  const auto add = [&](const Span& span) {
+    if (span.known() && lines.size() < kMostBlamed) lines.emplace(span.file.text(), span.line);
+  };
+  const std::set<ResourceId> ids(step.resources.begin(), step.resources.end());
+  for (const Change& change : plan.changes) {
+    if (!ids.contains(change.id) || resources::is_only_commit(change)) continue;
+    if (change.verb != Verb::update) add(change.span);
+    for (const AttributeChange& attribute : change.attributes) add(attribute.span);
+  }
+  std::string text;
+  for (const auto& [file, line] : lines)
+    text += "  written  " +
+            render::one_line(file + ':' + std::to_string(line) + ": " +
+                             config::who_wrote(file, line, plan.revision)) +
+            '\n';
+  return text;
+}
+
 ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
   if (is_slug(arguments.step)) return explain_slug(arguments.step, screen);
   ExitCode code = ExitCode::done;
@@ -55,7 +82,7 @@ ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
   if (!plan) return code;
   const std::string text = render::step_explained(*plan, arguments.step);
   if (!text.empty()) {
-    screen.result(text);
+    screen.result(text + blame_text(*plan, *std::ranges::find(plan->steps, arguments.step, &Step::id)));
     return ExitCode::done;
   }
   // What was meant may be a resource, or the beginning of an id.

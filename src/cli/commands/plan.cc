@@ -5,7 +5,10 @@
 #include "cli/option_values.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
+#include "config/git_files.h"
+#include "config/load.h"
 #include "model/silence.h"
+#include "planner/since.h"
 #include "render/json_text.h"
 #include "render/plan_graph.h"
 #include "render/plan_json.h"
@@ -34,6 +37,22 @@ ExitCode detailed(const engine::Planned& planned) {
   return only_unseen ? ExitCode::unseen : ExitCode::pending;
 }
 
+/// What the files of the commit --since ask of the hosts.
+Result<Plan> plan_since(const Desired& now, const Arguments& arguments, World& world, Screen& screen) {
+  KILN_TRY_ASSIGN(const config::FilesOfCommit commit,
+                  config::files_of_commit(arguments.file, arguments.since));
+  std::optional<Desired> then = config::load(arguments.file, world.files, *commit.files).desired;
+  if (!then)
+    return fail(ErrorCode::failed,
+                "the file is not valid there: `kiln validate --rev " + commit.commit + '`');
+  then->scope = now.scope;
+  ask_the_journal(*then, world, screen);
+  Session session(*then, world, arguments, screen);
+  KILN_TRY_ASSIGN(engine::Planned planned, engine::plan(*then, session.seams(), session.limits()));
+  planned.plan.revision = commit.commit;
+  return std::move(planned.plan);
+}
+
 ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
@@ -41,9 +60,17 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   // From here the file is right by itself. Hosts are only looked at.
   Session session(desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
-  const auto planned = engine::plan_for(desired, session, terminal);
+  auto planned = engine::plan_for(desired, session, terminal);
   if (!planned) return terminal.end(planned.error());
 
+  if (!arguments.since.empty()) {
+    const Result<Plan> earlier = plan_since(desired, arguments, world, screen);
+    if (!earlier) {
+      screen.error("--since: " + earlier.error().text(), "");
+      return ExitCode::invalid;
+    }
+    planner::add_origins(planned->plan, *earlier);
+  }
   const Plan& plan = planned->plan;
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
@@ -83,7 +110,10 @@ CommandSpec plan_command() {
                       kOnly,
                       kEmptyInclude,
                       kRevision,
+                      {"--since", "REF", "tell steps of what changed after this commit from those of drift",
+                       nullptr, take_text<&Arguments::since>},
                       kRequireClean,
+                      kAllowedSigners,
                       kAllowOlder,
                       kDiagnostics,
                       kFormat,

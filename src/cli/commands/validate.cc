@@ -34,7 +34,7 @@ CommandSpec validate_command() {
               "Exits with 3 if it is not valid. `kiln explain SLUG` tells more about a finding.",
           .example = "kiln validate examples/three-nodes.toml",
           .takes_file = true,
-          .options = {kRevision, kRequireClean, kDiagnostics},
+          .options = {kRevision, kRequireClean, kAllowedSigners, kDiagnostics},
           .run = run_validate};
 }
 

@@ -82,7 +82,8 @@ class Deployment : public Resource {
       return hindered(Reason::seems_lost,
                       "include of " + join(lost_, ", ") + " " + kLostFiles +
                           ": bring the files back; if it is meant to be empty: kiln apply" + allowing_);
-    Step step = make_step(change, "keys", "remember what the deployment is");
+    Step step = make_step(change, "keys",
+                          is_only_commit(change) ? "record commit" : "remember what the deployment is");
     step.pool = kRows;
     std::vector<ovsdb::Mutation> mutations;
     for (const auto& [key, value] : keys_) {

@@ -1,0 +1,37 @@
+#include "planner/since.h"
+
+#include <algorithm>
+
+namespace kiln::planner {
+namespace {
+
+const Change* find_change(const Plan& plan, const ResourceId& id) {
+  const auto found = std::ranges::lower_bound(plan.changes, id, {}, &Change::id);
+  return found != plan.changes.end() && found->id == id ? &*found : nullptr;
+}
+
+Origin origin_of(const Change& now, const Change* then) {
+  if (!then || then->verb == Verb::defer) return Origin::commits;
+  const auto asked_then = [&](const AttributeChange& attribute) {
+    const auto same = std::ranges::find(then->attributes, attribute.path, &AttributeChange::path);
+    return same != then->attributes.end() && same->to == attribute.to;
+  };
+  if (std::ranges::all_of(now.attributes, asked_then)) return Origin::drift;
+  return std::ranges::any_of(now.attributes, asked_then) ? Origin::both : Origin::commits;
+}
+
+}  // namespace
+
+void add_origins(Plan& plan, const Plan& earlier) {
+  plan.since = earlier.revision;
+  for (const Step& step : plan.steps)
+    for (const ResourceId& id : step.resources) {
+      const Change* change = find_change(plan, id);
+      if (!change) continue;
+      const Origin origin = origin_of(*change, find_change(earlier, id));
+      if (plan.origins.try_emplace(step.id, origin).first->second != origin)
+        plan.origins[step.id] = Origin::both;
+    }
+}
+
+}  // namespace kiln::planner
