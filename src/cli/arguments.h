@@ -69,6 +69,7 @@ struct Arguments {
   bool check = false;                        ///< fmt: change nothing
   bool force = false;                        ///< init: replace the file
   bool follow = false;
+  bool local = false;  ///< history: no host is asked
   bool help = false;
 };
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/recheck.h"
+#include "engine/record.h"
 
 namespace kiln::engine {
 namespace {
@@ -49,6 +50,7 @@ Report carry_out(const Plan& plan, const Desired& desired, const std::string& co
     if (!all_done(report.steps)) lease->renew();
     if (const std::string to = lease->lost_to(); !to.empty()) observer.tell(kLostWords + to);
   }
+  record_run(plan, report, desired, command, session, observer);
   return report;
 }
 

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "model/lease.h"
+#include "model/run_record.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::planner {
@@ -32,7 +33,7 @@ const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_
   static const std::map<std::string, std::map<std::string, std::set<std::string>>> kKeys = {
       {"NB_Global",
        {{"options", {"northd_internal_version"}},
-        {"external_ids", {kLeaseKey, kFenceKey, resources::kDeploymentKey}}}},
+        {"external_ids", {kLeaseKey, kFenceKey, kRunsKey, resources::kDeploymentKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }

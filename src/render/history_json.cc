@@ -73,14 +73,23 @@ json run_json(const PastRun& run, bool detailed) {
 
 }  // namespace
 
+json record_json(const RunRecord& record) {
+  return {{"at", record.at},        {"command", record.command}, {"by", record.by},
+          {"kiln", record.kiln},    {"plan_id", record.plan},    {"revision", record.commit},
+          {"result", record.result}};
+}
+
 json history_json(const History& history) {
+  json elsewhere = history.why_not_elsewhere.empty() ? json::array() : json();
+  for (const RunRecord& record : history.elsewhere) elsewhere.push_back(record_json(record));
   json runs = json::array();
   for (const PastRun& run : history.runs) runs.push_back(run_json(run, history.detailed));
   json unread = json::array();
   for (const engine::UnreadLine& line : history.unread)
     unread.push_back({{"line", line.line}, {"why", line.why}});
-  return {{"format_version", "1.0"}, {"cluster", history.cluster}, {"journal", history.journal},
-          {"runs", std::move(runs)}, {"older", history.older},     {"unread", std::move(unread)}};
+  return {{"format_version", "1.0"},    {"cluster", history.cluster}, {"journal", history.journal},
+          {"runs", std::move(runs)},    {"older", history.older},     {"elsewhere", std::move(elsewhere)},
+          {"unread", std::move(unread)}};
 }
 
 }  // namespace kiln::render

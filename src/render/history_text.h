@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/journal_read.h"
+#include "model/run_record.h"
 #include "render/style.h"
 
 namespace kiln::render {
@@ -17,6 +18,8 @@ struct History {
   std::size_t older = 0;              ///< runs that were asked not to be shown
   bool detailed = false;              ///< with the steps and actions of each run
   std::vector<engine::UnreadLine> unread;
+  std::vector<RunRecord> elsewhere = {};  ///< those of the deployment's record that the journal has not
+  std::string why_not_elsewhere = {};     ///< why these are not known, or ""
 };
 
 /// A table of the runs, or each with its steps and actions; then what of the journal could not be read. On

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "render/certificates.h"
+#include "render/history_json.h"
 #include "render/plan_json.h"
 
 namespace kiln::render {
@@ -70,6 +71,12 @@ json list_of(const std::vector<Entry>& entries, ToJson to_json) {
   return list;
 }
 
+json applied_json(const survey::Status& status) {
+  json nodes = json::object();
+  for (const auto& [node, record] : status.applied) nodes[node] = record_json(record);
+  return nodes;
+}
+
 json bgp_json(const survey::BgpStatus& link) {
   return {{"node", link.node},
           {"interface", link.interface},
@@ -95,6 +102,7 @@ json status_json(const survey::Status& status) {
           {"databases", list_of(status.databases, database_json)},
           {"readiness", list_of(status.readiness, readiness_json)},
           {"chassis", list_of(status.chassis, chassis_json)},
+          {"applied", applied_json(status)},
           {"bgp", list_of(status.bgp, bgp_json)},
           {"certificates", list_of(status.certificates, certificate_json)},
           {"troubles", troubles_json(status.troubles)},

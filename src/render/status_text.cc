@@ -159,10 +159,15 @@ std::string bgp_text(const survey::Status& status, const Style& style) {
 
 /// Which commit runs, and whether the file at hand is older.
 std::string commit_text(const survey::Status& status, const Style& style) {
-  if (status.commit.empty()) return "";
+  std::string text = status.commit.empty() ? "" : "commit " + status.commit + " was applied last\n";
   if (!status.older_commit.empty())
-    return hanging("warning: ", one_line(status.older_commit), style, Tone::warn) + '\n';
-  return "commit " + status.commit + " was applied last\n\n";
+    text = hanging("warning: ", one_line(status.older_commit), style, Tone::warn);
+  std::map<std::string, std::vector<HostName>> changed;
+  for (const auto& [node, run] : status.applied)
+    if (!run.commit.empty())
+      changed["last changed " + run.at + " by " + run.by + ", commit " + run.commit].push_back(node);
+  for (const auto& [run, nodes] : changed) text += hanging("  ", hosts_in_short(nodes) + ": " + run, style);
+  return text.empty() ? text : text + '\n';
 }
 
 std::string pending_text(const engine::Pending& pending, const Style& style) {

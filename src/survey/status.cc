@@ -53,6 +53,7 @@ bool well(const CertificateStatus& certificate) {
 
 std::vector<Probe> status_probes(const Desired& desired) {
   std::vector<Probe> probes = engine::plan_probes(desired);
+  for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
   for (std::vector<Probe> more :
        {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
@@ -99,6 +100,10 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   status.cluster = desired.cluster.name;
   status.commit = resources::commit_record(facts);
   status.older_commit = resources::why_older(desired, facts);
+  for (const auto& [name, node] : desired.nodes)
+    if (const auto* file = facts.seen<FileSeen>(name, FileLook{kAppliedPath}))
+      for (RunRecord& record : read_run_records(file->content))
+        status.applied.emplace(name, std::move(record));
   status.nodes = nodes_of(desired, placement, facts);
   status.databases = databases_of(desired, placement, facts);
   status.chassis = chassis_of(desired, facts, status.nodes);

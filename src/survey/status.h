@@ -6,6 +6,7 @@
 
 #include "engine/engine.h"
 #include "engine/pending.h"
+#include "model/run_record.h"
 #include "resources/bgp/seen.h"
 
 namespace kiln::survey {
@@ -77,8 +78,9 @@ struct BgpStatus {
 
 struct Status {
   std::string cluster;
-  std::string commit;        ///< of the files that were applied last, or ""
-  std::string older_commit;  ///< why the file at hand is not to be applied after it, or ""
+  std::string commit;                     ///< of the files that were applied last, or ""
+  std::string older_commit;               ///< why the file at hand is not to be applied after it, or ""
+  std::map<HostName, RunRecord> applied;  ///< the last run that changed each, where it is known
   std::vector<NodeStatus> nodes;
   std::vector<DatabaseClusterStatus> databases;
   std::vector<Readiness> readiness;  ///< while the databases wait for nodes

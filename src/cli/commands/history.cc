@@ -8,6 +8,7 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
+#include "engine/global_keys.h"
 #include "engine/journal_read.h"
 #include "render/history_json.h"
 #include "render/history_text.h"
@@ -49,6 +50,21 @@ std::vector<engine::PastRun> newest_first(std::vector<engine::PastRun> runs, std
   return runs;
 }
 
+void add_runs_of_others(const Desired& desired, const std::vector<engine::PastRun>& here, Session& session,
+                        std::size_t most, render::History& history) {
+  Result<TextMap> keys =
+      engine::GlobalKeys(desired, session.seams().transport, std::chrono::seconds(5)).read();
+  if (!keys) {
+    if (keys.error().code() != ErrorCode::not_found) history.why_not_elsewhere = keys.error().text();
+    return;
+  }
+  for (RunRecord& record : read_run_records((*keys)[kRunsKey]))
+    if (history.elsewhere.size() < most && std::ranges::none_of(here, [&](const engine::PastRun& run) {
+          return run.plan == record.plan && run.by == record.by;
+        }))
+      history.elsewhere.push_back(std::move(record));
+}
+
 ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;  // whose journal, only a valid file says
@@ -68,6 +84,10 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
   }
   history.unread = std::move(past->unread);
   if (arguments.run.empty()) {
+    if (!arguments.local) {
+      Session session(wanted->desired, world, arguments, screen);
+      add_runs_of_others(wanted->desired, past->runs, session, arguments.newest, history);
+    }
     const std::size_t all = past->runs.size();
     history.runs = newest_first(std::move(past->runs), arguments.newest);
     history.older = all - history.runs.size();
@@ -89,13 +109,17 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
 CommandSpec history_command() {
   return {.name = "history",
           .group = "Look",
-          .summary = "show what runs of apply on this machine did",
+          .summary = "show what runs of apply did, here and elsewhere",
           .detail =
-              "Reads the journal of FILE's deployment, newest first; no host is asked. RUN (four or\n"
+              "Reads the journal of FILE's deployment, newest first, and then the northbound's record\n"
+              "of the last 50 runs for those of other machines. RUN (four or\n"
               "more digits of a run's id) shows that one, with its steps and actions.",
           .example = "kiln history -n 1 -v",
           .takes_file = true,
-          .options = {{"-n,--newest", "N", "so many runs (20)", nullptr, take_newest}, kJson, kJsonInto},
+          .options = {{"-n,--newest", "N", "so many runs (20)", nullptr, take_newest},
+                      {"--local", "", "only the journal: no host is asked", &Arguments::local},
+                      kJson,
+                      kJsonInto},
           .takes_run = true,
           .run = run_history};
 }

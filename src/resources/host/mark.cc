@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/uuid.h"
+#include "model/run_record.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
@@ -106,7 +107,7 @@ class UnwantedMark : public Resource {
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "remove", "take the mark from " + host());
-    step.actions.push_back(RemoveFile{kMarkPath});
+    step.actions = {RemoveFile{kAppliedPath}, RemoveFile{kMarkPath}};
     return only(std::move(step));
   }
 };

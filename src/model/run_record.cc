@@ -1,0 +1,43 @@
+#include "model/run_record.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+
+namespace kiln {
+namespace {
+
+constexpr std::string RunRecord::* kRecordWords[] = {
+    &RunRecord::at,   &RunRecord::command, &RunRecord::by,    &RunRecord::kiln,
+    &RunRecord::plan, &RunRecord::commit,  &RunRecord::result};
+
+std::string record_word(const std::string& text) {
+  std::string plain = text.substr(0, 100);
+  std::ranges::replace_if(plain, [](char c) { return c <= ' ' || c > '~'; }, '_');
+  return plain;
+}
+
+}  // namespace
+
+std::string RunRecord::text() const {
+  std::vector<std::string> words;
+  for (const auto member : kRecordWords)
+    words.push_back((this->*member).empty() ? "-" : record_word(this->*member));
+  return join(words, " ");
+}
+
+std::vector<RunRecord> read_run_records(std::string_view text) {
+  std::vector<RunRecord> records;
+  for (const std::string& line : split(text, '\n')) {
+    const std::vector<std::string> words = split(line, ' ');
+    if (words.size() < std::size(kRecordWords) || !words.front().ends_with('Z') ||
+        records.size() == kRecordedRuns)
+      continue;
+    RunRecord& record = records.emplace_back();
+    for (std::size_t at = 0; at < std::size(kRecordWords); ++at)
+      record.*kRecordWords[at] = words[at] == "-" ? "" : record_word(words[at]);
+  }
+  return records;
+}
+
+}  // namespace kiln

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace kiln {
+
+/// Where a host has that of the last run which changed it.
+inline constexpr const char* kAppliedPath = "/var/lib/kiln/applied";
+/// external_ids of NB_Global: those of the last runs, a line each, newest first.
+inline constexpr const char* kRunsKey = "kiln-runs";
+inline constexpr std::size_t kRecordedRuns = 50;
+
+/// What the deployment itself knows of one plan that was carried out.
+struct RunRecord {
+  std::string at;  ///< of its end: RFC 3339, UTC
+  std::string command;
+  std::string by;    ///< "ann@laptop"
+  std::string kiln;  ///< the version
+  std::string plan;
+  std::string commit;  ///< as Plan::revision
+  std::string result;  ///< "complete"; "partial": changes were left out or put off; "failed", "interrupted"
+
+  /// One line of words, without its end.
+  std::string text() const;
+  bool operator==(const RunRecord&) const = default;
+};
+
+/// The first kRecordedRuns lines that are one; all their texts are fit to be shown.
+std::vector<RunRecord> read_run_records(std::string_view text);
+
+}  // namespace kiln
