@@ -51,6 +51,7 @@ struct Arguments {
   int lock_timeout_s = 0;        ///< how long another run is waited for
   render::DiagFormat diagnostics = render::DiagFormat::text;
   render::ColorChoice color = render::ColorChoice::automatic;
+  std::string progress;  ///< "" where it is not said
   std::size_t parallelism = 16;
   bool quiet = false;
   bool verbose = false;

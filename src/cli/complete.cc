@@ -128,6 +128,7 @@ Candidates of_kind(const std::string& kind, const Before& before, const World& w
       {"FORM", {"text", "json", "github", "sarif"}},
       {"FORMAT", {"dot", "mermaid"}},
       {"OUTPUT", {"text", "json", "markdown"}},
+      {"STYLE", {"auto", "lines", "actions", "json"}},
       {"DB", {"nb", "sb"}},
       {"MODE", {"self-signed", "provided"}},
       {"SHELL", {"bash", "zsh", "fish"}}};

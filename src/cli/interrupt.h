@@ -14,7 +14,7 @@ class Interrupts : public engine::Stop {
  public:
   /// `live`: the cursor stands below live lines, so the notice is written without a line end.
   explicit Interrupts(bool live);
-  /// For what only waits for a person: it ends at once, and no notice is needed.
+  /// Without a notice: for what only waits for a person and ends at once, and where a program reads stderr.
   Interrupts();
   ~Interrupts() override;
   Interrupts(const Interrupts&) = delete;

@@ -24,6 +24,13 @@ std::string take_color(Arguments& arguments, const std::string& value) {
   return "";
 }
 
+std::string take_progress(Arguments& arguments, const std::string& value) {
+  arguments.progress = value;
+  return value == "auto" || value == "lines" || value == "actions" || value == "json"
+             ? ""
+             : "`" + value + "` is not one of auto, lines, actions, json";
+}
+
 std::string take_parallelism(Arguments& arguments, const std::string& value) {
   return take_number(arguments.parallelism, value, kMostParallel);
 }
@@ -35,6 +42,7 @@ const std::vector<OptionSpec>& common_options() {
       {"-v,--verbose", "", "show every attribute, step, action and row of others", &Arguments::verbose},
       {"-q,--quiet", "", "no progress, only results and problems", &Arguments::quiet},
       {"--color", "WHEN", "auto (for terminals), always or never", nullptr, take_color},
+      {"--progress", "STYLE", "auto, lines, actions or json ($KILN_PROGRESS)", nullptr, take_progress},
       {"--parallelism", "N", "hosts that are worked on at once (16)", nullptr, take_parallelism},
       {"-h,--help", "", "this text", &Arguments::help},
   };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "render/event_json.h"
 #include "render/line.h"
 
 namespace kiln::cli {
@@ -15,11 +16,22 @@ render::Style style_of(const Output& output, const World& world, const Arguments
           render::use_utf8(world.environment), output.width};
 }
 
+render::ProgressMode progress_mode_of(const World& world, const Arguments& arguments) {
+  using render::ProgressMode;
+  const std::string said =
+      arguments.progress.empty() ? world.environment("KILN_PROGRESS") : arguments.progress;
+  if (arguments.quiet) return ProgressMode::quiet;
+  if (said == "json") return ProgressMode::json;
+  if (said == "actions") return ProgressMode::actions;
+  const bool live = said != "lines" && world.err.terminal && world.environment("TERM") != "dumb";
+  return live ? ProgressMode::live : ProgressMode::lines;
+}
+
 }  // namespace
 
 Screen::Screen(World& world, const Arguments& arguments)
     : world_(world),
-      quiet_(arguments.quiet),
+      progress_mode_(progress_mode_of(world, arguments)),
       diagnostics_(arguments.diagnostics),
       findings_are_result_(arguments.command == "validate" && findings_for_programs()),
       json_(arguments.json),
@@ -56,13 +68,16 @@ ExitCode Screen::end(ExitCode code) {
 
 void Screen::talk(const std::string& text) {
   progress_.clear();
-  world_.err.stream << text << std::flush;
+  world_.err.stream << (progress_mode_ == render::ProgressMode::json
+                            ? render::message_line(world_.clock.now(), text)
+                            : text)
+                    << std::flush;
 }
 
 void Screen::error(const std::string& text, const std::string& state) {
-  talk(err_style_.paint(render::Tone::bad, "kiln: error:"));
-  for (const std::string& line : split(text, '\n')) talk(' ' + render::one_line(line) + '\n');
-  if (!state.empty()) talk(state + '\n');
+  std::string said = err_style_.paint(render::Tone::bad, "kiln: error:");
+  for (const std::string& line : split(text, '\n')) said += ' ' + render::one_line(line) + '\n';
+  talk(state.empty() ? said : said + state + '\n');
   failure_.error += (failure_.error.empty() ? "" : "\n") + text;
   failure_.state = state;
 }
@@ -104,12 +119,6 @@ std::string Screen::answer_to(const std::string& question) {
 bool Screen::agreed(const std::string& question) {
   const std::string word = answer_to(question);
   return word == "y" || word == "Y" || word == "yes";
-}
-
-render::ProgressMode Screen::progress_mode() const {
-  if (quiet_) return render::ProgressMode::quiet;
-  const bool live = world_.err.terminal && world_.environment("TERM") != "dumb";
-  return live ? render::ProgressMode::live : render::ProgressMode::lines;
 }
 
 }  // namespace kiln::cli

@@ -55,13 +55,13 @@ class Screen {
   /// False without a person to ask.
   bool can_ask() const { return world_.in_terminal && world_.err.terminal; }
 
-  render::ProgressMode progress_mode() const;
+  render::ProgressMode progress_mode() const { return progress_mode_; }
   /// What goes on, as long as it does.
   render::Progress& progress() { return progress_; }
 
  private:
   World& world_;
-  const bool quiet_;
+  const render::ProgressMode progress_mode_;
   const render::DiagFormat diagnostics_;
   const bool findings_are_result_;
   const bool json_;

@@ -23,12 +23,17 @@ namespace kiln::cli {
 namespace {
 
 engine::Machine machine_of(const Desired& desired, World& world, const Screen& screen) {
-  const bool live = screen.progress_mode() == render::ProgressMode::live;
+  const render::ProgressMode mode = screen.progress_mode();
   return {.files = world.files,
           .clock = world.clock,
           .random = world.random,
           .make_transport = world.make_transport,
-          .listen = [live] { return std::make_unique<Interrupts>(live); },
+          .listen =
+              [mode] {
+                return mode == render::ProgressMode::json
+                           ? std::make_unique<Interrupts>()
+                           : std::make_unique<Interrupts>(mode == render::ProgressMode::live);
+              },
           .journal = journal_of(desired, world),
           .version = KILN_VERSION};
 }

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "cli/approval.h"
+#include "engine/remembered.h"
 #include "engine/safeguards.h"
 #include "render/json_text.h"
 #include "render/plan_text.h"
@@ -73,7 +74,10 @@ void Terminal::show(const engine::Planned& planned) {
 
 void Terminal::begins(const Plan& plan) {
   screen_.progress().clear();
-  screen_.progress().expect(plan);
+  const Result<std::string> path = journal_of(wanted_.desired, world_);
+  const bool is_shown = path && screen_.progress_mode() == render::ProgressMode::live;
+  const std::string journal = is_shown ? world_.files.read(*path).value_or("") : "";
+  screen_.progress().expect(plan, engine::remembered_time(engine::read_journal(journal), plan));
 }
 
 void Terminal::goes_on(const std::string& why) {

@@ -72,4 +72,19 @@ std::optional<std::string> remembered_way(const PastRuns& past, const std::strin
   return by_another;
 }
 
+std::optional<Duration> remembered_time(const PastRuns& past, const Plan& plan) {
+  const auto sorts = [](const auto& steps, auto id_of) {
+    std::multiset<std::string> found;  // "chassis run" of "chassis/n2:run"
+    for (const auto& step : steps)
+      if (const std::string& id = step.*id_of; !step.actions.empty())
+        found.insert(id.substr(0, id.find('/')) + ' ' + id.substr(id.rfind(':') + 1));
+    return found;
+  };
+  const auto wanted = sorts(plan.steps, &Step::id);
+  for (auto run = past.runs.rbegin(); run != past.runs.rend(); ++run)
+    if (run->result() == PastResult::complete && sorts(run->steps, &PastStep::step) == wanted)
+      return run->end->took;
+  return std::nullopt;
+}
+
 }  // namespace kiln::engine

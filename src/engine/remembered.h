@@ -7,6 +7,7 @@
 
 #include "engine/journal_read.h"
 #include "model/database.h"
+#include "model/plan.h"
 
 namespace kiln::engine {
 
@@ -21,5 +22,8 @@ std::map<std::string, std::string> remembered_nodes(const PastRuns& past);
 /// another; "192.0.2.14 port=2222". Nothing where no file had the address.
 std::optional<std::string> remembered_way(const PastRuns& past, const std::string& node,
                                           const std::string& address);
+
+/// How long the last run took that did as many steps of each sort, and all of them; nothing without one.
+std::optional<Duration> remembered_time(const PastRuns& past, const Plan& plan);
 
 }  // namespace kiln::engine

@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "model/silence.h"
+#include "render/event_json.h"
 #include "render/line.h"
 
 namespace kiln::render {
@@ -22,14 +23,20 @@ constexpr const char* kLooking = "";  ///< the "step" of an observation: sorts f
 
 Progress::Progress(std::ostream& out, const Style& style, ProgressMode mode, bool verbose,
                    std::size_t live_lines)
-    : out_(out), style_(style), mode_(mode), verbose_(verbose), live_lines_(live_lines) {}
+    : out_(out),
+      style_(style),
+      mode_(mode == ProgressMode::actions ? ProgressMode::lines : mode),
+      verbose_(verbose),
+      tells_actions_(verbose || mode == ProgressMode::actions),
+      live_lines_(live_lines) {}
 
 Progress::~Progress() {
   clear();
 }
 
-void Progress::expect(const Plan& plan) {
+void Progress::expect(const Plan& plan, std::optional<Duration> took_before) {
   const std::lock_guard lock(mutex_);
+  took_before_ = took_before;
   steps_.clear();
   for (const Step& step : plan.steps) steps_.emplace(step.id, Known{steps_.size() + 1, one_line(step.title)});
   total_ = plan.steps.size();
@@ -59,6 +66,7 @@ struct Progress::Printer {
   void operator()(const RunStarted& run) const {
     progress.total_ = run.steps;
     progress.done_ = 0;
+    progress.begun_ = event.at;
     if (progress.mode_ == ProgressMode::lines)
       progress.say(event, Tone::plain, "", fmt::format("run of {} steps begins", run.steps));
   }
@@ -70,8 +78,8 @@ struct Progress::Printer {
   }
   void operator()(const ActionDone& action) const {
     const std::string text = one_line(action.action) + (action.changed ? "" : " (was done already)");
-    news_of(action.step).detail = text;
-    if (progress.verbose_ || progress.mode_ == ProgressMode::lines)
+    if (progress.tells_actions_ || progress.mode_ == ProgressMode::live) news_of(action.step).detail = text;
+    if (progress.tells_actions_)
       progress.say(event, Tone::dim, "did", fmt::format("{} ({})", text, duration_text(action.took)));
   }
   void operator()(const GateWaiting& gate) const {
@@ -132,7 +140,11 @@ struct Progress::Printer {
 
 void Progress::announce(const Event& event) {
   const std::lock_guard lock(mutex_);
-  now_ = event.at;
+  now_ = last_event_ = event.at;
+  if (mode_ == ProgressMode::json) {
+    out_ << event_line(event, [&](const std::string& step) { return title_of(step); }) << std::flush;
+    return;
+  }
   wipe();
   std::visit(Printer{*this, event}, event.body);
   if (mode_ == ProgressMode::live) draw();
@@ -143,6 +155,10 @@ void Progress::tick(TimePoint now, std::string_view note) {
   const std::lock_guard lock(mutex_);
   now_ = now;
   note_ = note;
+  if (mode_ == ProgressMode::json && now - last_event_ >= kHeartbeat) {
+    last_event_ = now;
+    out_ << heartbeat_line(now) << std::flush;
+  }
   if (mode_ == ProgressMode::lines) tell_what_runs_still();
   if (drawn_ == 0) return;  // the screen is somebody else's
   wipe();
@@ -214,7 +230,11 @@ void Progress::say(const Event& event, Tone tone, std::string_view mark, const s
   if (!host.empty()) line += host + ' ';
   if (mode_ != ProgressMode::lines) line = std::string(mark) + (mark.empty() ? "" : " ") + line;
   if (mode_ == ProgressMode::lines && !mark.empty()) line += std::string(mark) + ' ';
-  out_ << style_.paint(tone, line) << text << '\n';
+  // What went well needs no second line.
+  const bool is_short =
+      mode_ == ProgressMode::live && tone == Tone::good && style_.width > width_of(line) + 20;
+  out_ << style_.paint(tone, line)
+       << (is_short ? elide(text, style_.width - 1 - width_of(line), style_) : text) << '\n';
 }
 
 void Progress::draw() {
@@ -234,13 +254,29 @@ void Progress::draw() {
     ++drawn_;
   }
   if (total_ > 0 && !running_.empty()) {
-    out_ << style_.paint(Tone::dim, fmt::format("  {} of {} steps done", done_, total_)) << '\n';
+    out_ << style_.paint(Tone::dim, bar_line()) << '\n';
     ++drawn_;
   }
   if (!note_.empty() && drawn_ > 0) {
     out_ << cut(note_, style_.width - 1, style_) << '\n';
     ++drawn_;
   }
+}
+
+std::string Progress::bar_line() const {
+  const std::size_t cells = std::min<std::size_t>(style_.width / 5, 40);
+  std::string line = "  ";
+  for (std::size_t at = 0; at < cells; ++at)
+    line += at < cells * done_ / total_ ? (style_.utf8 ? "█" : "#") : (style_.utf8 ? "░" : ".");
+  line += fmt::format(" {} of {} steps", done_, total_);
+  const auto took = std::chrono::floor<std::chrono::seconds>(now_ - begun_);
+  if (took.count() > 0) line += ", " + duration_text(took);
+  if (took_before_ && done_ < total_)
+    line += took < *took_before_
+                ? ", about " + duration_text(std::chrono::ceil<std::chrono::seconds>(*took_before_ - took)) +
+                      " left"
+                : ", longer than last time";
+  return cut(line, style_.width - 1, style_);
 }
 
 std::string Progress::live_line(const HostName& host, const Running& running, std::size_t more) const {

@@ -4,6 +4,7 @@
 #include <iosfwd>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -13,8 +14,9 @@
 namespace kiln::render {
 
 /// live: a terminal, one line per host redrawn in place, finished steps above them. lines: one line per
-/// event with the time, a heartbeat every 30 s from what runs or waits. quiet: failures only.
-enum class ProgressMode { live, lines, quiet };
+/// event with the time, a heartbeat every 30 s from what runs or waits. actions: the same, and a line for
+/// each action. json: schemas/event.schema.json. quiet: failures only.
+enum class ProgressMode { live, lines, actions, json, quiet };
 
 /// Shows a run while it goes on. Drawn by events and ticks: it has no thread and reads no clock. What is
 /// live is wiped when it goes or by `clear`. Any thread may call it.
@@ -25,8 +27,8 @@ class Progress : public Events {
            std::size_t live_lines = 12);
   ~Progress() override;
 
-  /// Titles and numbers of the steps that will be announced.
-  void expect(const Plan& plan);
+  /// Titles and numbers of the steps that will be announced, and how long such a run took before.
+  void expect(const Plan& plan, std::optional<Duration> took_before = {});
   void announce(const Event& event) override;
   /// It is `now`: what runs shows for how long. `note` is said below the live lines.
   void tick(TimePoint now, std::string_view note = {});
@@ -57,6 +59,7 @@ class Progress : public Events {
   void leave_the_screen();
   void tell_silent();
   void draw();
+  std::string bar_line() const;
   void wipe();
   /// Of what a host does, of which `more` is not shown.
   std::string live_line(const HostName& host, const Running& running, std::size_t more) const;
@@ -66,6 +69,7 @@ class Progress : public Events {
   const Style style_;
   const ProgressMode mode_;
   const bool verbose_;
+  const bool tells_actions_;
   const std::size_t live_lines_;
   std::map<std::string, Known> steps_;
   std::map<HostName, std::map<std::string, Running>> running_;  ///< by host and step
@@ -76,6 +80,9 @@ class Progress : public Events {
   std::size_t total_ = 0;
   std::size_t drawn_ = 0;  ///< live lines on the screen
   TimePoint now_;
+  TimePoint begun_;  ///< of the steps
+  TimePoint last_event_;
+  std::optional<Duration> took_before_;
   std::string note_;
 };
 

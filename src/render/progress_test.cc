@@ -2,9 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "base/text.h"
 #include "render/golden_for_test.h"
+#include "render/schema_for_test.h"
 
 namespace kiln::render::progress_test {
 namespace {
@@ -110,7 +113,7 @@ TEST(Progress, a_tick_shows_for_how_long_something_runs) {
 
 TEST(Progress, elsewhere_what_says_nothing_is_told_every_half_minute) {
   std::ostringstream out;
-  Progress progress(out, {}, ProgressMode::lines, false);
+  Progress progress(out, {}, ProgressMode::actions, false);
   progress.expect(two_steps());
   progress.announce(at(0, "n1", StepStarted{"database/n1/nb:create"}));
   for (int second = 1; second < 70; ++second) {
@@ -125,6 +128,25 @@ TEST(Progress, elsewhere_what_says_nothing_is_told_every_half_minute) {
             "2026-11-21T03:52:46Z n1 did wait (20 s)\n"
             "2026-11-21T03:53:16Z n1 still [1/2] create OVN_Northbound (50 s)\n"
             "2026-11-21T03:53:36Z n1 ok [1/2] create OVN_Northbound (1 min 10 s)\n");
+}
+
+TEST(Progress, programs_get_each_event_as_the_schema_has_it) {
+  const std::vector<std::string> lines = split(trim(shown({}, ProgressMode::json)), '\n');
+  EXPECT_EQ(lines.size(), run().size());
+  for (const std::string& line : lines)
+    EXPECT_EQ(schema_problems("schemas/event.schema.json", nlohmann::json::parse(line)), "");
+}
+
+TEST(Progress, an_estimate_that_has_passed_is_none) {
+  std::ostringstream out;
+  Progress progress(out, {false, false, 80}, ProgressMode::live, false);
+  progress.expect(two_steps(), Duration{60000});
+  progress.announce(at(0, "", RunStarted{2}));
+  progress.announce(at(1, "n1", StepDone{"database/n1/nb:create", {}}));
+  progress.announce(at(20, "n2", StepStarted{"database/n2/nb:create"}));
+  EXPECT_TRUE(out.str().ends_with("  ########........ 1 of 2 steps, 20 s, about 40 s left\n")) << out.str();
+  progress.tick(time(61));
+  EXPECT_TRUE(out.str().ends_with("1 min 1 s, longer than last time\n")) << out.str();
 }
 
 }  // namespace kiln::render::progress_test

@@ -18,6 +18,7 @@ bats_require_minimum_version 1.5.0
 root=$(cd "${BATS_TEST_FILENAME%/*}/../.." && pwd)
 KILN=${KILN:-build/release/kiln}
 [[ $KILN == /* ]] || KILN=$root/$KILN
+export KILN_PROGRESS=actions # scenarios kill kiln at an action
 logs=${KILN_LAB_LOGS:-/tmp/kiln-lab-logs}
 
 lab() { "$root/lab/lab" "$@"; }
