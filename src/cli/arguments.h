@@ -25,8 +25,8 @@ struct Arguments {
   std::string out;                                  ///< where plan saves what it made, or ""
   std::string json_into;                            ///< where the result goes as JSON, or ""
   std::size_t most_bytes = render::kMarkdownBytes;  ///< of Markdown
-  bool markdown = false;
-  std::string graph;                   ///< "dot", "mermaid" or ""
+  std::string format;                               ///< of --format, or ""
+  std::string graph;                                ///< "dot", "mermaid" or ""
   std::string revision;                ///< of git: the files are read as they are there, if not ""
   std::string allowed_signers;         ///< beside those of [git], or ""
   std::string run;                     ///< of the journal: the first digits of its id, or "" for all
@@ -70,7 +70,7 @@ struct Arguments {
   bool check = false;                        ///< fmt: change nothing
   bool force = false;                        ///< init: replace the file
   bool follow = false;
-  bool local = false;  ///< history: no host is asked
+  bool local = false;  ///< history, graph: no host is asked
   bool help = false;
 };
 

@@ -53,7 +53,6 @@ const std::vector<Habit>& habits_of_commands() {
       {"new create bootstrap", "`kiln init` writes a file, `kiln apply` makes what it says"},
       {"log journal", "`kiln logs`; what kiln did is in `kiln history`"},
       {"unlock force-unlock", "`kiln lock break`"},
-      {"graph", "`kiln plan --graph dot`"},
   };
   return kCommands;
 }

@@ -1,5 +1,6 @@
 #include "cli/option_values.h"
 
+#include <algorithm>
 #include <map>
 
 #include "base/number.h"
@@ -17,6 +18,10 @@ std::string take_number(std::size_t& taken, const std::string& value, std::size_
     return "`" + value + "` is not a number from 1 to " + std::to_string(most);
   taken = number;
   return "";
+}
+
+std::string one_of(const std::string& value, const std::vector<std::string>& words) {
+  return std::ranges::count(words, value) > 0 ? "" : "`" + value + "` is not one of " + join(words, ", ");
 }
 
 std::string take_allow_delete(Arguments& arguments, const std::string& value) {
@@ -64,10 +69,8 @@ std::string take_pattern(Arguments& arguments, const std::string& value) {
 
 std::string take_format(Arguments& arguments, const std::string& value) {
   arguments.json = value == "json";
-  arguments.markdown = value == "markdown";
-  return arguments.json || arguments.markdown || value == "text"
-             ? ""
-             : "`" + value + "` is not one of text, json, markdown";
+  arguments.format = value;
+  return one_of(value, {"text", "json", "markdown", "html"});
 }
 
 std::string take_most_bytes(Arguments& arguments, const std::string& value) {

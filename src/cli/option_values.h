@@ -11,6 +11,7 @@
 
 namespace kiln::cli {
 
+std::string one_of(const std::string& value, const std::vector<std::string>& words);
 /// From 1 to `most`.
 std::string take_number(std::size_t& taken, const std::string& value, std::size_t most);
 std::string take_allow_delete(Arguments& arguments, const std::string& value);
@@ -19,7 +20,7 @@ std::string take_diagnostics(Arguments& arguments, const std::string& value);
 /// "90s", "5m", "1h" or seconds.
 std::string take_lock_timeout(Arguments& arguments, const std::string& value);
 std::string take_pattern(Arguments& arguments, const std::string& value);
-/// "text", "json" or "markdown".
+/// "text", "json", "markdown" or "html".
 std::string take_format(Arguments& arguments, const std::string& value);
 std::string take_most_bytes(Arguments& arguments, const std::string& value);
 /// "renew".
@@ -86,7 +87,7 @@ inline constexpr OptionSpec kJsonInto{"--json-into", "FILE",
                                       "the result as JSON in FILE, beside what is shown", nullptr,
                                       take_new_file<&Arguments::json_into>};
 inline constexpr OptionSpec kFormat{
-    "--format", "OUTPUT", "text, json, or markdown: a comment for a merge request", nullptr, take_format};
+    "--format", "OUTPUT", "text, json, markdown (for a merge request) or html", nullptr, take_format};
 inline constexpr OptionSpec kMostBytes{"--max-bytes", "N", "of markdown: cut it there (60000)", nullptr,
                                        take_most_bytes};
 inline constexpr OptionSpec kFull{"--full", "", "show all changes, however many are of a kind",

@@ -26,9 +26,7 @@ std::string take_color(Arguments& arguments, const std::string& value) {
 
 std::string take_progress(Arguments& arguments, const std::string& value) {
   arguments.progress = value;
-  return value == "auto" || value == "lines" || value == "actions" || value == "json"
-             ? ""
-             : "`" + value + "` is not one of auto, lines, actions, json";
+  return one_of(value, {"auto", "lines", "actions", "json"});
 }
 
 std::string take_parallelism(Arguments& arguments, const std::string& value) {
@@ -51,12 +49,12 @@ const std::vector<OptionSpec>& common_options() {
 
 const std::vector<CommandSpec>& command_table() {
   static const std::vector<CommandSpec> commands{
-      validate_command(), plan_command(),    show_command(),    explain_command(), status_command(),
-      doctor_command(),   verify_command(),  history_command(), backup_command(),  logs_command(),
-      certs_command(),    apply_command(),   destroy_command(), restore_command(), recover_command(),
-      reboot_command(),   lock_command(),    ca_command(),      init_command(),    import_command(),
-      fmt_command(),      trust_command(),   sudoers_command(), schema_command(),  completion_command(),
-      man_command(),      version_command(),
+      validate_command(), plan_command(),       show_command(),   explain_command(), status_command(),
+      report_command(),   graph_command(),      doctor_command(), verify_command(),  history_command(),
+      backup_command(),   logs_command(),       certs_command(),  apply_command(),   destroy_command(),
+      restore_command(),  recover_command(),    reboot_command(), lock_command(),    ca_command(),
+      init_command(),     import_command(),     fmt_command(),    trust_command(),   sudoers_command(),
+      schema_command(),   completion_command(), man_command(),    version_command(),
   };
   return commands;
 }

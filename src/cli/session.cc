@@ -171,7 +171,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   }
   config::Loaded loaded =
       config::load(arguments.file, world.files, commit.files ? *commit.files : world.files);
-  if (loaded.desired && !stays_here(arguments.command))
+  if (loaded.desired && !arguments.local && !stays_here(arguments.command))
     config::check_identities(*loaded.desired, world.files, loaded.diags);
   const bool good = !loaded.diags.has_errors() && loaded.desired;
   const bool more_may_come = good && screen.findings_for_programs() && arguments.command != "validate";

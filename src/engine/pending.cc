@@ -47,6 +47,7 @@ Pending pending(const Desired& desired, const Facts& facts, Random& random) {
   for (const auto& [name, why] : silent) pending.unseen.push_back(name);
   for (const Change& change : plan->changes) {
     if (resources::is_only_commit(change)) continue;  // a new one need not change anything
+    if (change.verb != Verb::defer) pending.verbs[change.id] = change.verb;
     if (change.verb != Verb::defer)
       pending.changes.push_back(std::string(to_string(change.verb)) + ' ' + change.id.text());
     else if (!rests_on(silent, change))

@@ -18,6 +18,8 @@ struct Pending {
   std::vector<std::string> errors;    ///< what keeps apply from beginning
   std::vector<HostName> unseen = {};  ///< hosts that do not answer: nothing of theirs is in `unknown`
 
+  std::map<ResourceId, Verb> verbs = {};  ///< of `changes`
+
   bool none() const { return changes.empty() && unknown.empty() && errors.empty() && unseen.empty(); }
   bool operator==(const Pending&) const = default;
 };

@@ -88,17 +88,6 @@ class Comment {
   bool cut_ = false;
 };
 
-std::string verdict(const Plan& plan) {
-  const std::size_t broken = plan.troubles.size();
-  const std::string works =
-      broken == 0 ? "" : fmt::format(", and {} not work", count_of(broken, "thing does", "things do"));
-  if (plan.empty()) return "nothing to change" + works;
-  const std::size_t deferred = plan.deferred();
-  const std::size_t made = plan.changes.size() - deferred;
-  return count_of(made, "change", "changes") + (deferred == 0 ? "" : fmt::format(", {} put off", deferred)) +
-         works;
-}
-
 std::string step_line(const Plan& plan, const Step& step) {
   const std::string origin = origin_text(plan, step);
   const std::string tags = tags_of(step);
@@ -151,7 +140,7 @@ std::vector<HostName> hosts_of(const Plan& plan) {
 std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most) {
   Comment comment(most);
   std::string head = "<!-- kiln plan " + plain(plan.cluster) + " -->\n### kiln plan for " +
-                     plain(plan.cluster) + ": " + verdict(plan) + "\n\n";
+                     plain(plan.cluster) + ": " + verdict_text(plan) + "\n\n";
   if (!plan.empty()) {
     const PlanSummary sum = summarize(plan);
     head += fmt::format("{} to create, {} to update, {} to replace, {} to remove; {}, {}, {} irreversible.\n",

@@ -139,6 +139,17 @@ std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Styl
   return text + '\n';
 }
 
+std::string verdict_text(const Plan& plan) {
+  const std::size_t broken = plan.troubles.size();
+  const std::string works =
+      broken == 0 ? "" : fmt::format(", and {} not work", count_of(broken, "thing does", "things do"));
+  if (plan.empty()) return "nothing to change" + works;
+  const std::size_t deferred = plan.deferred();
+  const std::size_t made = plan.changes.size() - deferred;
+  return count_of(made, "change", "changes") + (deferred == 0 ? "" : fmt::format(", {} put off", deferred)) +
+         works;
+}
+
 std::string origin_text(const Plan& plan, const Step& step) {
   const auto found = plan.origins.find(step.id);
   if (found == plan.origins.end()) return "";

@@ -6,7 +6,7 @@
 #include "render/plan_summary.h"
 #include "render/style.h"
 
-/// The parts of plan_text, each whole lines; for plan_text.cc and report_text.cc only.
+/// The parts of plan_text, each whole lines; for render/ only.
 
 namespace kiln::render {
 
@@ -29,5 +29,8 @@ std::string tags_of(const Step& step);
 
 /// "from drift", "from what changed since 9c0ffee12345"; "" without Plan::since.
 std::string origin_text(const Plan& plan, const Step& step);
+
+/// "3 changes, 1 put off"
+std::string verdict_text(const Plan& plan);
 
 }  // namespace kiln::render

@@ -14,6 +14,8 @@ CommandSpec plan_command();
 CommandSpec show_command();
 CommandSpec explain_command();
 CommandSpec status_command();
+CommandSpec report_command();
+CommandSpec graph_command();
 CommandSpec doctor_command();
 CommandSpec verify_command();
 CommandSpec history_command();

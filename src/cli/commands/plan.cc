@@ -9,6 +9,7 @@
 #include "config/load.h"
 #include "model/silence.h"
 #include "planner/since.h"
+#include "render/html.h"
 #include "render/json_text.h"
 #include "render/plan_graph.h"
 #include "render/plan_json.h"
@@ -80,7 +81,11 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   }
   const auto text = [&] {
     using enum render::GraphFormat;
-    if (arguments.markdown) return render::plan_markdown(plan, answers, arguments.most_bytes);
+    if (arguments.format == "html") {
+      const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
+      return render::plan_html(plan, answers, planned->desired, &status, format_utc(world.clock.now()));
+    }
+    if (arguments.format == "markdown") return render::plan_markdown(plan, answers, arguments.most_bytes);
     return arguments.graph.empty()
                ? render::plan_text(plan, answers, screen.out_style(), arguments.verbose, arguments.full)
                : render::plan_graph(plan, arguments.graph == "dot" ? dot : mermaid);

@@ -6,6 +6,7 @@
 #include "cli/option_values.h"
 #include "cli/saved.h"
 #include "planner/recheck.h"
+#include "render/html.h"
 #include "render/json_text.h"
 #include "render/plan_json.h"
 #include "render/plan_text.h"
@@ -16,10 +17,14 @@ namespace {
 ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
+  const auto wanted = arguments.format == "html" ? wanted_of(*saved, world.files, screen) : std::nullopt;
+  if (arguments.format == "html" && !wanted) return ExitCode::invalid;
   if (!arguments.json) screen.talk(fmt::format("made at {} from {}\n", saved->made_at, saved->file));
   screen.result(
       [&] {
-        if (arguments.markdown)
+        if (wanted)
+          return render::plan_html(saved->plan, saved->answers, wanted->desired, nullptr, saved->made_at);
+        if (arguments.format == "markdown")
           return render::plan_markdown(saved->plan, saved->answers, arguments.most_bytes);
         return render::plan_text(saved->plan, saved->answers, screen.out_style(), arguments.verbose,
                                  arguments.full);

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <string>
+
+#include "model/plan.h"
+#include "model/spec.h"
+#include "render/plan_summary.h"
+#include "survey/status.h"
+
+/// Pages that load nothing, and run nothing.
+
+namespace kiln::render {
+
+/// The picture with what changes, the steps with their reasons, and what was found unless `status` is null.
+std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
+                      const survey::Status* status, const std::string& made_at);
+
+std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at);
+
+}  // namespace kiln::render

@@ -1,0 +1,194 @@
+#include "render/picture.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "model/bgp.h"
+
+namespace kiln::render {
+namespace {
+
+using Tier = Picture::Tier;
+
+class Painter {
+ public:
+  explicit Painter(const Desired& desired) : desired_(desired) {
+    picture_.cluster = desired.cluster.name;
+    for (const auto& [name, node] : desired.nodes) add_node(node);
+    for (const auto& [name, node] : desired.dead) box(Tier::nodes, name).lines = {node.address, "dead"};
+    for (const auto& [name, router] : desired.rows_of(catalog::logical_router()))
+      if (!router.uplinks.empty())
+        for (const Tier tier : {Tier::routers, Tier::switches})
+          part_of_[{tier, "uplink." + name}] = {Tier::routers, name};
+    for (const auto& [name, row] : desired.rows_of(catalog::load_balancer())) {
+      Picture::Box& balancer = box(Tier::load_balancers, name);
+      for (const auto& [vip, backends] : std::get<TextMap>(row.at("vips"))) balancer.lines.push_back(vip);
+    }
+    for (const auto& [name, row] : desired.rows_of(catalog::logical_router())) add_router(row);
+    for (const auto& [name, row] : desired.rows_of(catalog::logical_switch())) add_switch(row);
+    for (const auto& [name, workload] : desired.workloads)
+      if (const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port))
+        link({Tier::switches, port->parent}, {Tier::nodes, workload.node});
+  }
+
+  void add_found(const survey::Status& status) {
+    for (const survey::NodeStatus& node : status.nodes) add_found(node);
+    for (const survey::DatabaseClusterStatus& database : status.databases)
+      if (!database.leader.empty())
+        box(Tier::nodes, database.leader).lines.push_back("leads " + database.name);
+    for (const survey::ChassisStatus& chassis : status.chassis)
+      for (const std::string& encap : chassis.encaps) {
+        if (chassis.node.empty() || status.chassis.size() < 2) continue;
+        const std::string tunnels = encap.substr(0, encap.find(' ')) + " tunnels";
+        box(Tier::nodes, chassis.node).lines.push_back(encap);
+        box(Tier::beyond, tunnels).lines = {"between each two chassis"};
+        link({Tier::nodes, chassis.node}, {Tier::beyond, tunnels});
+      }
+    for (const survey::BgpStatus& bgp : status.bgp) {
+      Picture::Box& peer = box(Tier::beyond, peer_name(bgp.node, bgp.interface));
+      if (!bgp.session.peer.empty()) peer.lines.push_back(bgp.session.peer);
+      peer.lines.push_back(bgp.session.state);
+      peer.is_unwell = bgp.asn != 0 && !bgp.session.is_established();
+    }
+    for (const Trouble& trouble : status.troubles)
+      if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "not all of it works");
+  }
+
+  void mark(const ResourceId& id, Verb verb) {
+    if (verb == Verb::defer) return;
+    const std::string top(id.parent().empty() ? id.own_name() : id.parent());
+    for (const RowKind* kind : catalog::row_kinds()) {
+      if (id.kind != kind->name) continue;
+      const RowKind* outer = kind->parent ? &kind->parent() : kind;
+      for (const auto& [tier, drawn] : {std::pair(Tier::switches, &catalog::logical_switch()),
+                                        std::pair(Tier::routers, &catalog::logical_router()),
+                                        std::pair(Tier::load_balancers, &catalog::load_balancer())})
+        if (outer == drawn) mark_box({tier, top}, kind->parent ? Verb::update : verb);
+      return;
+    }
+    const auto workload = desired_.workloads.find(id.name);
+    const std::string& node =
+        id.kind == kWorkloadKind && workload != desired_.workloads.end() ? workload->second.node : top;
+    if (picture_.boxes.contains({Tier::nodes, node}))
+      mark_box({Tier::nodes, node}, id.kind == kMarkKind ? verb : Verb::update);
+  }
+
+  Picture finish() && {
+    constexpr std::size_t kMostLines = 8;
+    for (auto& [key, each] : picture_.boxes)
+      if (const std::size_t all = each.lines.size(); all > kMostLines) {
+        each.lines.resize(kMostLines);
+        each.lines.back() = "and " + std::to_string(all + 1 - kMostLines) + " more";
+      }
+    std::erase_if(picture_.links, [&](const auto& ends) {
+      return !picture_.boxes.contains(ends.first) || !picture_.boxes.contains(ends.second);
+    });
+    return std::move(picture_);
+  }
+
+ private:
+  static std::string peer_name(const std::string& node, const std::string& interface) {
+    return "peer at " + node + ' ' + interface;
+  }
+
+  Picture::Box& box(Tier tier, const std::string& name) {
+    constexpr const char* kCalled[] = {"load balancer ", "router ", "switch ", "", ""};
+    return picture_.boxes.try_emplace({tier, name}, Picture::Box{kCalled[static_cast<int>(tier)] + name})
+        .first->second;
+  }
+
+  void link(Picture::Key upper, Picture::Key lower) {
+    picture_.links.emplace(std::move(upper), std::move(lower));
+  }
+
+  void mark_box(const Picture::Key& key, Verb verb) {
+    if (part_of_.contains(key)) return mark_box(part_of_.at(key), Verb::update);
+    Verb& marked = box(key.first, key.second).verb;
+    if (marked == Verb::none || verb != Verb::update) marked = verb;
+  }
+
+  void unwell(const std::string& node, std::string how) {
+    Picture::Box& of = box(Tier::nodes, node);
+    if (!std::exchange(of.is_unwell, true)) of.lines.insert(of.lines.begin(), std::move(how));
+  }
+
+  void add_found(const survey::NodeStatus& node) {
+    std::vector<std::string> services;
+    if (!node.reachable) unwell(node.name, "does not answer");
+    for (const survey::ServiceStatus& service : node.services) {
+      if (!service.wanted) continue;
+      services.push_back(service.name);
+      if (service.state != "running" && service.state != "maintenance")
+        unwell(node.name, service.name + ' ' + service.state);
+    }
+    std::ranges::replace(box(Tier::nodes, node.name).lines, std::string("services: auto"),
+                         join(services, ", "));
+  }
+
+  void add_node(const NodeSpec& node) {
+    std::vector<std::string>& lines = box(Tier::nodes, node.name).lines;
+    lines = {node.address, node.auto_services ? "services: auto" : join(node.services, ", ")};
+    if (node.state != "present") lines.push_back(node.state);
+    if (!node.zone.empty()) lines.push_back("zone " + node.zone);
+    for (const BgpLink& each : bgp_links(desired_.cluster.name, node)) {
+      part_of_[{Tier::routers, bgp_router(node.name)}] =
+          part_of_[{Tier::switches, each.logical_switch}] = {Tier::nodes, node.name};
+      box(Tier::beyond, peer_name(node.name, each.interface)).lines = {"BGP"};
+      link({Tier::nodes, node.name}, {Tier::beyond, peer_name(node.name, each.interface)});
+    }
+  }
+
+  void add_router(const RowSpec& router) {
+    const Picture::Key key{Tier::routers, router.name};
+    if (part_of_.contains(key)) return;
+    std::vector<std::string>& lines = box(key.first, key.second).lines;
+    for (const RowSpec* port : desired_.rows_in(router, catalog::logical_router_port()))
+      routers_[port->row_name()] = key;
+    for (const UplinkSpec& uplink : router.uplinks) {
+      lines.push_back("uplink by " + join(uplink.bgp, ", "));
+      for (const std::string& node : uplink.bgp) link(key, {Tier::nodes, node});
+    }
+    for (const RowSpec* rule : desired_.rows_in(router, catalog::nat()))
+      lines.push_back((rule->text("type") == "snat" ? "SNAT " : "NAT ") + rule->text("external-ip"));
+    for (const std::string& name : router.texts("load-balancers")) link({Tier::load_balancers, name}, key);
+  }
+
+  void add_switch(const RowSpec& row) {
+    const Picture::Key key{Tier::switches, row.name};
+    if (part_of_.contains(key)) return;
+    const std::vector<const RowSpec*> ports = desired_.rows_in(row, catalog::logical_switch_port());
+    box(key.first, key.second).lines = {count_of(ports.size(), "port", "ports")};
+    for (const RowSpec* port : ports)
+      for (const auto& [option, value] : std::get<TextMap>(port->at("options")))
+        if (option == "router-port" && routers_.contains(value)) link(routers_.at(value), key);
+    for (const std::string& name : row.texts("load-balancers")) link({Tier::load_balancers, name}, key);
+  }
+
+  const Desired& desired_;
+  Picture picture_;
+  std::map<Picture::Key, Picture::Key> part_of_;  ///< rows that `bgp` and `uplink` stand for are not drawn
+  std::map<std::string, Picture::Key> routers_;   ///< by the names of their ports
+};
+
+}  // namespace
+
+std::string Picture::Box::marked_title() const {
+  const char* mark = verb == Verb::none     ? ""
+                     : verb == Verb::create ? "+ "
+                     : verb == Verb::remove ? "− "
+                                            : "~ ";
+  return mark + std::string(is_unwell ? "! " : "") + title;
+}
+
+Picture make_picture(const Desired& desired, const survey::Status* status, const Plan* plan) {
+  Painter painter(desired);
+  if (status) painter.add_found(*status);
+  if (plan)
+    for (const Change& change : plan->changes) painter.mark(change.id, change.verb);
+  if (!plan && status)
+    for (const auto& [id, verb] : status->pending.verbs) painter.mark(id, verb);
+  return std::move(painter).finish();
+}
+
+}  // namespace kiln::render
