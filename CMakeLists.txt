@@ -6,6 +6,7 @@ option(KILN_TESTS "Build the tests" ON)
 option(KILN_FUZZ "Build libFuzzer's targets; needs clang" OFF)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
+include(KilnVersion)
 include(KilnWarnings)
 include(KilnPrecompiled)
 include(KilnUnity)

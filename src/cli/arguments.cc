@@ -90,6 +90,9 @@ std::string take_file(Arguments& arguments) {
 std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments arguments) {
   const std::vector<CLI::App*> chosen = app.get_subcommands();
   const CommandSpec* const command = chosen.empty() ? nullptr : find_command(chosen.front()->get_name());
+  if (command != nullptr && command->takes_command && !arguments.help &&
+      (arguments.word.empty() || arguments.remote.empty()))
+    return usage_error("a node, `--` and a command are expected", command->example);
   if (const std::vector<std::string> unknown = app.remaining(true); !unknown.empty())
     return unknown_word(unknown.front(), command);
   if (arguments.help) return Answer{command == nullptr ? help_text() : help_text(*command)};
@@ -178,6 +181,7 @@ std::variant<Arguments, Answer> parse_arguments(const std::vector<std::string>& 
     add_options(*sub, command.options, arguments);
     if (command.takes_step) sub->add_option("STEP", arguments.step);
     if (*command.verbs != '\0') sub->add_option("VERB", arguments.word);
+    if (command.takes_command) sub->add_option("NODE", arguments.word);
     if (command.takes_backup) sub->add_option("DIR", arguments.backup);
     if (*command.words != '\0') sub->add_option(command.words, arguments.words);
     if (command.takes_file && *command.words == '\0') sub->add_option("FILE", arguments.file);
@@ -186,6 +190,12 @@ std::variant<Arguments, Answer> parse_arguments(const std::vector<std::string>& 
     if (*command.word != '\0') sub->add_option(command.word, arguments.word);
   }
   std::vector<std::string> reversed = in_our_words(words);
+  const auto named = std::ranges::find_if(reversed, find_command);
+  if (const auto rest = std::find(named, reversed.end(), "--");
+      rest != reversed.end() && find_command(*named)->takes_command) {
+    arguments.remote.assign(rest + 1, reversed.end());
+    reversed.erase(rest, reversed.end());
+  }
   std::ranges::reverse(reversed);  // as CLI11 wants them
   try {
     app.parse(reversed);

@@ -44,6 +44,7 @@ struct Arguments {
   std::string tree;                    ///< of import: the folder with what was recorded
   std::vector<std::string> words;      ///< of logs: nodes and daemons
   std::string since;                   ///< of logs a time, as it was written; of plan a commit
+  std::vector<std::string> remote;     ///< of exec: the command
   std::size_t lines = 0;               ///< of logs; 0: not said
   std::size_t newest = 20;
   std::size_t allow_delete = 0;  ///< so many deletions are meant

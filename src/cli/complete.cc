@@ -153,6 +153,7 @@ std::string argument_of(const Before& before) {
   if (*command.words != '\0') return command.words;
   if (command.takes_run) return "RUN";
   if (before.arguments > 0) return "";
+  if (command.takes_command) return "NODE";
   return command.takes_step ? "STEP" : *command.verbs != '\0' ? command.verbs : command.word;
 }
 

@@ -21,10 +21,11 @@ std::string options_text(const std::vector<OptionSpec>& options) {
 }  // namespace
 
 std::string usage_of(const CommandSpec& command) {
-  const std::string files = command.takes_files ? " [FILE…]" : "";
+  const std::string files = command.takes_files ? " [FILE…]" : command.takes_command ? " -- COMMAND…" : "";
   const std::string word = *command.word == '\0' ? "" : " [" + std::string(command.word) + ']';
   const std::string first = command.takes_step       ? " STEP"
                             : command.takes_backup   ? " DIR"
+                            : command.takes_command  ? " NODE"
                             : *command.verbs != '\0' ? ' ' + std::string(command.verbs)
                                                      : "";
   const std::string words = *command.words == '\0' ? "" : " [" + std::string(command.words) + "…]";

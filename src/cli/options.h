@@ -40,6 +40,7 @@ struct CommandSpec {
   bool takes_backup = false;  ///< a folder before the file
   bool needs_database = false;  ///< --db has to be given
   const char* verbs = "";       ///< "status|break": one of them has to come before the file
+  bool takes_command = false;   ///< behind `--`, and a node before the file
   ExitCode (*run)(const Arguments& arguments, World& world, Screen& screen);
 };
 

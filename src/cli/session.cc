@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cli/interrupt.h"
 #include "cli/options.h"
+#include "cli/version.h"
 #include "config/git_files.h"
 #include "config/git_revision.h"
 #include "config/identities.h"
@@ -35,7 +36,7 @@ engine::Machine machine_of(const Desired& desired, World& world, const Screen& s
                            : std::make_unique<Interrupts>(mode == render::ProgressMode::live);
               },
           .journal = journal_of(desired, world),
-          .version = KILN_VERSION};
+          .version = kiln_version()};
 }
 
 engine::Limits limits_of(const Arguments& arguments) {

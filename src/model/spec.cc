@@ -62,6 +62,18 @@ std::vector<const NodeSpec*> Desired::nodes_in_file_order() const {
   return ordered;
 }
 
+std::vector<SecretReference> Desired::secrets() const {
+  std::vector<SecretReference> all;
+  const auto add = [&](const SecretReference& one) {
+    if (!one.value.empty() && std::ranges::count(all, one) == 0) all.push_back(one);
+  };
+  for (const std::string& name : ca.sign.environment) add({SecretReference::Source::environment, name});
+  add(ca.passphrase);
+  add(bgp.password);
+  for (const auto& [name, node] : nodes) add(node.bgp.password);
+  return all;
+}
+
 const Rows& Desired::rows_of(const RowKind& kind) const {
   static const Rows kNone;
   const auto found = rows.find(kind.name);

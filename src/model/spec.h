@@ -369,6 +369,8 @@ struct Desired {
   bool allow_older = false;  ///< that newer commits have been applied is known; whoever starts the run says
 
   std::vector<const NodeSpec*> nodes_in_file_order() const;
+  /// All that the file refers to, each once.
+  std::vector<SecretReference> secrets() const;
   const Rows& rows_of(const RowKind& kind) const;
   /// Those of this kind in the block of `parent`.
   std::vector<const RowSpec*> rows_in(const RowSpec& parent, const RowKind& kind) const;

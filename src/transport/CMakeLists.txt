@@ -1,5 +1,5 @@
 kiln_layer(transport RANK 4 COLD
-  SOURCES action_script.cc child.cc connection.cc greeting.cc guard.cc host_link.cc lease_rows.cc lease_script.cc look_script.cc no_link.cc parse.cc parse_card.cc parse_files.cc parse_log.cc parse_raft.cc private_directory.cc process.cc refusal.cc ssh_options.cc
+  SOURCES action_script.cc child.cc connection.cc greeting.cc guard.cc host_link.cc lease_rows.cc lease_script.cc look_script.cc no_link.cc parse.cc parse_card.cc parse_files.cc parse_log.cc parse_raft.cc private_directory.cc process.cc refusal.cc run_script.cc ssh_options.cc
     ssh_transport.cc unreached.cc
   DEPENDS base ovsdb pki model catalog
   LINK Boost::headers nlohmann_json::nlohmann_json
@@ -8,4 +8,4 @@ kiln_layer(transport RANK 4 COLD
 kiln_shell(transport
   certificates convert_database copy_database copy_folder database_files environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
   look_database_check look_databases look_files look_firewall look_flows look_host look_listeners look_log look_modes look_network look_packages look_release look_units members os_release relay
-  remove_address remove_file sections server_runs swap_claim transact units write_file)
+  remove_address remove_file sections server_runs support swap_claim tools transact units write_file)

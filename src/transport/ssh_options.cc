@@ -160,13 +160,9 @@ Result<std::string> scan_host_key(const Target& target, const std::string& direc
 }
 
 Hidden secret_variables(const Desired& desired) {
-  Hidden hidden = desired.ca.sign.environment;
-  if (desired.ca.passphrase.source == SecretReference::Source::environment)
-    hidden.push_back(desired.ca.passphrase.value);
-  for (const auto& [name, node] : desired.nodes)
-    if (node.bgp.password.source == SecretReference::Source::environment &&
-        std::ranges::count(hidden, node.bgp.password.value) == 0)
-      hidden.push_back(node.bgp.password.value);
+  Hidden hidden;
+  for (const SecretReference& secret : desired.secrets())
+    if (secret.source == SecretReference::Source::environment) hidden.push_back(secret.value);
   return hidden;
 }
 

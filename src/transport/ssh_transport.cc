@@ -125,6 +125,16 @@ class RealTransport : public Transport {
     return copied(name, database, copy_file_script(database), path, timeout);
   }
 
+  Result<Ended> run(const HostName& name, const std::string& script, Duration timeout) override {
+    Host* const found = find(name);
+    if (!found) return fail(ErrorCode::not_found, "there is no node `" + name + '`');
+    const std::lock_guard lock(found->mutex);
+    found->link->give_up_on(&kNever);
+    Result<Ended> ended = found->link->run(script, timeout);
+    if (!ended) return fail(ended.error().code(), why_unreached(*found, ended.error()));
+    return ended;
+  }
+
   void give_up_on(const std::atomic<bool>* interrupted) override { interrupted_ = interrupted; }
 
   void carry(const std::optional<Fence>& fence) override { fence_ = fence; }

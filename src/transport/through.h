@@ -4,8 +4,8 @@
 
 namespace kiln::transport {
 
-/// Hands everything on: what stands between the engine and the hosts overrides what it has a say in. `inner`
-/// outlives it.
+/// Hands everything on but run(): what stands between the engine and the hosts overrides what it has a say
+/// in. `inner` outlives it.
 class Through : public Transport {
  public:
   explicit Through(Transport& inner) : inner_(inner) {}

@@ -12,6 +12,7 @@
 #include "model/fact.h"
 #include "model/lease.h"
 #include "model/spec.h"
+#include "transport/process.h"
 
 namespace kiln::transport {
 
@@ -74,6 +75,11 @@ class Transport {
   virtual Result<DatabaseCopy> copy_file(const HostName& /*host*/, Database /*database*/,
                                          const std::string& /*path*/, Duration /*timeout*/) {
     return fail(ErrorCode::failed, "its files cannot be copied");
+  }
+
+  /// Runs a script as root, outside of any plan and fence: what a person has typed, or what only reads.
+  virtual Result<Ended> run(const HostName& /*host*/, const std::string& /*script*/, Duration /*timeout*/) {
+    return fail(ErrorCode::denied, "no script is run there");
   }
 
   /// Looks, and transactions (which a database without a majority does not answer), end with timed_out soon

@@ -1,10 +1,11 @@
+#include "cli/version.h"
 #include "cli/commands/commands.h"
 
 namespace kiln::cli {
 namespace {
 
 ExitCode run_version(const Arguments& /*arguments*/, World& /*world*/, Screen& screen) {
-  screen.result("kiln " KILN_VERSION "\n");
+  screen.result("kiln " + std::string(kiln_version()) + '\n');
   return ExitCode::done;
 }
 

@@ -1,0 +1,43 @@
+#include "cli/commands/commands.h"
+#include "cli/option_values.h"
+#include "cli/screen.h"
+#include "cli/session.h"
+#include "transport/run_script.h"
+
+namespace kiln::cli {
+namespace {
+
+ExitCode run_exec(const Arguments& arguments, World& world, Screen& screen) {
+  Arguments of_node = arguments;
+  of_node.nodes = {arguments.word};
+  const std::optional<Wanted> wanted = load_wanted(of_node, world, screen);
+  if (!wanted) return ExitCode::invalid;
+  Session session(wanted->desired, world, arguments, screen);
+  const auto ended = session.seams().transport.run(arguments.word, transport::tool_script(arguments.remote),
+                                                   std::chrono::minutes(10));
+  if (!ended) {
+    screen.error(arguments.word + ": " + ended.error().text(), "");
+    return static_cast<ExitCode>(255);  // as ssh(1)
+  }
+  screen.result(ended->output);
+  if (!ended->errors.empty()) screen.talk(ended->errors);
+  return static_cast<ExitCode>(ended->exit_code);
+}
+
+}  // namespace
+
+CommandSpec exec_command() {
+  return {.name = "exec",
+          .group = "Other",
+          .summary = "run one of OVN's tools, or any command, on a node",
+          .detail =
+              "As root, with the endpoints and certificates that the tools need; `ovn-appctl -t nb` and\n"
+              "`-t sb` are the databases' servers. It gets no input and ten minutes; what it says is shown\n"
+              "when it has ended. The exit code is its own; 255: the node did not answer.",
+          .example = "kiln exec n1 -- ovn-nbctl show",
+          .takes_file = true,
+          .takes_command = true,
+          .run = run_exec};
+}
+
+}  // namespace kiln::cli

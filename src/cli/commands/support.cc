@@ -1,0 +1,79 @@
+
+#include "survey/support.h"
+#include "cli/commands/commands.h"
+#include "cli/option_values.h"
+#include "cli/screen.h"
+#include "cli/session.h"
+#include "cli/version.h"
+#include "engine/tools.h"
+#include "render/doctor_text.h"
+#include "render/status_text.h"
+
+namespace kiln::cli {
+namespace {
+
+TextMap support_texts(const Wanted& wanted, Session& session, const World& world) {
+  const Desired& desired = wanted.desired;
+  const render::Style wide{.width = 200};
+  TextMap texts = survey::collect_from_nodes(desired, session.seams(), session.limits());
+  texts["status.txt"] =
+      render::status_text(survey::read_status(desired, session.seams(), session.limits()), wide, true);
+  texts["doctor.txt"] =
+      render::doctor_text(survey::examine(desired, session.seams(), session.limits()), wide);
+  texts["version.txt"] = "kiln " + std::string(kiln_version()) + '\n';
+  for (const auto& [path, text] : wanted.sources)
+    texts["file.txt"] += "# " + path + ' ' + desired.revision + '\n' + text + '\n';
+  const Result<std::string> path = journal_of(desired, world);
+  const Result<std::string> journal = path ? world.files.read(*path) : path;
+  texts["journal.txt"] = journal ? *journal : journal.error().text() + '\n';
+  return texts;
+}
+
+Result<> pack_support(const TextMap& texts, const std::string& to, const Desired& desired, FileIo& files) {
+  const survey::Scrubber scrubber(desired, files);
+  const engine::Tools tools(desired);
+  for (const auto& [name, text] : texts) KILN_TRY(tools.put("kiln-support/" + name, scrubber.scrubbed(text)));
+  KILN_TRY_ASSIGN(const std::string folder, tools.path("."));
+  KILN_TRY(tools.run({"tar", "-czf", folder + "/all", "-C", folder, "kiln-support"}));
+  KILN_TRY_ASSIGN(const std::string archive, files.read(folder + "/all"));
+  return files.write(to, archive, 0600);
+}
+
+ExitCode run_support(const Arguments& arguments, World& world, Screen& screen) {
+  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  if (!wanted) return ExitCode::invalid;
+  std::string time = format_utc(world.clock.now());
+  std::erase(time, ':');  // tar(1) would take what is before it for a host
+  const std::string to = arguments.out.empty()
+                             ? "kiln-support-" + wanted->desired.cluster.name + '-' + time + ".tar.gz"
+                             : arguments.out;
+  Session session(wanted->desired, world, arguments, screen);
+  Result<> done = world.may_write(to);
+  if (done) done = pack_support(support_texts(*wanted, session, world), to, wanted->desired, world.files);
+  if (!done) {
+    screen.error(done.error().text(), "there is no archive");
+    return ExitCode::failed;
+  }
+  screen.result("wrote " + to + "\nIt has names, addresses and logs: look into it before you send it.\n");
+  return ExitCode::done;
+}
+
+}  // namespace
+
+CommandSpec support_command() {
+  return {.name = "support",
+          .group = "Look",
+          .summary = "collect what somebody who helps will ask for",
+          .detail =
+              "One archive with status, doctor, the file and the journal, and of each node versions, state,\n"
+              "configuration and logs. Keys, passwords and the file's secrets are left out.",
+          .example = "kiln support -o edge.tar.gz",
+          .takes_file = true,
+          .options = {{"-o,--out", "FILE", "the archive (kiln-support-CLUSTER-TIME.tar.gz)", nullptr,
+                       take_new_file<&Arguments::out>},
+                      {"--node", "NODE", "logs and state of these only; repeatable", nullptr,
+                       take_nodes<&Arguments::nodes>, true}},
+          .run = run_support};
+}
+
+}  // namespace kiln::cli

@@ -1,0 +1,18 @@
+# run_tool COMMAND…   kiln's wrappers come first. A node without them reads the southbound as its chassis does.
+run_tool() {
+  PATH=/usr/local/bin:$PATH
+  own=/etc/kiln/pki/ovn-controller
+  [ -e /etc/kiln/ovn.env ] || case $1 in
+    ovn-sbctl | ovn-trace)
+      tool=$1
+      shift
+      set -- "$tool" "--db=$(ovs-vsctl --timeout=10 get Open_vSwitch . external_ids:ovn-remote | tr -d '"')" \
+        "--private-key=$own/key.pem" "--certificate=$own/cert.pem" --ca-cert=/etc/kiln/pki/ca.pem "$@"
+      ;;
+    ovn-nbctl)
+      echo "this node may not use the northbound: name a central, or give the node a client" >&2
+      return 1
+      ;;
+  esac
+  "$@"
+}
