@@ -47,6 +47,9 @@ struct Arguments {
   std::vector<std::string> remote;     ///< of exec: the command
   std::size_t lines = 0;               ///< of logs; 0: not said
   std::size_t newest = 20;
+  std::size_t keep = 0;  ///< of backup; 0: all
+  std::string age_file;  ///< of backup its recipients, of restore an identity; or ""
+  bool drill = false;
   std::size_t allow_delete = 0;  ///< so many deletions are meant
   std::string reason;            ///< why a lease is broken
   int lock_timeout_s = 0;        ///< how long another run is waited for

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <functional>
@@ -13,6 +14,7 @@
 #include <utility>
 
 #include "base/folder_claim.h"
+#include "base/text.h"
 #include "engine/cluster.h"
 #include "pki/digest.h"
 
@@ -22,6 +24,7 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* kManifest = "backup.json";
+constexpr const char* kEncrypted = ".age";
 constexpr int kFormat = 1;
 constexpr std::string_view kPart = ".part";  ///< the end of a name that is not the last one
 /// For one database, which may have hundreds of MB and a slow way here.
@@ -39,13 +42,13 @@ std::unexpected<Error> refused(const std::string& what, const std::string& path,
               "cannot " + what + " `" + path + "`: " + std::generic_category().message(number));
 }
 
-/// What is in a folder is on the disk.
-Result<> sync_folder(const std::string& path) {
-  const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder < 0) return refused("open", path, errno);
-  const bool done = ::fsync(folder) == 0;
+/// What is in a folder, or a file, is on the disk.
+Result<> sync_path(const std::string& path) {
+  const int opened = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (opened < 0) return refused("open", path, errno);
+  const bool done = ::fsync(opened) == 0;
   const int number = errno;
-  ::close(folder);
+  ::close(opened);
   return done ? Result<>() : refused("write", path, number);
 }
 
@@ -92,12 +95,12 @@ class PartFolder {
   const std::string& path() const { return path_; }
   /// The name that it has from now on.
   Result<std::string> finish() {
-    KILN_TRY(sync_folder(path_));
+    KILN_TRY(sync_path(path_));
     std::error_code error;
     std::filesystem::rename(path_, final_, error);
     if (error) return refused("make", final_, error.value());
     path_.clear();
-    KILN_TRY(sync_folder(under_));
+    KILN_TRY(sync_path(under_));
     return final_;
   }
 
@@ -266,10 +269,18 @@ Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& l
   backup.time = format_utc(seams.clock.now());
   KILN_TRY_ASSIGN(PartFolder folder, PartFolder::make(under, backup.cluster, for_a_name(backup.time)));
   Cluster cluster(desired, seams.transport, limits.look_timeout, of.holders);
+  const Tools tools(desired);
+  // What is to be encrypted never lies there as it is.
+  KILN_TRY_ASSIGN(const std::string plain, of.recipients.empty() ? folder.path() : tools.path("."));
   for (const Database database : of.databases) {
     KILN_TRY_ASSIGN(BackedUp copy, of.survivor.empty()
-                                       ? copy_of(database, cluster, folder.path(), seams, limits)
-                                       : copy_from_file(of.survivor, database, folder.path(), seams, limits));
+                                       ? copy_of(database, cluster, plain, seams, limits)
+                                       : copy_from_file(of.survivor, database, plain, seams, limits));
+    if (!of.recipients.empty()) {
+      const std::string to = folder.path() + '/' + copy.file + kEncrypted;
+      KILN_TRY(tools.run({"age", "-R", of.recipients, "-o", to, plain + '/' + copy.file}));
+      KILN_TRY(sync_path(to));
+    }
     backup.databases.push_back(std::move(copy));
   }
   KILN_TRY(files.write(folder.path() + '/' + kManifest, manifest(backup).dump(2) + '\n', 0600));
@@ -284,12 +295,55 @@ Result<Backup> read_backup(const std::string& folder, const FileIo& files) {
   if (!backup) return fail(std::move(backup).error(), '`' + path + "` is no manifest of a backup");
   backup->folder = folder;
   for (const BackedUp& copy : backup->databases) {
+    if (!files.is_there(backup->path_of(copy)) && files.is_there(backup->path_of(copy) + kEncrypted))
+      return fail(ErrorCode::denied, '`' + folder + "` is encrypted: --identity names the file with the key");
     KILN_TRY_ASSIGN(const std::string digest, pki::sha256_of_file(backup->path_of(copy)));
     if (digest != copy.sha256)
       return fail(ErrorCode::malformed, '`' + backup->path_of(copy) +
                                             "` has changed since it was made: its checksum is another one");
   }
   return backup;
+}
+
+Result<Backup> decrypt_backup(const std::string& folder, const std::string& identity, const Tools& tools,
+                              const FileIo& files) {
+  KILN_TRY_ASSIGN(const std::string text, files.read(folder + '/' + kManifest));
+  KILN_TRY_ASSIGN(const Backup backup, read_manifest(text));
+  KILN_TRY_ASSIGN(const std::string plain, tools.path("."));
+  KILN_TRY(tools.put(kManifest, text));
+  for (const BackedUp& copy : backup.databases)
+    KILN_TRY(tools.run({"age", "-d", "-i", identity, "-o", plain + '/' + copy.file, "--",
+                        folder + '/' + copy.file + kEncrypted}));
+  return read_backup(plain, files);
+}
+
+Result<std::vector<std::string>> prune_backups(const Backup& newest, std::size_t keep, const FileIo& files) {
+  namespace fs = std::filesystem;
+  const fs::path under = fs::path(newest.folder).parent_path();
+  std::error_code error;
+  std::vector<std::string> earlier;
+  for (fs::directory_iterator at(under, error); !error && at != fs::directory_iterator();
+       at.increment(error)) {
+    const std::string name = at->path().filename();
+    const Result<Backup> other = read_manifest(files.read(at->path() / kManifest).value_or(""));
+    if (!other || other->cluster != newest.cluster || other->time > newest.time ||
+        at->path() == newest.folder)
+      continue;
+    // One that somebody has renamed is theirs.
+    const std::string start = other->cluster + '-' + for_a_name(other->time);
+    if (name.starts_with(start) && name.find_first_not_of("-0123456789", start.size()) == std::string::npos)
+      earlier.push_back(at->path());
+  }
+  if (error) return refused("read", under, error.value());
+  std::ranges::sort(earlier, natural_less);
+  earlier.resize(earlier.size() - std::min(earlier.size(), keep - 1));
+  for (const std::string& folder : earlier) {
+    const fs::path part = under / ('.' + fs::path(folder).filename().string() + std::string(kPart));
+    fs::rename(folder, part, error);  // half of one is no backup
+    if (!error) fs::remove_all(part, error);
+    if (error) return refused("remove", folder, error.value());
+  }
+  return earlier;
 }
 
 }  // namespace kiln::engine

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/engine.h"
+#include "engine/tools.h"
 #include "model/database.h"
 
 /// Copies of a deployment's databases in a folder of this machine: a file for each, as `ovsdb-client backup`
@@ -47,6 +48,7 @@ struct BackupOf {
   HostName survivor =
       {};  ///< its files are copied, whether or not a majority is there; "": who serves is asked
   std::vector<HostName> holders;  ///< nodes that hold members although the file makes them no centrals
+  std::string recipients = {};    ///< a file of age(1) with those who alone can read the copies, or ""
 };
 
 /// Those of its databases that a member serves who is connected to its cluster; only they can be copied.
@@ -61,5 +63,13 @@ Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& l
 
 /// From its folder; every file is there and has the checksum that backup.json says.
 Result<Backup> read_backup(const std::string& folder, const FileIo& files);
+
+/// The same of one that is encrypted: its folder is that of `tools` then. `identity`: a file of age(1).
+Result<Backup> decrypt_backup(const std::string& folder, const std::string& identity, const Tools& tools,
+                              const FileIo& files);
+
+/// Removes backups of the same cluster beside `newest` and before it, until there are `keep`; returns their
+/// folders.
+Result<std::vector<std::string>> prune_backups(const Backup& newest, std::size_t keep, const FileIo& files);
 
 }  // namespace kiln::engine

@@ -1,6 +1,7 @@
 #include <nlohmann/json.hpp>
 
 #include "render/backup_text.h"
+#include "render/json_text.h"
 
 namespace kiln::render {
 
@@ -12,6 +13,11 @@ nlohmann::json backup_json(const engine::Backup& backup) {
           {"cluster", backup.cluster},
           {"time", backup.time},
           {"databases", std::move(databases)}};
+}
+
+std::string drill_json(const engine::Backup& backup, const std::map<std::string, std::size_t>& served) {
+  return json_text(
+      {{"format_version", "1.0"}, {"cluster", backup.cluster}, {"time", backup.time}, {"rows", served}});
 }
 
 }  // namespace kiln::render

@@ -42,4 +42,14 @@ std::string restore_text(const engine::Backup& backup, const engine::RestorePlan
   return text;
 }
 
+std::string drill_text(const engine::Backup& backup, const std::map<std::string, std::size_t>& served) {
+  std::string text;
+  for (const auto& [database, rows] : served)
+    text += fmt::format("{} came up with all its {} rows\n", database, rows);
+  return text +
+         one_line(
+             fmt::format("the backup of {} of {} is good; no host was asked", backup.cluster, backup.time)) +
+         '\n';
+}
+
 }  // namespace kiln::render

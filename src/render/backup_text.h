@@ -19,4 +19,8 @@ std::string restore_text(const engine::Backup& backup, const engine::RestorePlan
 /// "19.1 kB", "340.2 MB": powers of 1000.
 std::string bytes_text(std::int64_t bytes);
 
+/// `served`: rows, by database.
+std::string drill_text(const engine::Backup& backup, const std::map<std::string, std::size_t>& served);
+std::string drill_json(const engine::Backup& backup, const std::map<std::string, std::size_t>& served);
+
 }  // namespace kiln::render

@@ -6,6 +6,6 @@ kiln_layer(transport RANK 4 COLD
   TESTS action_script_test.cc greeting_test.cc guard_test.cc host_link_test.cc lease_rows_test.cc lease_script_test.cc look_script_test.cc parse_card_test.cc parse_log_test.cc parse_raft_test.cc parse_test.cc private_directory_test.cc process_test.cc quote_test.cc refusal_test.cc
     ssh_options_test.cc ssh_transport_test.cc unreached_test.cc)
 kiln_shell(transport
-  certificates convert_database copy_database copy_folder database_files environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
+  certificates convert_database copy_database copy_folder database_files drill environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
   look_database_check look_databases look_files look_firewall look_flows look_host look_listeners look_log look_modes look_network look_packages look_release look_units members os_release relay
   remove_address remove_file sections server_runs support swap_claim tools transact units write_file)

@@ -21,6 +21,7 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   }
   engine::BackupOf of;
   of.survivor = arguments.survivor;
+  of.recipients = arguments.age_file;
   const Result<engine::Backup> backup = engine::take_backup(
       wanted->desired, session.seams(), session.limits(), world.files, arguments.folder, of);
   if (!backup) {
@@ -29,7 +30,18 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   }
   screen.result([&] { return render::backup_text(*backup, screen.out_style()); },
                 [&] { return render::json_text(render::backup_json(*backup)); });
+  if (arguments.keep == 0) return ExitCode::done;
+  const auto removed = engine::prune_backups(*backup, arguments.keep, world.files);
+  if (!removed) {
+    screen.error(removed.error().text(), "the new backup is there");
+    return ExitCode::failed;
+  }
+  for (const std::string& folder : *removed) screen.talk("removed " + folder + '\n');
   return ExitCode::done;
+}
+
+std::string take_keep(Arguments& arguments, const std::string& value) {
+  return take_number(arguments.keep, value, 1'000'000);
 }
 
 }  // namespace
@@ -48,7 +60,12 @@ CommandSpec backup_command() {
           .takes_file = true,
           .options = {{"--survivor", "NODE", "from the files of this node, without a majority", nullptr,
                        take_text<&Arguments::survivor>},
+                      {"--to", "DIR", "the same as --out", nullptr, take_text<&Arguments::folder>},
                       kFolder,
+                      {"--keep", "N", "then remove all but the newest N of this cluster there", nullptr,
+                       take_keep},
+                      {"--encrypt-to", "FILE", "public keys of age(1) or SSH, one a line", nullptr,
+                       take_text<&Arguments::age_file>},
                       kDiagnostics,
                       kJson,
                       kJsonInto},

@@ -8,6 +8,7 @@
 #include "cli/option_values.h"
 #include "cli/terminal.h"
 #include "engine/carry_out.h"
+#include "engine/drill.h"
 #include "engine/turn.h"
 #include "render/backup_text.h"
 
@@ -97,11 +98,37 @@ ExitCode refuse(const Error& error, Screen& screen) {
   return ExitCode::failed;
 }
 
+Result<engine::Backup> open_backup(const Arguments& arguments, const engine::Tools& tools,
+                                   const FileIo& files) {
+  return arguments.age_file.empty()
+             ? engine::read_backup(arguments.backup, files)
+             : engine::decrypt_backup(arguments.backup, arguments.age_file, tools, files);
+}
+
+ExitCode run_drill(const Arguments& arguments, const World& world, Screen& screen) {
+  const engine::Tools tools{Desired{}};
+  const Result<engine::Backup> backup = open_backup(arguments, tools, world.files);
+  if (!backup) return refuse(backup.error(), screen);
+  std::map<std::string, std::size_t> served;
+  for (const Database database : databases_of(arguments)) {
+    const engine::BackedUp* copy = backup->find(database);
+    const auto rows = copy ? engine::drill(*backup, *copy, tools, world.files)
+                           : fail(ErrorCode::not_found, "it is not in the backup");
+    if (!rows) return refuse(Error(rows.error()).context(std::string(schema_name(database))), screen);
+    served.emplace(schema_name(database), *rows);
+  }
+  screen.result([&] { return render::drill_text(*backup, served); },
+                [&] { return render::drill_json(*backup, served); });
+  return ExitCode::done;
+}
+
 ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
+  if (arguments.drill) return run_drill(arguments, world, screen);
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   const Desired& desired = wanted->desired;
-  const Result<engine::Backup> backup = engine::read_backup(arguments.backup, world.files);
+  const engine::Tools tools(desired);
+  const Result<engine::Backup> backup = open_backup(arguments, tools, world.files);
   if (!backup) return refuse(backup.error(), screen);
   if (backup->cluster != desired.cluster.name)
     return refuse(
@@ -153,6 +180,10 @@ CommandSpec restore_command() {
       .takes_file = true,
       .options = {{"--db", "DB", "only this one: nb or sb", nullptr, take_database},
                   {"--name", "NAME", "of the cluster: do not ask", nullptr, take_text<&Arguments::cluster>},
+                  {"--drill", "", "only prove it, in an ovsdb-server of this machine; no FILE is read",
+                   &Arguments::drill},
+                  {"--identity", "FILE", "the key of age(1) or SSH for an encrypted one", nullptr,
+                   take_text<&Arguments::age_file>},
                   kFolder,
                   kLockTimeout,
                   kDiagnostics,
