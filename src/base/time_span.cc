@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <cstdint>
+#include <ctime>
 
 namespace kiln {
 namespace {
@@ -29,6 +30,14 @@ std::string time_span_text(Duration duration) {
   const Unit* unit = kUnits;
   while (unit->name != 's' && duration.count() < 2 * unit->ms) ++unit;
   return std::to_string((duration.count() + unit->ms - 1) / unit->ms) + unit->name;
+}
+
+std::optional<TimePoint> read_utc(const std::string& text) {
+  std::tm fields{};
+  if (!::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%SZ", &fields) || fields.tm_year < 70 || fields.tm_year > 300)
+    return std::nullopt;
+  const TimePoint time = std::chrono::system_clock::from_time_t(::timegm(&fields));
+  return format_utc(time) == text ? std::optional(time) : std::nullopt;
 }
 
 }  // namespace kiln

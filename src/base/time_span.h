@@ -16,4 +16,7 @@ std::optional<Duration> read_time_span(std::string_view text);
 /// Rounded up to the largest unit of which there are two: "7m" of six and a half minutes, "45s".
 std::string time_span_text(Duration duration);
 
+/// "2026-11-21T03:52:26Z", and nothing else.
+std::optional<TimePoint> read_utc(const std::string& text);
+
 }  // namespace kiln

@@ -121,6 +121,11 @@ bool stays_here(const std::string& command) {
   return command == "validate" || command == "history" || command == "sudoers";
 }
 
+/// All but those that are asked for by name, and are of no use by halves.
+bool heeds_pauses(const std::string& command) {
+  return !std::set<std::string>{"destroy", "recover", "support", "sudoers", "trust"}.contains(command);
+}
+
 /// Which commit the files are of, and whether that will do.
 bool note_revision(Desired& desired, const Arguments& arguments, const std::string& commit,
                    const World& world, Screen& screen) {
@@ -189,6 +194,10 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   }
   for (const auto& [path, text] : loaded.sources) loaded.desired->digests[path] = pki::sha256(text);
   loaded.desired->scope = {arguments.nodes, arguments.excluded, arguments.renewals};
+  if (heeds_pauses(arguments.command))
+    loaded.desired->heed_pauses(world.clock.now());
+  else
+    loaded.desired->pauses.clear();
   loaded.desired->purge = arguments.purge;
   loaded.desired->new_authority = arguments.new_authority;
   loaded.desired->new_database = arguments.new_database;

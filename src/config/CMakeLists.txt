@@ -1,5 +1,5 @@
 kiln_layer(config RANK 4
-  SOURCES anchors.cc check.cc check_bgp.cc check_routers.cc expand.cc expand_bgp.cc expand_uplink.cc check_central.cc check_filters.cc check_logging.cc check_maintenance.cc check_network.cc check_nodes.cc check_packages.cc check_references.cc check_trust.cc check_underlay.cc
+  SOURCES anchors.cc check.cc check_bgp.cc check_routers.cc expand.cc expand_bgp.cc expand_uplink.cc check_central.cc check_filters.cc check_logging.cc check_maintenance.cc check_network.cc check_nodes.cc check_packages.cc check_references.cc check_trust.cc check_unattended.cc check_underlay.cc
     check_workloads.cc decode.cc format.cc git_files.cc git_revision.cc identities.cc include.cc layout.cc leaving.cc load.cc meant.cc merge.cc
     other_words.cc other_words_list.cc package_files.cc paths.cc quotes.cc range.cc read.cc readable.cc reference.cc scan.cc schema.cc secret.cc statement.cc
     syntax_error.cc table_reader.cc value.cc written.cc

@@ -18,6 +18,7 @@ void check(const Decoded& decoded, Diags& diags) {
   check_network(decoded.desired, found);
   check_filters(decoded.desired, found);
   check_workloads(decoded.desired, found);
+  check_unattended(decoded.desired, found);
   check_bgp(decoded.desired, found);
   if (readable && !found.has_errors()) check_routers(decoded.desired, found);
 

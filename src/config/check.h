@@ -21,6 +21,7 @@ void check_network(const Desired& desired, Diags& diags);
 void check_filters(const Desired& desired, Diags& diags);
 void check_workloads(const Desired& desired, Diags& diags);
 
+void check_unattended(const Desired& desired, Diags& diags);
 void check_bgp(const Desired& desired, Diags& diags);
 /// These two of a file without other errors; the second once it is expanded.
 void check_routers(const Desired& desired, Diags& diags);

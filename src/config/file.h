@@ -90,6 +90,12 @@ void describe(Visitor& visit, Desired& desired) {
        .format = Format::workload_name,
        .example = "vm1"},
       desired.workloads, WorkloadSpec{});
+  visit.map({.name = "pause",
+             .doc = "What is left as it is for a while: a node, or a resource by its id in plans, such as "
+                    "`logical-switch/ls1`.",
+             .format = Format::northbound_name,
+             .example = "n1"},
+            desired.pauses, PauseSpec{});
   visit.array({.name = "checks", .doc = "What must hold after every apply; `kiln verify` proves it too."},
               desired.checks);
 }

@@ -23,4 +23,16 @@ void describe(Visitor& visit, GitSpec& git) {
         git.gpg_keyring);
 }
 
+template <typename Visitor>
+void describe(Visitor& visit, PauseSpec& pause) {
+  visit({.name = "who", .doc = "Whom to ask.", .example = "\"ann\"", .required = true}, pause.who);
+  visit({.name = "why", .doc = "What is going on.", .example = "\"a capture runs\"", .required = true},
+        pause.why);
+  visit({.name = "until",
+         .doc = "When it ends by itself: RFC 3339, in UTC.",
+         .example = "\"2026-11-21T18:00:00Z\"",
+         .required = true},
+        pause.until);
+}
+
 }  // namespace kiln

@@ -74,6 +74,12 @@ std::vector<SecretReference> Desired::secrets() const {
   return all;
 }
 
+void Desired::heed_pauses(TimePoint now) {
+  std::erase_if(pauses, [&](const auto& pause) { return pause.second.until <= format_utc(now); });
+  for (const auto& [name, pause] : pauses)
+    if (!scope.excludes(name)) scope.but.push_back(name);
+}
+
 const Rows& Desired::rows_of(const RowKind& kind) const {
   static const Rows kNone;
   const auto found = rows.find(kind.name);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "base/seams.h"
 #include "model/database.h"
 #include "model/descent.h"
 #include "model/places.h"
@@ -294,10 +295,21 @@ struct GitSpec {
   bool wants_signature() const { return !allowed_signers.empty() || !gpg_keyring.empty(); }
 };
 
+/// A node or a resource that is left as it is for a while.
+struct PauseSpec {
+  std::string name;  ///< "n2", "logical-switch/ls1"
+  std::string who;
+  std::string why;
+  std::string until;  ///< RFC 3339, UTC
+  Places places;
+
+  std::string text() const { return name + " is paused by " + who + " until " + until + ": " + why; }
+};
+
 /// What a run is about; the file does not say that, whoever starts the run does.
 struct Scope {
   std::vector<std::string> only;  ///< these nodes, and what their changes need; empty: all
-  std::vector<std::string> but;   ///< all but these
+  std::vector<std::string> but;   ///< all but these, which may be ids of resources too
   bool renewals = false;          ///< of their changes nothing but certificates that are renewed
 
   bool whole() const { return only.empty() && but.empty() && !renewals; }
@@ -315,6 +327,7 @@ struct Desired {
   FirewallSpec firewall;
   AuditSpec audit;
   GitSpec git;
+  std::map<std::string, PauseSpec> pauses;
   LoggingSpec logging;
   CaSpec ca;
   BgpSpec bgp;  ///< what a node's own comes over
@@ -369,6 +382,8 @@ struct Desired {
   bool allow_older = false;  ///< that newer commits have been applied is known; whoever starts the run says
 
   std::vector<const NodeSpec*> nodes_in_file_order() const;
+  /// Forgets the pauses that have ended, and takes the others out of the scope.
+  void heed_pauses(TimePoint now);
   /// All that the file refers to, each once.
   std::vector<SecretReference> secrets() const;
   const Rows& rows_of(const RowKind& kind) const;

@@ -155,6 +155,13 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
   // Changes are sorted by id, steps are in an order that respects their needs.
   plan.cluster = desired.cluster.name;
   add_warnings(plan, context, std::move(problems));
+  for (const auto& [name, pause] : desired.pauses) {
+    const auto id = read_resource_id(name);
+    const bool is_there =
+        !id || std::ranges::any_of(resources, [&](const auto& one) { return one->id() == *id; });
+    plan.warnings.push_back(is_there ? pause.text()
+                                     : "there is no resource " + name + ": its pause keeps nothing");
+  }
   if (desired.purge) add_purge(plan, desired, facts);
   plan.id = fingerprint(plan);
   // The id is that of the content: the same plan has it again.
@@ -169,7 +176,8 @@ void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
   for (Trouble& trouble : resources::troubles(context))
-    if (!desired.scope.excludes(trouble.host)) plan.troubles.push_back(std::move(trouble));
+    if (!desired.scope.excludes(trouble.host) && !desired.scope.excludes(trouble.resource.text()))
+      plan.troubles.push_back(std::move(trouble));
 }
 
 }  // namespace kiln::planner

@@ -37,6 +37,7 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
   std::vector<std::size_t> open;
   const auto take = [&](std::size_t at) {
     if (stays[at] || changes[at].verb == Verb::none || scope.excludes(changes[at].node())) return;
+    if (scope.excludes(changes[at].id.text())) return;
     stays[at] = true;
     if (changes[at].id.kind != kSchemaKind) open.push_back(at);  // it needs nothing to be put off
   };

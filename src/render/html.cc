@@ -189,6 +189,7 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
 
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at) {
   std::vector<std::string> warnings = status.pending.errors;
+  warnings.insert(warnings.end(), status.pauses.begin(), status.pauses.end());
   for (const std::string& more : {status.older_commit, engine::changes_in_short(status.pending),
                                   engine::unknown_in_short(status.pending)})
     if (!more.empty()) warnings.push_back(more);

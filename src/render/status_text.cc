@@ -167,6 +167,8 @@ std::string commit_text(const survey::Status& status, const Style& style) {
     if (!run.commit.empty())
       changed["last changed " + run.at + " by " + run.by + ", commit " + run.commit].push_back(node);
   for (const auto& [run, nodes] : changed) text += hanging("  ", hosts_in_short(nodes) + ": " + run, style);
+  for (const std::string& pause : status.pauses)
+    text += hanging("warning: ", one_line(pause), style, Tone::warn);
   return text.empty() ? text : text + '\n';
 }
 

@@ -104,6 +104,7 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
     if (const auto* file = facts.seen<FileSeen>(name, FileLook{kAppliedPath}))
       for (RunRecord& record : read_run_records(file->content))
         status.applied.emplace(name, std::move(record));
+  for (const auto& [name, pause] : desired.pauses) status.pauses.push_back(pause.text());
   status.nodes = nodes_of(desired, placement, facts);
   status.databases = databases_of(desired, placement, facts);
   status.chassis = chassis_of(desired, facts, status.nodes);
