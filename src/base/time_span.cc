@@ -40,4 +40,14 @@ std::optional<TimePoint> read_utc(const std::string& text) {
   return format_utc(time) == text ? std::optional(time) : std::nullopt;
 }
 
+std::optional<bool> is_within_hours(const std::string& hours, TimePoint time) {
+  if (hours.size() != 11 || hours[5] != '-') return std::nullopt;
+  const std::string from = hours.substr(0, 5);
+  const std::string to = hours.substr(6);
+  for (const std::string& end : {from, to})
+    if (!read_utc("2000-01-01T" + end + ":00Z")) return std::nullopt;
+  const std::string now = format_utc(time).substr(11, 5);
+  return from < to ? from <= now && now < to : from <= now || now < to;
+}
+
 }  // namespace kiln

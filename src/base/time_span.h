@@ -19,4 +19,7 @@ std::string time_span_text(Duration duration);
 /// "2026-11-21T03:52:26Z", and nothing else.
 std::optional<TimePoint> read_utc(const std::string& text);
 
+/// Whether the time of day, in UTC, is within "22:00-04:30"; nothing if that is no such text.
+std::optional<bool> is_within_hours(const std::string& hours, TimePoint time);
+
 }  // namespace kiln

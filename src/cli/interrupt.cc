@@ -58,6 +58,10 @@ bool wait_for_input() {
   return depth == 0;
 }
 
+void ask_to_stop() {
+  stop_asked = true;
+}
+
 std::string_view stop_notice() {
   return stop_asked ? kStopping : std::string_view();
 }

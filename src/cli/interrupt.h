@@ -23,6 +23,9 @@ class Interrupts : public engine::Stop {
   const std::atomic<bool>& asked() const override;
 };
 
+/// As the first signal does, without its notice. Any thread.
+void ask_to_stop();
+
 /// The notice, for lines that are drawn again and again; "" if nobody has asked to stop.
 std::string_view stop_notice();
 

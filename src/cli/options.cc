@@ -49,13 +49,13 @@ const std::vector<OptionSpec>& common_options() {
 
 const std::vector<CommandSpec>& command_table() {
   static const std::vector<CommandSpec> commands{
-      validate_command(), plan_command(),    show_command(),    explain_command(),    status_command(),
-      report_command(),   graph_command(),   doctor_command(),  verify_command(),     history_command(),
-      backup_command(),   logs_command(),    support_command(), certs_command(),      apply_command(),
-      destroy_command(),  restore_command(), recover_command(), reboot_command(),     lock_command(),
-      ca_command(),       init_command(),    import_command(),  fmt_command(),        trust_command(),
-      sudoers_command(),  schema_command(),  exec_command(),    completion_command(), man_command(),
-      version_command(),
+      validate_command(), plan_command(),    show_command(),    explain_command(), status_command(),
+      report_command(),   graph_command(),   doctor_command(),  verify_command(),  history_command(),
+      backup_command(),   logs_command(),    support_command(), certs_command(),   apply_command(),
+      watch_command(),    destroy_command(), restore_command(), recover_command(), reboot_command(),
+      lock_command(),     ca_command(),      init_command(),    import_command(),  fmt_command(),
+      trust_command(),    sudoers_command(), schema_command(),  exec_command(),    completion_command(),
+      man_command(),      version_command(),
   };
   return commands;
 }
@@ -65,7 +65,7 @@ const std::vector<ExitMeaning>& exit_meanings() {
       {0, "done: nothing to do, or all applied and verified"},
       {1, "an error not listed below; doctor: a WARN or UNKNOWN, and no FAIL"},
       {2,
-       "changes pending, or something does not work (only with --detailed-exitcode or --exit-code); doctor: "
+       "changes pending, or something does not work (watch, --detailed-exitcode, --exit-code); doctor: "
        "a FAIL"},
       {3, "the file is not valid (or fmt --check would change it)"},
       {4,

@@ -82,6 +82,13 @@ void Screen::error(const std::string& text, const std::string& state) {
   failure_.state = state;
 }
 
+std::string Screen::take_error() {
+  const render::Failure told = std::exchange(failure_, {});
+  for (const Diag& diag : told.findings.all())
+    if (diag.severity == Severity::error) return diag.message;
+  return told.error;
+}
+
 void Screen::stopped(const std::string& text, const std::string& state) {
   talk(text + "; " + state + '\n');
   failure_.error = text;

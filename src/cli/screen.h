@@ -34,6 +34,8 @@ class Screen {
   void talk(const std::string& text);
   /// "kiln: error: …", then the state that things are in now.
   void error(const std::string& text, const std::string& state);
+  /// What error() and findings() have told since the last call, in short.
+  std::string take_error();
   /// Why it ends here, where that is no error: "not approved", and the state.
   void stopped(const std::string& text, const std::string& state);
   /// What is wrong with the file, in the form of --diagnostics: validate's forms for programs are its result,

@@ -147,6 +147,7 @@ bool needs_signature(const Desired& desired, const Arguments& arguments) {
   if (arguments.command == "plan" || arguments.command == "validate")
     return !arguments.out.empty() || !arguments.allowed_signers.empty() ||
            !(desired.revision.empty() || desired.revision.ends_with("-dirty"));
+  if (arguments.command == kWatchCommand) return !arguments.revision.empty();  // its checkout is trusted
   if (arguments.command == "certs") return !arguments.words.empty() && arguments.words.front() == "reissue";
   return find_command(arguments.command)->group == std::string_view("Change") &&
          arguments.command != "lock" && arguments.word != "show";

@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "base/time_span.h"
 #include "config/check.h"
 
@@ -6,6 +8,23 @@
 namespace kiln::config {
 
 void check_unattended(const Desired& desired, Diags& diags) {
+  const WatchSpec& watch = desired.watch;
+  if (!watch.hours.empty() && !is_within_hours(watch.hours, {}))
+    diags
+        .error("bad-value", watch.places.at("hours"),
+               "`hours` is `" + watch.hours + "`; two times of day are expected")
+        .help = "hours = \"22:00-04:00\"";
+  if (std::ranges::count(watch.apply, "updates") > 0 && !watch.places.has("hours"))
+    diags
+        .error("missing-key", watch.places.at("apply"),
+               "`updates` come in hours that [watch] names, and it names none")
+        .help = "add hours = \"22:00-04:00\"";
+  if (const std::string& url = desired.notify.url;
+      !url.empty() && !url.starts_with("http://") && !url.starts_with("https://"))
+    diags
+        .error("bad-value", desired.notify.places.at("url"),
+               "`url` begins with neither `https://` nor `http://`")
+        .help = "url = \"https://alerts.example.net/kiln\"";
   for (const auto& [name, pause] : desired.pauses) {
     if (!name.contains('/') && !desired.nodes.contains(name))
       diags.error("unknown-reference", pause.places.self, "there is no node `" + name + "` to pause").help =

@@ -56,6 +56,8 @@ void describe(Visitor& visit, Desired& desired) {
   visit.table({.name = "firewall", .doc = "Who reaches the databases."}, desired.firewall);
   visit.table({.name = "audit", .doc = "What is told to whoever watches over security."}, desired.audit);
   visit.table({.name = "git", .doc = "Whose commits are applied."}, desired.git);
+  visit.table({.name = "watch", .doc = "What `kiln watch` does by itself."}, desired.watch);
+  visit.table({.name = "notify", .doc = "Whom `kiln watch` tells."}, desired.notify);
   visit.table({.name = "logging", .doc = "What the daemons log; `kiln logs` shows it."}, desired.logging);
   visit.table({.name = "ca", .doc = "The certificate authority of the deployment."}, desired.ca);
   visit.table(

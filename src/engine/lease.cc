@@ -269,7 +269,7 @@ std::optional<LeaseRefusal> HeldLease::take(Duration patience, const std::atomic
                                             const std::function<void(const Lease&)>& waiting, bool force) {
   const std::lock_guard renewing(renewing_);
   const Duration start = means_.clock.since_boot();
-  bool told = false;
+  std::string told;  // of which run
   for (int tries = 0;;) {
     look();
     if (auto refusal = unreadable(force)) return refusal;
@@ -295,8 +295,7 @@ std::optional<LeaseRefusal> HeldLease::take(Duration patience, const std::atomic
     if (interrupted.load() || means_.clock.since_boot() - start >= patience)
       return LeaseRefusal{interrupted.load() ? LeaseRefusal::Why::stopped : LeaseRefusal::Why::held,
                           lease->holder(), *lease, where(*blocking.front())};
-    if (!told && waiting) waiting(*lease);
-    told = true;
+    if (std::exchange(told, lease->fence.run) != lease->fence.run && waiting) waiting(*lease);
     means_.waiter.sleep(kLookAgain);
   }
 }

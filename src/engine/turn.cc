@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/global_keys.h"
+
 namespace kiln::engine {
 
 Refusal refusal_of(const LeaseRefusal& refusal) {
@@ -30,7 +32,14 @@ std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const
   LeaseSelf self = session.self(policy.command);
   self.lease.plan = plan.id;
   self.lease.commit = plan.revision;
-  const auto waiting = [&](const Lease& holder) { observer.tell("waiting for " + holder.holder()); };
+  const auto waiting = [&](const Lease& holder) {
+    observer.tell("waiting for " + holder.holder());
+    if (holder.command != kWatchCommand || policy.command == kWatchCommand) return;
+    GlobalKeys keys(desired, session.seams().transport, session.limits().look_timeout);
+    if (Result<TextMap> now = keys.read();
+        now && keys.swap(kAwaitedKey, (*now)[kAwaitedKey], holder.fence.run))
+      observer.tell("it is asked to give way, after the steps that it has begun");
+  };
   const auto refusal = session.take_lease(std::move(self), desired, policy.patience, waiting);
   return refusal ? std::optional(refusal_of(*refusal)) : std::nullopt;
 }

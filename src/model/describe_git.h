@@ -35,4 +35,47 @@ void describe(Visitor& visit, PauseSpec& pause) {
         pause.until);
 }
 
+template <typename Visitor>
+void describe(Visitor& visit, WatchSpec& watch) {
+  visit({.name = "apply",
+         .doc = "What is done unattended: `drift` from the commit that was applied last, certificates to "
+                "`renew`, `updates` of packages within their release; or `everything` that is on `branch`. "
+                "The rest is reported.",
+         .choices = {"drift", "renew", "updates", "everything"},
+         .example = "[\"drift\", \"renew\"]"},
+        watch.apply);
+  visit({.name = "branch",
+         .doc = "No commit is used that is not on this one (gitrevisions(7)).",
+         .example = "\"origin/main\""},
+        watch.branch);
+  visit({.name = "hours",
+         .doc = "When updates may begin, in UTC; without it, never.",
+         .example = "\"22:00-04:00\""},
+        watch.hours);
+  visit(
+      {.name = "take-over-after",
+       .doc =
+           "How long the watcher in charge may be silent before another one is: some periods of their timer.",
+       .format = Format::time_span,
+       .example = "\"15m\""},
+      watch.take_over_after);
+  visit({.name = "metrics-file",
+         .doc = "Written after each pass, for the textfile collector of Prometheus' node exporter.",
+         .format = Format::path,
+         .example = "\"/var/lib/prometheus/node-exporter/kiln.prom\""},
+        watch.metrics_file);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, NotifySpec& notify) {
+  visit({.name = "url",
+         .doc = "Gets what `kiln watch --json` prints by POST, when the state has changed.",
+         .example = "\"https://alerts.example.net/kiln\""},
+        notify.url);
+  visit({.name = "secret-url",
+         .doc = "Where to find another such, which is a secret.",
+         .example = "{ env = \"KILN_NOTIFY_URL\" }"},
+        notify.secret_url);
+}
+
 }  // namespace kiln

@@ -23,6 +23,14 @@ inline constexpr const char* kLeaseKey = "kiln-lease";
 /// external_ids of NB_Global and of SB_Global: the fence of whoever may write there (Fence::text()).
 inline constexpr const char* kFenceKey = "kiln-fence";
 
+/// external_ids of NB_Global: until when which watcher is in charge, "2026-11-21T18:00:00Z
+/// ann@laptop:/srv/ovn/kiln.toml".
+inline constexpr const char* kWatcherKey = "kiln-watch";
+/// Likewise: the run of a watcher that somebody waits for, which then gives way.
+inline constexpr const char* kAwaitedKey = "kiln-awaited";
+/// Lease::command of such a run.
+inline constexpr const char* kWatchCommand = "watch";
+
 /// By what everybody tells a run that may change things from one that no longer may: a number that only
 /// grows, and the run's own id, so that two runs with one number are never taken for each other.
 struct Fence {

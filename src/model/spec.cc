@@ -70,8 +70,13 @@ std::vector<SecretReference> Desired::secrets() const {
   for (const std::string& name : ca.sign.environment) add({SecretReference::Source::environment, name});
   add(ca.passphrase);
   add(bgp.password);
+  add(notify.secret_url);
   for (const auto& [name, node] : nodes) add(node.bgp.password);
   return all;
+}
+
+bool WatchSpec::applies(std::string_view what) const {
+  return std::ranges::count(apply, what) + std::ranges::count(apply, "everything") > 0;
 }
 
 void Desired::heed_pauses(TimePoint now) {

@@ -12,6 +12,7 @@
 #include "base/seams.h"
 #include "model/database.h"
 #include "model/descent.h"
+#include "model/id.h"
 #include "model/places.h"
 #include "model/row.h"
 
@@ -295,6 +296,24 @@ struct GitSpec {
   bool wants_signature() const { return !allowed_signers.empty() || !gpg_keyring.empty(); }
 };
 
+/// What `kiln watch` does by itself.
+struct WatchSpec {
+  std::vector<std::string> apply;  ///< "drift", "renew", "updates", "everything"
+  std::string branch = "@{upstream}";
+  std::string hours;  ///< of updates, "22:00-04:00"
+  std::string take_over_after = "15m";
+  std::string metrics_file;
+  Places places;
+
+  bool applies(std::string_view what) const;
+};
+
+struct NotifySpec {
+  std::string url;
+  SecretReference secret_url;
+  Places places;
+};
+
 /// A node or a resource that is left as it is for a while.
 struct PauseSpec {
   std::string name;  ///< "n2", "logical-switch/ls1"
@@ -312,7 +331,9 @@ struct Scope {
   std::vector<std::string> but;   ///< all but these, which may be ids of resources too
   bool renewals = false;          ///< of their changes nothing but certificates that are renewed
 
-  bool whole() const { return only.empty() && but.empty() && !renewals; }
+  std::set<ResourceId> unattended = {};  ///< nothing but these, whatever they need; empty: all
+
+  bool whole() const { return unattended.empty() && only.empty() && but.empty() && !renewals; }
   bool excludes(const std::string& node) const;
   bool has(const std::string& node) const;
   bool operator==(const Scope&) const = default;
@@ -327,6 +348,8 @@ struct Desired {
   FirewallSpec firewall;
   AuditSpec audit;
   GitSpec git;
+  WatchSpec watch;
+  NotifySpec notify;
   std::map<std::string, PauseSpec> pauses;
   LoggingSpec logging;
   CaSpec ca;

@@ -33,7 +33,8 @@ const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_
   static const std::map<std::string, std::map<std::string, std::set<std::string>>> kKeys = {
       {"NB_Global",
        {{"options", {"northd_internal_version"}},
-        {"external_ids", {kLeaseKey, kFenceKey, kRunsKey, resources::kDeploymentKey}}}},
+        {"external_ids",
+         {kLeaseKey, kFenceKey, kRunsKey, kWatcherKey, kAwaitedKey, resources::kDeploymentKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }

@@ -26,9 +26,10 @@ bool is_about(const Scope& scope, const Change& change) {
 }
 
 /// What this change needs counts for the scope.
-bool counts(const Scope& scope, const Edge& need, const Changes& changes) {
+bool counts(const Scope& scope, const Change& change, const Edge& need, const Changes& changes) {
+  const bool renews = scope.renewals || (!scope.unattended.empty() && is_renewal(change));
   const std::string& kind = changes[need.to].id.kind;
-  return !need.order_only && (!scope.renewals || kind == kAuthorityKind || kind == kTrustKind);
+  return !need.order_only && (!renews || kind == kAuthorityKind || kind == kTrustKind);
 }
 
 /// Which changes stay: positions in the graph's resources.
@@ -38,6 +39,7 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
   const auto take = [&](std::size_t at) {
     if (stays[at] || changes[at].verb == Verb::none || scope.excludes(changes[at].node())) return;
     if (scope.excludes(changes[at].id.text())) return;
+    if (!scope.unattended.empty() && !scope.unattended.contains(changes[at].id)) return;
     stays[at] = true;
     if (changes[at].id.kind != kSchemaKind) open.push_back(at);  // it needs nothing to be put off
   };
@@ -47,7 +49,7 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
     const std::size_t at = open.back();
     open.pop_back();
     for (const Edge& need : graph.needs[at])
-      if (counts(scope, need, changes)) take(need.to);
+      if (counts(scope, changes[at], need, changes)) take(need.to);
   }
   return stays;
 }
@@ -55,6 +57,7 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
 }  // namespace
 
 std::string to_text(const Scope& scope) {
+  if (!scope.unattended.empty()) return "what may be done unattended";
   std::string text(scope.renewals ? kRenewals : "");
   if (!scope.only.empty()) text = std::string(scope.renewals ? kRenewalsOf : kOnly) + join(scope.only, ", ");
   if (scope.but.empty()) return text;
@@ -83,7 +86,7 @@ std::size_t limit(const Scope& scope, const ResourceGraph& graph, Changes& chang
   for (std::size_t at = 0; at < changes.size(); ++at) {
     if (!stays[at] || changes[at].verb == Verb::defer) continue;
     for (const Edge& need : graph.needs[at])
-      if (counts(scope, need, changes) && !stays[need.to] && changes[need.to].verb != Verb::none)
+      if (counts(scope, changes[at], need, changes) && !stays[need.to] && changes[need.to].verb != Verb::none)
         defer(changes[at],
               {Reason::left_out, "needs " + changes[need.to].id.text() + ", which is left out of this run"});
   }

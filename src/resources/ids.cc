@@ -25,13 +25,13 @@ ResourceId guard_id(const std::string& node) {
   return {"guard", node};
 }
 ResourceId packages_id(const std::string& node) {
-  return {"packages", node};
+  return {kPackagesKind, node};
 }
 ResourceId package_files_id(const std::string& node) {
   return {"package-files", node};
 }
 ResourceId openvswitch_package_id(const std::string& node) {
-  return {"openvswitch-package", node};
+  return {kOpenVswitchPackageKind, node};
 }
 ResourceId authority_id(const std::string& cluster) {
   return {kAuthorityKind, cluster};

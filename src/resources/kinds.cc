@@ -55,7 +55,7 @@ std::vector<Kind> kinds_by_hand() {
        .make = make_package_files,
        .marks_on = marks_of_package_files,
        .no_loss = any},
-      {.name = "packages",
+      {.name = kPackagesKind,
        .ids = "packages/NODE",
        .what =
            "OVN's packages and the few tools that kiln needs on a host; upgraded one node after the other "
@@ -180,7 +180,7 @@ std::vector<Kind> kinds_by_hand() {
        .make = make_openvswitch,
        .marks_on = marks_of_openvswitch,
        .no_loss = any},
-      {.name = "openvswitch-package",
+      {.name = kOpenVswitchPackageKind,
        .ids = "openvswitch-package/NODE",
        .what =
            "The release of Open vSwitch on a node, and that its daemons run it: upgraded one node after the "

@@ -40,6 +40,7 @@ CertificateInUse in_use(CertificateStatus status, const Desired& desired, const 
     certificate.served = CertificateInUse::Served::file;
   else
     certificate.served = CertificateInUse::Served::other;
+  if (served) certificate.shown_until = served->not_after;
   if (certificate.served == CertificateInUse::Served::other) certificate.shown = served->serial;
   return certificate;
 }

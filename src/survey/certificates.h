@@ -20,7 +20,8 @@ struct CertificateInUse {
   };
   CertificateStatus status;
   Served served = Served::nowhere;
-  std::string shown = {};  ///< its serial number
+  std::string shown = {};                     ///< its serial number
+  std::optional<TimePoint> shown_until = {};  ///< the end of what is served
 
   bool well() const;
 };

@@ -17,4 +17,9 @@ std::string support_script(const std::string& part) {
   return std::string(shell::environment) + shell::support + quote(part) + '\n';
 }
 
+std::string last_writer_script(Database database, const std::string& word) {
+  return std::string(shell::environment) + shell::tools + "last_writer" +
+         quote_words({file_path(database), word}) + '\n';
+}
+
 }  // namespace kiln::transport

@@ -17,4 +17,7 @@ inline constexpr const char* kSupportParts[] = {"versions", "state", "configurat
 /// Prints one of these.
 std::string support_script(const std::string& part);
 
+/// Prints who has last written to the database with this word in its command, or nothing.
+std::string last_writer_script(Database database, const std::string& word);
+
 }  // namespace kiln::transport

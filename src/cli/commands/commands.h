@@ -24,6 +24,7 @@ CommandSpec logs_command();
 CommandSpec support_command();
 CommandSpec certs_command();
 CommandSpec apply_command();
+CommandSpec watch_command();
 CommandSpec destroy_command();
 CommandSpec restore_command();
 CommandSpec recover_command();

@@ -18,7 +18,6 @@ namespace kiln::resources {
 namespace {
 
 constexpr const char* kAuthorityKey = "kiln-authority";
-constexpr const char* kCommitKey = "kiln-commit";
 const std::string kIncludePrefix = "kiln-include-";
 /// Longer ones are not remembered.
 constexpr std::size_t kLongest = 512;

@@ -23,6 +23,7 @@ std::string authority_record(const Facts& facts);
 
 /// `kiln-commit`: that of the files which were applied last, or were being applied, as Desired::revision has
 /// it; "" where none is known.
+inline constexpr const char* kCommitKey = "kiln-commit";
 std::string commit_record(const Facts& facts);
 
 /// Why the files are not to be applied where newer ones have been: they would take away what those have made.

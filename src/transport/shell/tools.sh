@@ -16,3 +16,7 @@ run_tool() {
   esac
   "$@"
 }
+
+# last_writer DATABASE-FILE WORD   the comment of the last transaction in its log that has the word: the tools put their
+# command line there.
+last_writer() { tail -c 20000000 -- "$1" | grep -aoE '"_comment":"([^"\\]|\\.)*' | grep -wF -- "$2" | tail -n 1 | cut -c 13-300; }

@@ -1,0 +1,261 @@
+
+#include <algorithm>
+
+#include "base/time_span.h"
+#include "cli/commands/commands.h"
+#include "cli/interrupt.h"
+#include "cli/option_values.h"
+#include "cli/screen.h"
+#include "cli/session.h"
+#include "cli/terminal.h"
+#include "cli/watch_commit.h"
+#include "config/paths.h"
+#include "engine/lease_self.h"
+#include "model/run_record.h"
+#include "render/watch.h"
+#include "resources/nb/deployment.h"
+
+namespace kiln::cli {
+namespace {
+
+/// Nobody is asked. While steps run it stays in charge, and looks whether somebody waits.
+class Unwatched : public Terminal {
+ public:
+  Unwatched(const Wanted& wanted, const Arguments& arguments, const World& world, Screen& screen,
+            std::function<void()> meanwhile)
+      : Terminal(wanted, arguments, world, screen),
+        may_all_(wanted.desired.watch.applies("everything")),
+        meanwhile_(std::move(meanwhile)) {}
+
+  bool approves(const Plan& plan) override {
+    const auto loses = [](const Change& change) {
+      return change.verb == Verb::remove || change.verb == Verb::replace;
+    };
+    return may_all_ || (std::ranges::none_of(plan.steps, &Step::irreversible) &&
+                        std::ranges::none_of(plan.changes, loses));
+  }
+  bool may_contact(const NodeSpec& /*node*/) override { return false; }
+  void begins(const Plan& plan) override {
+    Terminal::begins(plan);
+    if (!polls_) polls_ = std::make_unique<engine::Repeated>(std::chrono::seconds(2), meanwhile_);
+  }
+
+ private:
+  bool may_all_;
+  std::function<void()> meanwhile_;
+  std::unique_ptr<engine::Repeated> polls_;
+};
+
+/// Fetch, plan, apply what may be, tell.
+class Pass {
+ public:
+  Pass(const Wanted& checkout, const Arguments& arguments, World& world, Screen& screen,
+       engine::WatchMemory& memory)
+      : checkout_(checkout.desired),
+        arguments_(arguments),
+        world_(world),
+        screen_(screen),
+        memory_(memory),
+        session_(checkout_, world, arguments, screen),
+        keys_(checkout_, session_.seams().transport, session_.limits().look_timeout),
+        self_(engine::user_at_host() + ':' + config::absolute_path(arguments.file, "")),
+        term_(read_time_span(checkout_.watch.take_over_after).value_or(Duration{})) {
+    watched_.cluster = checkout_.cluster.name;
+  }
+
+  engine::Watched run() && {
+    if (const Result<> done = converge(); !done) watched_.errors.push_back(done.error().text());
+    tell();
+    return std::move(watched_);
+  }
+
+ private:
+  Result<std::string> elect() {
+    elected_at_ = world_.clock.now();
+    return engine::elect_watcher(keys_, self_, term_, elected_at_);
+  }
+
+  Result<> converge() {
+    const Result<std::string> in_charge = elect();
+    if (!in_charge)
+      return fail(in_charge.error(), "the northbound does not say what was applied, so that nothing is done");
+    memory_.stands_by = *in_charge != self_;
+    if (memory_.stands_by) watched_.in_charge = *in_charge;
+    KILN_TRY_ASSIGN(TextMap keys, keys_.read());
+    wanted_ = load_watched(checkout_, keys[resources::kCommitKey], arguments_, world_, screen_, watched_);
+    if (!wanted_) return {};
+    // From here the files are of a commit that somebody has approved.
+    watched_.commit = wanted_->desired.revision;
+    for (const auto& [name, pause] : wanted_->desired.pauses) watched_.notes.push_back(pause.text());
+    memory_.turn_to(watched_.commit);
+    for (const RunRecord& record : read_run_records(keys[kRunsKey]))
+      memory_.settled = memory_.settled || (record.commit == watched_.commit && record.result == "complete");
+    KILN_TRY(plan());
+    const std::vector<engine::Judged> before = *watched_.left;
+    if (!memory_.stands_by && std::ranges::count(before, "", &engine::Judged::why_not) > 0)
+      KILN_TRY(apply(before));
+    explain_what_is_left();
+    return {};
+  }
+
+  Result<> plan() {
+    Session session(wanted_->desired, world_, arguments_, screen_);
+    Unwatched nobody(*wanted_, arguments_, world_, screen_, {});
+    watched_.left.reset();
+    const auto planned = engine::plan_for(wanted_->desired, session, nobody);
+    if (!planned) return fail(ErrorCode::failed, "no plan: " + planned.error().text + screen_.take_error());
+    memory_.planned_at = format_utc(world_.clock.now());
+    watched_.troubles = planned->plan.troubles;
+    watched_.left = engine::judge_unattended(planned->plan, wanted_->desired, memory_, world_.clock.now());
+    return {};
+  }
+
+  Result<> apply(const std::vector<engine::Judged>& judged) {
+    const engine::Converged run = carry_out(judged);
+    const bool gave_way = run.ending == engine::Ending::held || run.ending == engine::Ending::stale ||
+                          (run.refusal && run.refusal->stopped) || (run.report && run.report->interrupted);
+    if (gave_way)
+      watched_.notes.emplace_back("gave way to somebody else: the next pass goes on");
+    else if (run.refusal)
+      watched_.errors.push_back("not applied: " +
+                                (run.refusal->text.empty() ? "the plan needs a person" : run.refusal->text));
+    if (!run.report || gave_way) return {};
+    for (const auto* steps : {&run.report->steps, &run.report->checks})
+      for (const StepReport& step : *steps)
+        if (step.status == StepStatus::failed) watched_.errors.push_back(step.step + ": " + step.text);
+    const Result<> planned = plan();
+    std::set<ResourceId> left;
+    if (planned)
+      for (const engine::Judged& one : *watched_.left) left.insert(one.change.id);
+    for (const engine::Judged& one : judged) {
+      if (!one.why_not.empty()) continue;
+      const auto put_off = std::ranges::lower_bound(run.plan.changes, one.change.id, {}, &Change::id);
+      if (put_off != run.plan.changes.end() && put_off->id == one.change.id && put_off->verb == Verb::defer) {
+        put_off_[one.change.id] = put_off->why;
+        continue;
+      }
+      memory_.note_mended(one.change, world_.clock.now());
+      if (planned && !left.contains(one.change.id))
+        watched_.applied.push_back(std::string(to_string(one.change.verb)) + ' ' + one.change.id.text());
+    }
+    return planned;
+  }
+
+  engine::Converged carry_out(const std::vector<engine::Judged>& judged) {
+    Wanted wanted = *wanted_;
+    Desired& desired = wanted.desired;
+    const bool everything = desired.watch.applies("everything");
+    for (const engine::Judged& one : judged) {
+      if (one.of == engine::ChangeClass::updates) desired.rollout.batch = 1;
+      if (!everything && one.why_not.empty()) desired.scope.unattended.insert(one.change.id);
+      if (everything && !one.why_not.empty() && one.of != engine::ChangeClass::unknown)
+        desired.scope.but.push_back(one.change.id.text());
+    }
+    Session session(desired, world_, arguments_, screen_);
+    Unwatched nobody(wanted, arguments_, world_, screen_, [&] {
+      if (world_.clock.now() - elected_at_ > term_ / 3)
+        static_cast<void>(elect());  // or another one waits for the lease
+      if (Result<TextMap> keys = keys_.read();
+          keys && session.lease() && (*keys)[kAwaitedKey] == session.lease()->fence().run)
+        ask_to_stop();
+    });
+    // Long enough to take over from a run that has died.
+    return engine::converge(
+        desired, session,
+        {.command = kWatchCommand, .patience = engine::HeldLease::kTakeOver + std::chrono::seconds(10)},
+        nobody);
+  }
+
+  void explain_what_is_left() {
+    int asked = 0;
+    for (engine::Judged& one : *watched_.left) {
+      if (put_off_.contains(one.change.id)) one.why_not = put_off_.at(one.change.id);
+      if (one.why_not.empty())
+        one.why_not = memory_.stands_by ? "another watcher is in charge" : "the next pass tries again";
+      if (!one.is_contested || ++asked > 5) continue;
+      const std::string writer = engine::last_writer(one.change, checkout_, session_.seams().transport,
+                                                     session_.limits().look_timeout);
+      if (!writer.empty()) one.why_not += "; last named by " + writer;
+    }
+  }
+
+  void tell() {
+    const Desired& desired = wanted_ ? wanted_->desired : checkout_;
+    const std::string state = watched_.state_digest();
+    if (memory_.stands_by)
+      memory_.told.clear();  // whoever takes over says how it is
+    else if (state != memory_.told || !watched_.applied.empty()) {
+      const Result<> told =
+          engine::notify(checkout_.notify, render::watched_json(watched_, world_.clock.now()),
+                         engine::Tools(checkout_), world_.files);
+      memory_.told =
+          told && (!checkout_.notify.url.empty() || !checkout_.notify.secret_url.value.empty()) ? state : "";
+      if (!told) watched_.errors.push_back("[notify]: " + told.error().text());
+    }
+    if (desired.watch.metrics_file.empty()) return;
+    Session session(desired, world_, arguments_, screen_);
+    const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
+    const survey::Trust trust = survey::read_trust(desired, session.seams(), session.limits());
+    if (const Result<> written = world_.files.write(
+            desired.watch.metrics_file,
+            render::watched_metrics(watched_, memory_, status, trust, world_.clock.now()), 0644);
+        !written)
+      watched_.errors.push_back(written.error().text());
+  }
+
+  const Desired& checkout_;
+  const Arguments& arguments_;
+  World& world_;
+  Screen& screen_;
+  engine::WatchMemory& memory_;
+  Session session_;  ///< for the keys, also beside one that applies
+  engine::GlobalKeys keys_;
+  const std::string self_;
+  const Duration term_;
+  TimePoint elected_at_;
+  std::optional<Wanted> wanted_;
+  std::map<ResourceId, std::string> put_off_;  ///< what might have been done, and why it was not
+  engine::Watched watched_;
+};
+
+ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
+  const std::optional<Wanted> checkout = load_wanted(arguments, world, screen);
+  if (!checkout) return ExitCode::invalid;
+  const Result<std::string> journal = journal_of(checkout->desired, world);
+  const std::string path = journal.value_or("") + ".watch";
+  engine::WatchMemory memory = engine::WatchMemory::read(world.files.read(path).value_or(""));
+  // One that can remember nothing would fight for ever.
+  if (const Result<> kept =
+          journal ? world.files.write(path, memory.text(), 0600) : std::unexpected(journal.error());
+      !kept) {
+    screen.error(kept.error().text(), "nothing was changed");
+    return ExitCode::failed;
+  }
+  engine::Watched watched = Pass(*checkout, arguments, world, screen, memory).run();
+  if (const Result<> kept = world.files.write(path, memory.text(), 0600); !kept)
+    watched.errors.push_back(kept.error().text());
+  screen.result([&] { return render::watched_text(watched); },
+                [&] { return render::watched_json(watched, world.clock.now()); });
+  return watched.result() == "ok"       ? ExitCode::done
+         : watched.result() == "failed" ? ExitCode::failed
+                                        : ExitCode::pending;
+}
+
+}  // namespace
+
+CommandSpec watch_command() {
+  return {
+      .name = kWatchCommand,
+      .group = "Change",
+      .summary = "one pass of pull mode: fetch, mend what may be, report the rest",
+      .detail =
+          "For a timer, in a clone of its own. Holds the hosts to the commit that was applied last, as\n"
+          "far as `apply` in [watch] allows; tells [notify] of a change of state, and writes metrics. Of\n"
+          "several watchers one is in charge. Exits with 2 where something is left for a person.",
+      .example = "kiln watch /srv/ovn/kiln.toml",
+      .takes_file = true,
+      .options = {kAllowedSigners, kJson, kJsonInto},
+      .run = run_watch};
+}
+
+}  // namespace kiln::cli

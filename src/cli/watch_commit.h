@@ -1,0 +1,18 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cli/session.h"
+#include "engine/watch.h"
+
+namespace kiln::cli {
+
+/// Fetches, and reads the files that a watcher is to hold the hosts to: those of `live`, the commit that was
+/// applied last; with `everything` those of the branch. The clone is brought forward to that commit, once the
+/// signers of what was checked out before allow it. Nothing: `watched` has an error.
+std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
+                                   const Arguments& arguments, World& world, Screen& screen,
+                                   engine::Watched& watched);
+
+}  // namespace kiln::cli

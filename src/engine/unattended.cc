@@ -1,0 +1,136 @@
+#include "engine/unattended.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "base/time_span.h"
+
+namespace kiln::engine {
+namespace {
+
+constexpr std::size_t kMostMended = 2;
+
+/// "chassis/n2 external_ids:ovn-encap-ip"; what is made or removed is one.
+std::vector<std::string> fields_of_change(const Change& change) {
+  if (change.verb != Verb::update) return {change.id.text()};
+  std::vector<std::string> fields;
+  for (const AttributeChange& attribute : change.attributes)
+    fields.push_back(change.id.text() + ' ' + attribute.path);
+  return fields;
+}
+
+/// Where a package is wanted at a release it is at another one; an update is wanted by its whole version.
+std::optional<ChangeClass> class_of_packages(const Change& change, const PackagesSpec& packages) {
+  const bool of_switch = change.id.kind == kOpenVswitchPackageKind;
+  if (!of_switch && change.id.kind != kPackagesKind) return std::nullopt;
+  bool updates = of_switch;  // or its daemons have yet to run one
+  for (const AttributeChange& attribute : change.attributes) {
+    if (!attribute.path.starts_with("package ")) continue;
+    if (!attribute.from || attribute.to == AttributeValue(of_switch ? packages.ovs : packages.ovn))
+      return ChangeClass::other;
+    updates = true;
+  }
+  return updates ? std::optional(ChangeClass::updates) : std::nullopt;
+}
+
+ChangeClass class_of(const Change& change, const Desired& desired, bool settled,
+                     const std::set<ResourceId>& for_good) {
+  if (change.verb == Verb::defer) return ChangeClass::unknown;
+  if (change.verb == Verb::update && change.touches(kRenewal)) return ChangeClass::renew;
+  if (const auto of = class_of_packages(change, desired.packages)) return *of;
+  const bool founds =
+      change.verb == Verb::create &&
+      (change.id.kind == kDatabaseKind || change.id.kind == kAuthorityKind || change.id.kind == kMarkKind);
+  const bool loses =
+      change.verb == Verb::remove || change.verb == Verb::replace || for_good.contains(change.id);
+  return !settled || founds || loses ? ChangeClass::other : ChangeClass::drift;
+}
+
+std::string why_not_unattended(const Judged& one, const WatchSpec& watch, const WatchMemory& memory,
+                               TimePoint now) {
+  if (one.of == ChangeClass::unknown) return one.change.why;
+  if (one.is_contested)
+    return "it differs for the third time within an hour, and is not fought: `kiln apply`, once the cause is "
+           "gone";
+  if (one.of == ChangeClass::other && !watch.applies("everything"))
+    return memory.settled ? "that is for a person: `kiln apply`"
+                          : "commit " + memory.commit + " was never applied whole: `kiln apply`";
+  if (!watch.applies(to_string(one.of)))
+    return "`apply` in [watch] has no `" + std::string(to_string(one.of)) + '`';
+  if (one.of == ChangeClass::updates && !is_within_hours(watch.hours, now).value_or(false))
+    return "it waits for `hours` of [watch]";
+  return "";
+}
+
+}  // namespace
+
+std::string_view to_string(ChangeClass of) {
+  constexpr std::string_view kWords[] = {"drift", "renew", "updates", "other", "unknown"};
+  return kWords[static_cast<int>(of)];
+}
+
+std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired, WatchMemory& memory,
+                                     TimePoint now) {
+  std::erase_if(memory.mended,
+                [&](const auto& field) { return now - field.second >= std::chrono::hours(1); });
+  if (plan.changes.empty()) memory.settled = true;
+  std::set<ResourceId> for_good;
+  for (const Step& step : plan.steps)
+    if (step.irreversible) for_good.insert(step.resources.begin(), step.resources.end());
+  // What is not seen may differ still.
+  std::set<std::string> contested = plan.deferred() > 0 ? memory.contested : std::set<std::string>{};
+  std::vector<Judged> all;
+  for (const Change& change : plan.changes) {
+    Judged one{change, class_of(change, desired, memory.settled, for_good), {}};
+    for (const std::string& field : fields_of_change(change))
+      if ((one.of == ChangeClass::drift || one.of == ChangeClass::other) &&
+          (memory.contested.contains(field) || memory.mended.count(field) >= kMostMended)) {
+        one.is_contested = true;
+        contested.insert(field);
+      }
+    one.why_not = why_not_unattended(one, desired.watch, memory, now);
+    all.push_back(std::move(one));
+  }
+  memory.contested = std::move(contested);
+  return all;
+}
+
+void WatchMemory::turn_to(const std::string& revision) {
+  if (std::exchange(commit, revision) == revision) return;
+  settled = false;
+  mended.clear();
+  contested.clear();
+}
+
+void WatchMemory::note_mended(const Change& change, TimePoint now) {
+  for (const std::string& field : fields_of_change(change)) mended.emplace(field, now);
+}
+
+std::string WatchMemory::text() const {
+  std::string lines = "commit " + commit + "\ntold " + told + "\nplanned " + planned_at + '\n' +
+                      (settled ? "settled\n" : "") + (stands_by ? "stands-by\n" : "");
+  const auto add = [&](const std::string& word, const std::string& field) {
+    if (!field.contains('\n')) lines += word + ' ' + field + '\n';
+  };
+  for (const auto& [field, time] : mended) add(format_utc(time), field);
+  for (const std::string& field : contested) add("contested", field);
+  return lines;
+}
+
+WatchMemory WatchMemory::read(const std::string& text) {
+  WatchMemory memory;
+  for (const std::string& line : split(text, '\n')) {
+    const std::string word = line.substr(0, line.find(' '));
+    const std::string rest = line.substr(std::min(line.size(), word.size() + 1));
+    if (word == "commit") memory.commit = rest;
+    if (word == "told") memory.told = rest;
+    if (word == "planned") memory.planned_at = rest;
+    if (word == "settled") memory.settled = true;
+    if (word == "stands-by") memory.stands_by = true;
+    if (word == "contested") memory.contested.insert(rest);
+    if (const auto time = read_utc(word)) memory.mended.emplace(rest, *time);
+  }
+  return memory;
+}
+
+}  // namespace kiln::engine

@@ -1,0 +1,108 @@
+#include "render/watch.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/time_span.h"
+#include "render/line.h"
+
+namespace kiln::render {
+namespace {
+
+/// Labels are names of clusters, nodes and daemons: nothing in them has to be escaped.
+class Gauges {
+ public:
+  explicit Gauges(std::string cluster) : cluster_(std::move(cluster)) {}
+
+  void begin(const char* name, const char* help) {
+    name_ = name;
+    text_ += fmt::format("# HELP kiln_{0} {1}\n# TYPE kiln_{0} gauge\n", name, help);
+  }
+  void add(std::int64_t value, const TextMap& labels = {}) {
+    text_ += fmt::format("kiln_{}{{cluster=\"{}\"", name_, cluster_);
+    for (const auto& [label, text] : labels) text_ += fmt::format(",{}=\"{}\"", label, text);
+    text_ += fmt::format("}} {}\n", value);
+  }
+  const std::string& text() const { return text_; }
+
+ private:
+  std::string cluster_;
+  std::string name_;
+  std::string text_;
+};
+
+void add_raft(const survey::Status& status, Gauges& gauges) {
+  const auto each_member = [&](const auto& value_of) {
+    for (const survey::DatabaseClusterStatus& database : status.databases)
+      for (const survey::MemberStatus& member : database.members)
+        if (const std::optional<std::int64_t> value = value_of(member);
+            value && member.role != "unknown" &&
+            std::ranges::count(status.nodes, member.node, &survey::NodeStatus::name) > 0)
+          gauges.add(*value, {{"database", database.name}, {"node", member.node}});
+  };
+  gauges.begin("raft_leader", "1 where the member leads.");
+  each_member([](const survey::MemberStatus& member) { return member.role == "leader"; });
+  gauges.begin("raft_lag_entries", "How far the member is behind the leader.");
+  each_member([](const survey::MemberStatus& member) { return member.lag; });
+}
+
+}  // namespace
+
+std::string watched_text(const engine::Watched& watched) {
+  constexpr std::size_t kMostTold = 20;
+  std::string text;
+  const auto add = [&](const char* word, const auto& things, const auto& told) {
+    for (std::size_t at = 0; at < std::min(things.size(), kMostTold); ++at)
+      text += word + one_line(told(things[at])) + '\n';
+    if (things.size() > kMostTold) text += fmt::format("{}{} more\n", word, things.size() - kMostTold);
+  };
+  add("applied: ", watched.applied, std::identity());
+  if (watched.left)
+    add("left: ", *watched.left, [](const engine::Judged& one) {
+      return fmt::format("{} ({}): {}", one.change.id.text(), to_string(one.of), one.why_not);
+    });
+  add("does not work: ", watched.troubles,
+      [](const Trouble& trouble) { return to_text(trouble) + "; mend: " + trouble.mend; });
+  add("note: ", watched.notes, std::identity());
+  add("error: ", watched.errors, std::identity());
+  return text +
+         fmt::format("{}: {}{}{}\n", watched.cluster, watched.result(),
+                     watched.commit.empty() ? "" : " at commit " + watched.commit,
+                     watched.in_charge.empty() ? "" : "; " + one_line(watched.in_charge) + " is in charge");
+}
+
+std::string watched_metrics(const engine::Watched& watched, const engine::WatchMemory& memory,
+                            const survey::Status& status, const survey::Trust& trust, TimePoint now) {
+  using std::chrono::system_clock;
+  Gauges gauges(watched.cluster);
+  gauges.begin("watch_last_run_timestamp_seconds", "When the last pass ended.");
+  gauges.add(system_clock::to_time_t(now));
+  gauges.begin("watch_result", "1 for what it came to.");
+  for (const char* result : {"ok", "attention", "failed"})
+    gauges.add(watched.result() == result, {{"result", result}});
+  gauges.begin("watch_in_charge", "0 where another watcher is.");
+  gauges.add(!memory.stands_by);
+  gauges.begin("watch_applied_changes", "How many the last pass made.");
+  gauges.add(std::ssize(watched.applied));
+  gauges.begin("plan_timestamp_seconds", "When the last plan was made; its age is time() less this.");
+  if (const auto at = read_utc(memory.planned_at)) gauges.add(system_clock::to_time_t(*at));
+  gauges.begin("pending_changes", "What still differs from the commit.");
+  for (const engine::ChangeClass of : engine::kChangeClasses)
+    if (watched.left)
+      gauges.add(std::ranges::count(*watched.left, of, &engine::Judged::of),
+                 {{"class", std::string(to_string(of))}});
+  gauges.begin("node_up", "1 where the node answers.");
+  for (const survey::NodeStatus& node : status.nodes) gauges.add(node.reachable, {{"node", node.name}});
+  gauges.begin("certificate_days_left", "Of what a server shows; of others, of the file.");
+  for (const survey::CertificateInUse& one : trust.certificates)
+    if (one.shown_until ||
+        (one.served == survey::CertificateInUse::Served::nowhere && one.status.problem.empty()))
+      gauges.add(one.shown_until ? std::chrono::floor<std::chrono::days>(*one.shown_until - now).count()
+                                 : one.status.days_left,
+                 {{"name", one.status.name}, {"node", one.status.node}});
+  add_raft(status, gauges);
+  return gauges.text();
+}
+
+}  // namespace kiln::render
