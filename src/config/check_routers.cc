@@ -46,6 +46,17 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
   if ((uplink.snat == "auto") == uplink.address.empty())
     refuse("snat", "`snat` and `address` come together",
            "write snat = \"auto\" and address = \"203.0.113.1\"");
+  bool is_translated = uplink.address.empty();
+  for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
+    for (const std::string& network : port->texts("networks")) {
+      is_translated = is_translated || network.contains(':') == uplink.address.contains(':');
+      if (network.starts_with("169.254.0."))
+        refuse("bgp", "an uplink needs 169.254.0.0/24, and port `" + port->name + "` has " + network,
+               "give the port another network");
+    }
+  if (!is_translated)
+    refuse("address", "no port of the router has a network of the family of " + uplink.address,
+           "write an address of the family of its networks");
   for (const std::string& name : uplink.bgp)
     if (const NodeSpec& node = desired.nodes.at(name); node.stays() && !node.bgp.is_on())
       refuse("bgp", name + " speaks no BGP", "add bgp = { interfaces = [\"eth2\"] } to [nodes." + name + ']');

@@ -91,6 +91,7 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.push_back(std::move(warning));
   for (std::string& warning : resources::warnings_of_certificates(context))
     plan.warnings.push_back(std::move(warning));
+  for (const std::string& warning : resources::warnings_of_bgp(context)) plan.warnings.push_back(warning);
   if (desired.central.rbac_where_possible && !context.rbac)
     plan.warnings.push_back("`rbac` is off: " +
                             resources::why_no_rbac(desired, context.placement.centrals, facts));

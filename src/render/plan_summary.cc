@@ -7,6 +7,7 @@ namespace kiln::render {
 namespace {
 
 bool restarts(const Action& action) {
+  if (const auto* bgp = std::get_if<ConfigureBgp>(&action)) return bgp->daemon == "frr";
   const auto* unit = std::get_if<UnitAction>(&action);
   return unit != nullptr && unit->verb == UnitVerb::restart;
 }

@@ -95,12 +95,15 @@ std::string attribute_text(const AttributeChange& attribute, const Change& chang
   const std::string to = value_text(attribute.to);
   const std::string behind = place.empty() ? "" : "  " + place;
   const std::string shown_behind = place.empty() ? "" : "  " + style.paint(Tone::dim, place);
-  if (width_of(path + from + to + behind) + 2 <= style.width)
+  // A pipe has room for anything, and nobody finds one other element among a hundred.
+  const bool is_long = width_of(from + to) > 600 && attribute.from;
+  if (!is_long && width_of(path + from + to + behind) + 2 <= style.width)
     return fmt::format("{}  {}{}{}\n", path, from, to, shown_behind);
 
   const std::string heading =
       width_of(path + behind) <= style.width ? path + shown_behind : cut(path, style.width, style);
-  if (width_of(from + to) + 8 <= style.width) return fmt::format("{}\n        {}{}\n", heading, from, to);
+  if (!is_long && width_of(from + to) + 8 <= style.width)
+    return fmt::format("{}\n        {}{}\n", heading, from, to);
   const std::size_t room = style.width - std::min<std::size_t>(style.width, 11);
   if (!attribute.from) return fmt::format("{}\n        {}\n", heading, elide(to, room, style));
   if (attribute.to) {

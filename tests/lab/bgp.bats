@@ -45,7 +45,8 @@ setup() { the_file; }
   run -1 grep -rl "$KILN_BGP_PASSWORD" .
   [ "$(on n2 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/bird/bird.conf ]
   [ "$(on n3 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/frr/frr.conf ]
-  KILN_BGP_PASSWORD='' all_well
+  KILN_BGP_PASSWORD='a b' run -0 all_well
+  shows 'the password of BGP is neither compared nor changed'
 }
 
 @test "doctor tells of the sessions, and import writes a file that changes nothing" {
@@ -83,13 +84,15 @@ tells() { run kiln status "$file"; shows "$1"; }
 
 @test "each piece that is changed by hand is drift" {
   on n2 sh -ec 'birdc disable kiln_eth3; echo "debug protocols off;" >> /etc/bird/bird.conf; ip link delete kilnvrf
-    ovs-vsctl del-port veth2-brg'
+    ovs-vsctl del-port veth2-brg; birdc disable kernel4; sed -i "s/password /& /" /etc/bird/bird.conf'
   on n3 sh -ec 'vtysh -c configure -c "ip prefix-list import seq 1 permit any"; ip rule delete priority 1000'
   on n1 ovn-nbctl lr-nat-del r1 dnat_and_snat -- set Load_Balancer web protocol=udp
   run -0 changes
   for told in 'n2/bird /etc/bird/bird.conf' 'n2/bird session on veth3-bgp disabled' 'vrf/n2 table' 'vrf/n2 veth2-bgp' \
-    'bgp-ports/n2 veth2-brg' 'n3/frr runs with' 'vrf/n3 rule' nat/r1/vm1 'web protocol udp'; do shows "$told"; done
+    'n2/bird runs with' 'bgp-ports/n2 veth2-brg' 'n3/frr runs with' 'vrf/n3 rule' nat/r1/vm1 'web protocol udp'; do shows "$told"; done
+  [[ $output != *canary* ]]
   run -0 apply
+  run -1 on n2 sh -c 'grep canary /etc/bird/bird.conf.kiln-edited-*'
   on n2 sh -c 'grep "debug protocols" /etc/bird/bird.conf.kiln-edited-* && rm /etc/bird/bird.conf.kiln-edited-*'
   carries
   assert_converged

@@ -38,7 +38,7 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
 @test "a wrong password is drift, and the peer refuses it" {
   on n2 sh -ec 'sed -i s/canary/wrong/ /etc/bird/bird.conf; birdc configure; birdc restart kiln_eth2'
   eventually 60 on n91 awk '/^TcpExt/ { for (i = 1; i <= NF; i++) if ($i == "TCPMD5Failure") at = i; n = $at } END { exit !n }' /proc/net/netstat
-  [ "$(changes)" = "bgp-daemon/n2/bird password another one None" ]
+  [ "$(changes)" = "bgp-daemon/n2/bird password another one the file's" ]
   on n2 cat /etc/bird/bird.conf | sed 's/wrong/canary/; 1d' > theirs.conf
   run -0 apply
   carries
@@ -48,6 +48,11 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
   sed -i 's/asn = 65001/&, daemon = "frr"/' "$file"
   run -0 apply
   carries
+  on n2 sed -i '1i garbage ((' /etc/frr/daemons
+  on n2 sh -c 'systemctl restart frr; vtysh -c "show running-config" > /etc/kiln/frr.running'
+  run -1 kiln status "$file"
+  shows "frr runs, and speaks no BGP"
+  on n2 sed -i 1d /etc/frr/daemons
   sed -i 's/"frr"/"none"/' "$file"
   run -0 apply
   on n2 sh -c 'cat > /etc/bird/bird.conf; systemctl start bird' < theirs.conf

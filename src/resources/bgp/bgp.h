@@ -66,6 +66,7 @@ void read_bgp_configuration(const std::string& text, NodeSpec& node);
 std::string use_of_link(const Facts& facts, const NodeSpec& node, const LinkSeen& link);
 /// Why no chassis could learn routes with a role, or "".
 std::string why_no_rbac(const Desired& desired, const std::vector<HostName>& centrals, const Facts& facts);
+std::set<std::string> warnings_of_bgp(const Context& context);
 void check_bgp_hosts(const Context& context, Diags& diags);
 void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles);
 

@@ -17,6 +17,7 @@ namespace kiln::resources {
 namespace {
 
 constexpr const char* kPassword = "password";
+const std::string kAsReferred = "the file's";
 
 /// So that a plan shows those that change.
 std::set<std::string> each_line(const std::vector<std::string>& lines) {
@@ -62,6 +63,7 @@ class BgpDaemon : public Resource {
     State state{
         {path_, each_line(split(text_, '\n'))}, {"mode", "640 " + daemon_}, {unit_, std::string("active")}};
     add_enabled(state, unit_);
+    if (!password_.empty()) state[kPassword] = kAsReferred;
     return state;
   }
 
@@ -81,7 +83,8 @@ class BgpDaemon : public Resource {
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{unit_})) state[unit_] = unit->active_state;
     if (auto why = add_enabled_seen(facts, host(), unit_, state)) return Unknown{*why};
     if (seen.unread) state["runs with"] = std::string("another configuration");
-    // Who lacks the secret plans all else.
+    // Who lacks the secret plans all else, and is warned.
+    if (!password_.empty()) state[kPassword] = kAsReferred;
     if (const auto* digest = facts.seen<TextSeen>(kController, SecretLook{password_});
         digest && digest->text != seen.password)
       state[kPassword] = std::string("another one");
@@ -176,6 +179,16 @@ class UnwantedBgpDaemon : public Resource {
 std::string bgp_package(const NodeSpec& node, const Facts& facts) {
   if (node.bgp.daemon == "bird") return facts.seen(node.name, PackageLook{"bird2"}) ? "bird2" : "bird3";
   return node.bgp.daemon == "frr" ? "frr" : "";
+}
+
+std::set<std::string> warnings_of_bgp(const Context& context) {
+  std::set<std::string> warnings;
+  for (const NodeSpec* node : bgp_nodes(context.desired))
+    if (const std::string password = node->bgp.password.text();
+        !password.empty() && node->bgp.daemon != "none")
+      if (const auto why = context.facts.unknown(kController, SecretLook{password}))
+        warnings.insert("the password of BGP is neither compared nor changed: " + *why);
+  return warnings;
 }
 
 void make_bgp_daemons(const Context& context, Resources& resources) {

@@ -82,7 +82,7 @@ std::vector<BgpSession> sessions_of_frr(const std::vector<std::string>& lines) {
     if (words[0] == "Description:") session.veth = words[1];
     if (line.contains("BGP state = ")) {
       session.state = words[3];
-      session.since = words.after("for");
+      if (line.contains(" for ")) session.since = words.after("for") + " ago";
     }
     if (line.contains("Last reset ") && line.contains(','))
       session.error = trim(line.substr(line.find(',') + 1));
@@ -132,7 +132,8 @@ BgpSeen read_bgp(const std::string& daemon, const std::string& text) {
     if (line.starts_with("line ")) seen.lines.push_back(rest);
     if (line.starts_with("password ")) seen.password = Words(rest)[0];
     if (line.starts_with("says ")) said.push_back(rest);
-    if (line == "unread") seen.unread = true;
+    // Without its protocol for the table BIRD has sessions, and no routes.
+    if (line == "unread" || (line.starts_with("says kernel") && Words(rest)[3] == "down")) seen.unread = true;
   }
   seen.sessions = daemon == "bird" ? sessions_of_bird(said) : sessions_of_frr(said);
   return seen;

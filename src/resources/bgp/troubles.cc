@@ -118,6 +118,12 @@ void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
     if (!vrf || !vrf->tables.contains(kVrf) || !is_active(facts, node->name, "ovn-controller.service"))
       continue;
     const auto bgp = bgp_on(facts, node->name, node->bgp.daemon);
+    if (bgp && bgp->sessions.empty() && !bgp->unread &&
+        facts.seen(node->name, bgp_daemon_mark(node->bgp.daemon)) &&
+        is_active(facts, node->name, node->bgp.daemon + ".service"))
+      troubles.push_back({bgp_daemon_id(node->name, node->bgp.daemon), node->name,
+                          node->bgp.daemon + " runs, and speaks no BGP",
+                          "`journalctl -u " + node->bgp.daemon + "` there says why", Passing::after_steps});
     for (const BgpLink& link : bgp_links(context.desired.cluster.name, *node)) {
       if (bgp && !bgp->sessions.empty() && !bgp->of(link).is_established())
         troubles.push_back(trouble_of(*node, link, bgp->of(link)));

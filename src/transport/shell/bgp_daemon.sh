@@ -1,11 +1,11 @@
 # The configuration of DAEMON, bird or frr:
 #
-#     /etc/DAEMON/DAEMON.conf      and beside it .kiln-former, of before kiln, and .kiln-edited-TIME
+#     /etc/DAEMON/DAEMON.conf      and beside it .kiln-former, of before kiln, and .kiln-edited-TIME, without its password
 #     /etc/kiln/DAEMON.was         ACTIVE-STATE FILE-STATE before kiln; written first, removed last
 #     /etc/kiln/DAEMON.conf        the last one that was loaded, without its password
 #     /etc/kiln/frr.running        what FRR made of that, likewise
 
-masked() { sed -E 's/(password "?)[^"]*/\1@PASSWORD@/' "$@"; }
+masked() { sed -E 's/(password[[:space:]]*")[^"]*/\1@PASSWORD@/g; t; s/(password[[:space:]]).*/\1@PASSWORD@/' "$@"; }
 frr_runs_with() { timeout 10 vtysh -c 'show running-config' | masked; }
 
 # configure_bgp DAEMON TEXT PASSWORD
@@ -40,14 +40,14 @@ keep_former() {
 }
 
 keep_edited() {
-  [ ! -e "$f" ] || masked "$f" | cmp -s - "/etc/kiln/$1.conf" || cp -p "$f" "$f.kiln-edited-$(date -u +%Y%m%dT%H%M%SZ)"
+  [ ! -e "$f" ] || masked "$f" | cmp -s - "/etc/kiln/$1.conf" || masked "$f" >"$f.kiln-edited-$(date -u +%Y%m%dT%H%M%SZ)"
 }
 
 # Sessions stay where they can. birdc ends well whatever the daemon says.
 load_bird() {
   systemctl --quiet is-active bird.service || { systemctl restart bird.service; return; }
   said=$(birdc configure)
-  case $said in *Reconfigur*) birdc 'enable "kiln_*"' ;; *) printf '%s\n' "$said" >&2 && exit 1 ;; esac
+  case $said in *Reconfigur*) birdc enable all ;; *) printf '%s\n' "$said" >&2 && exit 1 ;; esac
 }
 
 # frr-reload.py would have the password in its log, and in arguments.
@@ -66,6 +66,7 @@ release_bgp() {
   ! systemctl --quiet is-active "$1.service" || systemctl stop "$1.service"
   if [ -e "$f.kiln-former" ] || grep -qs '^. made by kiln for ' "$f"; then keep_edited "$1" && rm -f "$f"; fi
   for file in "$f" "/etc/$1/daemons"; do [ ! -e "$file.kiln-former" ] || mv -fT "$file.kiln-former" "$file"; done
+  ! grep -qs kilnvrf "$f.sav" || rm "$f.sav" # of vtysh's `write`
   [ "$enabled" = enabled ] || ! systemctl --quiet is-enabled "$1.service" || systemctl --quiet disable "$1.service"
   [ "$ran" != active ] || [ ! -e "$f" ] || systemctl start "$1.service"
   rm -f "/etc/kiln/$1.conf" "/etc/kiln/$1.running" "/etc/kiln/$1.loading" "/etc/kiln/$1.was"

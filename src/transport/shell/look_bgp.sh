@@ -28,7 +28,7 @@ look_at_bgp() {
   f=/etc/$1/$1.conf
   if [ -f "$f" ]; then
     stat -c 'file %a %G' "$f"
-    masked "$f" | sed -En '/^[[:space:]]*([#!]|$)/d; s/^[[:space:]]*/line /p'
+    masked "$f" | known_lines "$1" | sed -En '/^[[:space:]]*([#!]|$)/d; s/^[[:space:]]*/line /p'
     echo "password $(sed -En '/^[[:space:]]*[#!]/d; s/^[^"]*password "?([^"]*).*/\1/p' "$f" | tr -d '\n' | sha256sum)"
   fi
   [ ! -e "/etc/kiln/$1.loading" ] || echo unread
@@ -40,4 +40,11 @@ look_at_bgp() {
     frr_runs_with | cmp -s - /etc/kiln/frr.running || echo unread
   fi
   printf '%s\n' "$said" | sed 's/^/says /'
+}
+
+# known_lines DAEMON   what somebody has written into kiln's file may hold the password in any form, and is not shown
+known_lines() {
+  [ -e "/etc/kiln/$1.was" ] || { cat; return; }
+  awk -v last="/etc/kiln/$1.conf" 'BEGIN { while ((getline line <last) > 0) known[line] }
+    { print ($0 in known || /^[ \t]*([#!]|$)/) ? $0 : "(line " NR ", not by kiln)" }'
 }
