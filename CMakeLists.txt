@@ -27,6 +27,7 @@ foreach(layer base ovsdb pki model catalog resources transport config planner en
     add_subdirectory(src/${layer})
   endif()
 endforeach()
+add_subdirectory(packaging)
 if(KILN_TESTS)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/tests/CMakeLists.txt")
     add_subdirectory(tests)

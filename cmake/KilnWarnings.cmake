@@ -6,6 +6,8 @@ target_compile_options(kiln_warnings INTERFACE
   -Wold-style-cast -Werror)
 # std::ranges::stable_sort of libstdc++ 12 calls a function that it deprecates itself; only clang says so.
 target_compile_options(kiln_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
+# What is shipped is the same wherever it was built.
+target_compile_options(kiln_warnings INTERFACE "$<$<CONFIG:Release>:-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=>")
 
 # Sanitizers: -DKILN_SANITIZE=address,undefined or thread. Everything that is linked gets the same.
 set(KILN_SANITIZE "" CACHE STRING "Sanitizers for all of kiln, as -fsanitize takes them")

@@ -14,3 +14,6 @@ endif()
 add_executable(kiln main.cc)
 target_link_libraries(kiln PRIVATE kiln_cli kiln_warnings)
 set_target_properties(kiln PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}")
+# Where packaging/finish.py puts libraries; RPATH holds for what they need, too, and RUNPATH would not (ld.so(8)).
+set_target_properties(kiln PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/kiln" BUILD_WITH_INSTALL_RPATH ON)
+target_link_options(kiln PRIVATE LINKER:--disable-new-dtags)

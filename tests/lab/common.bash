@@ -33,6 +33,15 @@ lab_setup() {
   lab up "$@" || { lab_collect setup_file; return 1; }
 }
 
+# After a `run` of the command that makes hosts of Ubuntu.
+ubuntu_is_up() {
+  # Labs have no way out: whoever built the bases before says whether there is a mirror.
+  if [ "$status" != 0 ] && grep -qs 'no packages of Ubuntu' "$root/build/lab/bases.log"; then
+    skip "Ubuntu's packages are not beside Debian's (KILN_LAB_UBUNTU_MIRROR)"
+  fi
+  [ "$status" = 0 ] || { echo "$output" >&2; false; }
+}
+
 lab_named() {
   local file=${BATS_TEST_FILENAME##*/}
   [ "$EUID" = 0 ] || skip "labs need root"

@@ -28,10 +28,6 @@ works_there() {
 
 @test "Ubuntu 24.04" {
   run lab up --nodes 2 --release noble
-  # Labs have no way out: whoever built the bases before says whether there is a mirror.
-  if [ "$status" != 0 ] && grep -qs 'no packages of Ubuntu' "$root/build/lab/bases.log"; then
-    skip "Ubuntu's packages are not beside Debian's (KILN_LAB_UBUNTU_MIRROR)"
-  fi
-  [ "$status" = 0 ] || { echo "$output" >&2; false; }
+  ubuntu_is_up
   works_there 24.03
 }

@@ -1,0 +1,22 @@
+# What `cmake --install` puts in place, and the Debian package of it: packaging/deb.
+install(TARGETS kiln DESTINATION bin)
+install(DIRECTORY ../schemas DESTINATION share/kiln)
+install(DIRECTORY ../docs ../examples DESTINATION share/doc/kiln)
+install(FILES ../README.md ../CHANGELOG.md ../SECURITY.md copyright DESTINATION share/doc/kiln)
+install(DIRECTORY systemd/ DESTINATION lib/systemd/system)
+install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
+  COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/finish.py\" \"$<TARGET_FILE:kiln>\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
+
+set(CPACK_GENERATOR DEB)
+set(CPACK_PACKAGE_VERSION "${KILN_VERSION}")
+set(CPACK_PACKAGE_CONTACT "kiln's maintainers <kiln@localhost>")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "declarative converger for OVN")
+set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "Compares a deployment of OVN with a file of TOML, shows a plan, and carries\nit out over SSH.")
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION net)
+# As Debian 12 has them, where it is built; the other libraries come with it (finish.py).
+set(CPACK_DEBIAN_PACKAGE_DEPENDS
+  "libc6 (>= 2.36), libstdc++6 (>= 12), libssl3, libgssapi-krb5-2, libpcre2-8-0, zlib1g, openssh-client")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, curl, age, gpgv")
+set(CPACK_STRIP_FILES ON)
+include(CPack)
