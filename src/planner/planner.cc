@@ -157,6 +157,7 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
   plan.cluster = desired.cluster.name;
   add_warnings(plan, context, std::move(problems));
   for (const auto& [name, pause] : desired.pauses) {
+    if (!desired.scope.excludes(name)) continue;
     const auto id = read_resource_id(name);
     const bool is_there =
         !id || std::ranges::any_of(resources, [&](const auto& one) { return one->id() == *id; });

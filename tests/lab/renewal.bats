@@ -5,6 +5,7 @@
 # shellcheck source=common.bash
 load common
 load trust
+load git
 
 setup_file() { lab_deployed; }
 teardown_file() { lab_teardown; }
@@ -41,6 +42,20 @@ lasts() { openssl x509 -in pki/ca.pem -noout -checkend $((3649 * 86400)); }
   KILN_CA_PASSPHRASE='' run -0 apply
   cmp renewed.pem pki/ca.pem
   assert_converged
+}
+
+@test "a watcher renews it, too, and leaves the drift that it is not to mend" {
+  cp "$file" plain.toml
+  authority_made 3000
+  printf '[watch]\napply = ["renew"]\n' >> "$file"
+  in_git
+  on n1 ovn-nbctl set NB_Global . "external_ids:kiln-commit=\"$(now)\"" -- set Logical_Switch_Port ls1-vm1 port_security=[]
+  run -2 kiln watch
+  shows "applied: update authority/*left: logical-switch-port/ls1/vm1"
+  lasts
+  rm -rf .git
+  mv plain.toml "$file"
+  run -0 apply
 }
 
 @test "everything has expired, the authority too, and one apply mends it" {

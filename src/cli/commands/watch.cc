@@ -155,9 +155,12 @@ class Pass {
     Unwatched nobody(wanted, arguments_, world_, screen_, [&] {
       if (world_.clock.now() - elected_at_ > term_ / 3)
         static_cast<void>(elect());  // or another one waits for the lease
-      if (Result<TextMap> keys = keys_.read();
-          keys && session.lease() && (*keys)[kAwaitedKey] == session.lease()->fence().run)
+      if (Result<TextMap> keys = keys_.read(); keys && session.lease() &&
+                                               (*keys)[kAwaitedKey] == session.lease()->fence().run &&
+                                               stop_notice().empty()) {
         ask_to_stop();
+        screen_.talk("somebody waits: giving way after the steps that run\n");
+      }
     });
     // Long enough to take over from a run that has died.
     return engine::converge(

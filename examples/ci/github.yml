@@ -1,0 +1,89 @@
+# .github/workflows/kiln.yml: docs/how-to/ci.md. The runners have kiln, gh and an SSH key for the hosts; whoever may push
+# a branch runs code there.
+name: kiln
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: "17 3 * * *"
+permissions:
+  contents: read
+env:
+  GH_TOKEN: ${{ github.token }}
+
+jobs:
+  validate:
+    if: github.event_name == 'push'
+    runs-on: self-hosted
+    permissions: { actions: read, contents: read, security-events: write }
+    steps:
+      - uses: actions/checkout@v4
+      - run: kiln validate --diagnostics=sarif > kiln.sarif || true
+      - run: kiln validate --diagnostics=github
+      - if: always()
+        uses: github/codeql-action/upload-sarif@v3
+        with: { sarif_file: kiln.sarif }
+
+  comment:
+    if: github.event.pull_request.head.repo.full_name == github.repository
+    runs-on: self-hosted
+    permissions: { contents: read, pull-requests: write }
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0, ref: "${{ github.event.pull_request.head.sha }}" }
+      - run: kiln plan --since "origin/$GITHUB_BASE_REF" --format=markdown > plan.md
+      - name: Edit the comment that begins as this one does
+        env:
+          NUMBER: ${{ github.event.number }}
+        run: |
+          issues=repos/$GITHUB_REPOSITORY/issues
+          id=$(MARK=$(head -n 1 plan.md) gh api --paginate "$issues/$NUMBER/comments" \
+            --jq '.[] | select(.user.type == "Bot" and (.body | startswith(env.MARK))) | .id' | tail -n 1)
+          if [ -n "$id" ]; then
+            gh api -X PATCH "$issues/comments/$id" -F body=@plan.md
+          else
+            gh api "$issues/$NUMBER/comments" -F body=@plan.md
+          fi
+
+  plan:
+    if: github.ref == 'refs/heads/main'
+    needs: validate
+    runs-on: self-hosted
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - run: kiln plan --require-clean -o site.plan --format=html > plan.html
+      - run: kiln show site.plan --format=markdown >> "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@v4
+        with: { name: plan, path: "site.plan\nplan.html" }
+
+  apply:
+    needs: plan
+    runs-on: self-hosted
+    environment: production # its reviewers approve the saved plan
+    concurrency: kiln-apply
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with: { name: plan }
+      - run: kiln apply site.plan --lock-timeout 10m
+        env:
+          KILN_CA_PASSPHRASE: ${{ secrets.KILN_CA_PASSPHRASE }}
+
+  drift:
+    if: github.event_name == 'schedule'
+    runs-on: self-hosted
+    permissions: { contents: read, issues: write }
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - run: kiln plan --detailed-exitcode --format=markdown > plan.md
+      - if: failure()
+        run: |
+          [ -s plan.md ] || echo "There is no plan: see run $GITHUB_RUN_ID." > plan.md
+          open=$(gh issue list --search 'in:title "OVN has drifted"' --json number --jq '.[0].number // empty')
+          if [ -n "$open" ]; then
+            gh issue edit "$open" --body-file plan.md
+          else
+            gh issue create --title "OVN has drifted" --body-file plan.md
+          fi

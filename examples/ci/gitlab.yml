@@ -1,0 +1,64 @@
+# .gitlab-ci.yml: docs/how-to/ci.md. The runners have kiln, glab, jq and an SSH key for the hosts; whoever may push a
+# branch runs code there. Variables: GITLAB_TOKEN (scope api), and KILN_CA_PASSPHRASE for the environment `production`.
+stages: [validate, plan, apply]
+default:
+  tags: [ovn]
+variables:
+  GIT_DEPTH: "0"
+  GITLAB_HOST: $CI_SERVER_URL
+
+.merged: &merged
+  - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+
+validate:
+  stage: validate
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push"
+  script:
+    - kiln validate --diagnostics=sarif > kiln.sarif || true
+    - kiln validate
+  artifacts: { when: always, paths: [kiln.sarif] }
+
+comment:
+  stage: plan
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  script:
+    - kiln plan --since "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --format=markdown > plan.md
+    - |
+      notes=projects/$CI_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes
+      id=$(glab api --paginate "$notes" | jq --arg mark "$(head -n 1 plan.md)" '.[] | select(.body | startswith($mark)) | .id' | tail -n 1)
+      if [ -n "$id" ]; then glab api -X PUT "$notes/$id" -F body=@plan.md; else glab api -X POST "$notes" -F body=@plan.md; fi
+
+plan:
+  stage: plan
+  rules: *merged
+  script:
+    - kiln plan --require-clean -o site.plan --format=html > plan.html
+    - kiln show site.plan
+  artifacts: { paths: [site.plan, plan.html] }
+
+apply:
+  stage: apply
+  rules: *merged
+  environment: production # its approvers approve the saved plan
+  resource_group: production
+  script:
+    - kiln apply site.plan --lock-timeout 10m
+
+drift:
+  stage: plan
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script:
+    - |
+      kiln plan --detailed-exitcode --format=markdown > plan.md && exit 0
+      echo "$CI_JOB_URL" >> plan.md
+      issues=projects/$CI_PROJECT_ID/issues
+      open=$(glab api "$issues?state=opened&labels=drift" | jq '.[0].iid // empty')
+      if [ -n "$open" ]; then
+        glab api -X PUT "$issues/$open" -F description=@plan.md
+      else
+        glab api -X POST "$issues" -f title="OVN has drifted" -f labels=drift -F description=@plan.md
+      fi
+      exit 1
