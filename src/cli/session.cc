@@ -157,10 +157,13 @@ bool needs_signature(const Desired& desired, const Arguments& arguments) {
 Result<> check_signers(const Desired& desired, const Arguments& arguments, const World& world) {
   if (!needs_signature(desired, arguments)) return {};
   KILN_TRY(engine::check_signature(desired, {arguments.allowed_signers, {}, {}}));
-  if (!arguments.revision.empty())
-    if (const auto checkout = config::load(arguments.file, world.files).desired;
-        checkout && checkout->git.wants_signature())
-      return engine::check_signature(desired, checkout->git);
+  const config::Loaded checkout =
+      arguments.revision.empty() ? config::Loaded{} : config::load(arguments.file, world.files);
+  if (checkout.desired && checkout.desired->git.wants_signature())
+    return engine::check_signature(desired, checkout.desired->git);
+  for (const auto& [path, text] : checkout.sources)
+    if (!checkout.desired && (text.contains("allowed-signers") || text.contains("gpg-keyring")))
+      return fail(ErrorCode::denied, "the checkout says who may sign, and is not valid: `kiln validate`");
   return engine::check_signature(desired, desired.git);
 }
 

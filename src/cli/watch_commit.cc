@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "config/git_revision.h"
+#include "engine/signature.h"
 
 namespace kiln::cli {
 namespace {
@@ -18,40 +19,82 @@ std::string why_not_held_to(const std::string& live, const std::string& branch, 
   return "";
 }
 
+/// The watcher's own.
+class Clone {
+ public:
+  Clone(const Desired& checkout, const Arguments& arguments, World& world, Screen& screen)
+      : checkout_(checkout), arguments_(arguments), world_(world), screen_(screen), tools_(checkout) {}
+
+  /// No tags: one that is called like the branch would come before it.
+  Result<> fetch() const { return git({"fetch", "--quiet", "--no-tags"}); }
+
+  /// A later commit is checked out first, for what its files refer to; and left again where they are not
+  /// valid.
+  Result<Wanted> load(const std::string& id) const {
+    const auto head = config::find_commit(arguments_.file, "HEAD");
+    const bool is_later = head && config::git_descent(arguments_.file, id, head->id) == Descent::newer;
+    if (is_later) KILN_TRY(move_to(id));
+    Arguments at = arguments_;
+    at.revision = id;
+    std::optional<Wanted> wanted = load_wanted(at, world_, screen_);
+    if (wanted && wanted->desired.cluster.name == checkout_.cluster.name) {
+      if (!is_later) wanted->desired.watch = checkout_.watch;
+      return std::move(*wanted);
+    }
+    if (is_later) KILN_TRY(git({"reset", "--quiet", "--keep", head->id}));
+    return fail(ErrorCode::failed, wanted ? "it is of another cluster" : screen_.take_error());
+  }
+
+ private:
+  Result<> move_to(const std::string& id) const {
+    Desired later = checkout_;
+    later.revision = id.substr(0, 12);
+    for (const GitSpec& signers : {checkout_.git, GitSpec{arguments_.allowed_signers, {}, {}}})
+      if (const Result<> good = engine::check_signature(later, signers); !good)
+        return fail(ErrorCode::denied,
+                    good.error().text() + "; for a signer who is new, `git pull` in this clone");
+    const std::vector<std::string> merge{"merge", "--quiet", "--ff-only", id};
+    if (git(merge)) return {};
+    // It may have been renewed here; the hosts have that one, too.
+    static_cast<void>(git({"checkout", "--quiet", "--", checkout_.ca.dir + "/ca.pem"}));
+    return git(merge);
+  }
+
+  Result<> git(std::vector<std::string> words) const {
+    const std::string doing = "git " + words.front();
+    words.insert(words.begin(), {"git", "-C", std::filesystem::path(arguments_.file).parent_path() / "."});
+    const Result<std::string> done = tools_.run(words, "", std::chrono::minutes(2));
+    return done ? Result<>() : fail(done.error(), doing);
+  }
+
+  const Desired& checkout_;
+  const Arguments& arguments_;
+  World& world_;
+  Screen& screen_;
+  const engine::Tools tools_;
+};
+
 }  // namespace
 
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
                                    const Arguments& arguments, World& world, Screen& screen,
                                    engine::Watched& watched) {
-  const engine::Tools tools(checkout);
+  const Clone clone(checkout, arguments, world, screen);
   const std::string& file = arguments.file;
   const std::string& branch = checkout.watch.branch;
-  const std::string folder = std::filesystem::path(file).parent_path() / ".";
   const auto refuse = [&](std::string why) {
     watched.errors.push_back(std::move(why));
     return std::optional<Wanted>();
   };
-  // No tags: one that is called like the branch would come before it.
-  if (const auto fetched =
-          tools.run({"git", "-C", folder, "fetch", "--quiet", "--no-tags"}, "", std::chrono::minutes(2));
-      !fetched)
-    refuse("git fetch: " + fetched.error().text());
+  const auto load = [&](const std::string& id) {
+    Result<Wanted> wanted = clone.load(id);
+    return wanted ? std::move(*wanted)
+                  : refuse("commit " + id.substr(0, 12) + " is refused: " + wanted.error().text());
+  };
+  if (const Result<> fetched = clone.fetch(); !fetched) watched.errors.push_back(fetched.error().text());
   const auto tip = config::find_commit(file, branch);
   if (!tip)
     return refuse("there is no branch " + branch + ": run it in a clone, or name one as `branch` in [watch]");
-  const auto load = [&](const std::string& id) {
-    Arguments at = arguments;
-    at.revision = id;
-    std::optional<Wanted> wanted = load_wanted(at, world, screen);
-    if (!wanted) return refuse("commit " + id.substr(0, 12) + " is refused: " + screen.take_error());
-    if (wanted->desired.cluster.name != checkout.cluster.name)
-      return refuse("commit " + id.substr(0, 12) + " is of another cluster");
-    if (config::git_descent(file, id, "HEAD") != Descent::newer)
-      wanted->desired.watch = checkout.watch;
-    else if (const auto moved = tools.run({"git", "-C", folder, "merge", "--quiet", "--ff-only", id}); !moved)
-      return refuse("git merge: " + moved.error().text());
-    return wanted;
-  };
   const Descent of_branch = live.empty() ? Descent::newer : config::git_descent(file, tip->id, live);
   if (of_branch == Descent::newer && checkout.watch.applies("everything")) {
     if (auto wanted = load(tip->id)) return wanted;

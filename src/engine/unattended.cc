@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/time_span.h"
+#include "model/lease.h"
 
 namespace kiln::engine {
 namespace {
@@ -23,6 +24,7 @@ std::vector<std::string> fields_of_change(const Change& change) {
 std::optional<ChangeClass> class_of_packages(const Change& change, const PackagesSpec& packages) {
   const bool of_switch = change.id.kind == kOpenVswitchPackageKind;
   if (!of_switch && change.id.kind != kPackagesKind) return std::nullopt;
+  if (change.verb == Verb::remove) return ChangeClass::other;
   bool updates = of_switch;  // or its daemons have yet to run one
   for (const AttributeChange& attribute : change.attributes) {
     if (!attribute.path.starts_with("package ")) continue;
@@ -44,6 +46,28 @@ ChangeClass class_of(const Change& change, const Desired& desired, bool settled,
   const bool loses =
       change.verb == Verb::remove || change.verb == Verb::replace || for_good.contains(change.id);
   return !settled || founds || loses ? ChangeClass::other : ChangeClass::drift;
+}
+
+/// As the program that an ovn-northd is to run.
+std::set<std::string> updates_in(const Plan& plan, const PackagesSpec& packages) {
+  std::set<std::string> versions;
+  for (const Change& change : plan.changes)
+    if (class_of_packages(change, packages) == ChangeClass::updates)
+      for (const AttributeChange& attribute : change.attributes)
+        if (attribute.to && attribute.path.starts_with("package "))
+          versions.insert("OVN " + kiln::to_text(*attribute.to));
+  return versions;
+}
+
+/// The node that failed differs no more, and the next one would get the same.
+std::string why_halted(const std::vector<RunRecord>& runs, const std::string& commit) {
+  for (const RunRecord& run : runs) {
+    if (run.commit != commit) break;
+    if (run.result == "failed")
+      return "a step has failed (" + run.at + "), and a person is to go on: `kiln apply`";
+    if (run.command != kWatchCommand) break;
+  }
+  return "";
 }
 
 std::string why_not_unattended(const Judged& one, const WatchSpec& watch, const WatchMemory& memory,
@@ -69,11 +93,16 @@ std::string_view to_string(ChangeClass of) {
   return kWords[static_cast<int>(of)];
 }
 
-std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired, WatchMemory& memory,
-                                     TimePoint now) {
+std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
+                                     const std::vector<RunRecord>& runs, WatchMemory& memory, TimePoint now) {
   std::erase_if(memory.mended,
                 [&](const auto& field) { return now - field.second >= std::chrono::hours(1); });
   if (plan.changes.empty()) memory.settled = true;
+  for (const RunRecord& run : runs)
+    if (run.commit == memory.commit && run.result == "complete") memory.settled = true;
+  const std::string halted = why_halted(runs, memory.commit);
+  const std::set<std::string> versions = updates_in(plan, desired.packages);
+  const bool is_well = plan.troubles.empty() && plan.deferred() == 0;
   std::set<ResourceId> for_good;
   for (const Step& step : plan.steps)
     if (step.irreversible) for_good.insert(step.resources.begin(), step.resources.end());
@@ -82,6 +111,12 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired, W
   std::vector<Judged> all;
   for (const Change& change : plan.changes) {
     Judged one{change, class_of(change, desired, memory.settled, for_good), {}};
+    // ovn-northd is restarted for one.
+    if (change.verb == Verb::update &&
+        std::ranges::all_of(change.attributes, [&](const AttributeChange& each) {
+          return each.to && versions.contains(kiln::to_text(*each.to));
+        }))
+      one.of = ChangeClass::updates;
     for (const std::string& field : fields_of_change(change))
       if ((one.of == ChangeClass::drift || one.of == ChangeClass::other) &&
           (memory.contested.contains(field) || memory.mended.count(field) >= kMostMended)) {
@@ -89,10 +124,35 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired, W
         contested.insert(field);
       }
     one.why_not = why_not_unattended(one, desired.watch, memory, now);
+    if (one.why_not.empty() && (one.of == ChangeClass::updates || one.of == ChangeClass::other))
+      one.why_not = halted;
+    if (one.why_not.empty() && one.of == ChangeClass::updates && !is_well)
+      one.why_not = "it waits until all is seen, and works";
     all.push_back(std::move(one));
   }
   memory.contested = std::move(contested);
   return all;
+}
+
+Desired narrowed(Desired desired, const std::vector<Judged>& judged) {
+  const bool everything = desired.watch.applies("everything");
+  bool updates = false;
+  for (const Judged& one : judged) {
+    const bool may = one.why_not.empty();
+    updates = updates || (may && one.of == ChangeClass::updates);
+    if (may && !everything) desired.scope.unattended.insert(one.change.id);
+    // Without updates these do not differ, and keep nothing back.
+    const bool passes = one.of == ChangeClass::updates && one.change.id.kind != kOpenVswitchPackageKind;
+    if (!may && everything && one.of != ChangeClass::unknown && !passes)
+      desired.scope.but.push_back(one.change.id.text());
+  }
+  if (updates) {
+    desired.rollout.batch = 1;
+    desired.rollout.max_failed = 0;
+  } else {
+    desired.packages.updates = "hold";
+  }
+  return desired;
 }
 
 void WatchMemory::turn_to(const std::string& revision) {
@@ -107,8 +167,8 @@ void WatchMemory::note_mended(const Change& change, TimePoint now) {
 }
 
 std::string WatchMemory::text() const {
-  std::string lines = "commit " + commit + "\ntold " + told + "\nplanned " + planned_at + '\n' +
-                      (settled ? "settled\n" : "") + (stands_by ? "stands-by\n" : "");
+  std::string lines =
+      "commit " + commit + "\ntold " + told + "\nplanned " + planned_at + '\n' + (settled ? "settled\n" : "");
   const auto add = [&](const std::string& word, const std::string& field) {
     if (!field.contains('\n')) lines += word + ' ' + field + '\n';
   };
@@ -126,7 +186,7 @@ WatchMemory WatchMemory::read(const std::string& text) {
     if (word == "told") memory.told = rest;
     if (word == "planned") memory.planned_at = rest;
     if (word == "settled") memory.settled = true;
-    if (word == "stands-by") memory.stands_by = true;
+
     if (word == "contested") memory.contested.insert(rest);
     if (const auto time = read_utc(word)) memory.mended.emplace(rest, *time);
   }

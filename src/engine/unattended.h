@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/plan.h"
+#include "model/run_record.h"
 #include "model/spec.h"
 
 /// What may be done with nobody there. Pure.
@@ -20,7 +21,6 @@ struct WatchMemory {
   std::set<std::string> contested;               ///< fields that are left alone for as long as they differ
   std::string told;                              ///< digest of the state that the webhook has got
   std::string planned_at;                        ///< of the last plan: RFC 3339, or ""
-  bool stands_by = false;                        ///< another one was in charge when that could last be seen
 
   /// Forgets what is of another commit.
   void turn_to(const std::string& revision);
@@ -47,7 +47,11 @@ struct Judged {
 };
 
 /// Each change of the plan. A field that differs for the third time within an hour becomes contested.
-std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired, WatchMemory& memory,
-                                     TimePoint now);
+/// `runs`: the deployment's record; after a failed one no rollout goes on until a person has applied.
+std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
+                                     const std::vector<RunRecord>& runs, WatchMemory& memory, TimePoint now);
+
+/// For the run that does what may be done. It plans anew, and takes no update unless one may.
+Desired narrowed(Desired desired, const std::vector<Judged>& judged);
 
 }  // namespace kiln::engine

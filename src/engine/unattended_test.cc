@@ -31,7 +31,7 @@ class Unattended : public testing::Test {
     Plan plan;
     plan.changes = {change};
     const TimePoint now = read_utc("2026-11-21T" + time + ":00Z").value();
-    const Judged judged = judge_unattended(plan, desired_, memory_, now).at(0);
+    const Judged judged = judge_unattended(plan, desired_, runs_, memory_, now).at(0);
     if (judged.why_not.empty()) memory_.note_mended(change, now);
     EXPECT_EQ(WatchMemory::read(memory_.text()), memory_);
     return std::string(to_string(judged.of)) + (judged.why_not.empty() ? "" : " held");
@@ -39,6 +39,7 @@ class Unattended : public testing::Test {
 
   Desired desired_;
   WatchMemory memory_;
+  std::vector<RunRecord> runs_;
   const Change drift_ = differs("chassis", "external_ids:ovn-remote", "x");
 };
 
@@ -48,6 +49,15 @@ TEST_F(Unattended, updates_come_in_their_hours_and_a_release_never) {
   EXPECT_EQ(pass(update, "04:00"), "updates held");
   EXPECT_EQ(pass(update, "22:00"), "updates");
   EXPECT_EQ(pass(differs("packages", "package ovn-host", "25.03")), "other held");
+}
+
+TEST_F(Unattended, after_a_failure_no_other_node_is_updated_until_a_person_has_applied) {
+  const Change update = differs("packages", "package ovn-host", "25.03.2-1");
+  runs_ = {{"", "watch", "", "", "", "", "partial"}, {"", "watch", "", "", "", "", "failed"}};
+  EXPECT_EQ(pass(update), "updates held");
+  EXPECT_EQ(pass(drift_), "drift");
+  runs_[0].command = "apply";
+  EXPECT_EQ(pass(update), "updates");
 }
 
 TEST_F(Unattended, nothing_is_removed_and_no_member_made) {
@@ -66,7 +76,7 @@ TEST_F(Unattended, the_rest_of_a_partial_apply_is_no_drift) {
 TEST_F(Unattended, the_third_time_in_an_hour_is_not_fought_until_somebody_has_mended_it) {
   for (const char* time : {"10:00", "10:40", "11:20"}) EXPECT_EQ(pass(drift_, time), "drift");
   for (const char* time : {"11:30", "15:00"}) EXPECT_EQ(pass(drift_, time), "drift held");
-  judge_unattended({}, desired_, memory_, {});
+  judge_unattended({}, desired_, runs_, memory_, {});
   EXPECT_EQ(pass(drift_, "16:00"), "drift");
 }
 

@@ -51,6 +51,11 @@ Result<std::string> elect_watcher(GlobalKeys& keys, const std::string& self, Dur
   return who(seen[kWatcherKey]);
 }
 
+void resign_watcher(GlobalKeys& keys, const std::string& self) {
+  if (Result<TextMap> seen = keys.read(); seen && (*seen)[kWatcherKey].ends_with(' ' + self))
+    static_cast<void>(keys.swap(kWatcherKey, (*seen)[kWatcherKey], ""));  // or its term ends
+}
+
 std::string last_writer(const Change& change, const Desired& desired, transport::Transport& transport,
                         Duration timeout) {
   const bool of_row = change.host == kCluster;

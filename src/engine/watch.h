@@ -22,6 +22,7 @@ struct Watched {
   std::vector<std::string> notes;   ///< what else people are to know: a commit that waits, a pause
   std::vector<std::string> errors;  ///< "what failed: why"
 
+  bool stands_by() const { return !in_charge.empty(); }
   /// "failed", "attention" or "ok".
   std::string_view result() const;
   /// The same for as long as nobody needs to be told again.
@@ -31,6 +32,9 @@ struct Watched {
 /// Puts `self` in charge for `term` unless another watcher is; returns who is. It only saves work and
 /// messages: runs are kept apart by the lease.
 Result<std::string> elect_watcher(GlobalKeys& keys, const std::string& self, Duration term, TimePoint now);
+
+/// For one that can do nothing: another may.
+void resign_watcher(GlobalKeys& keys, const std::string& self);
 
 /// The last command in the log of its database that names what differs; "" where that cannot be known.
 std::string last_writer(const Change& change, const Desired& desired, transport::Transport& transport,

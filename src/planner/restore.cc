@@ -28,13 +28,14 @@ bool left_alone(Database database, const std::string& table, const std::string& 
 }
 
 /// Keys among those of the user that are not of the rows as they were: ovn-northd's own version, whose turn
-/// it is to change the databases, and which deployment this is, of which the hosts have marks.
+/// it is to change the databases, and which deployment and commit this is, of which the hosts have marks.
 const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_of_now() {
   static const std::map<std::string, std::map<std::string, std::set<std::string>>> kKeys = {
       {"NB_Global",
        {{"options", {"northd_internal_version"}},
         {"external_ids",
-         {kLeaseKey, kFenceKey, kRunsKey, kWatcherKey, kAwaitedKey, resources::kDeploymentKey}}}},
+         {kLeaseKey, kFenceKey, kRunsKey, resources::kCommitKey, kWatcherKey, kAwaitedKey,
+          resources::kDeploymentKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }

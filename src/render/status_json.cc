@@ -102,6 +102,7 @@ json status_json(const survey::Status& status) {
           {"databases", list_of(status.databases, database_json)},
           {"readiness", list_of(status.readiness, readiness_json)},
           {"chassis", list_of(status.chassis, chassis_json)},
+          {"newer_commit", status.newer_commit},
           {"pauses", status.pauses},
           {"applied", applied_json(status)},
           {"bgp", list_of(status.bgp, bgp_json)},

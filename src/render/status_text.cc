@@ -167,6 +167,10 @@ std::string commit_text(const survey::Status& status, const Style& style) {
     if (!run.commit.empty())
       changed["last changed " + run.at + " by " + run.by + ", commit " + run.commit].push_back(node);
   for (const auto& [run, nodes] : changed) text += hanging("  ", hosts_in_short(nodes) + ": " + run, style);
+  if (!status.newer_commit.empty())
+    text += hanging(
+        "warning: ", "the file is of commit " + status.newer_commit + ", which is newer, and not applied",
+        style, Tone::warn);
   for (const std::string& pause : status.pauses)
     text += hanging("warning: ", one_line(pause), style, Tone::warn);
   return text.empty() ? text : text + '\n';

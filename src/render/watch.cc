@@ -82,7 +82,7 @@ std::string watched_metrics(const engine::Watched& watched, const engine::WatchM
   for (const char* result : {"ok", "attention", "failed"})
     gauges.add(watched.result() == result, {{"result", result}});
   gauges.begin("watch_in_charge", "0 where another watcher is.");
-  gauges.add(!memory.stands_by);
+  gauges.add(!watched.stands_by());
   gauges.begin("watch_applied_changes", "How many the last pass made.");
   gauges.add(std::ssize(watched.applied));
   gauges.begin("plan_timestamp_seconds", "When the last plan was made; its age is time() less this.");

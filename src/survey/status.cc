@@ -99,6 +99,8 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   Status status;
   status.cluster = desired.cluster.name;
   status.commit = resources::commit_record(facts);
+  if (!status.commit.empty() && desired.descent(status.commit) == Descent::newer)
+    status.newer_commit = desired.revision;
   status.older_commit = resources::why_older(desired, facts);
   for (const auto& [name, node] : desired.nodes)
     if (const auto* file = facts.seen<FileSeen>(name, FileLook{kAppliedPath}))

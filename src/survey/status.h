@@ -80,6 +80,7 @@ struct Status {
   std::string cluster;
   std::string commit;                     ///< of the files that were applied last, or ""
   std::string older_commit;               ///< why the file at hand is not to be applied after it, or ""
+  std::string newer_commit;               ///< of the file at hand, where it is after `commit`; or ""
   std::vector<std::string> pauses;        ///< a sentence each
   std::map<HostName, RunRecord> applied;  ///< the last run that changed each, where it is known
   std::vector<NodeStatus> nodes;

@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "engine/safeguards.h"
+#include "engine/unattended.h"
 #include "fault/story.h"
 #include "resources/host/apt.h"
 
@@ -289,7 +290,7 @@ TEST(Upgrade, GoesBackBeforeTheConversionAndNotAfter) {
 }
 
 /// A version of the same release: the databases keep their schemas.
-TEST(Upgrade, WithinTheReleaseIfTheFileLetsIt) {
+Lab with_updates() {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = four_nodes()}.begin();
   for (const char* node : {"n1", "n2", "n3", "n4"}) {
     FakeHost& host = lab.cluster.host(node);
@@ -298,6 +299,34 @@ TEST(Upgrade, WithinTheReleaseIfTheFileLetsIt) {
     for (auto& [name, unit] : host.units)
       if (unit.program == "25.03.0-1") unit.program = "25.03.0-0";
   }
+  return lab;
+}
+
+TEST(Upgrade, AWatcherMendsAtOnceAndUpdatesInItsHours) {
+  Lab lab = with_updates();
+  lab.desired.packages.updates = "latest";
+  lab.desired.watch.hours = "02:00-03:00";
+  const auto pass = [&](int hour, std::vector<std::string> classes) {
+    lab.desired.watch.apply = std::move(classes);
+    engine::WatchMemory memory;
+    memory.settled = true;
+    const auto judged = engine::judge_unattended(lab.plan().plan, lab.desired, {}, memory,
+                                                 TimePoint(std::chrono::hours(hour)));
+    const Desired whole = std::exchange(lab.desired, engine::narrowed(lab.desired, judged));
+    EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+    lab.desired = whole;
+    lab.cluster.settle();
+  };
+  lab.cluster.by_hand("n2", {"ovn-northd.service", UnitVerb::stop});
+  pass(1, {"drift", "updates"});
+  EXPECT_EQ(lab.cluster.host("n2").packages.at("ovn-central"), "25.03.0-0");
+  pass(2, {"updates"});
+  EXPECT_EQ(lab.cluster.host("n2").units.at("ovn-northd.service").program, "25.03.0-1");
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+}
+
+TEST(Upgrade, WithinTheReleaseIfTheFileLetsIt) {
+  Lab lab = with_updates();
   EXPECT_THAT(lab.remaining(), IsEmpty());
   lab.desired.packages.updates = "latest";
   EXPECT_THAT(run_again(lab), IsEmpty());

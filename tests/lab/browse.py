@@ -24,6 +24,7 @@ def look(browser, page, scheme, width, folder):
         if value("document.activeElement.tagName") == "SUMMARY":
             webdriver.ActionChains(browser).send_keys(Keys.ENTER).perform()
             break
+    value("scrollTo(0, 0)")
     browser.save_screenshot(str(folder / f"{page.stem}-{scheme}.png"))
     assert value("!document.querySelector('details') || document.querySelector('details').open"), "the keyboard opens no step"
     value("document.querySelectorAll('details').forEach(each => each.open = true)")

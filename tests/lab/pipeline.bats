@@ -31,6 +31,9 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   push "Trust me" mallory
   run -3 pipeline
   shows "commit $(now) is not signed by an allowed signer"
+  echo junk >> runner/kiln.toml
+  run -3 kiln validate runner/kiln.toml --rev origin/main
+  git -C runner checkout -q .
   run -3 kiln validate --allowed-signers allowed_signers
   git checkout -q HEAD~ "$file"
   run -0 kiln validate
@@ -54,6 +57,8 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
 
 @test "drift fails the pipeline, and a plan tells it from what a commit wants" {
   push Signed
+  run -0 kiln status
+  shows "commit $(now), which is newer, and not applied"
   run -0 pipeline
   shows "record commit"
   on n2 ovs-vsctl set open . external_ids:ovn-remote-probe-interval=7000

@@ -105,7 +105,11 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   sed -i 's/^apply = .*/apply = ["everything"]/' "$file"
   push "Trust the branch"
   git -C two pull -q
-  echo '[switches.signed]' >> "$file"
+  echo junk >> "$file"
+  push Broken
+  run -1 pass two
+  sed -i 's/^junk/[switches.signed]/' "$file"
+  echo | tee -a pki/ca.pem >> two/pki/ca.pem # as after a renewal there
   push Signed
   run -0 pass two
   has_switch signed
@@ -118,4 +122,5 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   on n1 ovn-nbctl set NB_Global . "external_ids:kiln-commit=\"$(now)\""
   run -1 pass two
   run ! has_switch evil
+  [ "$(on n1 ovn-nbctl get NB_Global . external_ids:kiln-watch)" = '""' ] # it has resigned
 }

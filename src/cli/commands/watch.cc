@@ -14,6 +14,7 @@
 #include "model/run_record.h"
 #include "render/watch.h"
 #include "resources/nb/deployment.h"
+#include "survey/support.h"
 
 namespace kiln::cli {
 namespace {
@@ -63,8 +64,12 @@ class Pass {
     watched_.cluster = checkout_.cluster.name;
   }
 
-  engine::Watched run() && {
-    if (const Result<> done = converge(); !done) watched_.errors.push_back(done.error().text());
+  /// `ready`: an error is told, and nothing else is done.
+  engine::Watched run(const Result<>& ready) && {
+    if (const Result<> done = ready ? converge() : ready; !done)
+      watched_.errors.push_back(done.error().text());
+    if (!watched_.left) engine::resign_watcher(keys_, self_);
+    watched_.notes.insert(watched_.notes.end(), warnings_.begin(), warnings_.end());
     tell();
     return std::move(watched_);
   }
@@ -79,20 +84,16 @@ class Pass {
     const Result<std::string> in_charge = elect();
     if (!in_charge)
       return fail(in_charge.error(), "the northbound does not say what was applied, so that nothing is done");
-    memory_.stands_by = *in_charge != self_;
-    if (memory_.stands_by) watched_.in_charge = *in_charge;
+    if (*in_charge != self_) watched_.in_charge = *in_charge;
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     wanted_ = load_watched(checkout_, keys[resources::kCommitKey], arguments_, world_, screen_, watched_);
     if (!wanted_) return {};
     // From here the files are of a commit that somebody has approved.
     watched_.commit = wanted_->desired.revision;
-    for (const auto& [name, pause] : wanted_->desired.pauses) watched_.notes.push_back(pause.text());
     memory_.turn_to(watched_.commit);
-    for (const RunRecord& record : read_run_records(keys[kRunsKey]))
-      memory_.settled = memory_.settled || (record.commit == watched_.commit && record.result == "complete");
     KILN_TRY(plan());
     const std::vector<engine::Judged> before = *watched_.left;
-    if (!memory_.stands_by && std::ranges::count(before, "", &engine::Judged::why_not) > 0)
+    if (!watched_.stands_by() && std::ranges::count(before, "", &engine::Judged::why_not) > 0)
       KILN_TRY(apply(before));
     explain_what_is_left();
     return {};
@@ -102,11 +103,18 @@ class Pass {
     Session session(wanted_->desired, world_, arguments_, screen_);
     Unwatched nobody(*wanted_, arguments_, world_, screen_, {});
     watched_.left.reset();
+    KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     const auto planned = engine::plan_for(wanted_->desired, session, nobody);
     if (!planned) return fail(ErrorCode::failed, "no plan: " + planned.error().text + screen_.take_error());
     memory_.planned_at = format_utc(world_.clock.now());
     watched_.troubles = planned->plan.troubles;
-    watched_.left = engine::judge_unattended(planned->plan, wanted_->desired, memory_, world_.clock.now());
+    watched_.left = engine::judge_unattended(planned->plan, wanted_->desired,
+                                             read_run_records(keys[kRunsKey]), memory_, world_.clock.now());
+    warnings_ = planned->plan.warnings;
+    if (!planned->plan.well()) return {};
+    for (const StepReport& check : engine::verify(wanted_->desired, session.seams(), session.limits()))
+      if (check.status == StepStatus::failed)
+        watched_.troubles.push_back({{"check", check.title}, check.host, check.text, "`kiln doctor`"});
     return {};
   }
 
@@ -119,38 +127,32 @@ class Pass {
     else if (run.refusal)
       watched_.errors.push_back("not applied: " +
                                 (run.refusal->text.empty() ? "the plan needs a person" : run.refusal->text));
-    if (!run.report || gave_way) return {};
-    for (const auto* steps : {&run.report->steps, &run.report->checks})
-      for (const StepReport& step : *steps)
-        if (step.status == StepStatus::failed) watched_.errors.push_back(step.step + ": " + step.text);
-    const Result<> planned = plan();
-    std::set<ResourceId> left;
-    if (planned)
-      for (const engine::Judged& one : *watched_.left) left.insert(one.change.id);
-    for (const engine::Judged& one : judged) {
-      if (!one.why_not.empty()) continue;
-      const auto put_off = std::ranges::lower_bound(run.plan.changes, one.change.id, {}, &Change::id);
-      if (put_off != run.plan.changes.end() && put_off->id == one.change.id && put_off->verb == Verb::defer) {
-        put_off_[one.change.id] = put_off->why;
-        continue;
-      }
-      memory_.note_mended(one.change, world_.clock.now());
-      if (planned && !left.contains(one.change.id))
-        watched_.applied.push_back(std::string(to_string(one.change.verb)) + ' ' + one.change.id.text());
+    if (!run.report) return {};
+    std::set<std::string> tried;
+    for (const StepReport& step : run.report->steps) {
+      if (step.status == StepStatus::failed) watched_.errors.push_back(step.step + ": " + step.text);
+      if (step.status == StepStatus::failed || step.status == StepStatus::done) tried.insert(step.step);
     }
-    return planned;
+    std::set<ResourceId> touched;
+    for (const Step& step : run.plan.steps)
+      if (tried.contains(step.id)) touched.insert(step.resources.begin(), step.resources.end());
+    for (const Change& change : run.plan.changes)
+      if (change.verb == Verb::defer) put_off_[change.id] = change.why;
+    KILN_TRY(plan());
+    std::set<ResourceId> left;
+    for (const engine::Judged& one : *watched_.left) left.insert(one.change.id);
+    for (const engine::Judged& one : judged) {
+      const ResourceId& id = one.change.id;
+      const bool is_done = one.why_not.empty() && !left.contains(id) && (!gave_way || touched.contains(id));
+      if (is_done || touched.contains(id)) memory_.note_mended(one.change, world_.clock.now());
+      if (is_done) watched_.applied.push_back(std::string(to_string(one.change.verb)) + ' ' + id.text());
+    }
+    return {};
   }
 
   engine::Converged carry_out(const std::vector<engine::Judged>& judged) {
-    Wanted wanted = *wanted_;
-    Desired& desired = wanted.desired;
-    const bool everything = desired.watch.applies("everything");
-    for (const engine::Judged& one : judged) {
-      if (one.of == engine::ChangeClass::updates) desired.rollout.batch = 1;
-      if (!everything && one.why_not.empty()) desired.scope.unattended.insert(one.change.id);
-      if (everything && !one.why_not.empty() && one.of != engine::ChangeClass::unknown)
-        desired.scope.but.push_back(one.change.id.text());
-    }
+    const Wanted wanted{engine::narrowed(wanted_->desired, judged), wanted_->sources};
+    const Desired& desired = wanted.desired;
     Session session(desired, world_, arguments_, screen_);
     Unwatched nobody(wanted, arguments_, world_, screen_, [&] {
       if (world_.clock.now() - elected_at_ > term_ / 3)
@@ -174,18 +176,19 @@ class Pass {
     for (engine::Judged& one : *watched_.left) {
       if (put_off_.contains(one.change.id)) one.why_not = put_off_.at(one.change.id);
       if (one.why_not.empty())
-        one.why_not = memory_.stands_by ? "another watcher is in charge" : "the next pass tries again";
+        one.why_not = watched_.stands_by() ? "another watcher is in charge" : "the next pass tries again";
       if (!one.is_contested || ++asked > 5) continue;
       const std::string writer = engine::last_writer(one.change, checkout_, session_.seams().transport,
                                                      session_.limits().look_timeout);
-      if (!writer.empty()) one.why_not += "; last named by " + writer;
+      if (!writer.empty())
+        one.why_not += "; last named by " + survey::Scrubber(checkout_, world_.files).scrubbed(writer);
     }
   }
 
   void tell() {
     const Desired& desired = wanted_ ? wanted_->desired : checkout_;
     const std::string state = watched_.state_digest();
-    if (memory_.stands_by)
+    if (watched_.stands_by())
       memory_.told.clear();  // whoever takes over says how it is
     else if (state != memory_.told || !watched_.applied.empty()) {
       const Result<> told =
@@ -218,6 +221,7 @@ class Pass {
   TimePoint elected_at_;
   std::optional<Wanted> wanted_;
   std::map<ResourceId, std::string> put_off_;  ///< what might have been done, and why it was not
+  std::vector<std::string> warnings_;          ///< of the last plan
   engine::Watched watched_;
 };
 
@@ -226,17 +230,14 @@ ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
   if (!checkout) return ExitCode::invalid;
   const Result<std::string> journal = journal_of(checkout->desired, world);
   const std::string path = journal.value_or("") + ".watch";
-  engine::WatchMemory memory = engine::WatchMemory::read(world.files.read(path).value_or(""));
+  engine::WatchMemory memory = engine::WatchMemory::read(journal ? world.files.read(path).value_or("") : "");
   // One that can remember nothing would fight for ever.
-  if (const Result<> kept =
-          journal ? world.files.write(path, memory.text(), 0600) : std::unexpected(journal.error());
-      !kept) {
-    screen.error(kept.error().text(), "nothing was changed");
-    return ExitCode::failed;
-  }
-  engine::Watched watched = Pass(*checkout, arguments, world, screen, memory).run();
-  if (const Result<> kept = world.files.write(path, memory.text(), 0600); !kept)
-    watched.errors.push_back(kept.error().text());
+  const Result<> ready =
+      journal ? world.files.write(path, memory.text(), 0600) : std::unexpected(journal.error());
+  engine::Watched watched = Pass(*checkout, arguments, world, screen, memory).run(ready);
+  if (ready)
+    if (const Result<> kept = world.files.write(path, memory.text(), 0600); !kept)
+      watched.errors.push_back(kept.error().text());
   screen.result([&] { return render::watched_text(watched); },
                 [&] { return render::watched_json(watched, world.clock.now()); });
   return watched.result() == "ok"       ? ExitCode::done
