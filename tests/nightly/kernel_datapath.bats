@@ -30,5 +30,8 @@ setup() { the_file; }
   [ "$(on n2 pidof ovs-vswitchd)" != "$before" ]
   eventually 60 ping_works n2 vm1 172.16.255.12
   carries n3
-  eventually 60 all_well
+  # The reload ignores dependencies: the bridges keep their addresses, and only their units have stopped.
+  run -1 grep -v 'kiln-bridge-.* inactive active' <(changes)
+  run -0 apply
+  assert_converged
 }

@@ -66,6 +66,7 @@ class BgpPorts : public Resource {
                          .value_or("")
                    : "";
     }
+    for (const auto& [name, port] : left_patch_ports(facts)) state[name] = std::string("patch");
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 
@@ -82,6 +83,8 @@ class BgpPorts : public Resource {
       if (change.touches(key)) in.push_back(set_mappings(facts, key));
     for (const BgpLink& link : links_)
       if (change.touches(link.veth_peer)) add_port(link, in);
+    for (const auto& [name, port] : left_patch_ports(facts))
+      in.push_back(ovsdb::Mutate{"Bridge", {}, {{"ports", "delete", ovsdb::Value(port)}}});
     for (ovsdb::Transaction* each : {&out, &in})
       if (!each->empty()) step.actions.push_back(Transact{Database::open_vswitch, std::move(*each)});
     step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
@@ -107,6 +110,20 @@ class BgpPorts : public Resource {
       for (const Uuid& uuid : ports->owned(mark_))
         own[column(ports->rows().at(uuid), "name").as_string().value_or("")] = uuid;
     return own;
+  }
+
+  /// ovn-controller's, to links that go. It leaves them while it does not run, and for a while after its
+  /// start.
+  std::map<std::string, Uuid> left_patch_ports(const Facts& facts) const {
+    const std::string start = std::string("patch-") + kIntegrationBridge + "-to-";
+    const std::string of_node = start + bgp_router(host()) + '.';
+    std::map<std::string, Uuid> left;
+    const auto* ports = facts.seen<RowsSeen>(host(), ports_look());
+    if (!ports || elements(facts, kBridgeMappings, true).empty()) return left;
+    for (const auto& [name, uuid] : ports->names())
+      if (name.starts_with(of_node)) left.emplace(name, uuid);
+    for (const BgpLink& link : links_) left.erase(start + link.logical_switch + "-localnet");
+    return left;
   }
 
   /// Nothing changes where somebody has written the list since: the pair is not found, and the key is there.
