@@ -244,7 +244,7 @@ TEST(Cli, apply_looks_again_after_its_question) {
 }
 
 TEST(Cli, history_of_nothing_is_a_sentence) {
-  const Ran ran = run_with({"history"}, {{"kiln.toml", kOneNode}});
+  const Ran ran = run_with({"history", "--local"}, {{"kiln.toml", kOneNode}});
   EXPECT_EQ(ran.out, "edge: no run of `kiln apply` is in the journal\n" + std::string(kJournal) + '\n');
   EXPECT_EQ(ran.err, "");
   EXPECT_EQ(ran.code, ExitCode::done);

@@ -82,7 +82,8 @@ TEST(Mark, goes_last_where_a_node_leaves) {
   bench.placement.services.erase("n2");
   bench.placement.centrals = {"n1"};
   EXPECT_EQ(bench.verdict(mark_id("n2")), "not wanted");
-  EXPECT_EQ(bench.steps(mark_id("n2")), "mark/n2:remove\n  remove /etc/kiln/deployment\n");
+  EXPECT_EQ(bench.steps(mark_id("n2")),
+            "mark/n2:remove\n  remove /var/lib/kiln/applied\n  remove /etc/kiln/deployment\n");
 }
 
 }  // namespace
