@@ -81,9 +81,12 @@ std::optional<Duration> remembered_time(const PastRuns& past, const Plan& plan) 
     return found;
   };
   const auto wanted = sorts(plan.steps, &Step::id);
-  for (auto run = past.runs.rbegin(); run != past.runs.rend(); ++run)
-    if (run->result() == PastResult::complete && sorts(run->steps, &PastStep::step) == wanted)
-      return run->end->took;
+  for (auto run = past.runs.rbegin(); run != past.runs.rend(); ++run) {
+    std::vector<std::string> others;
+    std::ranges::set_symmetric_difference(sorts(run->steps, &PastStep::step), wanted,
+                                          std::back_inserter(others));
+    if (run->result() == PastResult::complete && 20 * others.size() <= wanted.size()) return run->end->took;
+  }
   return std::nullopt;
 }
 

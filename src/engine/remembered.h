@@ -23,7 +23,8 @@ std::map<std::string, std::string> remembered_nodes(const PastRuns& past);
 std::optional<std::string> remembered_way(const PastRuns& past, const std::string& node,
                                           const std::string& address);
 
-/// How long the last run took that did as many steps of each sort, and all of them; nothing without one.
+/// How long the last run took that did as many steps of each sort, but for one in twenty, and ended well;
+/// nothing without one.
 std::optional<Duration> remembered_time(const PastRuns& past, const Plan& plan);
 
 }  // namespace kiln::engine

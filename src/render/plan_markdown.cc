@@ -92,7 +92,9 @@ std::string step_line(const Plan& plan, const Step& step) {
   const std::string origin = origin_text(plan, step);
   const std::string tags = tags_of(step);
   return "- " + plain(step.title) + (tags.empty() ? "" : " **" + plain(tags) + "**") +
-         (step.why.empty() ? "" : ": " + plain(step.why.front())) +
+         (step.why.empty()
+              ? ""
+              : ": " + plain(step.resources.size() > 1 ? join(step.why, ", ") : step.why.front())) +
          (origin.empty() ? "" : " (" + plain(origin) + ')') + '\n';
 }
 

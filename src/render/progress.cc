@@ -60,7 +60,7 @@ struct Progress::Printer {
     if (!look.problem.empty() && progress.verbose_ && progress.mode_ != ProgressMode::quiet)
       progress.say(event, Tone::bad, progress.style_.cross(),
                    "could not be looked at: " + one_line(look.problem));
-    else if (progress.mode_ == ProgressMode::lines)
+    else if (progress.mode_ == ProgressMode::lines && (progress.tells_actions_ || !look.problem.empty()))
       progress.say(event, Tone::plain, "", look.problem.empty() ? "answered" : "gave no answer");
   }
   void operator()(const RunStarted& run) const {
@@ -233,8 +233,8 @@ void Progress::say(const Event& event, Tone tone, std::string_view mark, const s
   // What went well needs no second line.
   const bool is_short =
       mode_ == ProgressMode::live && tone == Tone::good && style_.width > width_of(line) + 20;
-  out_ << style_.paint(tone, line)
-       << (is_short ? elide(text, style_.width - 1 - width_of(line), style_) : text) << '\n';
+  out_ << style_.paint(tone, line) << (is_short ? cut(text, style_.width - 1 - width_of(line), style_) : text)
+       << '\n';
 }
 
 void Progress::draw() {

@@ -21,7 +21,7 @@ std::string stale_text(const std::vector<planner::Stale>& stale, const Style& st
                     style);
     text += hanging("      was ", one_line(fact.planned), style);
     text += hanging("      is  ", one_line(fact.now), style);
-    text += hanging("      voids ", join(fact.voids, ", "), style);
+    if (!fact.voids.empty()) text += hanging("      voids ", join(fact.voids, ", "), style);
   }
   return text;
 }

@@ -199,7 +199,9 @@ std::string status_text(const survey::Status& status, const Style& style, bool v
                      bgp_text(status, style) + certificates_text(status, style) +
                      troubles_text(status.troubles, style) + pending_text(status.pending, style) +
                      commit_text(status, style) + beside_text(status.beside, style, verbose);
-  const std::string sentence = status.healthy() ? "all is well" : "not all is well: see above";
+  const std::string sentence = !status.healthy()       ? "not all is well: see above"
+                               : status.pauses.empty() ? "all is well"
+                                                       : "all is well; what is paused is not compared";
   return text + style.paint(status.healthy() ? Tone::good : Tone::bad, status.cluster + ": " + sentence) +
          '\n';
 }

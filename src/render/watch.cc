@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "base/time_span.h"
 #include "render/line.h"
 
@@ -32,6 +33,22 @@ class Gauges {
   std::string text_;
 };
 
+/// One for each reason: a host that is off has many resources.
+std::vector<std::string> left_lines(const std::vector<engine::Judged>& left) {
+  constexpr std::size_t kNamedLeft = 3;
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (const engine::Judged& one : left)
+    by_reason[fmt::format(" ({}): {}", to_string(one.of), one.why_not)].push_back(one.change.id.text());
+  std::vector<std::string> lines;
+  for (auto& [reason, ids] : by_reason) {
+    const std::string more =
+        ids.size() > kNamedLeft ? fmt::format(" and {} more", ids.size() - kNamedLeft) : "";
+    ids.resize(std::min(ids.size(), kNamedLeft));
+    lines.push_back(join(ids, ", ") + more + reason);
+  }
+  return lines;
+}
+
 void add_raft(const survey::Status& status, Gauges& gauges) {
   const auto each_member = [&](const auto& value_of) {
     for (const survey::DatabaseClusterStatus& database : status.databases)
@@ -49,19 +66,16 @@ void add_raft(const survey::Status& status, Gauges& gauges) {
 
 }  // namespace
 
-std::string watched_text(const engine::Watched& watched) {
+std::string watched_text(const engine::Watched& watched, const Style& style) {
   constexpr std::size_t kMostTold = 20;
   std::string text;
   const auto add = [&](const char* word, const auto& things, const auto& told) {
     for (std::size_t at = 0; at < std::min(things.size(), kMostTold); ++at)
-      text += word + one_line(told(things[at])) + '\n';
+      text += hanging(word, one_line(told(things[at])), style);
     if (things.size() > kMostTold) text += fmt::format("{}{} more\n", word, things.size() - kMostTold);
   };
   add("applied: ", watched.applied, std::identity());
-  if (watched.left)
-    add("left: ", *watched.left, [](const engine::Judged& one) {
-      return fmt::format("{} ({}): {}", one.change.id.text(), to_string(one.of), one.why_not);
-    });
+  if (watched.left) add("left: ", left_lines(*watched.left), std::identity());
   add("does not work: ", watched.troubles,
       [](const Trouble& trouble) { return to_text(trouble) + "; mend: " + trouble.mend; });
   add("note: ", watched.notes, std::identity());

@@ -3,13 +3,14 @@
 #include <string>
 
 #include "engine/watch.h"
+#include "render/style.h"
 #include "survey/certificates.h"
 #include "survey/status.h"
 
 namespace kiln::render {
 
 /// A line for each thing, of many the first; the last one is the verdict.
-std::string watched_text(const engine::Watched& watched);
+std::string watched_text(const engine::Watched& watched, const Style& style);
 std::string watched_json(const engine::Watched& watched, TimePoint now);
 
 /// Prometheus' text format. What is not known has no sample.

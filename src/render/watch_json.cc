@@ -25,7 +25,7 @@ std::string watched_json(const engine::Watched& watched, TimePoint now) {
                     {"troubles", troubles_json(watched.troubles)},
                     {"notes", watched.notes},
                     {"errors", watched.errors},
-                    {"text", watched_text(watched)}});
+                    {"text", watched_text(watched, {.width = 2000})}});
 }
 
 }  // namespace kiln::render

@@ -176,7 +176,9 @@ class Pass {
     for (engine::Judged& one : *watched_.left) {
       if (put_off_.contains(one.change.id)) one.why_not = put_off_.at(one.change.id);
       if (one.why_not.empty())
-        one.why_not = watched_.stands_by() ? "another watcher is in charge" : "the next pass tries again";
+        one.why_not = watched_.stands_by() ? "another watcher is in charge, until it has been silent for " +
+                                                 checkout_.watch.take_over_after
+                                           : "the next pass tries again";
       if (!one.is_contested || ++asked > 5) continue;
       const std::string writer = engine::last_writer(one.change, checkout_, session_.seams().transport,
                                                      session_.limits().look_timeout);
@@ -191,11 +193,10 @@ class Pass {
     if (watched_.stands_by())
       memory_.told.clear();  // whoever takes over says how it is
     else if (state != memory_.told || !watched_.applied.empty()) {
-      const Result<> told =
-          engine::notify(checkout_.notify, render::watched_json(watched_, world_.clock.now()),
-                         engine::Tools(checkout_), world_.files);
+      const Result<> told = engine::notify(desired.notify, render::watched_json(watched_, world_.clock.now()),
+                                           engine::Tools(desired), world_.files);
       memory_.told =
-          told && (!checkout_.notify.url.empty() || !checkout_.notify.secret_url.value.empty()) ? state : "";
+          told && (!desired.notify.url.empty() || !desired.notify.secret_url.value.empty()) ? state : "";
       if (!told) watched_.errors.push_back("[notify]: " + told.error().text());
     }
     if (desired.watch.metrics_file.empty()) return;
@@ -238,7 +239,7 @@ ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
   if (ready)
     if (const Result<> kept = world.files.write(path, memory.text(), 0600); !kept)
       watched.errors.push_back(kept.error().text());
-  screen.result([&] { return render::watched_text(watched); },
+  screen.result([&] { return render::watched_text(watched, screen.out_style()); },
                 [&] { return render::watched_json(watched, world.clock.now()); });
   return watched.result() == "ok"       ? ExitCode::done
          : watched.result() == "failed" ? ExitCode::failed
