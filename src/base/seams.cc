@@ -159,8 +159,11 @@ Result<> SystemFileIo::write(const std::string& written, const std::string& cont
     const Descriptor file(::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
     if (file.get() < 0) return fail_errno("create", beside);
     if (::fchmod(file.get(), static_cast<mode_t>(mode)) != 0 || !write_all(file.get(), content) ||
-        ::fsync(file.get()) != 0)
-      return fail_errno("write", beside);
+        ::fsync(file.get()) != 0) {
+      const Result<> failed = fail_errno("write", beside);
+      ::unlink(beside.c_str());  // or the disk stays full
+      return failed;
+    }
   }
   if (::rename(beside.c_str(), path.c_str()) != 0) return fail_errno("replace", path);
   return {};

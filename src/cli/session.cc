@@ -55,6 +55,10 @@ Session::Session(const Desired& desired, World& world, const Arguments& argument
   });
 }
 
+bool requires_clean(const Arguments& arguments, const World& world) {
+  return arguments.require_clean || (arguments.command == "apply" && world.environment("CI") == "true");
+}
+
 Result<std::string> journal_of(const Desired& desired, const World& world) {
   std::string state_home = world.environment("XDG_STATE_HOME");
   const std::string home = world.environment("HOME");
@@ -133,9 +137,7 @@ bool note_revision(Desired& desired, const Arguments& arguments, const std::stri
   desired.descent = [file = arguments.file, ours = desired.revision](const std::string& other) {
     return config::git_descent(file, ours, other);
   };
-  const bool clean =
-      arguments.require_clean || (arguments.command == "apply" && world.environment("CI") == "true");
-  if (!clean || !desired.revision.ends_with("-dirty")) return true;
+  if (!requires_clean(arguments, world) || !desired.revision.ends_with("-dirty")) return true;
   screen.error("the files are not as they are in the commit (" + desired.revision +
                    "): commit them, or name one: --rev HEAD",
                "nothing was changed");

@@ -30,6 +30,9 @@ struct Wanted {
 /// The file, read and checked: findings are shown, and nothing is returned if one is an error.
 std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Screen& screen);
 
+/// The files have to be as they are in their commit.
+bool requires_clean(const Arguments& arguments, const World& world);
+
 /// What the journal of this machine tells of the deployment is told from then on, when somebody asks. One
 /// that is there and cannot be read tells nothing, and that is said. `world` and `screen` outlive it.
 void ask_the_journal(Desired& desired, const World& world, Screen& screen);

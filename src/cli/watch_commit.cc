@@ -32,13 +32,21 @@ class Clone {
   /// valid.
   Result<Wanted> load(const std::string& id) const {
     const auto head = config::find_commit(arguments_.file, "HEAD");
-    const bool is_later = head && config::git_descent(arguments_.file, id, head->id) == Descent::newer;
+    const Descent descent = head ? config::git_descent(arguments_.file, id, head->id) : Descent::unknown;
+    // It would keep its signers and its [watch] for ever.
+    if (descent == Descent::apart || descent == Descent::unknown)
+      return fail(ErrorCode::failed,
+                  "this clone cannot follow, as it is shallow or history was rewritten: clone anew");
+    const bool is_later = descent == Descent::newer;
     if (is_later) KILN_TRY(move_to(id));
     Arguments at = arguments_;
     at.revision = id;
     std::optional<Wanted> wanted = load_wanted(at, world_, screen_);
     if (wanted && wanted->desired.cluster.name == checkout_.cluster.name) {
-      if (!is_later) wanted->desired.watch = checkout_.watch;
+      if (!is_later) {
+        wanted->desired.watch = checkout_.watch;
+        wanted->desired.notify = checkout_.notify;
+      }
       return std::move(*wanted);
     }
     if (is_later) KILN_TRY(git({"reset", "--quiet", "--keep", head->id}));

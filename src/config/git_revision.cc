@@ -24,7 +24,7 @@ bool is_in(const GitTree& tree, git_repository* repository, const std::string& f
   if (!inside || git_tree_entry_bypath(&found, tree.get(), inside->c_str()) != 0) return false;
   const GitTreeEntry entry(found);
   git_oid now{};  // with the filters of .gitattributes, as git sees it
-  if (git_repository_hashfile(&now, repository, file.c_str(), GIT_OBJECT_BLOB, nullptr) != 0) return false;
+  if (git_repository_hashfile(&now, repository, inside->c_str(), GIT_OBJECT_BLOB, nullptr) != 0) return false;
   return git_oid_equal(&now, git_tree_entry_id(entry.get())) != 0;
 }
 

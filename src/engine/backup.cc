@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/folder_claim.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "engine/cluster.h"
 #include "pki/digest.h"
@@ -331,7 +332,8 @@ Result<std::vector<std::string>> prune_backups(const Backup& newest, std::size_t
       continue;
     // One that somebody has renamed is theirs.
     const std::string start = other->cluster + '-' + for_a_name(other->time);
-    if (name.starts_with(start) && name.find_first_not_of("-0123456789", start.size()) == std::string::npos)
+    if (name == start || (name.starts_with(start + '-') &&
+                          number_in<unsigned>(name.substr(start.size() + 1)).value_or(100) < 100))
       earlier.push_back(at->path());
   }
   if (error) return refused("read", under, error.value());

@@ -98,8 +98,8 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
   std::erase_if(memory.mended,
                 [&](const auto& field) { return now - field.second >= std::chrono::hours(1); });
   if (plan.changes.empty()) memory.settled = true;
-  for (const RunRecord& run : runs)
-    if (run.commit == memory.commit && run.result == "complete") memory.settled = true;
+  for (auto run = runs.begin(); run != runs.end() && run->commit == memory.commit; ++run)
+    if (run->result == "complete") memory.settled = true;
   const std::string halted = why_halted(runs, memory.commit);
   const std::set<std::string> versions = updates_in(plan, desired.packages);
   const bool is_well = plan.troubles.empty() && plan.deferred() == 0;

@@ -1,6 +1,9 @@
 #include "planner/scope.h"
 
+#include <algorithm>
+
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "planner/defer.h"
 #include "resources/nb/deployment.h"
 
@@ -32,13 +35,21 @@ bool counts(const Scope& scope, const Change& change, const Edge& need, const Ch
   return !need.order_only && (!renews || kind == kAuthorityKind || kind == kTrustKind);
 }
 
+/// With a row those in its block.
+bool excludes_resource(const Scope& scope, const ResourceId& id) {
+  return scope.excludes(id.text()) || std::ranges::any_of(catalog::row_kinds(), [&](const RowKind* kind) {
+           return kind->parent && id.kind == kind->name &&
+                  scope.excludes(ResourceId{kind->parent().name, std::string(id.parent())}.text());
+         });
+}
+
 /// Which changes stay: positions in the graph's resources.
 std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const Changes& changes) {
   std::vector<bool> stays(changes.size());
   std::vector<std::size_t> open;
   const auto take = [&](std::size_t at) {
     if (stays[at] || changes[at].verb == Verb::none || scope.excludes(changes[at].node())) return;
-    if (scope.excludes(changes[at].id.text())) return;
+    if (excludes_resource(scope, changes[at].id)) return;
     if (!scope.unattended.empty() && !scope.unattended.contains(changes[at].id)) return;
     stays[at] = true;
     if (changes[at].id.kind != kSchemaKind) open.push_back(at);  // it needs nothing to be put off

@@ -19,7 +19,7 @@ std::size_t secret_in(std::string line) {
                          [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   std::size_t first = std::string::npos;
   for (const std::string_view word :
-       {"password", "passphrase", "secret", "token", "psk=", "command =", "://"})
+       {"password", "passphrase", "secret", "token", "authorization:", "psk=", "command =", "://"})
     if (const std::size_t at = line.find(word); at != std::string::npos)
       first = std::min(first, at + word.size());
   return first;

@@ -55,6 +55,8 @@ now() { git rev-parse --short=12 HEAD; }
   echo '# not committed' >> "$file"
   run -3 env CI=true "$KILN" apply "$file" --auto-approve
   shows "the files are not as they are in the commit ($(now)-dirty)"
+  kiln plan "$file" -o dirty.plan
+  run -3 env CI=true "$KILN" apply dirty.plan
   run -0 env CI=true "$KILN" apply "$file" --auto-approve --rev HEAD
   commit checkout "$file"
   assert_converged
@@ -70,4 +72,13 @@ now() { git rev-parse --short=12 HEAD; }
   shows "the commit that was applied last"
   run -0 apply
   assert_converged
+}
+
+@test "a file in a folder of the repository is clean from there, too" {
+  mkdir site
+  cp "$file" site/other.toml
+  commit add -f site
+  commit commit -m 'In a folder'
+  cd site
+  run -0 kiln validate other.toml --require-clean
 }

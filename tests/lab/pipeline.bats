@@ -96,7 +96,7 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   age-keygen -y key > recipients
   for round in 1 2 3 4; do
     newest=$(kiln backup --keep 2 --to kept --encrypt-to recipients --json | field folder)
-    [ "$round" != 1 ] || mv "$newest" "$newest-mine"
+    [ "$round" != 1 ] || mv "$newest" "$newest-2026-12-25"
   done
   run -1 kiln backup --keep 1 --to kept --encrypt-to "$file"
   [ "$(find kept -mindepth 1 -maxdepth 1 | wc -l)" = 3 ]
@@ -124,7 +124,7 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
 }
 
 @test "an archive for support has logs, says who is silent, and has no secret" {
-  on n1 sh -c '{ echo "said $0"; echo "Password: canary"; cat /etc/kiln/pki/ovn-controller/key.pem; echo goes on; } >> /var/log/ovn/ovn-controller.log' \
+  on n1 sh -c '{ echo "said $0"; echo "Password: canary"; echo "Authorization: Bearer canary"; cat /etc/kiln/pki/ovn-controller/key.pem; echo goes on; } >> /var/log/ovn/ovn-controller.log' \
     "$KILN_CA_PASSPHRASE"
   printf '[notify]\nurl = "https://example.net/canary"\nsecret-url = { command = "echo canary" }\n' >> "$file"
   on n3 systemctl stop 'ssh*'

@@ -67,10 +67,12 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
 }
 
 @test "what is paused is left, until its time" {
-  printf '[pause.%s]\nwho = "ann"\nwhy = "a capture runs"\nuntil = "%s-01-01T00:00:00Z"\n' n1 2020 n2 2099 '"chassis/n3"' 2099 >> "$file"
+  printf '[pause.%s]\nwho = "ann"\nwhy = "a capture runs"\nuntil = "%s-01-01T00:00:00Z"\n' n1 2020 n2 2099 '"chassis/n3"' 2099 \
+    '"logical-switch/ls1"' 2099 >> "$file"
   push Pause
   run -0 apply
   for node in n1 n2 n3; do drift "$node"; done
+  on n1 ovn-nbctl lsp-set-port-security ls1-vm1
   run -0 pass one
   run ! has_drifted n1
   for command in plan status; do
@@ -79,6 +81,7 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   done
   has_drifted n2
   has_drifted n3
+  [ -z "$(on n1 ovn-nbctl lsp-get-port-security ls1-vm1)" ]
   sed -i '/^\[pause/,$d' "$file"
   push "Go on"
   run -0 apply
@@ -123,4 +126,14 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   run -1 pass two
   run ! has_switch evil
   [ "$(on n1 ovn-nbctl get NB_Global . external_ids:kiln-watch)" = '""' ] # it has resigned
+}
+
+@test "a clone that cannot follow a force-push says so, and does not go by its old signers" {
+  git reset -q --hard HEAD~3
+  git push -q -f
+  push Rewritten
+  run -0 apply --allow-older
+  run -1 pass two
+  shows "history was rewritten: clone anew"
+  assert_converged
 }

@@ -30,6 +30,7 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   }
   screen.result([&] { return render::backup_text(*backup, screen.out_style()); },
                 [&] { return render::json_text(render::backup_json(*backup)); });
+  if (!of.recipients.empty()) screen.talk("encrypted to the keys in " + of.recipients + '\n');
   if (arguments.keep == 0) return ExitCode::done;
   const auto removed = engine::prune_backups(*backup, arguments.keep, world.files);
   if (!removed) {
