@@ -10,7 +10,7 @@
 cache=${KILN_LAB_CACHE:-/var/cache/kiln-lab}
 [[ $cache == /* ]] || cache=$PWD/$cache
 
-host_packages="systemd systemd-sysv dbus openssh-server iproute2 iputils-ping procps sudo"
+host_packages="apt systemd systemd-sysv dbus openssh-server iproute2 iputils-ping procps sudo"
 
 # What kiln works with; a bare host has to install it.
 ovn_packages() {
