@@ -156,6 +156,18 @@ const std::map<std::string, std::string>& excused() {
       "another deployment, or members of it: centrals.bats, leaving.bats, adopt.bats";
   static const std::map<std::string, std::string> kExcused = {
       {"include", kHow},
+      {"git.allowed-signers", kHow},
+      {"git.gpg-keyring", kHow},
+      {"notify.secret-url", kHow},
+      {"notify.url", kHow},
+      {"pause.until", kHow},
+      {"pause.who", kHow},
+      {"pause.why", kHow},
+      {"watch.apply", kHow},
+      {"watch.branch", kHow},
+      {"watch.hours", kHow},
+      {"watch.metrics-file", kHow},
+      {"watch.take-over-after", kHow},
       {"ca.sign.environment", kHow},
       {"firewall.zone", "firewalld.bats"},
       {"clients.user", "clients.bats"},

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/lease.h"
+#include "model/run_record.h"
 #include "resources/context.h"
 #include "resources/paths.h"
 
@@ -15,7 +16,7 @@ bool is_key(const std::string& path) {
 
 /// Files that kiln may write: wholly its own, or named in the design.
 bool may_write(const std::string& path) {
-  return path.starts_with("/etc/kiln/") || path == resources::kSystemIdPath ||
+  return path.starts_with("/etc/kiln/") || path == kAppliedPath || path == resources::kSystemIdPath ||
          path.ends_with(".service.d/60-kiln-logging.conf") || path.starts_with("/etc/systemd/system/kiln-") ||
          path.ends_with(".service.d/50-kiln.conf") || path.ends_with(".service.d/40-kiln-condition.conf") ||
          path == "/usr/local/bin/ovn-nbctl" || path == "/usr/local/bin/ovn-sbctl" ||
@@ -70,8 +71,8 @@ void Oracle::check_file(const HostName& host, const std::string& path) {
   if (!may_write(path)) return report("a file that is not kiln's to write: " + host + ": " + path);
   const auto& files = hosts_.at(host).files;
   const auto found = files.find(path);
-  const bool data =
-      path.ends_with(".pem") || path == resources::kSystemIdPath || path.starts_with("/var/cache/kiln/");
+  const bool data = path == kAppliedPath || path.ends_with(".pem") || path == resources::kSystemIdPath ||
+                    path.starts_with("/var/cache/kiln/");
   if (found != files.end() && !data && found->second.content.find(resources::kFileMark) == std::string::npos)
     report("a file of somebody else is overwritten or removed: " + host + ": " + path);
 }
