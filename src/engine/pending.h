@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -7,6 +8,7 @@
 #include "base/seams.h"
 #include "model/fact.h"
 #include "model/spec.h"
+#include "model/state.h"
 
 namespace kiln::engine {
 
