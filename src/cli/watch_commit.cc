@@ -60,7 +60,8 @@ class Clone {
     for (const GitSpec& signers : {checkout_.git, GitSpec{arguments_.allowed_signers, {}, {}}})
       if (const Result<> good = engine::check_signature(later, signers); !good)
         return fail(ErrorCode::denied,
-                    good.error().text() + "; for a signer who is new, `git pull` in this clone");
+                    good.error().text() +
+                        "; find out who made it: `git pull` in this clone would trust it, and its signers");
     const std::vector<std::string> merge{"merge", "--quiet", "--ff-only", id};
     if (git(merge)) return {};
     // It may have been renewed here; the hosts have that one, too.
