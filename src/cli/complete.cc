@@ -106,8 +106,7 @@ Candidates runs(const Before& before, const World& world) {
   Candidates found;
   const config::Loaded loaded = config::load(before.file, world.files);
   if (!loaded.desired) return found;
-  const Result<std::string> path = journal_of(*loaded.desired, world);
-  const Result<std::string> journal = path ? world.files.read(*path) : path;
+  const Result<std::string> journal = read_journal_of(*loaded.desired, world);
   if (!journal) return found;
   for (const engine::PastRun& run : engine::read_journal(*journal).runs)
     found.insert(found.begin(), {run.run, run.at + ' ' + run.command});

@@ -31,7 +31,7 @@ std::string take_allow_delete(Arguments& arguments, const std::string& value) {
 std::string take_database(Arguments& arguments, const std::string& value) {
   for (const Database database : {Database::northbound, Database::southbound})
     if (value == short_name(database)) arguments.database = database;
-  return value == "nb" || value == "sb" ? "" : "`" + value + "` is not one of nb, sb";
+  return one_of(value, {"nb", "sb"});
 }
 
 std::string take_diagnostics(Arguments& arguments, const std::string& value) {

@@ -68,6 +68,11 @@ Result<std::string> journal_of(const Desired& desired, const World& world) {
   return engine::journal_path(desired.cluster.name, state_home);
 }
 
+Result<std::string> read_journal_of(const Desired& desired, const World& world) {
+  KILN_TRY_ASSIGN(const std::string path, journal_of(desired, world));
+  return world.files.read(path);
+}
+
 namespace {
 
 /// Whether the nodes that --node and --exclude name are in the file.

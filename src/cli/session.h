@@ -40,6 +40,8 @@ void ask_the_journal(Desired& desired, const World& world, Screen& screen);
 /// The journal of the deployment on this machine; it need not be there. An error where neither HOME nor
 /// XDG_STATE_HOME says where.
 Result<std::string> journal_of(const Desired& desired, const World& world);
+/// What is in it; not_found where there is none.
+Result<std::string> read_journal_of(const Desired& desired, const World& world);
 
 /// Which nodes answered, and whole: model/silence.h.
 render::Answers answers_of(const Desired& desired, const Facts& facts);

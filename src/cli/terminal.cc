@@ -74,9 +74,8 @@ void Terminal::show(const engine::Planned& planned) {
 
 void Terminal::begins(const Plan& plan) {
   screen_.progress().clear();
-  const Result<std::string> path = journal_of(wanted_.desired, world_);
-  const bool is_shown = path && screen_.progress_mode() == render::ProgressMode::live;
-  const std::string journal = is_shown ? world_.files.read(*path).value_or("") : "";
+  const bool is_shown = screen_.progress_mode() == render::ProgressMode::live;
+  const std::string journal = is_shown ? read_journal_of(wanted_.desired, world_).value_or("") : "";
   screen_.progress().expect(plan, engine::remembered_time(engine::read_journal(journal), plan));
 }
 

@@ -10,7 +10,7 @@ std::string error_json(const Failure& failure) {
   const nlohmann::json document{{"format_version", "1.0"},        {"result", "error"},
                                 {"exit_code", failure.exit_code}, {"error", failure.error},
                                 {"state", failure.state},         {"diagnostics", to_json(failure.findings)}};
-  return document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
+  return json_line(document) + '\n';
 }
 
 }  // namespace kiln::render

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "render/json_text.h"
+
 namespace kiln::render {
 namespace {
 
@@ -45,7 +47,7 @@ struct EventFields {
 
 std::string dated_line(TimePoint at, nlohmann::json fields) {
   fields["at"] = format_utc(at);
-  return fields.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
+  return json_line(fields) + '\n';
 }
 
 }  // namespace

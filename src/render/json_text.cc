@@ -6,6 +6,10 @@ namespace kiln::render {
 
 using nlohmann::json;
 
+std::string json_line(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
 std::string json_text(const json& value) {
   return value.dump(2, ' ', false, json::error_handler_t::replace) + '\n';
 }

@@ -1,5 +1,6 @@
 #include <nlohmann/json.hpp>
 
+#include "render/json_text.h"
 #include "render/logs.h"
 
 namespace kiln::render {
@@ -10,7 +11,7 @@ std::string log_json(const survey::LogLine& line) {
                              {"daemon", line.daemon},
                              {"level", line.entry.level},
                              {"text", line.entry.text}};
-  return entry.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
+  return json_line(entry) + '\n';
 }
 
 }  // namespace kiln::render

@@ -188,10 +188,6 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
 
 constexpr int kDeepest = 24;
 
-std::string json_line(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
-}
-
 /// As a further key of an object.
 template <typename Element>
 void add_list(const char* key, const std::vector<Element>& elements, std::string& text) {

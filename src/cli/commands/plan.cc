@@ -21,7 +21,7 @@ namespace {
 
 std::string take_graph(Arguments& arguments, const std::string& value) {
   arguments.graph = value;
-  return value == "dot" || value == "mermaid" ? "" : "`" + value + "` is not one of dot, mermaid";
+  return one_of(value, {"dot", "mermaid"});
 }
 
 /// With --detailed-exitcode: a host that is off is no drift, and neither is a new commit that changes

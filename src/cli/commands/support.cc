@@ -23,8 +23,7 @@ TextMap support_texts(const Wanted& wanted, Session& session, const World& world
   texts["version.txt"] = "kiln " + std::string(kiln_version()) + '\n';
   for (const auto& [path, text] : wanted.sources)
     texts["file.txt"] += "# " + path + ' ' + desired.revision + '\n' + text + '\n';
-  const Result<std::string> path = journal_of(desired, world);
-  const Result<std::string> journal = path ? world.files.read(*path) : path;
+  const Result<std::string> journal = read_journal_of(desired, world);
   texts["journal.txt"] = journal ? *journal : journal.error().text() + '\n';
   return texts;
 }
