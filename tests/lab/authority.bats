@@ -40,7 +40,9 @@ setup() { the_file; }
   run -0 apply --new-authority
   shows "replaces nothing: the hosts trust the authority in"
   # Where the one before it is still in a folder, it signs nothing.
-  mkdir -p first && cp "$file" first/ && cp -r pki first/
+  mkdir -p first
+  cp "$file" first/
+  cp -r pki first/
   cp old.pem first/pki/ca.pem
   run -0 kiln plan "first/$file"
   shows "made at $(hostname):$PWD/pki, and "
@@ -61,7 +63,10 @@ setup() { the_file; }
 }
 
 @test "between its rounds, the folder of the old one takes nothing back, and what one host alone trusts is spread to nobody" {
-  rm -rf old && mkdir old && cp "$file" old/ && cp -r pki old/
+  rm -rf old
+  mkdir old
+  cp "$file" old/
+  cp -r pki old/
   rm -r pki
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj "/CN=evil" -keyout evil.key -out evil.pem 2> /dev/null
   { echo '!'; cat evil.pem; } | on n3 sh -c 'cat > /etc/kiln/pki/ca.pem'
