@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # The suite's folder is Ann's clone of site.git; she signs her commits.
 
-export GIT_{AUTHOR,COMMITTER}_NAME=Ann GIT_{AUTHOR,COMMITTER}_EMAIL=ann@localhost GIT_CONFIG_GLOBAL=/dev/null
+export GIT_AUTHOR_NAME=Ann GIT_AUTHOR_EMAIL=ann@localhost GIT_COMMITTER_NAME=Ann GIT_COMMITTER_EMAIL=ann@localhost
+export GIT_CONFIG_GLOBAL=/dev/null
 
 in_git() {
   local who

@@ -185,7 +185,8 @@ become = "sudo"' ]
   run -69 unshare -m sh -c 'mount --bind "$0" /proc/sys/fs/inotify/max_user_instances && exec "$@"' \
     "$BATS_TEST_TMPDIR/most" "$root/lab/lab" up
   [[ $output == *"2 hosts want 8 inotify instances, and "*" of 7 are taken: sysctl fs.inotify.max_user_instances="* ]]
-  off n1 && off n2
+  off n1
+  off n2
 }
 
 @test "a host whose container or keeper was killed is off or can be killed, and starts" {

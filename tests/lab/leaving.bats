@@ -40,7 +40,9 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   before=$(for node in n1 n2 n3; do started "$node" ovn-controller; started "$node" ovn-ovsdb-server-sb; done)
   key n4 'state = "absent"'
   run -0 apply
-  [ "$(chassis)" = "n1 n2 n3" ] && [ "$(private_chassis)" = "n1 n2 n3" ] && [ "$(encap_chassis)" = "n1 n2 n3" ]
+  [ "$(chassis)" = "n1 n2 n3" ]
+  [ "$(private_chassis)" = "n1 n2 n3" ]
+  [ "$(encap_chassis)" = "n1 n2 n3" ]
   nothing_runs n4 ovn-controller ovn-host ovs-vswitchd ovsdb-server openvswitch-switch
   run ! on n4 ip link show br-int
   run ! on n4 ip link show br-phys
@@ -145,7 +147,9 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   lab kill n3
   run -0 apply
   are_members n1 n2
-  [ "$(chassis)" = "n1 n2 n4" ] && [ "$(private_chassis)" = "n1 n2 n4" ] && [ "$(encap_chassis)" = "n1 n2 n4" ]
+  [ "$(chassis)" = "n1 n2 n4" ]
+  [ "$(private_chassis)" = "n1 n2 n4" ]
+  [ "$(encap_chassis)" = "n1 n2 n4" ]
   [[ $(on n4 ovs-vsctl get Open_vSwitch . external_ids:ovn-remote) != *"$(address n3)"* ]]
   assert_converged
 }

@@ -109,7 +109,8 @@ setup() { the_file; }
   lab start n2
   state n2 ""
   run -0 apply
-  [ "$(members n1 nb OVN_Northbound)" = 2 ] && [ "$(members n2 sb OVN_Southbound)" = 2 ]
+  [ "$(members n1 nb OVN_Northbound)" = 2 ]
+  [ "$(members n2 sb OVN_Southbound)" = 2 ]
   [ "$(switches n2)" = "after kept ls1" ]
   run -0 on n2 sh -c 'ls -d /var/lib/ovn/kiln-left-*/ovn?b_db.db'
   assert_converged

@@ -32,7 +32,8 @@ rejoined() {
   done
   cp whole.toml "$file"
   run -0 apply
-  [ "$(members n1 nb OVN_Northbound)" = 3 ] && [ "$(members n1 sb OVN_Southbound)" = 3 ]
+  [ "$(members n1 nb OVN_Northbound)" = 3 ]
+  [ "$(members n1 sb OVN_Southbound)" = 3 ]
   ping_works n1 vm1 172.16.255.22
   assert_converged
 }

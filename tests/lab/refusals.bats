@@ -18,7 +18,8 @@ untouched() { for node in n1 n2 n3; do run -1 on "$node" test -e /etc/kiln; done
 @test "the interface that carries kiln's own connection is not put into a bridge" {
   sed 's/port = "eth1"/port = "eth0"/' "$file" > "$BATS_FILE_TMPDIR/eth0.toml"
   run kiln plan "$BATS_FILE_TMPDIR/eth0.toml" --detailed-exitcode
-  [ "$status" != 0 ] && [ "$status" != 2 ]
+  [ "$status" != 0 ]
+  [ "$status" != 2 ]
   [[ $output == *eth0*eth1* ]]
   run ! kiln apply "$BATS_FILE_TMPDIR/eth0.toml" --auto-approve
   untouched

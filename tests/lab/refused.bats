@@ -55,7 +55,8 @@ half_joined='
   run -2 kiln plan "$file" --detailed-exitcode
   [[ $output == *"refused by its server: error"*"put aside the file that its server refuses"* ]]
   run -0 apply
-  [ "$(members n1 sb OVN_Southbound)" = 3 ] && [ "$(members n3 sb OVN_Southbound)" = 3 ]
+  [ "$(members n1 sb OVN_Southbound)" = 3 ]
+  [ "$(members n3 sb OVN_Southbound)" = 3 ]
   run -0 on n3 sh -c 'ls -d /var/lib/ovn/kiln-left-*/ovnsb_db.db'
   assert_converged
 }
@@ -71,7 +72,8 @@ half_joined='
   kill -KILL "$pid"
   wait "$pid" || true
   eventually 120 apply
-  [ "$(members n1 sb OVN_Southbound)" = 3 ] && [ "$(members n2 sb OVN_Southbound)" = 3 ]
+  [ "$(members n1 sb OVN_Southbound)" = 3 ]
+  [ "$(members n2 sb OVN_Southbound)" = 3 ]
   assert_converged
 }
 
@@ -81,11 +83,13 @@ half_joined='
   eventually 60 led n1 n2
   key n3 'services = ["chassis", "switch"]'
   run -0 apply
-  [ "$(members n1 sb OVN_Southbound)" = 2 ] && [ "$(members n1 nb OVN_Northbound)" = 2 ]
+  [ "$(members n1 sb OVN_Southbound)" = 2 ]
+  [ "$(members n1 nb OVN_Northbound)" = 2 ]
   assert_converged
   cp whole.toml "$file"
   run -0 apply
-  [ "$(members n1 sb OVN_Southbound)" = 3 ] && [ "$(members n3 nb OVN_Northbound)" = 3 ]
+  [ "$(members n1 sb OVN_Southbound)" = 3 ]
+  [ "$(members n3 nb OVN_Northbound)" = 3 ]
   assert_converged
 }
 

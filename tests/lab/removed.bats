@@ -163,7 +163,8 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
 @test "a central that is deleted leaves its clusters first" {
   delete n3
   run -0 apply
-  [ "$(members nb)" = 2 ] && [ "$(members sb)" = 2 ]
+  [ "$(members nb)" = 2 ]
+  [ "$(members sb)" = 2 ]
   [ "$(chassis)" = "n1 n2 n4" ]
   clean n3
   on n3 sh -c 'test -f /var/lib/ovn/kiln-left-*/ovnnb_db.db'

@@ -29,7 +29,8 @@ setup() { the_file; }
   [[ $status == [07] ]] || { tail -n 40 <<< "$output"; return 1; }
   run -0 kiln recover --db sb "$file" --auto-approve
   for node in n1 n2; do
-    [ "$(members "$node" nb OVN_Northbound)" = 2 ] && [ "$(members "$node" sb OVN_Southbound)" = 2 ]
+    [ "$(members "$node" nb OVN_Northbound)" = 2 ]
+    [ "$(members "$node" sb OVN_Southbound)" = 2 ]
     [ "$(switches "$node")" = "late ls1" ]
   done
   run -0 on n2 sh -c 'ls -d /var/lib/ovn/kiln-*/ovnnb_db.db'

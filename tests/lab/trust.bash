@@ -5,10 +5,10 @@
 only_new() {
   local node port
   for node in n1 n2 n3; do
-    on "$node" cat /etc/kiln/pki/ca.pem | cmp - pki/ca.pem
-    on "$node" sh -c 'for f in /etc/kiln/pki/*/cert.pem; do openssl verify -CAfile /etc/kiln/pki/ca.pem "$f" || exit 1; done'
+    on "$node" cat /etc/kiln/pki/ca.pem | cmp - pki/ca.pem || return
+    on "$node" sh -c 'for f in /etc/kiln/pki/*/cert.pem; do openssl verify -CAfile /etc/kiln/pki/ca.pem "$f" || exit 1; done' || return
     for port in 6641 6642 6643 6644; do
-      { openssl s_client -connect "$(address "$node"):$port" -CAfile pki/ca.pem < /dev/null 2> /dev/null || true; } | grep -q 'Verify return code: 0 (ok)'
+      { openssl s_client -connect "$(address "$node"):$port" -CAfile pki/ca.pem < /dev/null 2> /dev/null || true; } | grep -q 'Verify return code: 0 (ok)' || return
     done
   done
   keeps_chassis_out n2
@@ -31,10 +31,10 @@ only_strong() {
 # keeps_chassis_out NODE: with the key of that node's chassis nobody talks to the northbound of n1, as a client or a member.
 keeps_chassis_out() {
   local leaf=/etc/kiln/pki/ovn-controller port
-  as_chassis "$1" 6642 ovn-sbctl show
+  as_chassis "$1" 6642 ovn-sbctl show || return
   for port in 6641 6643; do
-    run ! on "$1" timeout 10 openssl s_client -connect "$(address n1):$port" -tls1_2 -key $leaf/key.pem -cert $leaf/cert.pem < /dev/null
-    shows "alert"
+    run ! on "$1" timeout 10 openssl s_client -connect "$(address n1):$port" -tls1_2 -key $leaf/key.pem -cert $leaf/cert.pem < /dev/null || return
+    shows "alert" || return
   done
   run ! as_chassis "$1" 6641 ovn-nbctl ls-add stolen
 }

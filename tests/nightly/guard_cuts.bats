@@ -35,7 +35,7 @@ cuts_of() { # NODE COUNT
     began=$SECONDS
     timeout 0.3 bash -c 'exec 3<> "/dev/tcp/$0/22"' "$at" 2> /dev/null || echo off >> "$node.runs"
     case $((run % 25)) in
-      0) lab kill "$node" && lab start "$node" && began=$SECONDS ;;
+      0) lab kill "$node"; lab start "$node"; began=$SECONDS ;;
       5 | 15) on "$node" sh -c 'test ! -d "$0" || mount --bind -o ro "$0" "$0"' /var/lib/kiln/guard ;; # as a full disk
     esac
     eventually $((deadline_s + 10)) as_before "$node" "$at"
