@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Every field of every kind is changed by hand, one after the other: each time the plan is what it was and exactly that
-# field more. At the end one apply mends them all. A field that no row changes fails the last test.
+# field more. At the end one apply mends them all. The last two tests fail if a field has no case.
 
 # shellcheck source=common.bash
 load common
@@ -9,36 +9,7 @@ load common
 setup_file() {
   lab_setup --nodes 3
   deployment
-  cat >> "$file" <<'TOML'
-
-[defaults.port]
-dhcpv4-options = "office"
-
-[dhcp-options.office]
-cidr = "172.16.255.0/24"
-options = { server_id = "172.16.255.1", server_mac = "02:ac:10:ff:00:01", lease_time = "3600" }
-
-[switches.ls1.other-config]
-mcast_snoop = "true"
-
-[switches.ls1.ports.vm1.options]
-hostname = "web"
-
-[address-sets.offices]
-addresses = ["198.51.100.0/24"]
-
-[port-groups.web]
-ports = ["ls1/vm2"]
-
-[port-groups.web.acls.http]
-direction = "to-lport"
-priority = 1000
-match = "outport == @web && tcp.dst == 80"
-action = "allow-related"
-log = false
-severity = "notice"
-tier = 1
-TOML
+  cat "$BATS_TEST_DIRNAME/drift_rows.toml" >> "$file"
   fields > wanted.fields # of hosts with nothing on them: all that kiln manages
   deployed
 }
@@ -80,44 +51,63 @@ mend() {
 
 reload='systemctl daemon-reload'
 
-@test "rows of OVN_Northbound and OVN_Southbound" {
+catalog() { "$root/tests/meta/drift_cases.py" --catalog; }
+row_cases() { grep -vE '^(#|$)' "$BATS_TEST_DIRNAME/drift_rows.txt"; }
+# first_of KIND: the first resource of this kind that has a case.
+first_of() { row_cases | awk -v kind="$1/" 'index($1, kind) == 1 && !found++ { print $1 } END { exit !found }'; }
+
+# row_of RESOURCE: prints "TABLE UUID" of the row that has its mark.
+row_of() {
+  local table uuid
+  table=$(catalog | awk -v kind="${1%%/*}" '$1 == kind { print $2 }')
+  uuid=$(on n1 ovn-nbctl --bare --columns=_uuid find "$table" "external_ids:kiln-owner=\"lab:$1\"")
+  [ -n "$uuid" ] || { echo "no row of $table has the mark of $1" >&2; return 1; }
+  echo "$table $uuid"
+}
+
+@test "every column of every row kind" {
+  local -A rows
+  begin
+  mapfile -t cases < <(row_cases)
+  for line in "${cases[@]}"; do
+    read -r resource attribute verb arguments <<< "$line"
+    [ -n "${rows[$resource]:-}" ] || rows[$resource]=$(row_of "$resource")
+    changed n1 "$resource" "$attribute" "ovn-nbctl $verb ${rows[$resource]} $arguments"
+  done
+  mend
+}
+
+@test "the protection and the list of managed keys of every row kind" {
+  begin
+  mapfile -t kinds < <(catalog)
+  for line in "${kinds[@]}"; do
+    resource=$(first_of "${line%% *}")
+    row=$(row_of "$resource")
+    changed n1 "$resource" protect "ovn-nbctl set $row external_ids:kiln-protect=true"
+    [[ $line != *kiln-keys* ]] || changed n1 "$resource" kiln-keys "ovn-nbctl set $row external_ids:kiln-keys=options:absent"
+  done
+  mend
+}
+
+@test "a row of any kind that loses its owner mark is no longer up to date" {
+  mapfile -t kinds < <(catalog)
+  for line in "${kinds[@]}"; do
+    resource=$(first_of "${line%% *}")
+    row=$(row_of "$resource")
+    on n1 bash -c "ovn-nbctl remove $row external_ids kiln-owner"
+    fields > seen
+    on n1 bash -c "ovn-nbctl set $row external_ids:kiln-owner=lab:$resource"
+    grep "^$resource"$'\t' seen
+    printf '%s\tkiln-owner\n' "$resource" >> all.fields
+  done
+  assert_converged
+}
+
+@test "global rows of OVN_Northbound and OVN_Southbound" {
   begin
   changed n1 node/n2 address 'ovn-nbctl set NB_Global . external_ids:kiln-node-n2=192.0.2.99'
   changed n1 deployment/lab authority 'ovn-nbctl remove NB_Global . external_ids kiln-authority'
   changed n1 deployment/lab deployment 'ovn-nbctl remove NB_Global . external_ids kiln-deployment'
-  changed n1 logical-switch/ls1 name 'ovn-nbctl set Logical_Switch ls1 name=renamed'
-  changed n1 logical-switch/ls1 other_config:mcast_snoop 'ovn-nbctl set Logical_Switch renamed other_config:mcast_snoop=false'
-  changed n1 logical-switch/ls1 protect 'ovn-nbctl set Logical_Switch renamed external_ids:kiln-protect=true'
-  changed n1 logical-switch-port/ls1/vm1 addresses 'ovn-nbctl lsp-set-addresses ls1-vm1 unknown'
-  changed n1 logical-switch-port/ls1/vm1 port_security 'ovn-nbctl lsp-set-port-security ls1-vm1'
-  changed n1 logical-switch-port/ls1/vm1 enabled 'ovn-nbctl lsp-set-enabled ls1-vm1 disabled'
-  changed n1 logical-switch-port/ls1/vm1 options:hostname 'ovn-nbctl remove Logical_Switch_Port ls1-vm1 options hostname'
-  changed n1 logical-switch-port/ls1/vm1 dhcpv4_options 'ovn-nbctl clear Logical_Switch_Port ls1-vm1 dhcpv4_options'
-  changed n1 logical-switch-port/ls1/vm2 kiln-keys 'ovn-nbctl set Logical_Switch_Port ls1-vm2 external_ids:kiln-keys=options:hostname'
-  changed n1 logical-switch-port/ls1/vm1 protect 'ovn-nbctl set Logical_Switch_Port ls1-vm1 external_ids:kiln-protect=true'
-  changed n1 logical-switch-port/ls1/vm2 name 'ovn-nbctl set Logical_Switch_Port ls1-vm2 name=renamed'
-  changed n1 address-set/offices addresses 'ovn-nbctl set Address_Set offices addresses=203.0.113.7'
-  changed n1 address-set/offices name 'ovn-nbctl set Address_Set offices name=renamed'
-  changed n1 address-set/offices protect 'ovn-nbctl set Address_Set renamed external_ids:kiln-protect=true'
-  changed n1 port-group/web ports 'ovn-nbctl clear Port_Group web ports'
-  changed n1 port-group/web name 'ovn-nbctl set Port_Group web name=renamed'
-  changed n1 port-group/web protect 'ovn-nbctl set Port_Group renamed external_ids:kiln-protect=true'
-  acl=$(on n1 ovn-nbctl --bare --columns=_uuid list ACL)
-  changed n1 acl/web/http action "ovn-nbctl set ACL $acl action=drop"
-  changed n1 acl/web/http direction "ovn-nbctl set ACL $acl direction=from-lport"
-  changed n1 acl/web/http log "ovn-nbctl set ACL $acl log=true"
-  changed n1 acl/web/http name "ovn-nbctl set ACL $acl name=other"
-  changed n1 acl/web/http match "ovn-nbctl set ACL $acl match=ip4"
-  changed n1 acl/web/http priority "ovn-nbctl set ACL $acl priority=7"
-  changed n1 acl/web/http tier "ovn-nbctl set ACL $acl tier=2"
-  changed n1 acl/web/http severity "ovn-nbctl clear ACL $acl severity"
-  changed n1 acl/web/http protect "ovn-nbctl set ACL $acl external_ids:kiln-protect=true"
-  dhcp=$(on n1 ovn-nbctl --bare --columns=_uuid list DHCP_Options)
-  changed n1 dhcp-options/office cidr "ovn-nbctl set DHCP_Options $dhcp cidr=172.16.0.0/16"
-  changed n1 dhcp-options/office options:lease_time "ovn-nbctl set DHCP_Options $dhcp options:lease_time=60"
-  changed n1 dhcp-options/office options:server_id "ovn-nbctl remove DHCP_Options $dhcp options server_id"
-  changed n1 dhcp-options/office options:server_mac "ovn-nbctl set DHCP_Options $dhcp options:server_mac=02:ac:10:ff:00:02"
-  changed n1 dhcp-options/office protect "ovn-nbctl set DHCP_Options $dhcp external_ids:kiln-protect=true"
   changed n1 listener/nb inactivity_probe 'ovn-nbctl set Connection . inactivity_probe=7000'
   changed n1 listener/nb options:northd_probe_interval 'ovn-nbctl set NB_Global . options:northd_probe_interval=7000'
   changed n1 listener/sb inactivity_probe 'ovn-sbctl set Connection . inactivity_probe=7000'
@@ -260,7 +250,11 @@ reissue() {
   mend
 }
 
-@test "no field was left out" {
+@test "no column or mark in the catalog was left out" {
+  "$root/tests/meta/drift_cases.py" --ran all.fields
+}
+
+@test "no field of a first plan was left out" {
   # Of a new host: what is made on the controller, databases (their files are irreplaceable), OVS's own daemons, without
   # which no row is known, and br-int, whose fail_mode and datapath ovn-controller itself puts right. Ports are tried once.
   kinds() { sed -E 's#^([a-z-]+)/[^\t]*\t#\1 #; s/vm[12]/vmN/; s/-(nb|sb)([. ])/-DB\2/' "$@" | LC_ALL=C sort -u; }
