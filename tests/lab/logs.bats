@@ -168,6 +168,8 @@ logs() { kiln logs "$@" --json 2> logs.err; }
 values() { python3 -c '
 import json, sys
 print(*sorted({json.loads(line)[sys.argv[1]] for line in sys.stdin}))' "$1"; }
+# logs_have KEY VALUES WORD...: the lines of `kiln logs WORD...` have exactly these values of the key.
+logs_have() { diff <(echo "$2") <(logs "${@:3}" | values "$1"); }
 
 @test "logs of all nodes are by time, each line once" {
   logs --since 1d > lines
@@ -193,8 +195,14 @@ print(twice); assert not twice'
 @test "logs are of the nodes and daemons that are named" {
   [ "$(logs n2 ovn-controller | values node)" = n2 ]
   [ "$(logs n2 ovn-controller | values daemon)" = ovn-controller ]
-  [ "$(logs n1 n3 central | values node)" = 'n1 n3' ]
-  [ "$(logs central | values daemon)" = 'nb ovn-northd sb' ]
+  # By default only the newest 100 lines of all sources are shown, and a quiet node or daemon may have none among them.
+  # So each daemon logs a line now, and only the lines from now on are read.
+  from=$(on n1 date -u +%Y-%m-%dT%H:%M:%S.%3NZ)
+  for node in n1 n2 n3; do
+    for daemon in nb sb ovn-northd ovn-controller; do appctl "$node" "$daemon" vlog/reopen; done
+  done
+  eventually 120 logs_have node 'n1 n3' n1 n3 central --since "$from"
+  eventually 120 logs_have daemon 'nb ovn-northd sb' central --since "$from"
   [ "$(logs -n 7 | wc -l)" = 7 ]
   [ "$(logs n2 ovn-northd -n 5)" = "$(logs ovn-northd n2 kiln.toml -n 5)" ]
   run -64 kiln logs n2 ovn-contoller
@@ -215,7 +223,7 @@ has_line() { logs "$1" "$2" --since "$3" | grep -q 'opened log file'; }
 @test "a node whose journal or files cannot be read is told, and what can be read is shown" {
   for program in journalctl base64; do
     on n2 sh -c 'mv "/usr/bin/$1" "/usr/bin/$1.away"; printf "#!/bin/sh\necho garbage\n" > "/usr/bin/$1"; chmod 755 "/usr/bin/$1"' - "$program"
-    run kiln logs n1 n2 nb
+    run kiln logs n1 n2 nb -n 10000
     on n2 mv -f "/usr/bin/$program.away" "/usr/bin/$program"
     [ "$status" = 1 ]
     [[ $output == *'kiln: error: n2 cannot be looked at: '*"$program"* ]]
@@ -247,7 +255,7 @@ said_again() { grep -q '^kiln: n3 answers again' follow.err || { cat follow.err;
   follower=$!
   eventually 120 test -s follow.log
   lab kill n3
-  run -1 kiln logs ovn-northd
+  run -1 kiln logs ovn-northd -n 10000
   [[ $output == *'kiln: error: n3 cannot be looked at: '* ]]
   [[ $output == *'n1 ovn-northd'* ]]
   eventually 120 grep -q '^kiln: error: n3' follow.err
