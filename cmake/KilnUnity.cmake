@@ -1,6 +1,6 @@
 # KILN_UNITY: thirty sources of a target are compiled as one. What most of them have in common, headers and the code of
 # types such as Fact and Desired, is three quarters of the time that one takes alone. No source may count on its
-# neighbours: the builds of developers and of ThreadSanitizer take each alone, and show whether it includes what it uses.
+# neighbours: the dev preset, and clang-tidy for new files, take each alone and show whether it includes what it uses.
 set(KILN_UNITY OFF CACHE BOOL "Compile several sources as one; for builds from nothing")
 set(KILN_UNITY_BATCH 30 CACHE STRING "How many sources are compiled as one, where a target does not say")
 

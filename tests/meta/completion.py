@@ -91,5 +91,7 @@ with tempfile.TemporaryDirectory() as folder:
         wrong += [f"{shell}: `{typed}` became `{lines[typed]}`, not `{want}`" for typed, want in CASES.items() if lines[typed] != want]
 
 print(f"{len(CASES)} lines in {', '.join(shells)}")
+for shell in sorted({"zsh", "fish"} - set(shells)):
+    print(f"NOT CHECKED: {shell} is not installed")
 print(*wrong, sep="\n")
 sys.exit(bool(wrong) or "bash" not in shells)

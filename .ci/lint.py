@@ -1,0 +1,157 @@
+#!/usr/bin/env python3
+"""Lints the files that were added after the baseline commit. Older files are exempt, also after a move.
+
+    lint.py LINTER...   run clang-tidy, ruff, mypy or shellcheck; a linter that is not installed is a failure
+    lint.py --list      print the new files
+"""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+BASELINE = "c31074240868e955a1cb2ee496fece3247b8ed4b"
+# Recorded inputs and outputs are not source code.
+DATA = ("tests/golden/", "tests/fuzz/corpus/", "tests/compat/samples/")
+TIDY_BUILD = "build/tidy"
+
+
+def git(*arguments: str, env: dict[str, str] | None = None) -> str:
+    return subprocess.run(["git", *arguments], env=env, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def changes(listing: str) -> Iterator[tuple[str, str, str]]:
+    """Parses `git diff --name-status -z` into (status letter, old path, new path)."""
+    fields = iter(listing.split("\0")[:-1])
+    for status in fields:
+        path = next(fields)
+        yield status[0], path, next(fields) if status[0] == "R" else path
+
+
+def new_files() -> list[str]:
+    """Follows the baseline's files through each commit, so that later edits do not hide a move."""
+    if subprocess.run(["git", "merge-base", "--is-ancestor", BASELINE, "HEAD"], check=False).returncode:
+        sys.exit(f"cannot tell which files are new: {BASELINE} is not in the history; run `git fetch --unshallow`")
+    options = ["--name-status", "-z", "--find-renames", "-l0"]
+    with tempfile.TemporaryDirectory() as directory:
+        # With a scratch index, git also sees untracked files and unstaged moves.
+        env = os.environ | {"GIT_INDEX_FILE": f"{directory}/index"}
+        shutil.copy2(git("rev-parse", "--git-path", "index").strip(), env["GIT_INDEX_FILE"])
+        git("add", "--all", "--intent-to-add", env=env)
+        present = set(git("ls-files", "-z", env=env).split("\0")[:-1])
+        uncommitted = git("diff", *options, "HEAD", env=env)
+        overall = git("diff", *options, BASELINE, env=env)
+    old = set(git("ls-tree", "-r", "-z", "--name-only", BASELINE).split("\0"))
+    history = git("log", "--reverse", "--first-parent", "--diff-merges=first-parent", "--format=", *options, f"{BASELINE}..HEAD")
+    for status, before, after in changes(history + uncommitted):
+        if status in "DR" and before in old:
+            old.remove(before)
+            if status == "R":
+                old.add(after)
+    # A move may also be a copy in one commit and a deletion in another, and a deletion may be reverted.
+    differing = {after: status for status, _, after in changes(overall)}
+    return sorted(path for path in present - old if differing.get(path, "R") != "R" and Path(path).is_file())
+
+
+def written_in(files: list[str], suffixes: tuple[str, ...], interpreter: str) -> list[str]:
+    def has_shebang(file: str) -> bool:
+        with open(file, errors="replace") as text:
+            return bool(re.match(rf"#!.*\b({interpreter})\b", text.readline(200)))
+
+    return [file for file in files if file.endswith(suffixes) or has_shebang(file)]
+
+
+def python_files(files: list[str]) -> list[str]:
+    return written_in(files, (".py",), "python3?")
+
+
+def ruff(files: list[str]) -> list[list[str]]:
+    return [["ruff", "check", "--quiet", file] for file in python_files(files)]
+
+
+def mypy(files: list[str]) -> list[list[str]]:
+    # The last two options keep older modules exempt when a new one imports them.
+    command = ["mypy", "--strict", "--cache-dir=build/mypy-cache", "--follow-imports=silent", "--allow-untyped-calls"]
+    return [[*command, file] for file in python_files(files) if not re.search(r"^tests/|_test\.py$", file)]
+
+
+def shellcheck(files: list[str]) -> list[list[str]]:
+    def options(file: str) -> list[str]:
+        if file.endswith((".bats", ".bash")):  # these notes mistake each bats test for a subshell or for dead code
+            return ["--shell=bash", "--exclude=SC2030,SC2031,SC2317"]
+        return ["--shell=sh"] if file.startswith("src/") else []  # hosts run these with any POSIX shell
+
+    scripts = written_in(files, (".sh", ".bash", ".bats"), "(ba|da)?sh|bats")
+    return [["shellcheck", "--exclude=SC1091", *options(file), file] for file in scripts]
+
+
+def clang_tidy(files: list[str]) -> list[list[str]]:
+    """Each source and header is compiled alone, with clang's flags and no precompiled header, so missing includes show."""
+    sources = [file for file in files if file.endswith((".cc", ".cpp", ".cxx"))]
+    headers = [file for file in files if file.endswith((".h", ".hpp"))]
+    if not sources and not headers:
+        return []
+    configure = ["cmake", "--fresh", "--preset", "dev", "-B", TIDY_BUILD, "-DCMAKE_CXX_COMPILER=clang++-19"]
+    if not run([*configure, "--log-level=WARNING"]):
+        sys.exit("cannot configure the build for clang-tidy")
+    built = {Path(entry["file"]).resolve() for entry in json.loads(Path(TIDY_BUILD, "compile_commands.json").read_text())}
+    if unlisted := [file for file in sources if Path(file).resolve() not in built]:
+        sys.exit(f"add these files to a target in a CMakeLists.txt: {' '.join(unlisted)}")
+    new_headers = "|".join(f"/{re.escape(file)}$" for file in headers) or "^$"
+    command = ["clang-tidy-19", "--quiet", "-p", TIDY_BUILD, f"--header-filter={new_headers}"]
+    # A header that a new source includes is linted with that source. Alone it is only compiled, which is much faster.
+    # clang-tidy refuses to run without any check, so one cheap check stays on.
+    compile_only = ["--checks=-*,clang-diagnostic-*,misc-unused-alias-decls"]
+    included = {path for file in sources for path in re.findall(r'^#include "(.*)"', Path(file).read_text(), re.M)}
+    return [[*command, *(compile_only if file.split("/", 1)[-1] in included else []), file] for file in sources + headers]
+
+
+# The program of each linter, and the function that returns its commands.
+LINTERS: dict[str, tuple[str, Callable[[list[str]], list[list[str]]]]] = {
+    "clang-tidy": ("clang-tidy-19", clang_tidy),
+    "mypy": ("mypy", mypy),
+    "ruff": ("ruff", ruff),
+    "shellcheck": ("shellcheck", shellcheck),
+}
+
+
+def run(command: list[str]) -> bool:
+    """Runs a command, and prints its output only if it fails."""
+    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
+    if result.returncode:
+        print(f"{command[0]} failed on {command[-1]}:\n{result.stdout}", flush=True)
+    return result.returncode == 0
+
+
+def lint(linter: str, files: list[str]) -> bool:
+    program, commands = LINTERS[linter]
+    if not shutil.which(program):
+        print(f"{program} is not installed; `./check lint` installs it")
+        return False
+    # Parallel runs of mypy would share one cache.
+    with ThreadPoolExecutor(1 if linter == "mypy" else len(os.sched_getaffinity(0))) as pool:
+        passed = list(pool.map(run, commands(files)))
+    print(f"{linter}: {len(passed)} new files, {passed.count(False)} with findings", flush=True)
+    return all(passed)
+
+
+def main(arguments: list[str]) -> int:
+    os.chdir(Path(__file__).resolve().parents[1])
+    if arguments == ["--list"]:
+        sys.stdout.writelines(f"{file}\n" for file in new_files())
+        return 0
+    if not arguments or not set(arguments) <= LINTERS.keys():
+        print(__doc__, file=sys.stderr)
+        return 64
+    files = [file for file in new_files() if not file.startswith(DATA)]
+    failed = [linter for linter in arguments if not lint(linter, files)]
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

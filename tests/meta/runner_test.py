@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""Tests tests/lab/run and the closing line of ./check with tiny bats files. No lab is started and nothing is compiled."""
+import unittest
+
+from scratch_repository import ScratchRepository
+
+PAST, FUTURE = "1", "9999999999"
+
+
+class Runner(ScratchRepository):
+    def setUp(self):
+        super().setUp()
+        self.copy("check", ".ci/results.py", "tests/lab/run", "tests/lab/common.bash")
+        self.write(".ci/install.sh", "install_packages() { :; }\n")
+        self.write("bin/cmake", "#!/bin/sh\n")
+        self.write("bin/npm", "#!/bin/sh\n")
+        self.write("lab/lab", '#!/bin/sh\n[ "$1" = apart ] || exit 0\nshift\nexec "$@"\n')
+        self.write("lab/hosts.sh", "")
+        self.write("build/release/kiln", "")
+        self.write("tests/meta/assertions.py", "#!/bin/sh\n")
+        self.write("tests/lab/often.txt", "# comment\nusual.bats\n")
+        self.suite("usual", "true", often=True)
+        self.suite("rare", "true")
+        self.env["KILN_LAB_JOBS"] = "1"
+
+    def suite(self, name, *bodies, often=False, top=""):
+        lines = ["# bats file_tags=often" if often else "", "load common", "teardown() { :; }", top]
+        lines.append(f'setup() {{ in_time; echo {name} >> "$root/build/order"; }}')
+        lines += [f'@test "scenario {number}" {{\n{body}\n}}' for number, body in enumerate(bodies, 1)]
+        self.write(f"tests/lab/{name}.bats", "\n".join(lines) + "\n")
+
+    def expect(self, closing, *command, **env):
+        result = self.call(*(command or ["./check", "lab"]), **env)
+        self.assertEqual(result.stdout.splitlines()[-1], closing, result.stdout)
+        self.assertEqual(result.returncode, 0 if ", 0 failed" in closing else 1, result.stdout)
+        return result.stdout
+
+    def order(self):
+        return (self.root / "build/order").read_text().split()
+
+    def test_often_files_run_first_then_the_most_recently_changed(self):
+        self.write("tests/lab/often.txt", "kernel.bats\nusual.bats\n")
+        self.suite("kernel", "true", often=True, top="# lab up --kernel")
+        self.commit()
+        self.suite("a_middle", "true", top="# lab up --kernel")
+        self.commit()
+        self.suite("z_recent", "true")
+        self.commit()
+        self.suite("uncommitted", "true")
+        self.expect("6 passed, 0 failed, 0 skipped")
+        self.assertEqual(self.order(), ["usual", "kernel", "uncommitted", "z_recent", "a_middle", "rare"])
+
+    def test_skips_are_listed_with_their_reason(self):
+        self.suite("rare", "true", 'skip "no mirror"')
+        output = self.expect("2 passed, 0 failed, 1 skipped")
+        self.assertIn("== skipped: no mirror\n  tests/lab/rare.bats: scenario 2\n", output)
+
+    def test_often_files_have_their_own_time_limit(self):
+        output = self.expect("1 passed, 0 failed, 1 skipped", KILN_LAB_UNTIL=PAST, KILN_LAB_OFTEN_UNTIL=FUTURE)
+        self.assertIn("== skipped: no time was left\n  tests/lab/rare.bats", output)
+
+    def test_an_often_file_that_is_dropped_for_time_fails(self):
+        self.expect("0 passed, 1 failed, 2 skipped", KILN_LAB_UNTIL=PAST)
+
+    def test_a_skipped_scenario_of_an_often_file_fails(self):
+        self.suite("usual", "true", "skip", often=True)
+        self.expect("1 passed, 1 failed, 1 skipped", "tests/lab/run", "./tests/lab/usual.bats")
+
+    def test_an_often_file_that_is_untagged_or_deleted_stops_the_run(self):
+        self.suite("usual", "true")
+        self.assertIn("-tests/lab/usual.bats", self.expect("0 passed, 1 failed, 2 skipped", "./check", "all"))
+        (self.root / "tests/lab/usual.bats").unlink()
+        self.expect("0 passed, 1 failed, 1 skipped", "./check", "all")
+        self.expect("0 passed, 1 failed, 0 skipped")
+
+    def test_a_file_that_would_pass_on_retry_fails(self):
+        self.suite("rare", '[ -e "$root/build/tried" ] || { touch "$root/build/tried"; false; }')
+        self.expect("1 passed, 1 failed, 0 skipped")
+
+    def test_scenarios_behind_a_failed_setup_fail(self):
+        self.suite("rare", "true", "true", top="setup_file() { false; }")
+        self.expect("1 passed, 2 failed, 0 skipped")
+
+    def test_a_failed_teardown_fails(self):
+        self.suite("rare", "true", top="teardown_file() { false; }")
+        self.expect("2 passed, 1 failed, 0 skipped")
+
+    def test_a_file_that_was_never_started_fails(self):
+        self.write("lab/lab", "#!/bin/sh\n")
+        self.expect("0 passed, 2 failed, 0 skipped")
+
+    def test_a_run_in_which_everything_is_skipped_fails(self):
+        self.expect("0 passed, 1 failed, 1 skipped", "./check", "lab", "tests/lab/rare.bats", KILN_LAB_UNTIL=PAST)
+
+    def test_a_failed_build_closes_with_a_failure(self):
+        self.write("bin/cmake", "#!/bin/sh\nexit 1\n")
+        self.expect("0 passed, 1 failed, 0 skipped")
+
+    def test_skipped_ctest_tests_are_listed(self):
+        self.write("tests/meta/spelling.py", "#!/bin/sh\n")
+        self.write("CMakePresets.json", """{"version": 6, "configurePresets": [{"name": "dev", "binaryDir": "build/dev"}],
+            "testPresets": [{"name": "dev", "configurePreset": "dev"}]}""")
+        self.write("build/dev/CTestTestfile.cmake", r"""
+            add_test(shard printf "src/a_test.cc:7: Skipped\\nno tool\\n")
+            add_test(script echo "NOT CHECKED: no shell")
+            add_test(code sh -c "echo no counters && exit 77")
+            set_tests_properties(code PROPERTIES SKIP_RETURN_CODE 77)""")
+        output = self.expect("2 passed, 0 failed, 3 skipped", "./check", "quick")
+        for listed in ("no tool\n  shard: a_test.cc:7", "no shell\n  script", "no counters\n  code"):
+            self.assertIn(f"== skipped: {listed}\n", output)
+
+
+if __name__ == "__main__":
+    unittest.main()
