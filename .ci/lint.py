@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Lints the files that were added after the baseline commit. Older files are exempt, also after a move.
 
-    lint.py LINTER...   run clang-tidy, ruff, mypy or shellcheck; a linter that is not installed is a failure
-    lint.py --list      print the new files
+    lint.py LINTER... [FILE...]   run clang-tidy, ruff, mypy or shellcheck on all new files, or on the named ones
+    lint.py --list                print the new files
+
+A linter that is not installed is a failure.
 """
 import json
 import os
@@ -145,11 +147,16 @@ def main(arguments: list[str]) -> int:
     if arguments == ["--list"]:
         sys.stdout.writelines(f"{file}\n" for file in new_files())
         return 0
-    if not arguments or not set(arguments) <= LINTERS.keys():
+    linters = [word for word in arguments if word in LINTERS]
+    named = [word for word in arguments if word not in LINTERS]
+    if not linters:
         print(__doc__, file=sys.stderr)
         return 64
     files = [file for file in new_files() if not file.startswith(DATA)]
-    failed = [linter for linter in arguments if not lint(linter, files)]
+    if unknown := [word for word in named if word not in files]:
+        print(f"neither a linter nor a new file (see --list): {' '.join(unknown)}", file=sys.stderr)
+        return 64
+    failed = [linter for linter in linters if not lint(linter, named or files)]
     return 1 if failed else 0
 
 

@@ -91,6 +91,12 @@ class Lint(ScratchRepository):
         self.write("tests/script", "#!/bin/sh\nls $1\n")
         self.expect("shellcheck", "SC2086")
 
+    def test_named_files_are_linted_alone(self):
+        self.write("good", '#!/bin/sh\nls "$1"\n')
+        self.write("bad", "#!/bin/sh\nls $1\n")
+        for file, status in [("good", 0), ("bad", 1), ("misspelt", 64)]:
+            self.assertEqual(self.call(".ci/lint.py", "shellcheck", file).returncode, status, file)
+
     def test_clang_tidy(self):
         self.write("CMakeLists.txt", PROJECT)
         self.write("CMakePresets.json", '{"version": 6, "configurePresets": [{"name": "dev", "generator": "Ninja"}]}')
