@@ -199,7 +199,10 @@ print(twice); assert not twice'
   # So each daemon logs a line now, and only the lines from now on are read.
   from=$(on n1 date -u +%Y-%m-%dT%H:%M:%S.%3NZ)
   for node in n1 n2 n3; do
-    for daemon in nb sb ovn-northd ovn-controller; do appctl "$node" "$daemon" vlog/reopen; done
+    for daemon in nb sb ovn-northd ovn-controller; do
+      appctl "$node" "$daemon" vlog/close # reopening a file that is still open logs nothing
+      appctl "$node" "$daemon" vlog/reopen
+    done
   done
   eventually 120 logs_have node 'n1 n3' n1 n3 central --since "$from"
   eventually 120 logs_have daemon 'nb ovn-northd sb' central --since "$from"
