@@ -8,6 +8,7 @@
 #include "pki/issue.h"
 #include "pki/openssl.h"
 #include "pki/private_key.h"
+#include "pki/subject.h"
 
 namespace kiln::pki {
 namespace {
@@ -97,7 +98,7 @@ Result<NewAuthority> Authority::create(const AuthoritySettings& settings, const 
 
   KILN_TRY_ASSIGN(const X509Certificate certificate, new_certificate(random));
   X509_NAME* name = X509_get_subject_name(certificate.get());
-  KILN_TRY(add_name(name, "CN", "kiln " + settings.name + " CA"));
+  KILN_TRY(add_name(name, "CN", fit_common_name("kiln " + settings.name + " CA")));
   if (X509_set_issuer_name(certificate.get(), name) != 1 ||
       X509_set_pubkey(certificate.get(), key.get()) != 1)
     return openssl_error(ErrorCode::failed, "cannot make the authority's certificate");

@@ -77,9 +77,8 @@ TEST(CreateAuthority, says_what_cannot_be) {
             failed("a certificate cannot live for 0 days, expected 1 to 36500"));
   EXPECT_EQ(create({.name = "edge", .lifetime_days = 2147483647}).error(),
             failed("a certificate cannot live for 2147483647 days, expected 1 to 36500"));
-  EXPECT_EQ(create({.name = std::string(57, 'e')}).error(),
-            failed("the name `kiln " + std::string(57, 'e') +
-                   " CA` in a certificate (CN) has 65 characters, expected at most 64 (RFC 5280)"));
+  for (const std::size_t length : {57U, 63U})
+    EXPECT_TRUE(create({.name = std::string(length, 'e')})) << "a cluster's name may be this long";
   EXPECT_TRUE(create({.name = std::string(56, 'e'), .lifetime_days = 36500}));
 }
 

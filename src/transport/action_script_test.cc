@@ -13,6 +13,7 @@
 #include <optional>
 
 #include "base/quote.h"
+#include "pki/request.h"
 #include "transport/look_script.h"
 #include "transport/process.h"
 #include "transport/shell.h"
@@ -579,6 +580,14 @@ TEST_F(ActionScript, keeps_the_old_certificate_without_a_new_key) {
   fs::create_symlink("nb.old", path("nb"));
   EXPECT_EQ(run(install_script(issue, "new", "certificate")).exit_code, 1);
   EXPECT_EQ(names(), (std::vector<std::string>{"nb", "nb.old"}));
+}
+
+TEST_F(ActionScript, requests_exactly_the_common_name) {
+  for (const char* name : {"büro", "東京", "a+b=c,d\\"}) {
+    const Ended request = run(request_script(issue_for(path("nb"), name), "one"));
+    ASSERT_EQ(request.exit_code, kChanged) << request.errors;
+    EXPECT_EQ(pki::read_request(request.output).value().common_name, name);
+  }
 }
 
 TEST_F(ActionScript, requests_a_name_with_a_plus) {

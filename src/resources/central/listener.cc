@@ -1,4 +1,5 @@
 #include "base/text.h"
+#include "pki/subject.h"
 #include "resources/central/central.h"
 #include "resources/central/rbac.h"
 #include "resources/context.h"
@@ -34,10 +35,10 @@ class Listener : public Resource {
           context.memberships.at(database).put_off.contains(central->name))
         continue;  // it serves when it is back, or has joined
       const std::string name = database == Database::northbound ? kNorthboundName : kSouthboundName;
-      gates_.push_back(
-          {central->name,
-           CertificateServed{central->address, client_port(database), name + '.' + central->name},
-           kAgreement});
+      gates_.push_back({central->name,
+                        CertificateServed{central->address, client_port(database),
+                                          pki::fit_common_name(name + '.' + central->name)},
+                        kAgreement});
     }
   }
 

@@ -8,6 +8,7 @@
 #include "model/silence.h"
 #include "pki/anchor.h"
 #include "pki/certificate.h"
+#include "pki/subject.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
@@ -38,7 +39,7 @@ pki::CertificateShape shape_of(const Context& context, const NodeSpec& node, con
   pki::CertificateShape shape;
   // ovn-controller's name must be its system-id (ovn-architecture(7), RBAC); the others have a dot, which no
   // node name has, so that none of them can be taken for a chassis.
-  shape.common_name = daemon == kControllerName ? node.name : daemon + '.' + node.name;
+  shape.common_name = daemon == kControllerName ? node.name : pki::fit_common_name(daemon + '.' + node.name);
   shape.organizational_unit = daemon;
   shape.dns_names = {node.name};
   if (daemon == kControllerName) shape.dns_names.emplace_back(pki::kChassisName);

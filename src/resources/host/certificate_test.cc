@@ -53,6 +53,26 @@ Bench as_wanted() {
   return with_shape(wanted_shape());
 }
 
+TEST(Certificate, subjects_fit_and_differ_for_the_longest_node_names) {
+  std::set<std::string> subjects;
+  for (const std::string& name :
+       {std::string(49, 'n'), std::string(62, 'n') + 'a', std::string(62, 'n') + 'b'}) {
+    Bench bench;
+    NodeSpec node = bench.desired.nodes.at("n1");
+    node.name = name;
+    bench.desired.nodes = {{name, node}};
+    bench.placement.services = {{name, bench.placement.services.at("n1")}};
+    bench.placement.centrals = {name};
+    const ResourceId id{"certificate", name + "/ovn-northbound"};
+    const auto subject = std::get<std::string>(bench.made(id).wanted().value().at("common name"));
+    EXPECT_EQ(subject.size(), 64U) << subject;
+    EXPECT_TRUE(subject.starts_with("ovn-northbound.nnn")) << "the dot tells it from a chassis";
+    subjects.insert(subject);
+  }
+  EXPECT_EQ(subjects.size(), 3U);
+  EXPECT_TRUE(subjects.contains("ovn-northbound." + std::string(49, 'n'))) << "a name that fits is unchanged";
+}
+
 TEST(Certificate, is_issued_where_there_is_none) {
   Bench bench = nothing();
   EXPECT_EQ(bench.verdict(kId), "absent");

@@ -7,7 +7,7 @@ request_certificate() {
   umask 022
   mkdir -p -- "$n"
   umask 077
-  openssl req -new -sha384 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout "$n/key.pem" -subj "$3" \
+  openssl req -new -sha384 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout "$n/key.pem" -utf8 -subj "$3" \
     ${5:+-addext "subjectAltName=$5"} ${6:+-addext "extendedKeyUsage=$6"}
   chown -- "$4" "$n/key.pem"
 }
