@@ -51,6 +51,8 @@ TEST(Logs, since_is_a_span_or_a_time) {
   EXPECT_EQ(log_since("15m", now), 1795295408908 - 15 * 60 * 1000);
   EXPECT_EQ(log_since("3d", now), 1795295408908 - 3LL * 86400 * 1000);
   EXPECT_EQ(log_since("2026-11-21T21:10:08.908Z", now), 1795295408908);
+  EXPECT_EQ(log_since("2026-11-21T22:10:08.908123+01:00", now), 1795295408908);
+  EXPECT_EQ(log_since("2026-11-21 16:10:08-05:00", now), 1795295408000);
   EXPECT_EQ(log_since("2026-11-21T21:10:08Z", now), 1795295408000);
   EXPECT_EQ(log_since("2026-11-21T21:10", now), 1795295400000);
   EXPECT_EQ(log_since("2026-11-21", now), 1795219200000);

@@ -51,7 +51,7 @@ std::string take_diagnostics(Arguments& arguments, const std::string& value) {
 
 std::string take_lock_timeout(Arguments& arguments, const std::string& value) {
   constexpr std::size_t kMost = 86'400;
-  const std::map<char, std::size_t> units{{'s', 1}, {'m', 60}, {'h', 3600}};
+  const std::map<char, std::size_t> units{{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86'400}};
   const auto unit = value.empty() ? units.end() : units.find(value.back());
   const std::string digits = unit == units.end() ? value : value.substr(0, value.size() - 1);
   if (value == "0" || value == "0s") return "";
