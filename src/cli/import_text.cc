@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "cli/toml_text.h"
 #include "model/logging.h"
@@ -17,7 +18,7 @@ std::string comments(const survey::ImportNotes& notes, const std::string& table)
   for (std::string note : found == notes.end() ? std::vector<std::string>{} : found->second) {
     std::ranges::replace_if(
         note, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, '?');
-    text += "# " + note + '\n';
+    text += "# " + visible_text(note) + '\n';
   }
   return text;
 }

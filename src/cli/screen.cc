@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "base/visible_text.h"
 #include "render/event_json.h"
 #include "render/line.h"
 
@@ -34,6 +35,7 @@ Screen::Screen(World& world, const Arguments& arguments)
       progress_mode_(progress_mode_of(world, arguments)),
       diagnostics_(arguments.diagnostics),
       findings_are_result_(arguments.command == "validate" && findings_for_programs()),
+      file_(arguments.file),
       json_(arguments.json),
       json_into_(arguments.json_into),
       out_style_(style_of(world.out, world, arguments)),
@@ -43,16 +45,24 @@ Screen::Screen(World& world, const Arguments& arguments)
 void Screen::result(const std::string& text) {
   has_result_ = true;
   progress_.clear();
-  world_.out.stream << text << std::flush;
+  // A pipe gets the exact output of `kiln fmt` and `kiln exec`.
+  world_.out.stream << (world_.out.terminal ? escape_layout_controls(text) : text) << std::flush;
 }
 
 void Screen::result(const Form& text, const Form& json) {
   const std::string document = json_ || !json_into_.empty() ? json() : std::string();
-  result(json_ ? document : text());
+  result(json_ ? document : escape_layout_controls(text()));
   if (!json_into_.empty()) document_ = document;
 }
 
 ExitCode Screen::end(ExitCode code) {
+  if (findings_are_result_ && !has_result_ && code != ExitCode::done) {
+    // The configuration could not be opened, for example at an unknown revision. A pipeline still uploads
+    // stdout, so it must be a valid document.
+    Diags unread;
+    unread.error("file-unreadable", {}, failure_.error);
+    findings(unread, {});
+  }
   const bool lacks_result = json_ ? !has_result_ : document_.empty();
   if (code != ExitCode::done && lacks_result) {
     failure_.exit_code = static_cast<int>(code);
@@ -70,7 +80,7 @@ void Screen::talk(const std::string& text) {
   progress_.clear();
   world_.err.stream << (progress_mode_ == render::ProgressMode::json
                             ? render::message_line(world_.clock.now(), text)
-                            : text)
+                            : escape_layout_controls(text))
                     << std::flush;
 }
 
@@ -100,8 +110,8 @@ void Screen::findings(const Diags& diags, const std::map<std::string, std::strin
   for (const Diag& diag : diags.all()) all.add(diag);
   all.sort();
   for (const Diag& diag : all.all()) failure_.findings.add(diag);
-  if (findings_are_result_) return result(render::render_diags(all, sources, diagnostics_, false));
-  if (!all.empty()) talk(render::render_diags(all, sources, diagnostics_, err_style_.color));
+  if (findings_are_result_) return result(render::render_diags(all, sources, diagnostics_, false, file_));
+  if (!all.empty()) talk(render::render_diags(all, sources, diagnostics_, err_style_.color, file_));
 }
 
 void Screen::hold(Diags diags) {

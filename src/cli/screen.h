@@ -66,6 +66,7 @@ class Screen {
   const render::ProgressMode progress_mode_;
   const render::DiagFormat diagnostics_;
   const bool findings_are_result_;
+  const std::string file_;  ///< the main configuration file
   const bool json_;
   const std::string json_into_;
   std::string document_;  ///< for json_into_

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "base/visible_text.h"
 
 namespace kiln::cli {
 
@@ -19,7 +20,7 @@ std::string quoted(const std::string& text) {
     else
       result += c;
   }
-  return result + '"';
+  return escape_layout_controls(result) + '"';
 }
 
 std::string as_key(const std::string& name) {

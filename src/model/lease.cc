@@ -4,7 +4,9 @@
 #include <charconv>
 #include <map>
 
+#include "base/number.h"
 #include "base/text.h"
+#include "base/visible_text.h"
 
 namespace kiln {
 namespace {
@@ -12,6 +14,7 @@ namespace {
 constexpr std::string_view kTitle = "kiln-lease";
 constexpr std::size_t kMostBytes = 4096;
 constexpr std::size_t kLongestWord = 200;
+constexpr std::size_t kLongestReason = 1000;  ///< in hexadecimal it still leaves the line below kMostBytes
 
 bool is_plain(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -23,6 +26,32 @@ std::string word(std::string_view text) {
   for (char& c : plain)
     if (!is_plain(c)) c = '_';
   return plain;
+}
+
+/// The reason as it is read from its plain word, in which `_` nearly always stood for a blank.
+std::string reason_of_word(std::string text) {
+  std::ranges::replace(text, '_', ' ');
+  return text;
+}
+
+/// The word `KEY-hex=…` with the exact text, or "" if the plain word already reads back as that text. It is
+/// an additional word because older releases reject a lease with other characters, but skip unknown keys.
+std::string exact_word(const char* key, const std::string& text, const std::string& plain, std::size_t most) {
+  if (text == plain) return "";
+  const std::string_view kept = utf8_prefix(text, most);
+  return ' ' + std::string(key) + "-hex=" + hexadecimal(kept) + (kept == text ? "" : hexadecimal("…"));
+}
+
+/// The text of such a word, safe to show; `plain` if there is none or it is malformed.
+std::string exact_text(std::string_view digits, std::string plain) {
+  if (digits.empty() || digits.size() % 2 != 0) return plain;
+  std::string text;
+  for (std::size_t at = 0; at < digits.size(); at += 2) {
+    const auto byte = number_in<unsigned char>(digits.substr(at, 2), 16);
+    if (!byte) return plain;
+    text += static_cast<char>(*byte);
+  }
+  return visible_text(text);
 }
 
 template <typename Number>
@@ -90,7 +119,9 @@ std::string Lease::text() const {
   add("commit", commit);
   add("since", since);
   add("reason", reason);
-  return line;
+  return line + exact_word("user", user, word(user), kLongestWord) +
+         exact_word("host", host, word(host), kLongestWord) +
+         exact_word("reason", reason, reason_of_word(word(reason)), kLongestReason);
 }
 
 std::string Lease::holder() const {
@@ -118,16 +149,15 @@ Result<Lease> read_lease(std::string_view text) {
   if (!read_number(at("renewed"), lease.renewed) || !read_number(at("pid"), lease.pid))
     return not_a_lease("a number");
   lease.command = at("command");
-  lease.user = at("user");
-  lease.host = at("host");
+  lease.user = exact_text(at("user-hex"), at("user"));
+  lease.host = exact_text(at("host-hex"), at("host"));
   lease.boot = at("boot");
   lease.pid_namespace = at("pid-namespace");
   lease.started = at("started");
   lease.plan = at("plan");
   lease.commit = at("commit");
   lease.since = at("since");
-  lease.reason = at("reason");
-  std::ranges::replace(lease.reason, '_', ' ');  // what it was, nearly always
+  lease.reason = exact_text(at("reason-hex"), reason_of_word(at("reason")));
   return lease;
 }
 

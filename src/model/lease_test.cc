@@ -2,6 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <cctype>
+
+#include "base/visible_text.h"
+#include "model/run_record.h"
+
 namespace kiln::lease_text_test {
 namespace {
 
@@ -41,9 +47,40 @@ TEST(LeaseText, holds_no_blank_whatever_a_user_is_called) {
   lease.reason = "state=free fence=9/x";
   const auto again = read_lease(lease.text());
   ASSERT_TRUE(again);
-  EXPECT_EQ(again->user, "Ann_O_Neil___x_");
-  EXPECT_EQ(again->reason, "state free fence 9/x") << "it is for people";
+  EXPECT_EQ(again->user, visible_text(lease.user));
+  EXPECT_EQ(again->reason, lease.reason);
+  EXPECT_TRUE(again->held);
   EXPECT_EQ(again->fence, lease.fence);
+}
+
+TEST(LeaseText, keeps_any_text_in_characters_that_older_releases_accept) {
+  Lease lease = a_lease();
+  lease.user = "jürgen";
+  lease.reason = "Jürgen (#12) runs a_test";
+  EXPECT_EQ(read_lease(lease.text()), lease);
+  EXPECT_TRUE(std::ranges::all_of(lease.text(), [](unsigned char c) {
+    return c < 0x80 &&
+           (std::isalnum(c) != 0 || std::string_view("._:@/+-,= ").contains(static_cast<char>(c)));
+  })) << lease.text();
+  EXPECT_TRUE(lease.text().contains(" reason=J__rgen___12__runs_a_test ")) << "older releases show this word";
+}
+
+TEST(LeaseText, stays_readable_with_the_longest_texts) {
+  Lease lease = a_lease();
+  std::string letters;
+  for (int count = 0; count < 5000; ++count) letters += "ü";
+  lease.user = lease.host = lease.reason = letters;
+  EXPECT_EQ(read_lease(lease.text()).value().reason, letters.substr(0, 1000) + "…");
+}
+
+TEST(LeaseText, escapes_controls_that_another_writer_stored) {
+  EXPECT_EQ(read_lease(a_lease().text() + " reason-hex=1be280ae").value().reason, R"(\x1b\u202e)");
+  EXPECT_EQ(read_lease(a_lease().text() + " reason=a_b reason-hex=zz").value().reason, "a b");
+}
+
+TEST(RunRecordText, keeps_the_letters_of_a_user_name) {
+  const RunRecord record{"2026-11-21T10:00:00Z", "apply", "jürgen@büro", "1", "p", "", "complete"};
+  EXPECT_EQ(read_run_records(record.text()), std::vector{record});
 }
 
 TEST(LeaseText, of_a_newer_kiln_tells_its_format_and_version_alone) {

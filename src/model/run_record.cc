@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "base/visible_text.h"
 
 namespace kiln {
 namespace {
@@ -12,9 +13,9 @@ constexpr std::string RunRecord::* kRecordWords[] = {
     &RunRecord::plan, &RunRecord::commit,  &RunRecord::result};
 
 std::string record_word(const std::string& text) {
-  std::string plain = text.substr(0, 100);
-  std::ranges::replace_if(plain, [](char c) { return c <= ' ' || c > '~'; }, '_');
-  return plain;
+  std::string plain = text;
+  std::ranges::replace_if(plain, [](unsigned char c) { return c <= ' ' || c == 0x7f; }, '_');
+  return std::string(utf8_prefix(visible_text(plain), 100));
 }
 
 }  // namespace

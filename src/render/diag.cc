@@ -99,13 +99,16 @@ bool is_reference(std::string_view value) {
 /// understood.
 std::size_t start_of_literal(std::string_view line) {
   constexpr std::string_view kSeparators = "=: \t";
+  std::size_t start = 0;
+  std::size_t scanned = 0;
   for (std::size_t at = line.find_first_of(kSeparators); at != std::string_view::npos;
        at = line.find_first_of(kSeparators, at + 1)) {
-    std::string_view key = line.substr(0, at);
-    if (const std::size_t start = key.find_last_of(",{="); start != std::string_view::npos)
-      key.remove_prefix(start);
+    for (; scanned < at; ++scanned)
+      if (std::string_view(",{=").contains(line[scanned])) start = scanned;
+    std::string_view key = line.substr(start, at - start);
     // A blank ends no name within a value: `{ command = "pass show kiln" }`.
     const bool within_value = key.starts_with('=') && line[at] != '=' && line[at] != ':';
+    key.remove_prefix(key.size() - std::min(key.size(), kLongest));  // keeps a very long line linear
     if (within_value || !sounds_secret(key)) continue;
     const std::size_t value = line.find_first_not_of(kSeparators, at);
     if (value != std::string_view::npos && !is_reference(line.substr(value))) return value;

@@ -38,7 +38,7 @@ std::string whole_text(const Diag& diag) {
 }  // namespace
 
 std::string render_diags(const Diags& diags, const std::map<std::string, std::string>& sources,
-                         DiagFormat format, bool color) {
+                         DiagFormat format, bool color, const std::string& main_file) {
   switch (format) {
     case DiagFormat::text:
       return render_diags(diags, sources, color);
@@ -47,7 +47,7 @@ std::string render_diags(const Diags& diags, const std::map<std::string, std::st
     case DiagFormat::github:
       return diags_github(diags);
     case DiagFormat::sarif:
-      return diags_sarif(diags);
+      return diags_sarif(diags, main_file);
   }
   return {};
 }

@@ -12,9 +12,9 @@ namespace kiln::render {
 
 enum class DiagFormat { text, json_document, github, sarif };
 
-/// In this format; `text` is render_diags(), for which `sources` and `color` are.
+/// In this format; `text` is render_diags(), for which `sources` and `color` are. `main_file` is for SARIF.
 std::string render_diags(const Diags& diags, const std::map<std::string, std::string>& sources,
-                         DiagFormat format, bool color);
+                         DiagFormat format, bool color, const std::string& main_file = "kiln.toml");
 
 /// {"format": 1, "errors", "warnings", "diagnostics": [to_json(Diags)]}. Without findings the list is empty.
 std::string diags_json(const Diags& diags);
@@ -23,7 +23,8 @@ std::string diags_json(const Diags& diags);
 /// are left out where the place is of several lines, which GitHub refuses.
 std::string diags_github(const Diags& diags);
 
-/// SARIF 2.1.0 (OASIS): one run, with a rule for each slug that is there.
-std::string diags_sarif(const Diags& diags);
+/// SARIF 2.1.0 (OASIS): one run, with a rule for each slug that is there. A finding without a place is
+/// located at the start of `main_file`, because GitHub rejects a result that has no location.
+std::string diags_sarif(const Diags& diags, const std::string& main_file = "kiln.toml");
 
 }  // namespace kiln::render

@@ -97,6 +97,7 @@ void expect_sarif(const std::string& text, std::size_t results) {
     EXPECT_TRUE(has_texts(result.at("message"), {"text"}));
     EXPECT_TRUE(result.at("level") == "error" || result.at("level") == "warning");
     EXPECT_EQ(driver["rules"].at(result.at("ruleIndex").get<std::size_t>()).at("id"), result.at("ruleId"));
+    EXPECT_EQ(result.at("locations").size(), 1U) << "GitHub rejects a result without a location";
     for (const char* key : {"locations", "relatedLocations"})
       for (const json& location : result.value(key, json::array())) expect_location(location);
   }
@@ -116,6 +117,20 @@ TEST(DiagFormats, github) {
 TEST(DiagFormats, sarif) {
   expect_sarif(diags_sarif(findings()), 5);
   expect_golden("diag-formats/sarif", diags_sarif(findings()));
+}
+
+TEST(DiagFormats, sarif_messages_have_no_placeholders_or_links) {
+  Diags diags;
+  Diag& diag = diags.error("bad-placeholder", {"f.toml", 1, 1, 1, 2}, "`{0}` in [a]");
+  diag.help = "write {n}";
+  diag.notes.assign(2, {"[a](1) {}", {"f.toml", 2, 1, 2, 2}});
+  const json run = json::parse(diags_sarif(diags)).at("runs").at(0);
+  const json& result = run.at("results").at(0);
+  EXPECT_EQ(result.at("message").at("text"), "`{{0}}` in [a]\nhelp: write {{n}}");
+  ASSERT_EQ(result.at("relatedLocations").size(), 1U);
+  EXPECT_EQ(result["relatedLocations"][0].at("message").at("text"), R"(\[a\](1) {{}})");
+  const std::string rule = run.at("tool").at("driver").at("rules").at(0).at("help").at("text");
+  EXPECT_TRUE(rule.contains("{{n}}")) << rule;
 }
 
 TEST(DiagFormats, nothing_is_an_empty_document) {
@@ -142,7 +157,7 @@ TEST(DiagFormats, let_no_hostile_text_through) {
   EXPECT_EQ(
       github,
       "::error file=a%3Ab%2Cc%2525\\n%3A%3Aerror%3A%3Ax\\x1b[31m.toml,line=1,col=1,endLine=1,endColumn=2,"
-      "title=bad-name::100%25 of `a\\x0d\\n::warning file=x::y\\x1b[31m\xff`%0Anote: \\x07:1:1: "
+      "title=bad-name::100%25 of `a\\x0d\\n::warning file=x::y\\x1b[31m\\xff`%0Anote: \\x07:1:1: "
       "note\\n::error::n"
       "%0Ahelp: help\\n::stop-commands::h\n");
 }

@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string_view>
+#include <utility>
 
 #include "model/slugs.h"
 #include "render/diag_formats.h"
@@ -38,12 +40,24 @@ json location(const Span& span) {
   return {{"physicalLocation", {{"artifactLocation", {{"uri", uri_of(span.file)}}}, {"region", region}}}};
 }
 
+/// 3.11.5: braces are doubled, or they would be placeholders. 3.11.6: `[text](target)` would be a link.
+std::string message_string(std::string_view text) {
+  const bool has_link = text.contains("](");
+  std::string escaped;
+  for (const char c : text) {
+    if (c == '{' || c == '}') escaped += c;
+    if (has_link && (c == '[' || c == ']')) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
 std::string message_of(const Diag& diag) {
   std::string text = one_line(diag.message);
   for (const Note& note : diag.notes)
     if (!note.span.known()) text += "\nnote: " + one_line(note.text);
   if (!diag.help.empty()) text += "\nhelp: " + one_line(diag.help);
-  return text;
+  return message_string(text);
 }
 
 std::vector<std::string> slugs_in(const Diags& diags) {
@@ -59,23 +73,25 @@ json rule(const std::string& slug) {
   json rule{{"id", slug}};
   const SlugPage* const page = find_slug(slug);
   if (!page) return rule;
-  rule["shortDescription"]["text"] = page->cause;
-  rule["help"]["text"] = page->fix;
+  rule["shortDescription"]["text"] = message_string(page->cause);
+  rule["help"]["text"] = message_string(page->fix);
   rule["defaultConfiguration"]["level"] = to_string(page->severity);
   return rule;
 }
 
-json result(const Diag& diag, const std::vector<std::string>& rules) {
+json result(const Diag& diag, const std::vector<std::string>& rules, const std::string& main_file) {
   json result{{"ruleId", diag.slug},
               {"ruleIndex", std::ranges::lower_bound(rules, diag.slug) - rules.begin()},
               {"level", to_string(diag.severity)},
               {"message", {{"text", message_of(diag)}}}};
-  if (diag.span.known()) result["locations"] = json::array({location(diag.span)});
+  const Span start{.file = main_file, .line = 1, .column = 1, .end_line = 1, .end_column = 1};
+  result["locations"] = json::array({location(diag.span.known() ? diag.span : start)});
+  std::set<std::pair<Span, std::string>> listed;  // 3.27.22: related locations are unique
   json related = json::array();
   for (const Note& note : diag.notes) {
-    if (!note.span.known()) continue;
+    if (!note.span.known() || !listed.emplace(note.span, note.text).second) continue;
     related.push_back(location(note.span));
-    related.back()["message"]["text"] = one_line(note.text);
+    related.back()["message"]["text"] = message_string(one_line(note.text));
   }
   if (!related.empty()) result["relatedLocations"] = related;
   return result;
@@ -83,12 +99,12 @@ json result(const Diag& diag, const std::vector<std::string>& rules) {
 
 }  // namespace
 
-std::string diags_sarif(const Diags& diags) {
+std::string diags_sarif(const Diags& diags, const std::string& main_file) {
   const std::vector<std::string> slugs = slugs_in(diags);
   json rules = json::array();
   for (const std::string& slug : slugs) rules.push_back(rule(slug));
   json results = json::array();
-  for (const Diag& diag : diags.all()) results.push_back(result(diag, slugs));
+  for (const Diag& diag : diags.all()) results.push_back(result(diag, slugs, main_file));
   const json driver{{"name", "kiln"}, {"rules", std::move(rules)}};
   const json run{
       {"tool", {{"driver", driver}}}, {"columnKind", "unicodeCodePoints"}, {"results", std::move(results)}};

@@ -2,16 +2,18 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/visible_text.h"
+
 namespace kiln::render {
 
 using nlohmann::json;
 
 std::string json_line(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+  return escape_layout_controls(value.dump(-1, ' ', false, json::error_handler_t::replace));
 }
 
 std::string json_text(const json& value) {
-  return value.dump(2, ' ', false, json::error_handler_t::replace) + '\n';
+  return escape_layout_controls(value.dump(2, ' ', false, json::error_handler_t::replace)) + '\n';
 }
 
 json to_json(const Span& span) {

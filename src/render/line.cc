@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/visible_text.h"
+
 namespace kiln::render {
 namespace {
 
@@ -34,24 +36,7 @@ std::size_t width_of(std::string_view text) {
 }
 
 std::string one_line(std::string_view text) {
-  std::string shown;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    const auto next = i + 1 < text.size() ? static_cast<unsigned char>(text[i + 1]) : 0U;
-    if (byte == '\n') {
-      shown += "\\n";
-    } else if (byte == '\t') {
-      shown += "\\t";
-    } else if (byte < 0x20 || byte == 0x7F) {
-      shown += fmt::format("\\x{:02x}", byte);
-    } else if (byte == 0xC2 && next >= 0x80 && next < 0xA0) {  // C1 controls: U+009B begins an escape
-      shown += fmt::format("\\x{:02x}", next);
-      ++i;
-    } else {
-      shown += text[i];
-    }
-  }
-  return shown;
+  return visible_text(text);
 }
 
 std::string elide(std::string_view text, std::size_t width, const Style& style) {

@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
+#include "render/json_text.h"
+#include "render/picture.h"
 #include "render/table.h"
 
 namespace kiln::render {
@@ -16,6 +20,14 @@ TEST(Line, widths_count_code_points) {
 
 TEST(Line, one_line_disarms_controls) {
   EXPECT_EQ(one_line("a\nb\tc\x1b[2J\x7f\xc2\x9b"), "a\\nb\\tc\\x1b[2J\\x7f\\x9b");
+}
+
+TEST(Line, terminal_markup_and_json_show_an_override_as_an_escape) {
+  const std::string text = "ü\u202ex\u202c";
+  EXPECT_EQ(one_line(text), R"(ü\u202ex\u202c)");
+  EXPECT_EQ(markup_text(text), R"(ü\u202ex\u202c)");
+  EXPECT_EQ(json_line(text), R"("ü\u202ex\u202c")");
+  EXPECT_EQ(nlohmann::json::parse(json_text(text)), text);
 }
 
 TEST(Line, elide_keeps_both_ends) {

@@ -11,10 +11,19 @@
 namespace kiln::render {
 namespace {
 
-/// Quotes and backslashes end a label in both notations.
-std::string label_of(const Step& step) {
+/// DOT escapes with a backslash and reads HTML entities. Mermaid has entities of its own, and reads HTML.
+std::string label_of(const Step& step, GraphFormat format) {
   std::string label;
-  for (const char c : one_line(step.host + ": " + step.title)) label += c == '"' || c == '\\' ? '\'' : c;
+  for (const char c : one_line(step.host + ": " + step.title)) {
+    if (format == GraphFormat::mermaid && std::string_view("\"#&<>`\\").contains(c))
+      label += fmt::format("#{};", int{c});
+    else if (c == '"' || c == '\\')
+      label += {'\\', c};
+    else if (c == '&')
+      label += "&amp;";
+    else
+      label += c;
+  }
   return label;
 }
 
@@ -81,7 +90,8 @@ std::string plan_graph(const Plan& plan, GraphFormat format) {
   std::string text = dot ? "digraph plan {\n  rankdir=LR;\n  node [shape=box];\n" : "flowchart LR\n";
   for (std::size_t at = 0; at < plan.steps.size(); ++at)
     text += fmt::format(fmt::runtime(dot ? "  s{} [label=\"{}\"{}];\n" : "  s{}[\"{}\"]{}\n"), at,
-                        label_of(plan.steps[at]), dot && plan.steps[at].irreversible ? ", penwidth=3" : "");
+                        label_of(plan.steps[at], format),
+                        dot && plan.steps[at].irreversible ? ", penwidth=3" : "");
   for (std::size_t at = 0; at < plan.steps.size(); ++at)
     for (const std::size_t need : edges[at])
       text += fmt::format(fmt::runtime(dot ? "  s{} -> s{};\n" : "  s{} --> s{}\n"), need, at);

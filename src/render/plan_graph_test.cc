@@ -30,16 +30,16 @@ Plan chain() {
 TEST(PlanGraph, in_dot_leaves_out_what_other_edges_imply) {
   EXPECT_EQ(plan_graph(chain(), GraphFormat::dot),
             "digraph plan {\n  rankdir=LR;\n  node [shape=box];\n"
-            "  s0 [label=\"n1: say 'a'b'\"];\n"
+            "  s0 [label=\"n1: say \\\"a\\\\b\\\"\"];\n"
             "  s1 [label=\"n2: b\", penwidth=3];\n"
             "  s2 [label=\"n2: c\"];\n"
             "  s0 -> s1;\n  s1 -> s2;\n}\n");
 }
 
 TEST(PlanGraph, in_mermaid) {
-  EXPECT_EQ(
-      plan_graph(chain(), GraphFormat::mermaid),
-      "flowchart LR\n  s0[\"n1: say 'a'b'\"]\n  s1[\"n2: b\"]\n  s2[\"n2: c\"]\n  s0 --> s1\n  s1 --> s2\n");
+  EXPECT_EQ(plan_graph(chain(), GraphFormat::mermaid),
+            "flowchart LR\n  s0[\"n1: say #34;a#92;b#34;\"]\n  s1[\"n2: b\"]\n  s2[\"n2: c\"]\n  s0 --> s1\n "
+            " s1 --> s2\n");
 }
 
 TEST(PlanGraph, and_what_explains_a_step_hold_no_escapes_of_names) {
@@ -49,7 +49,7 @@ TEST(PlanGraph, and_what_explains_a_step_hold_no_escapes_of_names) {
   step.host = "n1\n";
   step.title = "remove";
   plan.steps = {step};
-  EXPECT_EQ(plan_graph(plan, GraphFormat::mermaid), "flowchart LR\n  s0[\"n1'n: remove\"]\n");
+  EXPECT_EQ(plan_graph(plan, GraphFormat::mermaid), "flowchart LR\n  s0[\"n1#92;n: remove\"]\n");
   EXPECT_TRUE(
       step_explained(plan, step.id).starts_with("logical-switch-port/ls1/a\\x1b[2J:remove: remove\n"));
 }
