@@ -7,9 +7,14 @@ namespace kiln::config {
 void read_anchors(CaSpec& ca, const FileIo& files, Diags& diags) {
   constexpr std::size_t kLongestBundle = 1 << 20;
   for (const std::string& path : ca.trust) {
-    const Result<std::string> pem = files.read_start(path, kLongestBundle, FileIo::Takes::regular_files);
+    const Result<std::string> pem = files.read_start(path, kLongestBundle + 1, FileIo::Takes::regular_files);
     if (!pem) {
       diags.error("file-unreadable", ca.places.at("trust"), pem.error().text());
+      continue;
+    }
+    if (pem->size() > kLongestBundle) {
+      diags.error("file-too-large", ca.places.at("trust"), '`' + path + "` is larger than 1 MiB").help =
+          "keep only the certificates of the CA that you want to trust";
       continue;
     }
     if (const auto chain = pki::check_chain(*pem); !chain) {

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/address.h"
 #include "config/check.h"
@@ -14,9 +15,10 @@ namespace {
 
 void check_peers(const NodeSpec& node, Diags& diags) {
   const BgpSpec& bgp = node.bgp;
+  const std::set<std::string> interfaces(bgp.interfaces.begin(), bgp.interfaces.end());
   for (const auto& [interface, text] : bgp.peers) {
     const auto address = IpAddress::parse(text);
-    if (std::ranges::count(bgp.interfaces, interface) == 0 || !address || !address->text.starts_with("fe80:"))
+    if (!interfaces.contains(interface) || !address || !address->text.starts_with("fe80:"))
       diags
           .error("bad-value", bgp.places.at("peers." + interface),
                  "`peers` has link-local IPv6 addresses, by the names in `interfaces`")
@@ -53,8 +55,9 @@ void check_speaker(const NodeSpec& node, const Desired& desired, Diags& diags) {
   if (bgp.asn && !is_usable_asn(*bgp.asn))
     diags.error("out-of-range", bgp.places.at("asn"), fmt::format("AS {} is reserved", *bgp.asn)).help =
         "leave `asn` out";
+  const std::set<std::string> interfaces(bgp.interfaces.begin(), bgp.interfaces.end());
   for (const auto& [name, bridge] : node.bridges)
-    if (std::ranges::count(bgp.interfaces, bridge.port) > 0)
+    if (interfaces.contains(bridge.port))
       report_twice(diags, "bad-value", place, '`' + bridge.port + "` is the port of a bridge already",
                    {name, bridge.places.at("port")})
           .help = "BGP needs an interface of its own";

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/text.h"
 #include "config/check.h"
@@ -47,10 +48,7 @@ void check_centrals(const Desired& desired, Diags& diags) {
   diag.help = all ? "leave one of them `present`" : "drain one central after the other";
 }
 
-void check_workloads_of(const NodeSpec& node, const Desired& desired, Diags& diags) {
-  std::vector<std::string> names;
-  for (const WorkloadSpec* workload : in_file_order(desired.workloads))
-    if (workload->node == node.name) names.push_back('`' + workload->name + '`');
+void check_workloads_of(const NodeSpec& node, const std::vector<std::string>& names, Diags& diags) {
   if (names.empty()) return;
   diags
       .warning("workload-in-maintenance", node.places.at("state"),
@@ -63,8 +61,11 @@ void check_workloads_of(const NodeSpec& node, const Desired& desired, Diags& dia
 
 void check_maintenance(const Desired& desired, Diags& diags) {
   if (desired.cluster.central_ips.empty()) check_centrals(desired, diags);
+  std::map<std::string, std::vector<std::string>> workloads;  // by node
+  for (const WorkloadSpec* workload : in_file_order(desired.workloads))
+    workloads[workload->node].push_back('`' + workload->name + '`');
   for (const NodeSpec* node : desired.nodes_in_file_order())
-    if (node->drained()) check_workloads_of(*node, desired, diags);
+    if (node->drained()) check_workloads_of(*node, workloads[node->name], diags);
 }
 
 }  // namespace kiln::config

@@ -5,6 +5,7 @@
 #include "catalog/catalog.h"
 #include "config/check.h"
 #include "config/first_use.h"
+#include "config/range.h"
 
 // Switches and their ports: what must be unique.
 
@@ -69,8 +70,10 @@ void check_network(const Desired& desired, Diags& diags) {
   for (const RowKind* kind : catalog::row_kinds()) check_moves(*kind, desired, diags);
   FirstUse northbound_names;
   std::map<std::string, FirstUse> addresses;  // by switch
+  // Inherited addresses repeat in every port, which could give millions of errors.
+  const std::size_t most_errors = diags.size() + 2 * kMostRangeNames;
   for (const RowSpec* port : in_file_order(desired.rows_of(catalog::logical_switch_port()))) {
-    check_addresses(*port, addresses[port->parent], diags);
+    if (diags.size() < most_errors) check_addresses(*port, addresses[port->parent], diags);
     const Span& place = port->places.at("name");
     const auto* first = northbound_names.claim(port->row_name(), port->key(), place);
     if (!first) continue;

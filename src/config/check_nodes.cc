@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "config/check.h"
 #include "config/first_use.h"
+#include "config/network_index.h"
 
 // Addresses, bridges and services of the nodes.
 
@@ -76,6 +77,10 @@ void check_encap(const NodeSpec& node, const Desired& desired, FirstUse& endpoin
 
 void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
   FirstUse ports;
+  std::vector<IpInterface> listed;
+  for (const std::string& ip : node.encap_ips())
+    if (const auto endpoint = IpAddress::parse(ip)) listed.push_back({*endpoint, endpoint->v6 ? 128 : 32});
+  NetworkIndex endpoints(std::move(listed));
   for (const BridgeSpec* spec : in_file_order(node.bridges)) {
     const BridgeSpec& bridge = *spec;
     const std::string whole_name = node.name + "/" + bridge.name;
@@ -94,15 +99,16 @@ void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
                                address->address.text),
                    *first);
     if (node.encap_key() == "address") continue;
-    for (const std::string& ip : node.encap_ips()) {
-      const auto endpoint = IpAddress::parse(ip);
-      if (!endpoint || !address->contains(*endpoint) || *endpoint == address->address) continue;
+    for (const std::size_t position : endpoints.inside(*address)) {
+      const IpAddress& endpoint = endpoints.at(position).address;
+      if (endpoint == address->address) continue;
       Diag& diag = diags.error(
           "encap-not-on-bridge", node.places.at(node.encap_key()),
           fmt::format("the tunnel endpoint of node `{}` is {}, but its bridge `{}` has {} in that network",
-                      node.name, endpoint->text, bridge.name, address->text()));
+                      node.name, endpoint.text, bridge.name, address->text()));
       diag.notes.push_back({.text = "the bridge's address", .span = place});
       diag.help = fmt::format("encap = {{ ip = \"{}\" }}", address->address.text);
+      break;
     }
   }
 }

@@ -5,6 +5,7 @@
 #include "catalog/catalog.h"
 #include "config/check.h"
 #include "config/first_use.h"
+#include "config/network_index.h"
 
 // Routers and load balancers: what OVN would take, and do nothing with.
 
@@ -63,12 +64,9 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
 }
 
 /// ovn-northd leaves a route out, with a line in its log, whose next hop is on no port.
-void check_next_hop(const RowSpec& route, const std::vector<const RowSpec*>& ports, Diags& diags) {
+void check_next_hop(const RowSpec& route, const NetworkIndex& networks, Diags& diags) {
   const auto hop = IpAddress::parse(route.text("nexthop"));
-  if (!hop || !route.text("output-port").empty()) return;
-  for (const RowSpec* port : ports)
-    for (const std::string& network : port->texts("networks"))
-      if (IpInterface::parse(network)->contains(*hop)) return;
+  if (!hop || !route.text("output-port").empty() || networks.first_containing(*hop)) return;
   diags
       .error("bad-address", route.places.at("nexthop"),
              hop->text + " is in no network of router `" + route.parent + '`')
@@ -91,9 +89,13 @@ void check_routers(const Desired& desired, Diags& diags) {
   for (const auto& [key, rule] : desired.rows_of(catalog::nat())) check_nat(rule, diags);
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
     if (!router.uplinks.empty()) check_uplink(router, desired, diags);
-    const auto ports = desired.rows_in(router, catalog::logical_router_port());
+    std::vector<IpInterface> connected;
+    for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
+      for (const std::string& network : port->texts("networks"))
+        connected.push_back(*IpInterface::parse(network));
+    const NetworkIndex networks(std::move(connected));
     for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
-      check_next_hop(*route, ports, diags);
+      check_next_hop(*route, networks, diags);
   }
 }
 

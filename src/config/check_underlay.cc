@@ -7,7 +7,9 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "config/check.h"
+#include "config/check_encap.h"
 #include "config/first_use.h"
+#include "config/network_index.h"
 
 // Can the nodes reach each other, and can one host have all that the file gives it?
 
@@ -95,22 +97,27 @@ void check_tunnels(const Desired& desired, Diags& diags) {
 
 void check_networks(const NodeSpec& node, Diags& diags) {
   const auto own = IpAddress::parse(node.address);
-  std::vector<std::pair<IpInterface, const BridgeSpec*>> before;
-  for (const BridgeSpec* bridge : in_file_order(node.bridges)) {
-    const auto address = IpInterface::parse(bridge->address);
-    if (!address) continue;
+  std::vector<const BridgeSpec*> bridges;
+  std::vector<IpInterface> addresses;
+  for (const BridgeSpec* bridge : in_file_order(node.bridges))
+    if (const auto address = IpInterface::parse(bridge->address)) {
+      bridges.push_back(bridge);
+      addresses.push_back(*address);
+    }
+  NetworkIndex networks(std::move(addresses));
+  for (std::size_t at = 0; at < bridges.size(); ++at) {
+    const BridgeSpec* bridge = bridges[at];
+    const IpInterface* address = &networks.at(at);
     const Span& place = bridge->places.at("address");
-    for (const auto& [other, of] : before) {
-      if (address->address == other.address) continue;  // reported as that
-      if (!address->contains(other.address) && !other.contains(address->address)) continue;
+    // Both searches find at least this bridge. The same address twice is reported as that.
+    const std::size_t first =
+        std::min(networks.inside(*address).front(), networks.first_containing(address->address).value_or(at));
+    if (const IpInterface& other = networks.at(first); other.address != address->address)
       diags
           .error("bridge-networks-overlap", place,
-                 fmt::format("bridges `{}` ({}) and `{}` ({}) of node `{}` are in one network", of->name,
-                             other.text(), bridge->name, address->text(), node.name))
-          .notes.push_back({.text = "the other bridge", .span = of->places.at("address")});
-      break;
-    }
-    before.emplace_back(*address, bridge);
+                 fmt::format("bridges `{}` ({}) and `{}` ({}) of node `{}` are in one network",
+                             bridges[first]->name, other.text(), bridge->name, address->text(), node.name))
+          .notes.push_back({.text = "the other bridge", .span = bridges[first]->places.at("address")});
     if (!own || !address->contains(*own) || address->address == *own) continue;
     Diag& diag =
         diags.warning("address-in-bridge-network", place,
@@ -180,6 +187,7 @@ void check_underlay(const Desired& desired, Diags& diags) {
     check_networks(*node, diags);
   }
   check_tunnels(desired, diags);
+  check_default_endpoints(desired, diags);
   check_bridge_addresses(desired, diags);
   check_link_names(desired, diags);
 }

@@ -74,13 +74,15 @@ void check_port(const WorkloadSpec& workload, const Desired& desired, FirstUse& 
                 Diags& diags) {
   const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
   if (!port) return;
-  if (const auto* first = ports.claim(workload.port, workload.name, workload.places.at("port")))
+  if (const auto* first = ports.claim(workload.port, workload.name, workload.places.at("port"))) {
     report_twice(diags, "port-in-use", workload.places.at("port"),
                  fmt::format("workloads `{}` and `{}` are on the same port `{}`", first->by, workload.name,
                              workload.port),
                  *first)
         .notes.push_back(
             {.text = "two interfaces with one iface-id take the port from each other", .span = {}});
+    return;
+  }
   if (mac_of(*port).empty()) {
     Diag& diag = diags.error("port-without-mac", workload.places.at("port"),
                              fmt::format("port `{}` of workload `{}` has no MAC address in its `addresses`",

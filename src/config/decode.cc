@@ -3,6 +3,7 @@
 #include "catalog/catalog.h"
 #include "config/file.h"
 #include "config/leaving.h"
+#include "config/limits.h"
 #include "config/table_reader.h"
 
 namespace kiln::config {
@@ -39,9 +40,13 @@ void derive(Desired& desired) {
 
 Decoded decode(const Value& root, Diags& diags) {
   Decoded decoded;
+  decoded.desired.cluster.places.self = root.span;  // where there is no [cluster], the file is to blame
+  if (!check_inherited_size(root, diags)) {
+    decoded.refused.insert(root.span);  // nothing is decoded, so nothing is reported as missing
+    return decoded;
+  }
   TableReader reader(root, "", root.span,
                      {.diags = diags, .references = decoded.references, .refused = decoded.refused}, nullptr);
-  decoded.desired.cluster.places.self = root.span;  // where there is no [cluster], the file is to blame
   describe(reader, decoded.desired);
   reader.finish();
   derive(decoded.desired);

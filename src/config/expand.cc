@@ -1,8 +1,13 @@
 #include "config/expand.h"
 
+#include <set>
+
 #include "base/address.h"
 #include "catalog/catalog.h"
+#include "config/check_encap.h"
 #include "config/first_use.h"
+#include "config/limits.h"
+#include "config/network_index.h"
 #include "model/bgp.h"
 
 namespace kiln::config {
@@ -28,20 +33,28 @@ void give_gateways(Desired& desired) {
   for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
     router_ports[port.row_name()] = &port;
   if (router_ports.empty()) return;
-  std::multimap<std::string, IpInterface> gateways;  // by switch
+  std::set<std::string> with_workloads;
+  for (const auto& [name, workload] : desired.workloads)
+    with_workloads.insert(workload.port.substr(0, workload.port.find('/')));
+  std::set<std::pair<std::string, std::string>> joined;    // switch and router port
+  std::map<std::string, std::vector<IpInterface>> listed;  // by switch
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
     const auto& options = std::get<TextMap>(port.at("options"));
     const auto named = options.find("router-port");
     if (named == options.end() || !router_ports.contains(named->second)) continue;
+    if (!with_workloads.contains(port.parent) || !joined.emplace(port.parent, named->second).second) continue;
     for (const std::string& network : router_ports.at(named->second)->texts("networks"))
-      gateways.emplace(port.parent, *IpInterface::parse(network));
+      listed[port.parent].push_back(*IpInterface::parse(network));
   }
+  std::map<std::string, NetworkIndex> gateways;
+  for (auto& [on, networks] : listed) gateways.emplace(on, std::move(networks));
   for (auto& [name, workload] : desired.workloads) {
     const auto own = IpInterface::parse(workload.ip);
     const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
-    if (!own || !port) continue;
-    for (auto [at, end] = gateways.equal_range(port->parent); at != end && workload.gateway.empty(); ++at)
-      if (own->contains(at->second.address)) workload.gateway = at->second.address.text;
+    const auto index = port ? gateways.find(port->parent) : gateways.end();
+    if (!own || index == gateways.end()) continue;
+    if (const auto& inside = index->second.inside(*own); !inside.empty())
+      workload.gateway = index->second.at(inside.front()).address.text;
   }
 }
 
@@ -62,12 +75,14 @@ void check_advertised(const Desired& desired, Diags& diags) {
 }  // namespace
 
 void expand(Desired& desired, Diags& diags) {
+  if (!check_generated_rows(desired, diags)) return;
   Expansion to(desired, diags);
   expand_bgp(to);
   expand_uplinks(to);
   wire_router_ports(to);
   give_gateways(desired);
   check_advertised(desired, diags);
+  check_vxlan(desired, diags);
 }
 
 void Expansion::add(const RowKind& kind, const std::string& key,

@@ -12,10 +12,7 @@ namespace kiln::config {
 namespace {
 
 /// Above the keys that ovn-northd gives out from 1 on; VXLAN has 12 bits for one (ovn-architecture(7)).
-int drawn_table(const Desired& desired, const std::string& node) {
-  const bool narrow = std::ranges::any_of(desired.nodes, [](const auto& other) {
-    return std::ranges::count(other.second.encap.types, "vxlan") > 0;
-  });
+int drawn_table(bool narrow, const std::string& node) {
   return static_cast<int>(narrow ? 2000 + stable_number(node) % 2000
                                  : 1'000'000 + stable_number(node) % 9'000'000);
 }
@@ -62,9 +59,12 @@ void add_link(Expansion& to, NodeSpec& node, const BgpLink& link) {
 void expand_bgp(Expansion& to) {
   Desired& desired = to.desired();
   std::map<int, int> users;  // by table
+  const bool narrow = std::ranges::any_of(desired.nodes, [](const auto& other) {
+    return std::ranges::count(other.second.encap.types, "vxlan") > 0;
+  });
   for (auto& [name, node] : desired.nodes) {
     if (!node.bgp.is_on()) continue;
-    if (!node.bgp.vrf) node.bgp.vrf = drawn_table(desired, name);
+    if (!node.bgp.vrf) node.bgp.vrf = drawn_table(narrow, name);
     ++users[*node.bgp.vrf];
     for (auto& [interface, address] : node.bgp.peers) address = normal_words(address);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <vector>
 
 #include "base/address.h"
@@ -59,6 +60,16 @@ bool is_space(char32_t point) {
 bool printable(std::string_view text) {
   return !text.empty() && std::ranges::none_of(decode(text), is_control);
 }
+/// Like printable(), but allows the joiners that Persian, Indic scripts and emoji need after a character.
+bool printable_prose(std::string_view text) {
+  char32_t before = 0;
+  for (const char32_t point : decode(text)) {
+    const bool joins = (point == 0x200c || point == 0x200d) && before >= 0x600;
+    if (is_control(point) && !joins) return false;
+    before = point;
+  }
+  return !text.empty();
+}
 bool without_space(std::string_view text) {
   return std::ranges::none_of(decode(text), is_space);
 }
@@ -106,6 +117,9 @@ Normal link_name(Format format, std::string_view text) {
     return refuse(
         format, "reserved-name",
         text == "br-int" ? "br-int is OVN's integration bridge; kiln makes it on every chassis" : "");
+  if (format == Format::bridge_name && (text == "all" || text == "default"))
+    return refuse(format, "reserved-name", "Linux does not allow an interface with this name",
+                  "choose another name");
   return std::string(text);
 }
 
@@ -222,14 +236,14 @@ Normal port_address(std::string_view text) {
     words[0] = *mac;
     if (words.size() == 2 && words[1] == "dynamic") return join(words, " ");
   }
+  std::set<std::string> listed;
   for (std::size_t i = 1; i < words.size(); ++i) {
     auto address = ip(words[i]);
     if (!address)
       return refuse(Format::port_address, "bad-address",
                     fmt::format("{} is not the IP address of a host", in_backticks(words[i])),
                     address.error().help);
-    if (std::ranges::find(words.begin() + 1, words.begin() + static_cast<std::ptrdiff_t>(i), *address) !=
-        words.begin() + static_cast<std::ptrdiff_t>(i))
+    if (!listed.insert(*address).second)
       return refuse(Format::port_address, "bad-address", fmt::format("`{}` is there twice", *address));
     words[i] = *address;
   }
@@ -343,7 +357,7 @@ Normal word(Format format, std::string_view text, std::string_view punctuation) 
 std::expected<std::string, TextProblem> normal_text(Format format, std::string_view text) {
   switch (format) {
     case Format::text:
-      return printable(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
+      return printable_prose(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
     case Format::label:
       return label(text);
     case Format::network_name:

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <expected>
 #include <map>
 #include <optional>
@@ -11,6 +12,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "config/format.h"
+#include "config/limits.h"
 
 namespace kiln::config {
 namespace {
@@ -239,6 +241,9 @@ class Expander {
         refuse("bad-placeholder", value.span, filled.error());
         return false;
       }
+      // `{name}` can be much longer than the placeholder, which is all that was counted.
+      ranges_.octets += filled->size() - std::min(filled->size(), close - open + 1);
+      if (ranges_.octets > kMostOctets) return true;  // the caller refuses it
       text.append(rest.substr(0, open)).append(*filled);
       rest.remove_prefix(close + 1);
     }
@@ -285,6 +290,7 @@ Value* table_in(Value& table, std::string_view key) {
 }  // namespace
 
 bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
+  const bool keys_fit = drop_long_keys(root, diags);
   Expander expander(ranges, diags);
   for (const char* const named : {"nodes", "workloads"})
     if (Value* const table = table_in(root, named)) expander.expand(*table, named);
@@ -292,7 +298,7 @@ bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
     for (Entry& on : switches->entries)
       if (Value* const ports = table_in(on.value, "ports"))
         expander.expand(*ports, fmt::format("switches.{}.ports", on.key));
-  return expander.complete();
+  return expander.complete() && keys_fit;
 }
 
 void say_once(const Ranges& ranges, Diags& diags) {

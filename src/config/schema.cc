@@ -24,6 +24,7 @@ class SchemaWriter {
     add(field, {{"type", "integer"}, {"minimum", field.minimum}, {"maximum", field.maximum}})["default"] =
         member;
   }
+  void operator()(const Field& field, UtcTime /*member*/) { add(field, text_of(field)); }
   void operator()(const Field& field, OrAuto /*member*/) {
     add(field,
         {{"anyOf", {Json{{"type", "boolean"}}, Json{{"type", "string"}, {"enum", {"auto"}}}}}})["default"] =

@@ -6,6 +6,7 @@
 #include <array>
 #include <cctype>
 
+#include "base/date_time.h"
 #include "base/secret.h"
 #include "base/text.h"
 #include "config/format.h"
@@ -51,6 +52,19 @@ std::string seen(const Value& value) {
 void add_reason(Diag& diag, const TextProblem& problem) {
   if (!problem.why.empty()) diag.notes.push_back({.text = problem.why, .span = {}});
   diag.help = problem.help;
+}
+
+/// Sets the places of all keys of a table of strings in one step. Places are a sorted vector, so inserting
+/// them one by one would take quadratic time.
+void replace_places(Places& places, const std::string& prefix, const Value& table) {
+  const auto first = places.keys.lower_bound(prefix);
+  places.keys.erase(first, std::find_if(first, places.keys.end(),
+                                        [&](const auto& key) { return !key.first.starts_with(prefix); }));
+  std::vector<std::pair<std::string, Span>> added;
+  added.reserve(table.entries.size());
+  for (const Entry& entry : table.entries) added.emplace_back(prefix + entry.key, entry.value.span);
+  std::ranges::sort(added);
+  places.keys.insert(boost::container::ordered_unique_range, added.begin(), added.end());
 }
 
 }  // namespace
@@ -119,34 +133,44 @@ void TableReader::operator()(const Field& field, TextMap& member) {
   const Entry* entry = take_table(field);
   if (!entry) return;
   member.clear();
-  TableReader reader(entry->value, join_path(entry->key), entry->place(), run_, places_,
-                     prefix_ + entry->key + '.');
+  const std::string prefix = prefix_ + entry->key + '.';
+  TableReader reader(entry->value, join_path(entry->key), entry->place(), run_, nullptr);
   reader.kind_ = kind_of(field);
-  for (const Entry& each : entry->value.entries) {
-    if (const auto name = normal_text(Format::northbound_name, each.key); !name) {
-      run_.diags.error(name.error().slug, each.key_span,
-                       fmt::format("{} is a key of {}; {} is expected", in_backticks(each.key),
-                                   reader.where(), name.error().wanted));
-      continue;
-    }
-    const Field* known = field.find_key(each.key);
-    // One that is like none of them may be of a later OVN.
-    if (const auto meant = near_names(each.key, field.all_keys());
-        !meant.empty() && meant.front() != each.key) {
-      run_.diags
-          .error("unknown-key", each.key_span,
-                 fmt::format("unknown key {} in {}", in_backticks(each.key), reader.where()))
-          .help = "write `" + meant.front() + '`';
-      continue;
-    }
-    Field key = known ? *known : Field{.name = each.key};
-    // `true` and 7 are texts in OVN's maps.
-    std::string as_text;
-    if (each.value.is(Value::Type::boolean)) as_text = fmt::format("\"{}\"", each.value.boolean);
-    if (each.value.is(Value::Type::integer)) as_text = fmt::format("\"{}\"", each.value.integer);
-    if (!as_text.empty()) key.example = as_text;
-    reader(key, member[each.key]);
+  const std::vector<std::string> keys = field.all_keys();
+  for (const Entry& each : entry->value.entries) reader.read_text_map_entry(field, keys, each, member);
+  if (places_) replace_places(*places_, prefix, entry->value);
+}
+
+void TableReader::read_text_map_entry(const Field& field, const std::vector<std::string>& keys,
+                                      const Entry& entry, TextMap& member) {
+  if (const auto name = normal_text(Format::northbound_name, entry.key); !name) {
+    run_.diags.error(name.error().slug, entry.key_span,
+                     fmt::format("{} is a key of {}; {} is expected", in_backticks(entry.key), where(),
+                                 name.error().wanted));
+    return;
   }
+  // One that is like none of them may be of a later OVN.
+  if (const auto meant = near_names(entry.key, keys); !meant.empty() && meant.front() != entry.key) {
+    run_.diags
+        .error("unknown-key", entry.key_span,
+               fmt::format("unknown key {} in {}", in_backticks(entry.key), where()))
+        .help = "write `" + meant.front() + '`';
+    return;
+  }
+  const Field* known = field.find_key(entry.key);
+  Field key = known ? *known : Field{.name = entry.key};
+  // `true` and 7 are texts in OVN's maps.
+  std::string as_text;
+  if (entry.value.is(Value::Type::boolean)) as_text = fmt::format("\"{}\"", entry.value.boolean);
+  if (entry.value.is(Value::Type::integer)) as_text = fmt::format("\"{}\"", entry.value.integer);
+  if (!as_text.empty()) key.example = as_text;
+  std::string& text = member[entry.key];
+  if (entry.value.is(Value::Type::unreadable))
+    run_.refused.insert(entry.value.span);
+  else if (!entry.value.is(Value::Type::string))
+    wrong_type(key, entry.value, "a string (" + text_wanted(key) + ")");
+  else
+    text = text_of(key, entry.value).value_or("");
 }
 
 void TableReader::operator()(const Field& field, Services member) {
@@ -164,6 +188,21 @@ void TableReader::operator()(const Field& field, Services member) {
   if (!take_list(field, *entry, member.list)) return;
   member.automatic = false;
   std::ranges::sort(member.list);
+}
+
+void TableReader::operator()(const Field& field, UtcTime member) {
+  constexpr std::string_view kExpected = "a date and time with `Z` or an offset";
+  const Entry* entry = take(field);
+  if (!entry) return;
+  const Value& value = entry->value;
+  if (!value.is(Value::Type::string) && !value.is(Value::Type::datetime))
+    return wrong_type(field, value, kExpected);
+  const auto time = read_date_time(value.text);
+  if (time && time->has_offset)
+    member.text = utc_text(time->instant);
+  else
+    bad_value("bad-value", value.span, field.name, in_backticks(value.text), kExpected).help =
+        fmt::format("for example: {} = {}", field.name, field.example);
 }
 
 void TableReader::operator()(const Field& field, SecretReference& member) {

@@ -39,6 +39,7 @@ class TableReader {
   void operator()(const Field& field, std::optional<std::int64_t>& member);
   void operator()(const Field& field, OrAuto member);
   void operator()(const Field& field, Services member);
+  void operator()(const Field& field, UtcTime member);
 
   template <typename Spec>
   void table(const Field& field, Spec&& spec) {
@@ -143,6 +144,8 @@ class TableReader {
   const Entry* take(const Field& field, Value::Type type);
   const Entry* take_table(const Field& field);
   const Entry* take_named_tables(const Field& field);
+  void read_text_map_entry(const Field& field, const std::vector<std::string>& keys, const Entry& entry,
+                           TextMap& member);
   std::string things_have_names(const Field& field) const;
   std::string key_inside(const std::string& key) const;
   bool is_named_table(const Field& field, const Entry& named, const std::string& path);

@@ -346,7 +346,8 @@ void describe(Visitor& visit, EncapSpec& encap) {
       {.name = "ip",
        .doc =
            "Tunnel endpoint: Open_vSwitch external_ids:ovn-encap-ip; without it, the node's `address`. With "
-           "`ips`, the one of them that others prefer: external_ids:ovn-encap-ip-default.",
+           "`ips`, the one of them that others prefer: external_ids:ovn-encap-ip-default, which needs OVN "
+           "24.09.",
        .format = Format::ip,
        .example = "\"10.0.1.11\"",
        .own = true},
@@ -362,7 +363,9 @@ void describe(Visitor& visit, EncapSpec& encap) {
        .own = true},
       encap.ips);
   visit({.name = "types",
-         .doc = "Tunnel types, the preferred one first: Open_vSwitch external_ids:ovn-encap-type.",
+         .doc = "Tunnel types: Open_vSwitch external_ids:ovn-encap-type. The order has no effect: OVN uses "
+                "`geneve` if both ends have it. `vxlan` on any chassis limits the whole deployment to 4095 "
+                "switches and routers of 2047 ports each.",
          .choices = {"geneve", "vxlan"},
          .minimum = 1,
          .example = "[\"geneve\"]"},

@@ -8,6 +8,11 @@
 
 namespace kiln {
 
+/// A key that takes a date and time with an offset, as a TOML date-time or as a string.
+struct UtcTime {
+  std::string& text;  ///< in UTC, as utc_text() writes it
+};
+
 template <typename Visitor>
 void describe(Visitor& visit, GitSpec& git) {
   visit({.name = "allowed-signers",
@@ -29,10 +34,10 @@ void describe(Visitor& visit, PauseSpec& pause) {
   visit({.name = "why", .doc = "What is going on.", .example = "\"a capture runs\"", .required = true},
         pause.why);
   visit({.name = "until",
-         .doc = "When it ends by itself: RFC 3339, in UTC.",
-         .example = "\"2026-11-21T18:00:00Z\"",
+         .doc = "When the pause ends: a TOML date-time or an RFC 3339 string, with `Z` or an offset.",
+         .example = "2026-11-21T18:00:00Z",
          .required = true},
-        pause.until);
+        UtcTime{pause.until});
 }
 
 template <typename Visitor>
@@ -49,7 +54,7 @@ void describe(Visitor& visit, WatchSpec& watch) {
          .example = "\"origin/main\""},
         watch.branch);
   visit({.name = "hours",
-         .doc = "When updates may begin, in UTC; without it, never.",
+         .doc = "When updates may begin, in UTC or with an offset (`22:00-04:00 +01:00`); without it, never.",
          .example = "\"22:00-04:00\""},
         watch.hours);
   visit(

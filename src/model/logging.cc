@@ -1,6 +1,7 @@
 #include "model/logging.h"
 
 #include <algorithm>
+#include <map>
 
 #include "base/text.h"
 #include "model/spec.h"
@@ -64,14 +65,14 @@ std::vector<LogLevel> in_order_of_setting(const std::vector<std::string>& texts)
   std::vector<std::string> ordered = texts;
   std::ranges::stable_sort(ordered, {}, exactness);
   std::vector<LogLevel> levels;
+  std::map<std::string, std::size_t> positions;  // by place
   for (const std::string& text : ordered)
     for (LogLevel& level : log_levels_of(text)) {
-      const auto same = std::ranges::find_if(
-          levels, [&](const LogLevel& earlier) { return earlier.place() == level.place(); });
-      if (same == levels.end())
+      const auto [same, is_new] = positions.emplace(level.place(), levels.size());
+      if (is_new)
         levels.push_back(std::move(level));
       else
-        same->level = level.level;
+        levels[same->second].level = level.level;
     }
   return levels;
 }

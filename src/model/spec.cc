@@ -64,8 +64,9 @@ std::vector<const NodeSpec*> Desired::nodes_in_file_order() const {
 
 std::vector<SecretReference> Desired::secrets() const {
   std::vector<SecretReference> all;
+  std::set<std::string> listed;
   const auto add = [&](const SecretReference& one) {
-    if (!one.value.empty() && std::ranges::count(all, one) == 0) all.push_back(one);
+    if (!one.value.empty() && listed.insert(one.text()).second) all.push_back(one);
   };
   for (const std::string& name : ca.sign.environment) add({SecretReference::Source::environment, name});
   add(ca.passphrase);
@@ -81,8 +82,9 @@ bool WatchSpec::applies(std::string_view what) const {
 
 void Desired::heed_pauses(TimePoint now) {
   std::erase_if(pauses, [&](const auto& pause) { return pause.second.until <= format_utc(now); });
+  const std::set<std::string> excluded(scope.but.begin(), scope.but.end());
   for (const auto& [name, pause] : pauses)
-    if (!scope.excludes(name)) scope.but.push_back(name);
+    if (!excluded.contains(name)) scope.but.push_back(name);
 }
 
 const Rows& Desired::rows_of(const RowKind& kind) const {

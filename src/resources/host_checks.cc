@@ -3,6 +3,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "base/version.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/server.h"
@@ -201,7 +202,20 @@ void check_encap(const NodeSpec& node, const std::string& ip, const HostSeen& ho
   diag.help = node.name + " has " + (addresses.empty() ? "no address" : addresses);
 }
 
+/// If [packages] names a release, validation has already checked that release.
+void check_default_endpoint(const NodeSpec& node, const Context& context, Diags& diags) {
+  if (node.encap.ip.empty() || node.encap.ips.size() < 2 || !context.desired.packages.ovn.empty()) return;
+  const auto* package = context.facts.seen<PackageSeen>(node.name, PackageLook{"ovn-host"});
+  const std::string version = package ? upstream_version(package->version) : "";
+  if (version.empty() || version_numbers(version) >= version_numbers("24.09")) return;
+  diags
+      .warning("encap-default-ignored", node.places.at("encap.ip"),
+               node.name + " has OVN " + version + ", which ignores `encap.ip` as the default of `encap.ips`")
+      .help = "remove `encap.ip`, or upgrade to OVN 24.09 or later";
+}
+
 void check_encaps(const NodeSpec& node, const HostSeen& host, const Context& context, Diags& diags) {
+  check_default_endpoint(node, context, diags);
   for (const std::string& ip : node.encap_ips()) check_encap(node, ip, host, context, diags);
 }
 

@@ -57,6 +57,24 @@ TEST(HostChecks, a_host_as_the_file_has_it_is_fine) {
   EXPECT_EQ(problems(fine()), "");
 }
 
+TEST(HostChecks, a_default_endpoint_needs_ovn_24_09) {
+  Bench bench = fine();
+  HostSeen host = host_of(bench);
+  host.links[1].addresses.emplace_back("10.0.2.11/24");
+  bench.see("n1", HostLook{}, host);
+  bench.desired.nodes["n1"].encap = {.ip = "10.0.2.11", .ips = {"192.0.2.11", "10.0.2.11"}};
+  PackageSeen package;
+  package.version = "23.03.1-1~deb12u2";
+  bench.see("n1", PackageLook{"ovn-host"}, package);
+  EXPECT_EQ(
+      problems(bench),
+      "encap-default-ignored 0: n1 has OVN 23.03.1, which ignores `encap.ip` as the default of `encap.ips` "
+      "(remove `encap.ip`, or upgrade to OVN 24.09 or later)\n");
+  package.version = "24.09.0-1";
+  bench.see("n1", PackageLook{"ovn-host"}, package);
+  EXPECT_EQ(problems(bench), "");
+}
+
 TEST(HostChecks, a_kernel_without_the_module_makes_no_bridge) {
   Bench bench = fine();
   HostSeen host = host_of(bench);

@@ -1,0 +1,147 @@
+#include "config/limits.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/diag.h"
+#include "catalog/catalog.h"
+#include "config/format.h"
+#include "config/value.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+namespace kiln::config {
+namespace {
+
+/// Approximates the memory that a value takes once it is decoded.
+std::size_t decoded_size(const Value& value) {
+  constexpr std::size_t kValueBytes = 64;
+  constexpr std::size_t kTableBytes = 256;
+  std::size_t size = (value.is(Value::Type::table) ? kTableBytes : kValueBytes) + value.text.size();
+  for (const Value& item : value.items) size += decoded_size(item);
+  for (const Entry& entry : value.entries) size += entry.key.size() + decoded_size(entry.value);
+  return size;
+}
+
+const Entry* entry_at(const Value& root, std::initializer_list<std::string_view> path) {
+  const Entry* entry = nullptr;
+  for (const std::string_view key : path) {
+    entry = (entry ? entry->value : root).find(key);
+    if (!entry) return nullptr;
+  }
+  return entry;
+}
+
+std::size_t entries_in(const Value& table, std::string_view key) {
+  const Entry* entry = table.find(key);
+  return entry ? entry->value.entries.size() : 0;
+}
+
+/// A table whose settings every node or every port gets.
+struct InheritedTable {
+  const char* name;
+  const Entry* entry;  ///< null if the configuration does not have it
+  std::size_t copies;
+  const char* heirs;
+
+  std::size_t bytes() const { return entry ? copies * decoded_size(entry->value) : 0; }
+};
+
+/// An upper bound for the rows that the uplink of `router` generates on the node with these settings.
+std::size_t uplink_rows(const RowSpec& router, const BgpSpec& bgp, const Desired& desired) {
+  constexpr std::size_t kRowsPerGateway = 5;
+  std::size_t rows = kRowsPerGateway;
+  if (bgp.advertises("connected"))
+    for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
+      rows += port->texts("networks").size();
+  if (bgp.advertises("nat")) rows += desired.rows_in(router, catalog::nat()).size();
+  if (bgp.advertises("static")) rows += desired.rows_in(router, catalog::static_route()).size();
+  if (bgp.advertises("lb"))
+    for (const std::string& name : router.texts("load-balancers"))
+      if (const RowSpec* balancer = desired.find(catalog::load_balancer(), name))
+        rows += std::get<TextMap>(balancer->at("vips")).size();
+  return rows;
+}
+
+bool refuse_generated_rows(const Span& span, const std::string& last, Diags& diags) {
+  diags
+      .error("expansion-too-large", span,
+             fmt::format("BGP interfaces and uplinks need more than {} generated rows, counting up to {}",
+                         kMostGeneratedRows, last))
+      .help = "use fewer gateway nodes or interfaces, or advertise fewer addresses";
+  return false;
+}
+
+}  // namespace
+
+bool drop_long_keys(Value& table, Diags& diags) {
+  const auto too_long = [](const Entry& entry) { return entry.key.size() > kLongestKey; };
+  bool fits = true;
+  for (Value& item : table.items) fits = drop_long_keys(item, diags) && fits;
+  for (Entry& entry : table.entries) {
+    if (too_long(entry))
+      diags
+          .error("bad-name", entry.key_span,
+                 fmt::format("the key {} has {} bytes; at most {} are allowed", in_backticks(entry.key),
+                             entry.key.size(), kLongestKey))
+          .help = "use a shorter name";
+    else
+      fits = drop_long_keys(entry.value, diags) && fits;
+  }
+  return std::erase_if(table.entries, too_long) == 0 && fits;
+}
+
+bool check_inherited_size(const Value& root, Diags& diags) {
+  const std::size_t nodes = entries_in(root, "nodes");
+  std::size_t ports = 0;
+  if (const Entry* switches = root.find("switches"))
+    for (const Entry& one : switches->value.entries) ports += entries_in(one.value, "ports");
+  const std::vector<InheritedTable> tables = {
+      {"defaults.port", entry_at(root, {"defaults", "port"}), ports, "ports"},
+      {"defaults.node", entry_at(root, {"defaults", "node"}), nodes, "nodes"},
+      {"ssh", root.find("ssh"), nodes, "nodes"},
+      {"bgp", root.find("bgp"), nodes, "nodes"},
+      {"logging", root.find("logging"), nodes, "nodes"}};
+  std::size_t total = 0;
+  for (const InheritedTable& table : tables) total += table.bytes();
+  if (total <= kMostInheritedBytes) return true;
+  const InheritedTable& largest = *std::ranges::max_element(tables, {}, &InheritedTable::bytes);
+  diags
+      .error("expansion-too-large", largest.entry->place(),
+             fmt::format(
+                 "[{}] is copied to {} {}, so inherited settings take {} MiB; at most {} MiB are allowed",
+                 largest.name, largest.copies, largest.heirs, ((total - 1) >> 20U) + 1,
+                 kMostInheritedBytes >> 20U))
+      .help = fmt::format("set large values only in the {} that need them", largest.heirs);
+  return false;
+}
+
+bool check_generated_rows(const Desired& desired, Diags& diags) {
+  constexpr std::size_t kRowsPerInterface = 5;
+  std::size_t rows = 0;
+  for (const auto& [name, node] : desired.nodes) {
+    if (!node.bgp.is_on()) continue;
+    rows += 1 + kRowsPerInterface * node.bgp.interfaces.size();
+    if (rows > kMostGeneratedRows)
+      return refuse_generated_rows(node.bgp.places.at("interfaces"), "node " + in_backticks(name), diags);
+  }
+  for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
+    if (router.uplinks.empty()) continue;
+    const UplinkSpec& uplink = router.uplinks.front();
+    for (const std::string& node : uplink.bgp) {
+      rows += uplink_rows(router, desired.nodes.at(node).bgp, desired);
+      if (rows > kMostGeneratedRows)
+        return refuse_generated_rows(uplink.places.at("bgp"), "router " + in_backticks(name), diags);
+    }
+  }
+  return true;
+}
+
+}  // namespace kiln::config
