@@ -68,6 +68,10 @@ TEST(Certificate, subjects_fit_and_differ_for_the_longest_node_names) {
     EXPECT_EQ(subject.size(), 64U) << subject;
     EXPECT_TRUE(subject.starts_with("ovn-northbound.nnn")) << "the dot tells it from a chassis";
     subjects.insert(subject);
+    const ResourceId listener{"listener", "nb"};
+    bench.lack_all(listener);
+    const std::string steps = bench.steps(listener);
+    EXPECT_TRUE(steps.contains("until certificate of " + subject + " served")) << steps;
   }
   EXPECT_EQ(subjects.size(), 3U);
   EXPECT_TRUE(subjects.contains("ovn-northbound." + std::string(49, 'n'))) << "a name that fits is unchanged";
