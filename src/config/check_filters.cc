@@ -83,7 +83,7 @@ void check_filters(const Desired& desired, Diags& diags) {
     check_name(*set, groups, diags);
   }
   // A search for similar names reads all names, and only the first findings are shown.
-  constexpr std::size_t kMostSearches = 100;
+  const std::size_t most_searches = 20 + 10'000 / (known.size() + 1);
   std::size_t searches = 0;
   for (const RowSpec* acl : in_file_order(desired.rows_of(catalog::acl())))
     for (const std::string& name : named_in(acl->text("match"))) {
@@ -94,7 +94,7 @@ void check_filters(const Desired& desired, Diags& diags) {
                                  fmt::format("the match of ACL `{}` has {} `{}`, which this file does not; "
                                              "where OVN has none either, the ACL does nothing",
                                              acl->key(), kind, name));
-      const auto near = ++searches <= kMostSearches ? near_names(name, known) : std::vector<std::string>();
+      const auto near = ++searches <= most_searches ? near_names(name, known) : std::vector<std::string>();
       diag.help = near.empty() ? fmt::format("begin one with [{}.{}]",
                                              is_group ? "port-groups" : "address-sets", name.substr(1))
                                : fmt::format("write `{}`", near.front());
