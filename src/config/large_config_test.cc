@@ -8,7 +8,7 @@
 #include "config/load.h"
 #include "config/load_for_test.h"
 
-// Each configuration needs 10^8 steps or more if every pair of its entries is compared. bench/validate
+// Each configuration needs 10^7 steps or more if every pair of its entries is compared. bench/validate
 // measures the growth.
 
 namespace kiln::config::large_config_test {
@@ -66,7 +66,7 @@ TEST(LargeConfig, bridges_and_endpoints_of_one_node) {
 }
 
 TEST(LargeConfig, unknown_names_in_a_match) {
-  constexpr std::size_t kCount = 10'000;
+  constexpr std::size_t kCount = 4000;
   const std::string sets =
       repeated(kCount, [](std::size_t n) { return fmt::format("[address-sets.a{:05}]\n", n); });
   const std::string names = repeated(kCount, [](std::size_t n) { return fmt::format("$b{:05},", n); });

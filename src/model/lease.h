@@ -46,6 +46,7 @@ struct Fence {
 Result<Fence> read_fence(std::string_view text);
 
 /// A lease as it is written down. Words hold no blanks: whatever else is in them becomes `_`.
+/// Where that changes `user`, `host` or `reason`, an additional word keeps the exact text.
 struct Lease {
   int format = kLeftFormat;
   Fence fence;
