@@ -69,6 +69,7 @@ TEST(Certificate, subjects_fit_and_differ_for_the_longest_node_names) {
     EXPECT_TRUE(subject.starts_with("ovn-northbound.nnn")) << "the dot tells it from a chassis";
     subjects.insert(subject);
     const ResourceId listener{"listener", "nb"};
+    for (const Database database : kClustered) bench.lack(name, DatabaseFileLook{database});
     bench.lack_all(listener);
     const std::string steps = bench.steps(listener);
     EXPECT_TRUE(steps.contains("until certificate of " + subject + " served")) << steps;
