@@ -25,7 +25,7 @@ class Includer {
   void add(const std::string& path, const Span& from) {
     const auto open = std::ranges::find(chain_, path, &Link::file);
     if (open != chain_.end()) return refuse_cycle(path, from);
-    if (std::ranges::find(document_.files, path) != document_.files.end()) return;
+    if (document_.sources.contains(path)) return;
     std::optional<Value> root = read(path, from);
     if (!root) {
       document_.whole = false;
@@ -34,7 +34,7 @@ class Includer {
     const std::vector<Value> patterns = take_include(*root);
     if (!expand_ranges(*root, document_.ranges, diags_)) document_.whole = false;
     if (document_.root)
-      merge(*document_.root, std::move(*root), diags_);
+      merge(*document_.root, std::move(*root), merged_, diags_);
     else
       document_.root = std::move(root);
     chain_.push_back({path, from});
@@ -116,6 +116,7 @@ class Includer {
   const FileIo& files_;
   Diags& diags_;
   Document document_;
+  MergeIndex merged_;
   std::vector<Link> chain_;  ///< files being read, outermost first
 };
 

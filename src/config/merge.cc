@@ -28,11 +28,12 @@ bool may_be_shared(const Path& path) {
   return false;
 }
 
-void merge_table(Value& into, Value&& from, Path& path, Diags& diags);
+void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags);
 
-void merge_entry(Entry& into, Entry&& from, Path& path, Diags& diags) {
+void merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags& diags) {
   const bool tables = into.value.is(Value::Type::table) && from.value.is(Value::Type::table);
-  if (tables && may_be_shared(path)) return merge_table(into.value, std::move(from.value), path, diags);
+  if (tables && may_be_shared(path))
+    return merge_table(into.value, std::move(from.value), path, index, diags);
   const bool arrays = into.value.is(Value::Type::array) && from.value.is(Value::Type::array);
   if (arrays && path == Path{"checks"}) {
     for (Value& item : from.value.items) into.value.items.push_back(std::move(item));
@@ -43,9 +44,9 @@ void merge_entry(Entry& into, Entry&& from, Path& path, Diags& diags) {
       .notes.push_back({.text = "first defined here", .span = into.place()});
 }
 
-void merge_table(Value& into, Value&& from, Path& path, Diags& diags) {
-  std::map<std::string, std::size_t, std::less<>> known;
-  for (std::size_t i = 0; i < into.entries.size(); ++i) known.emplace(into.entries[i].key, i);
+void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags) {
+  std::map<std::string, std::size_t>& known = index[path];
+  for (std::size_t i = known.size(); i < into.entries.size(); ++i) known.emplace(into.entries[i].key, i);
   for (Entry& entry : from.entries) {
     const auto found = known.find(entry.key);
     if (found == known.end()) {
@@ -53,16 +54,16 @@ void merge_table(Value& into, Value&& from, Path& path, Diags& diags) {
       continue;
     }
     path.push_back(entry.key);
-    merge_entry(into.entries[found->second], std::move(entry), path, diags);
+    merge_entry(into.entries[found->second], std::move(entry), path, index, diags);
     path.pop_back();
   }
 }
 
 }  // namespace
 
-void merge(Value& into, Value&& from, Diags& diags) {
+void merge(Value& into, Value&& from, MergeIndex& index, Diags& diags) {
   Path path;
-  merge_table(into, std::move(from), path, diags);
+  merge_table(into, std::move(from), path, index, diags);
 }
 
 }  // namespace kiln::config
