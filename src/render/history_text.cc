@@ -100,22 +100,6 @@ std::string unread_text(const History& history, const Style& style) {
   return text;
 }
 
-std::string elsewhere_text(const History& history, const Style& style) {
-  if (!history.why_not_elsewhere.empty())
-    return hanging("", "what other machines applied is not known: " + one_line(history.why_not_elsewhere),
-                   style, Tone::warn);
-  if (history.elsewhere.empty()) return "";
-  Table table({"WHEN (UTC)", "COMMAND", "BY", "PLAN", "REVISION", "RESULT"});
-  for (const RunRecord& run : history.elsewhere)
-    table.row({when(run.at, false),
-               run.command,
-               run.by,
-               run.plan,
-               or_dash(run.commit),
-               {run.result, run.result == "complete" ? Tone::good : Tone::warn}});
-  return '\n' + style.paint(Tone::strong, "Applied from elsewhere") + '\n' + table.text(style, 0);
-}
-
 std::string notes(const History& history, const Style& style) {
   std::string text;
   const bool killed = std::ranges::any_of(
@@ -146,13 +130,29 @@ Tone tone_of(PastResult result) {
   return Tone::plain;
 }
 
+std::string history_elsewhere_text(const History& history, const Style& style) {
+  if (!history.why_not_elsewhere.empty())
+    return hanging("", "what other machines applied is not known: " + one_line(history.why_not_elsewhere),
+                   style, Tone::warn);
+  if (history.elsewhere.empty()) return "";
+  Table table({"WHEN (UTC)", "COMMAND", "BY", "PLAN", "REVISION", "RESULT"});
+  for (const RunRecord& run : history.elsewhere)
+    table.row({when(run.at, false),
+               run.command,
+               run.by,
+               run.plan,
+               or_dash(run.commit),
+               {run.result, run.result == "complete" ? Tone::good : Tone::warn}});
+  return '\n' + style.paint(Tone::strong, "Applied from elsewhere") + '\n' + table.text(style, 0);
+}
+
 std::string history_text(const History& history, const Style& style) {
   if (history.runs.empty())
     return hanging("",
                    fmt::format("{}: no run of `kiln apply` is in the journal {}", history.cluster,
                                one_line(history.journal)),
                    style) +
-           unread_text(history, style) + elsewhere_text(history, style);
+           unread_text(history, style) + history_elsewhere_text(history, style);
   std::vector<std::string> sections;
   if (history.detailed) {
     for (const PastRun& run : history.runs) sections.push_back(run_text(run, style));
@@ -161,7 +161,7 @@ std::string history_text(const History& history, const Style& style) {
     sections.push_back(table(history.runs, style));
   }
   if (std::string below = notes(history, style); !below.empty()) sections.push_back(std::move(below));
-  return join(sections, "\n") + elsewhere_text(history, style);
+  return join(sections, "\n") + history_elsewhere_text(history, style);
 }
 
 }  // namespace kiln::render

@@ -26,6 +26,9 @@ struct History {
 /// less than 120 columns a run has two lines. Never empty.
 std::string history_text(const History& history, const Style& style);
 
+/// The last part of history_text(): the runs of other machines, or why they are not known.
+std::string history_elsewhere_text(const History& history, const Style& style);
+
 /// One run with its steps and actions.
 std::string run_text(const engine::PastRun& run, const Style& style);
 

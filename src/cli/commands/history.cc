@@ -8,7 +8,7 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
-#include "engine/global_keys.h"
+#include "engine/global_keys_quickly.h"
 #include "engine/journal_read.h"
 #include "render/history_json.h"
 #include "render/history_text.h"
@@ -50,10 +50,23 @@ std::vector<engine::PastRun> newest_first(std::vector<engine::PastRun> runs, std
   return runs;
 }
 
+std::string take_host_timeout(Arguments& arguments, const std::string& value) {
+  Arguments parsed;
+  std::string problem = take_lock_timeout(parsed, value);
+  arguments.host_timeout_s = parsed.lock_timeout_s;
+  return problem;
+}
+
 void add_runs_of_others(const Desired& desired, const std::vector<engine::PastRun>& here, Session& session,
-                        std::size_t most, render::History& history) {
+                        const Arguments& arguments, render::History& history) {
+  const std::size_t most = arguments.newest;
   Result<TextMap> keys =
-      engine::GlobalKeys(desired, session.seams().transport, std::chrono::seconds(5)).read();
+      engine::read_global_keys_quickly(desired, session.seams().transport,
+                                       std::chrono::seconds(arguments.host_timeout_s), arguments.parallelism);
+  if (!keys && keys.error().code() == ErrorCode::timed_out) {
+    history.why_not_elsewhere = keys.error().text() + "; --host-timeout 30s waits longer";
+    return;
+  }
   if (!keys) {
     if (keys.error().code() != ErrorCode::not_found) history.why_not_elsewhere = keys.error().text();
     return;
@@ -84,13 +97,8 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
   }
   history.unread = std::move(past->unread);
   if (arguments.run.empty()) {
-    if (!arguments.local) {
-      Session session(wanted->desired, world, arguments, screen);
-      add_runs_of_others(wanted->desired, past->runs, session, arguments.newest, history);
-    }
-    const std::size_t all = past->runs.size();
-    history.runs = newest_first(std::move(past->runs), arguments.newest);
-    history.older = all - history.runs.size();
+    history.runs = newest_first(past->runs, arguments.newest);
+    history.older = past->runs.size() - history.runs.size();
   } else {
     Result<engine::PastRun> run = find_run(past->runs, arguments.run, history.journal);
     if (!run) {
@@ -99,7 +107,13 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
     }
     history.runs.push_back(std::move(*run));
   }
-  screen.result([&] { return render::history_text(history, screen.out_style()); },
+  // The local runs are printed before any host is contacted.
+  if (!arguments.json) screen.result(render::history_text(history, screen.out_style()));
+  if (arguments.run.empty() && !arguments.local) {
+    Session session(wanted->desired, world, arguments, screen);
+    add_runs_of_others(wanted->desired, past->runs, session, arguments, history);
+  }
+  screen.result([&] { return render::history_elsewhere_text(history, screen.out_style()); },
                 [&] { return render::json_text(render::history_json(history)); });
   return ExitCode::done;
 }
@@ -118,6 +132,8 @@ CommandSpec history_command() {
           .takes_file = true,
           .options = {{"-n,--newest", "N", "so many runs (20)", nullptr, take_newest},
                       {"--local", "", "only the journal: no host is asked", &Arguments::local},
+                      {"--host-timeout", "SPAN", "how long to wait for a central node (2s)", nullptr,
+                       take_host_timeout},
                       kJson,
                       kJsonInto},
           .takes_run = true,
