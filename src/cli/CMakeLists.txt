@@ -4,7 +4,7 @@ kiln_layer(cli RANK 9 COLD
     commands/verify.cc commands/version.cc commands/watch.cc
   DEPENDS base ovsdb pki model catalog resources transport config planner engine survey render
   LINK CLI11::CLI11 nlohmann_json::nlohmann_json
-  TESTS arguments_test.cc cli_test.cc complete_test.cc exit_code_test.cc fmt_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc json_test.cc logs_test.cc manual_test.cc program_test.cc screen_test.cc ../render/golden_for_test.cc ../render/schema_for_test.cc)
+  TESTS arguments_test.cc cli_test.cc complete_test.cc exit_code_test.cc fmt_test.cc git_guards_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc json_test.cc logs_test.cc manual_test.cc program_test.cc screen_test.cc ../render/golden_for_test.cc ../render/schema_for_test.cc)
 set_source_files_properties(version.cc watch_commit.cc PROPERTIES COMPILE_DEFINITIONS KILN_VERSION="${KILN_VERSION}")
 if(TARGET kiln_cli_test)
   target_compile_definitions(kiln_cli_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -64,8 +64,7 @@ inline constexpr OptionSpec kRevision{"--rev", "REF",
                                       "read the file and its includes as they are in this commit of git",
                                       nullptr, take_text<&Arguments::revision>};
 inline constexpr OptionSpec kRequireClean{"--require-clean", "",
-                                          "only if the files are as they are in the commit (default of apply "
-                                          "where CI=true)",
+                                          "refuse a configuration that is not a clean git commit",
                                           &Arguments::require_clean};
 inline constexpr OptionSpec kAllowedSigners{"--allowed-signers", "FILE",
                                             "only a commit that one of these SSH keys has signed", nullptr,

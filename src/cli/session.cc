@@ -8,17 +8,20 @@
 #include "cli/interrupt.h"
 #include "cli/options.h"
 #include "cli/version.h"
+#include "config/git_checkout.h"
 #include "config/git_files.h"
-#include "config/git_revision.h"
+#include "config/git_squash.h"
 #include "config/identities.h"
 #include "config/include.h"
 #include "config/load.h"
 #include "engine/former_nodes.h"
 #include "engine/journal_read.h"
 #include "engine/remembered.h"
+#include "engine/safeguards.h"
 #include "engine/signature.h"
 #include "model/silence.h"
 #include "pki/digest.h"
+#include "resources/nb/deployment.h"
 
 namespace kiln::cli {
 namespace {
@@ -55,8 +58,33 @@ Session::Session(const Desired& desired, World& world, const Arguments& argument
   });
 }
 
-bool requires_clean(const Arguments& arguments, const World& world) {
-  return arguments.require_clean || (arguments.command == "apply" && world.environment("CI") == "true");
+bool is_pipeline_apply(const Arguments& arguments, const World& world) {
+  return arguments.command == "apply" && world.environment("CI") == "true";
+}
+
+Result<> check_clean(const Desired& desired, const Arguments& arguments, const World& world, Screen& screen) {
+  const bool dirty = desired.revision.ends_with("-dirty");
+  if (!dirty && !desired.revision.empty()) return {};
+  const bool pipeline = is_pipeline_apply(arguments, world);
+  const bool required = arguments.require_clean || (pipeline && desired.git.places.self.known());
+  const std::string differs = "the files are not as they are in the commit (" + desired.revision + ')';
+  if (required)
+    return fail(ErrorCode::denied, dirty ? differs + ": commit them, or name one: --rev HEAD"
+                                         : "a clean commit is required, but `" + desired.files.front() +
+                                               "` is not in a git commit: commit it to a repository");
+  if (pipeline && dirty) screen.talk("warning: " + differs + "; --require-clean makes this an error\n");
+  return {};
+}
+
+std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const Arguments& arguments,
+                                                  const World& world, Session& session, Screen& screen) {
+  if (!desired.revision.empty() && !desired.revision.ends_with("-dirty")) return std::nullopt;
+  if (!check_clean(desired, arguments, world, screen))
+    return engine::Refusal{engine::Ending::invalid,
+                           "the plan was not made from a clean commit: commit the files, and plan again"};
+  if (!is_pipeline_apply(arguments, world)) return std::nullopt;
+  return engine::check_committed(desired, engine::observe(desired, resources::commit_probes(desired),
+                                                          session.seams(), session.limits()));
 }
 
 Result<std::string> journal_of(const Desired& desired, const World& world) {
@@ -135,18 +163,27 @@ bool heeds_pauses(const std::string& command) {
   return !std::set<std::string>{"destroy", "recover", "support", "sudoers", "trust"}.contains(command);
 }
 
-/// Which commit the files are of, and whether that will do.
-bool note_revision(Desired& desired, const Arguments& arguments, const std::string& commit,
-                   const World& world, Screen& screen) {
-  desired.revision = commit.empty() ? config::git_revision(desired.files) : commit;
-  desired.descent = [file = arguments.file, ours = desired.revision](const std::string& other) {
-    return config::git_descent(file, ours, other);
+bool changes_hosts(const Arguments& arguments) {
+  if (arguments.command == "certs") return !arguments.words.empty() && arguments.words.front() == "reissue";
+  return find_command(arguments.command)->group == std::string_view("Change") &&
+         arguments.command != "lock" && arguments.word != "show";
+}
+
+/// Records the commit of the files. If it cannot be determined, only the commands that neither change hosts
+/// nor approve a change continue.
+Result<> note_revision(Desired& desired, const Arguments& arguments, const Result<std::string>& revision,
+                       Screen& screen) {
+  if (!revision) {
+    if (arguments.command == "validate" || arguments.command == "plan" || changes_hosts(arguments))
+      return std::unexpected(revision.error());
+    screen.talk("warning: " + revision.error().text() + '\n');
+  }
+  desired.revision = revision.value_or("");
+  desired.descent = [files = std::make_shared<const std::vector<std::string>>(desired.files),
+                     ours = desired.revision](const std::string& applied) {
+    return config::descent_from_applied(*files, ours, applied);
   };
-  if (!requires_clean(arguments, world) || !desired.revision.ends_with("-dirty")) return true;
-  screen.error("the files are not as they are in the commit (" + desired.revision +
-                   "): commit them, or name one: --rev HEAD",
-               "nothing was changed");
-  return false;
+  return {};
 }
 
 /// Whoever only looks at the hosts needs none, nor who plans what is not committed yet.
@@ -155,23 +192,42 @@ bool needs_signature(const Desired& desired, const Arguments& arguments) {
     return !arguments.out.empty() || !arguments.allowed_signers.empty() ||
            !(desired.revision.empty() || desired.revision.ends_with("-dirty"));
   if (arguments.command == kWatchCommand) return !arguments.revision.empty();  // its checkout is trusted
-  if (arguments.command == "certs") return !arguments.words.empty() && arguments.words.front() == "reissue";
-  return find_command(arguments.command)->group == std::string_view("Change") &&
-         arguments.command != "lock" && arguments.word != "show";
+  return changes_hosts(arguments);
+}
+
+/// The signers that a version of the configuration names, if any.
+Result<GitSpec> signers_in(const config::Loaded& loaded) {
+  if (loaded.desired) return loaded.desired->git;
+  for (const auto& [path, text] : loaded.sources)
+    if (text.contains("allowed-signers") || text.contains("gpg-keyring"))
+      return fail(ErrorCode::denied, "the checkout says who may sign, and is not valid: `kiln validate`");
+  return GitSpec{};
+}
+
+/// The signers in the work tree, or else in HEAD: the file with [git] may be missing from the work tree.
+Result<GitSpec> signers_of_checkout(const std::string& file, const FileIo& files) {
+  KILN_TRY_ASSIGN(GitSpec signers, signers_in(config::load(file, files)));
+  if (signers.wants_signature()) return signers;
+  const Result<config::FilesOfCommit> head = config::files_of_commit(file, "HEAD");
+  if (head) return signers_in(config::load(file, files, *head->files));
+  if (head.error().code() != ErrorCode::not_found) return std::unexpected(head.error());
+  return signers;
 }
 
 /// A commit that is named cannot say for itself that it needs none: the checkout has a say.
 Result<> check_signers(const Desired& desired, const Arguments& arguments, const World& world) {
   if (!needs_signature(desired, arguments)) return {};
   KILN_TRY(engine::check_signature(desired, {arguments.allowed_signers, {}, {}}));
-  const config::Loaded checkout =
-      arguments.revision.empty() ? config::Loaded{} : config::load(arguments.file, world.files);
-  if (checkout.desired && checkout.desired->git.wants_signature())
-    return engine::check_signature(desired, checkout.desired->git);
-  for (const auto& [path, text] : checkout.sources)
-    if (!checkout.desired && (text.contains("allowed-signers") || text.contains("gpg-keyring")))
-      return fail(ErrorCode::denied, "the checkout says who may sign, and is not valid: `kiln validate`");
-  return engine::check_signature(desired, desired.git);
+  if (arguments.revision.empty()) return engine::check_signature(desired, desired.git);
+  KILN_TRY_ASSIGN(const GitSpec trusted, signers_of_checkout(arguments.file, world.files));
+  return engine::check_signature(desired, trusted.wants_signature() ? trusted : desired.git);
+}
+
+Result<> check_git(Desired& desired, const Arguments& arguments, const Result<std::string>& revision,
+                   const World& world, Screen& screen) {
+  KILN_TRY(note_revision(desired, arguments, revision, screen));
+  KILN_TRY(check_clean(desired, arguments, world, screen));
+  return check_signers(desired, arguments, world);
 }
 
 }  // namespace
@@ -186,8 +242,9 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     }
     commit = std::move(*found);
   }
-  config::Loaded loaded =
-      config::load(arguments.file, world.files, commit.files ? *commit.files : world.files);
+  const config::Checkout checkout(world.files);
+  config::Loaded loaded = commit.files ? config::load(arguments.file, world.files, *commit.files)
+                                       : config::load(arguments.file, world.files, checkout);
   if (loaded.desired && !arguments.local && !stays_here(arguments.command))
     config::check_identities(*loaded.desired, world.files, loaded.diags);
   const bool good = !loaded.diags.has_errors() && loaded.desired;
@@ -196,10 +253,10 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     screen.hold(std::move(loaded.diags));
   else
     screen.findings(loaded.diags, loaded.sources);
-  if (!good || !scope_fits(*loaded.desired, arguments, screen) ||
-      !note_revision(*loaded.desired, arguments, commit.commit, world, screen))
-    return std::nullopt;
-  if (const Result<> allowed = check_signers(*loaded.desired, arguments, world); !allowed) {
+  if (!good || !scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;
+  const Result<std::string> revision =
+      commit.files ? Result<std::string>(commit.commit) : checkout.revision();
+  if (const Result<> allowed = check_git(*loaded.desired, arguments, revision, world, screen); !allowed) {
     screen.error(allowed.error().text(), "nothing was changed");
     return std::nullopt;
   }

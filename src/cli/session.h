@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cli/screen.h"
+#include "engine/observer.h"
 #include "engine/session.h"
 #include "model/spec.h"
 #include "render/plan_summary.h"
@@ -30,8 +31,16 @@ struct Wanted {
 /// The file, read and checked: findings are shown, and nothing is returned if one is an error.
 std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Screen& screen);
 
-/// The files have to be as they are in their commit.
-bool requires_clean(const Arguments& arguments, const World& world);
+/// Whether this is `kiln apply` with CI=true.
+bool is_pipeline_apply(const Arguments& arguments, const World& world);
+
+/// Refuses a configuration that is not a clean commit if --require-clean is given, or in a pipeline if the
+/// configuration has a [git] table. In other pipelines it warns, and engine::check_committed() decides.
+Result<> check_clean(const Desired& desired, const Arguments& arguments, const World& world, Screen& screen);
+
+/// Applies check_clean() and engine::check_committed() to the configuration in a saved plan.
+std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const Arguments& arguments,
+                                                  const World& world, Session& session, Screen& screen);
 
 /// What the journal of this machine tells of the deployment is told from then on, when somebody asks. One
 /// that is there and cannot be read tells nothing, and that is said. `world` and `screen` outlive it.

@@ -178,7 +178,9 @@ ExitCode converge(const Wanted& wanted, const std::string& command, const Argume
   const Desired& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
   Terminal terminal(wanted, arguments, world, screen);
-  return terminal.end(engine::converge(desired, session, policy_of(arguments, desired, command), terminal));
+  engine::Policy policy = policy_of(arguments, desired, command);
+  policy.in_pipeline = is_pipeline_apply(arguments, world);
+  return terminal.end(engine::converge(desired, session, policy, terminal));
 }
 
 }  // namespace kiln::cli

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "config/git_revision.h"
+#include "config/git_squash.h"
 #include "engine/signature.h"
 
 namespace kiln::cli {
@@ -15,7 +16,7 @@ std::string why_not_held_to(const std::string& live, const std::string& branch, 
     return "what was applied last (" + live + ") is in no commit: commit it, push and apply";
   if (of_branch != Descent::same && of_branch != Descent::newer)
     return "commit " + live + " was applied last, and is not on " + branch +
-           ": push it; in a shallow clone, `git fetch --unshallow`";
+           ": push it, or apply the branch; in a shallow clone, `git fetch --unshallow`";
   return "";
 }
 
@@ -86,8 +87,8 @@ class Clone {
 }  // namespace
 
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
-                                   const Arguments& arguments, World& world, Screen& screen,
-                                   engine::Watched& watched) {
+                                   const std::string& patches, const Arguments& arguments, World& world,
+                                   Screen& screen, engine::Watched& watched) {
   const Clone clone(checkout, arguments, world, screen);
   const std::string& file = arguments.file;
   const std::string& branch = checkout.watch.branch;
@@ -105,9 +106,13 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   if (!tip)
     return refuse("there is no branch " + branch + ": run it in a clone, or name one as `branch` in [watch]");
   const Descent of_branch = live.empty() ? Descent::newer : config::git_descent(file, tip->id, live);
-  if (of_branch == Descent::newer && checkout.watch.applies("everything")) {
+  // After a squash merge the branch may be applied, but `live` is not on it and must not be used.
+  const bool branch_is_newer =
+      of_branch == Descent::newer ||
+      config::descent_from_applied(checkout.files, tip->id, live + ' ' + patches) == Descent::newer;
+  if (branch_is_newer && checkout.watch.applies("everything")) {
     if (auto wanted = load(tip->id)) return wanted;
-  } else if (of_branch == Descent::newer) {
+  } else if (branch_is_newer) {
     watched.notes.push_back("commit " + tip->id.substr(0, 12) + " waits to be applied");
   }
   if (std::string why = why_not_held_to(live, branch, of_branch); !why.empty()) return refuse(std::move(why));

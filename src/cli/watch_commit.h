@@ -10,9 +10,10 @@ namespace kiln::cli {
 
 /// Fetches, and reads the files that a watcher is to hold the hosts to: those of `live`, the commit that was
 /// applied last; with `everything` those of the branch. The clone is brought forward to that commit, once the
-/// signers of what was checked out before allow it. Nothing: `watched` has an error.
+/// signers of what was checked out before allow it. Nothing: `watched` has an error. `patches` is the patch
+/// record of `live`.
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
-                                   const Arguments& arguments, World& world, Screen& screen,
-                                   engine::Watched& watched);
+                                   const std::string& patches, const Arguments& arguments, World& world,
+                                   Screen& screen, engine::Watched& watched);
 
 }  // namespace kiln::cli

@@ -9,7 +9,7 @@ namespace kiln::config {
 
 /// Files as they are in a commit, without a checkout.
 struct FilesOfCommit {
-  std::string commit;             ///< as git_revision has it
+  std::string commit;             ///< as Checkout::revision() has it
   std::unique_ptr<FileIo> files;  ///< what is outside of the repository is not found
 };
 

@@ -54,7 +54,8 @@ TEST_F(GitFiles, are_no_others) {
     ASSERT_FALSE(text) << other;
     EXPECT_EQ(text.error().code(), ErrorCode::not_found);
   }
-  EXPECT_TRUE(commit->files->match("/etc/*").empty());
+  ASSERT_EQ(commit->files->match("/etc/*"), std::vector<std::string>{"/etc/*"});
+  EXPECT_EQ(commit->files->read("/etc/*").error().text(), "`/etc/` is outside the git repository");
   EXPECT_FALSE(commit->files->read((folder_ / "site").string())) << "a folder";
 }
 

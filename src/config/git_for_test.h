@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <optional>
 #include <string>
 
 namespace kiln::config {
@@ -16,7 +18,22 @@ class GitFolder : public testing::Test {
     std::string pattern = (std::filesystem::temp_directory_path() / "kiln-git-XXXXXX").string();
     folder_ = ::mkdtemp(pattern.data());
   }
-  ~GitFolder() override { std::filesystem::remove_all(folder_); }
+  ~GitFolder() override {
+    for (const auto& [name, value] : variables_)
+      value ? ::setenv(name.c_str(), value->c_str(), 1) : ::unsetenv(name.c_str());
+    std::filesystem::remove_all(folder_);
+  }
+
+  /// Sets an environment variable until the test ends.
+  void set_variable(const std::string& name, const std::string& value) {
+    const char* before = std::getenv(name.c_str());
+    variables_.emplace(name, before ? std::optional<std::string>(before) : std::nullopt);
+    ::setenv(name.c_str(), value.c_str(), 1);
+  }
+  void commit_all(const std::string& message) const {
+    git("add -A");
+    git("commit -m " + message);
+  }
 
   void write(const std::string& name, const std::string& text) const {
     std::filesystem::create_directories((folder_ / name).parent_path());
@@ -31,6 +48,7 @@ class GitFolder : public testing::Test {
   }
 
   std::filesystem::path folder_;
+  std::map<std::string, std::optional<std::string>> variables_;
 };
 
 }  // namespace kiln::config

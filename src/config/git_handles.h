@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "base/error.h"
+
 /// What libgit2 gives out, freed in the end.
 
 namespace kiln::config {
@@ -32,8 +34,15 @@ using GitTree = std::unique_ptr<git_tree, GitFreed<git_tree_free>>;
 using GitTreeEntry = std::unique_ptr<git_tree_entry, GitFreed<git_tree_entry_free>>;
 using GitBlob = std::unique_ptr<git_blob, GitFreed<git_blob_free>>;
 
-/// The one around a file, which need not be there; null outside of any, and for one of another owner, which
-/// libgit2 refuses to open.
+/// An error that ends with libgit2's reason for the last failed call.
+Error git_failure(const std::string& doing);
+
+/// Opens the repository that git would use for a file, which need not exist. It is null outside any
+/// repository. A repository that exists but cannot be opened is an error.
+Result<GitRepository> open_repository(const std::string& file);
+/// Opens the repository whose work tree is exactly this directory.
+Result<GitRepository> open_work_tree(const std::string& directory);
+/// Like open_repository(), but null after an error too. Callers must treat null as "unknown".
 GitRepository repository_around(const std::string& file);
 /// What a word such as HEAD, a branch, a tag or a commit's id means (gitrevisions(7)); null if nothing.
 GitCommit commit_called(git_repository* repository, const std::string& word);

@@ -28,21 +28,11 @@ bool is_in(const GitTree& tree, git_repository* repository, const std::string& f
   return git_oid_equal(&now, git_tree_entry_id(entry.get())) != 0;
 }
 
-bool is_ignored(git_repository* repository, const std::string& file) {
-  const auto inside = name_in_tree(repository, file);
-  int ignored = 0;
-  return !inside || (git_ignore_path_is_ignored(&ignored, repository, inside->c_str()) == 0 && ignored != 0);
-}
-
 }  // namespace
 
 GitRepository repository_around(const std::string& file) {
-  std::error_code error;
-  fs::path folder = fs::weakly_canonical(file, error).parent_path();
-  while (!error && !folder.empty() && !fs::exists(folder, error)) folder = folder.parent_path();
-  git_repository* opened = nullptr;
-  if (error || git_repository_open_ext(&opened, folder.c_str(), 0, nullptr) != 0) return nullptr;
-  return GitRepository(opened);
+  Result<GitRepository> opened = open_repository(file);
+  return opened ? std::move(*opened) : nullptr;
 }
 
 GitCommit commit_called(git_repository* repository, const std::string& word) {
@@ -72,26 +62,12 @@ std::optional<std::string> name_in_tree(git_repository* repository, const std::s
   std::error_code error;
   const fs::path root = fs::canonical(folder, error);
   if (error) return std::nullopt;
-  const fs::path real = fs::weakly_canonical(file, error);
+  const fs::path real = fs::weakly_canonical(fs::absolute(file, error), error);
   if (error) return std::nullopt;
   std::string inside = real.lexically_relative(root).string();
   while (inside.ends_with('/')) inside.pop_back();
   if (inside == ".." || inside.starts_with("../")) return std::nullopt;
   return inside == "." ? "" : inside;
-}
-
-std::string git_revision(const std::vector<std::string>& files) {
-  std::error_code error;
-  if (files.empty() || !fs::exists(files.front(), error)) return "";
-  const GitLibrary library;
-  const GitRepository repository = repository_around(files.front());
-  if (!repository || is_ignored(repository.get(), files.front())) return "";
-  const GitCommit commit = commit_called(repository.get(), "HEAD");
-  const GitTree tree = tree_of(commit);
-  if (!tree) return "";
-  const bool clean = std::ranges::all_of(
-      files, [&](const std::string& file) { return is_in(tree, repository.get(), file); });
-  return id_of(commit) + (clean ? "" : std::string(kDirty));
 }
 
 Descent git_descent(const std::string& file, const std::string& ours, const std::string& theirs) {

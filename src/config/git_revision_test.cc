@@ -1,5 +1,6 @@
 #include "config/git_revision.h"
 
+#include "config/git_checkout.h"
 #include "config/git_for_test.h"
 
 namespace kiln::config {
@@ -8,9 +9,10 @@ namespace {
 class GitRevision : public GitFolder {
  protected:
   std::string revision(const std::vector<std::string>& names) const {
-    std::vector<std::string> files;
-    for (const std::string& name : names) files.push_back((folder_ / name).string());
-    return git_revision(files);
+    const SystemFileIo disk;
+    const Checkout checkout(disk);
+    for (const std::string& name : names) static_cast<void>(checkout.read((folder_ / name).string()));
+    return checkout.revision().value_or("an error");
   }
 };
 
@@ -18,7 +20,7 @@ TEST_F(GitRevision, is_empty_outside_a_repository) {
   write("kiln.toml", "a");
   EXPECT_EQ(revision({"kiln.toml"}), "");
   EXPECT_EQ(revision({"missing.toml"}), "");
-  EXPECT_EQ(git_revision({}), "");
+  EXPECT_EQ(revision({}), "");
 }
 
 TEST_F(GitRevision, is_empty_before_the_first_commit) {

@@ -44,6 +44,7 @@ Consent ask(const Planned& planned, bool approved, const Policy& policy, Session
   if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
   if (!policy.everything_goes) {
     if (refuse(check_last_central(plan))) return consent;
+    if (policy.in_pipeline && refuse(check_committed(planned.desired, planned.facts))) return consent;
     if (refuse(check_history(plan))) return consent;
     if (refuse(check_budget(plan, planned.desired, policy.allow_delete))) return consent;
     if (refuse(check_authority(plan, session.authority()))) {

@@ -22,6 +22,7 @@ struct Policy {
   std::size_t allow_delete = 0;   ///< so many deletions are meant, whatever [safety] allows
   Duration patience{0};           ///< how long another run is waited for
   std::string backups = "backups";  ///< the folder for copies of databases that end
+  bool in_pipeline = false;         ///< Whether check_committed() applies.
 };
 
 /// How a run ended.

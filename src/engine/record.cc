@@ -1,9 +1,11 @@
 #include "engine/record.h"
 
 #include "base/text.h"
+#include "config/git_squash.h"
 #include "engine/global_keys.h"
 #include "engine/lease_self.h"
 #include "engine/runner.h"
+#include "resources/nb/deployment.h"
 
 namespace kiln::engine {
 namespace {
@@ -32,8 +34,14 @@ std::vector<HostName> changed_hosts(const Plan& plan, const Report& report, cons
   return {hosts.begin(), hosts.end()};
 }
 
-Result<> record_in_northbound(const RunRecord& record, GlobalKeys& keys) {
+Result<> record_in_northbound(const RunRecord& record, const Desired& desired, GlobalKeys& keys) {
   KILN_TRY_ASSIGN(TextMap now, keys.read());
+  if (now[resources::kCommitKey] == record.commit) {
+    const std::string& stored = now[resources::kCommitPatchesKey];
+    const std::string patches = config::make_patch_record(desired.files, record.commit);
+    if (!patches.empty() && patches != stored)
+      KILN_TRY(keys.swap(resources::kCommitPatchesKey, stored, patches));
+  }
   std::vector<std::string> lines{record.text()};
   for (const RunRecord& earlier : read_run_records(now[kRunsKey]))
     if (lines.size() < kRecordedRuns) lines.push_back(earlier.text());
@@ -61,7 +69,7 @@ void record_run(const Plan& plan, const Report& report, const Desired& desired, 
                                       session.limits().look_timeout);
   });
   GlobalKeys keys(desired, seams.transport, kRecordTimeout);
-  const Result<> noted = record_in_northbound(record, keys);
+  const Result<> noted = record_in_northbound(record, desired, keys);
   if (record.result != "complete") return;
   for (std::size_t at = 0; at < hosts.size(); ++at)
     if (!written[at])

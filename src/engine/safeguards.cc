@@ -6,6 +6,7 @@
 
 #include "engine/authority_store.h"
 #include "planner/budget.h"
+#include "resources/nb/deployment.h"
 
 namespace kiln::engine {
 namespace {
@@ -51,6 +52,21 @@ std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, st
 
 std::optional<Refusal> check_history(const Plan& plan) {
   return refusal_for(plan, Reason::older_commit);
+}
+
+std::optional<Refusal> check_committed(const Desired& desired, const Facts& facts) {
+  const auto is_clean = [](const std::string& revision) {
+    return !revision.empty() && !revision.ends_with("-dirty");
+  };
+  const std::string live = resources::last_applied_commit(desired, facts);
+  if (is_clean(desired.revision) || !is_clean(live)) return std::nullopt;
+  const std::string problem = desired.revision.empty()
+                                  ? "the configuration is not in a git commit"
+                                  : "the files are not as they are in the commit (" + desired.revision + ')';
+  return Refusal{Ending::invalid,
+                 fmt::format("{}, and the last apply was from the clean commit {}: commit the files, or set "
+                             "CI=false to apply them as they are",
+                             problem, live)};
 }
 
 std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authority) {

@@ -21,6 +21,9 @@ std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, st
 /// What was applied last is no newer commit than the file's, unless that is meant.
 std::optional<Refusal> check_history(const Plan& plan);
 
+/// The rule for pipelines: a deployment that was last applied from a clean commit accepts only clean commits.
+std::optional<Refusal> check_committed(const Desired& desired, const Facts& facts);
+
 /// If the plan signs certificates, the authority can be opened.
 std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authority);
 

@@ -85,6 +85,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   };
   plan.warnings = former_nodes(desired);
   hinder(Reason::older_commit, resources::why_older(desired, facts));
+  if (std::string why = resources::why_not_compared(desired, facts); !why.empty())
+    plan.warnings.push_back(std::move(why));
   for (std::string& fewer : resources::shrunk_includes(desired, facts))
     plan.warnings.push_back(std::move(fewer));
   for (std::string& warning : resources::warnings_of_upgrade(context))

@@ -35,7 +35,7 @@ const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_
        {{"options", {"northd_internal_version"}},
         {"external_ids",
          {kLeaseKey, kFenceKey, kRunsKey, resources::kCommitKey, kWatcherKey, kAwaitedKey,
-          resources::kDeploymentKey}}}},
+          resources::kDeploymentKey, resources::kCommitPatchesKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }

@@ -62,6 +62,38 @@ now() { git rev-parse --short=12 HEAD; }
   assert_converged
 }
 
+@test "a pipeline that edits its file gets a warning, unless the last apply was from a clean commit" {
+  echo '# generated' >> "$file"
+  run -0 apply
+  echo '# generated again' >> "$file"
+  run -0 env CI=true "$KILN" apply "$file" --auto-approve
+  shows "warning: the files are not as they are in the commit"
+  kiln plan "$file" -o dirty.plan
+  run -0 env CI=true "$KILN" apply dirty.plan
+  commit checkout "$file"
+  run -0 apply
+}
+
+@test "a squash merge is newer than its deleted branch, and the commit before it is not" {
+  commit checkout -b topic
+  sed -i '/^\[switches\.ls1\.ports\.vm2\]/i [switches.squashed]\n' "$file"
+  commit commit -a -m 'On a branch'
+  run -0 apply
+  applied=$(now)
+  commit checkout main
+  commit merge --squash topic
+  commit commit -m Squashed
+  commit branch -D topic
+  commit reflog expire --expire=now --all
+  commit gc --quiet --prune=now
+  run ! git cat-file -e "$applied"
+  run -4 apply --rev HEAD~
+  shows "does not contain its changes"
+  commit revert --no-edit HEAD
+  run -0 apply
+  [ "$(live)" = "$(now)" ]
+}
+
 @test "a run about one node records its commit, and a plan from before that is stale" {
   on n1 ovn-nbctl ls-del newer
   run -0 kiln plan "$file" -o before.plan

@@ -34,17 +34,13 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   }
   const std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
-  if (requires_clean(arguments, world) && saved->plan.revision.ends_with("-dirty")) {
-    screen.error("the plan is of files that were not as in their commit (" + saved->plan.revision +
-                     "): commit them, and plan again",
-                 "nothing was changed");
-    return ExitCode::invalid;
-  }
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);
   if (!wanted) return ExitCode::invalid;
   ask_the_journal(wanted->desired, world, screen);
   Session session(wanted->desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
+  if (const auto closed = check_saved_commit(wanted->desired, arguments, world, session, screen))
+    return terminal.end(*closed);
   const engine::Policy policy = policy_of(arguments, wanted->desired, "apply");
   const auto refuse = [&](const std::vector<planner::Stale>& stale) {
     terminal.show_stale(saved->plan.id, stale, true);

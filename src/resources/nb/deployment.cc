@@ -6,6 +6,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "base/uuid.h"
+#include "model/run_record.h"
 #include "resources/context.h"
 #include "resources/kinds.h"
 #include "resources/nb/roster.h"
@@ -38,6 +39,14 @@ std::optional<std::string> key_of(const Facts& facts, const std::string& key) {
   return ids ? ids->at(key) : std::nullopt;
 }
 
+bool is_revision(const std::string& text) {
+  const std::string_view id = std::string_view(text).substr(0, text.find('-'));
+  const bool fit = id.size() >= 7 && id.size() <= 64 && std::ranges::all_of(id, [](char letter) {
+                     return (letter >= '0' && letter <= '9') || (letter >= 'a' && letter <= 'f');
+                   });
+  return fit && (text.size() == id.size() || text.substr(id.size()) == "-dirty");
+}
+
 class Deployment : public Resource {
  public:
   explicit Deployment(const Context& context)
@@ -52,10 +61,12 @@ class Deployment : public Resource {
     // Before anything of it is made: whoever comes with an older one meanwhile is told.
     const std::string& commit = context.desired.revision;
     if (!commit.empty() && why_older(context.desired, context.facts).empty()) keys_[kCommitKey] = commit;
+    if (!commit.empty() && context.facts.unknown(kCluster, roster_look()))
+      probes_ = commit_probes(context.desired);
     remember_includes(context);
   }
 
-  std::vector<Probe> probes() const override { return {{kCluster, roster_look()}}; }
+  std::vector<Probe> probes() const override { return probes_; }
   std::vector<Need> needs() const override {
     return {{listener_id(Database::northbound), "the northbound database is there"}};
   }
@@ -122,6 +133,7 @@ class Deployment : public Resource {
     }
   }
 
+  std::vector<Probe> probes_{{kCluster, roster_look()}};
   std::map<std::string, std::string> keys_;  ///< "" for one that goes
   std::vector<std::string> lost_;            ///< patterns that matched and match nothing now
   std::string allowing_;                     ///< options that say they are meant to be empty
@@ -145,31 +157,63 @@ std::string authority_record(const Facts& facts) {
 
 std::string commit_record(const Facts& facts) {
   const std::string text = key_of(facts, kCommitKey).value_or("");
-  const std::string_view id = std::string_view(text).substr(0, text.find('-'));
-  const bool fit = id.size() >= 7 && id.size() <= 64 && std::ranges::all_of(id, [](char letter) {
-                     return (letter >= '0' && letter <= '9') || (letter >= 'a' && letter <= 'f');
-                   });
-  return fit && (text.size() == id.size() || text.ends_with("-dirty")) ? text : "";
+  return is_revision(text) ? text : "";
+}
+
+std::vector<Probe> commit_probes(const Desired& desired) {
+  std::vector<Probe> probes{{kCluster, roster_look()}};
+  for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
+  return probes;
+}
+
+std::string last_applied_commit(const Desired& desired, const Facts& facts) {
+  if (!facts.unknown(kCluster, roster_look())) return commit_record(facts);
+  RunRecord latest;
+  for (const auto& [name, node] : desired.nodes)
+    if (const auto* file = facts.seen<FileSeen>(name, FileLook{kAppliedPath}))
+      for (RunRecord& record : read_run_records(file->content))
+        if (record.at > latest.at) latest = std::move(record);
+  return is_revision(latest.commit) ? latest.commit : "";
+}
+
+std::string why_not_compared(const Desired& desired, const Facts& facts) {
+  const std::string live = commit_record(facts);
+  if (live.empty() || !desired.revision.empty() || desired.allow_older) return "";
+  return "commit " + live +
+         " was applied last, but the configuration is not in a git commit, so kiln cannot check that it is "
+         "newer";
 }
 
 std::string why_older(const Desired& desired, const Facts& facts) {
-  const std::string live = commit_record(facts);
-  if (desired.allow_older || desired.revision.empty() || live.empty() || live == desired.revision) return "";
-  const std::string both = "commit " + live + " was applied last, and the file is of " + desired.revision;
-  switch (desired.descent(live)) {
+  if (desired.allow_older || desired.revision.empty()) return "";
+  const std::string live = last_applied_commit(desired, facts);
+  if (live.empty() && !key_of(facts, kCommitKey).value_or("").empty())
+    return std::string(
+               "`external_ids:kiln-commit` of NB_Global is not a commit id, so kiln cannot check that "
+               "the configuration is newer") +
+           kAllowOlder;
+  if (live.empty() || live == desired.revision) return "";
+  const std::string both = "commit " + live + " was applied last" +
+                           (facts.unknown(kCluster, roster_look())
+                                ? " (as the nodes record; the northbound database cannot be read)"
+                                : "") +
+                           ", and the file is of " + desired.revision;
+  const std::string patches = key_of(facts, kCommitPatchesKey).value_or("");
+  switch (desired.descent(patches.empty() ? live : live + ' ' + patches)) {
     case Descent::same:
     case Descent::newer:
       return "";
     case Descent::older:
       return both + ", which is older: `git pull`" + kAllowOlder;
     case Descent::apart:
-      return both + ", which has not all of it: merge it, or rebase onto it" + kAllowOlder;
+      return both + ", which does not contain its changes: `git pull`, merge it, or rebase onto it" +
+             kAllowOlder;
     case Descent::unknown:
       break;
   }
   return both +
-         ": which is newer cannot be told, as what is between them is not in this clone: `git fetch`, or "
-         "`git fetch --unshallow` in a shallow one" +
+         ": kiln cannot tell which is newer, because this clone is shallow (run `git fetch --unshallow`) or "
+         "damaged (run `git fsck`)" +
          kAllowOlder;
 }
 

@@ -26,6 +26,19 @@ std::string authority_record(const Facts& facts);
 inline constexpr const char* kCommitKey = "kiln-commit";
 std::string commit_record(const Facts& facts);
 
+/// `kiln-commit-patches`: the patch record of that commit (config/git_squash.h). It is written after a run
+/// and is not part of any plan.
+inline constexpr const char* kCommitPatchesKey = "kiln-commit-patches";
+
+/// The probes that last_applied_commit() needs.
+std::vector<Probe> commit_probes(const Desired& desired);
+/// The commit_record(). While the northbound database cannot be read, it is the commit of the latest run that
+/// a node has recorded.
+std::string last_applied_commit(const Desired& desired, const Facts& facts);
+
+/// A warning if the deployment has a commit and the configuration has none, or "".
+std::string why_not_compared(const Desired& desired, const Facts& facts);
+
 /// Why the files are not to be applied where newer ones have been: they would take away what those have made.
 /// It ends with kAllowOlder. "" where they are newer, where either is in no commit, and where it is meant.
 inline constexpr const char* kAllowOlder = "; if it is meant: --allow-older";

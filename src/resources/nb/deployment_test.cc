@@ -1,5 +1,6 @@
 #include "resources/nb/deployment.h"
 
+#include "model/run_record.h"
 #include "resources/nb/roster.h"
 #include "resources/resource_for_test.h"
 
@@ -145,6 +146,51 @@ TEST(Deployment, a_commit_that_is_none_was_written_by_others) {
     see_keys(bench, {{"kiln-commit", text}});
     EXPECT_EQ(commit_record(bench.facts), "") << text;
   }
+}
+
+TEST(Deployment, refuses_when_the_commit_record_is_malformed) {
+  Bench bench;
+  see_keys(bench, {{"kiln-commit", "0123456789AB"}});
+  bench.desired.revision = "cccccccccccc";
+  EXPECT_TRUE(why_older(bench.desired, bench.facts).contains("is not a commit id"));
+  bench.desired.allow_older = true;
+  EXPECT_EQ(why_older(bench.desired, bench.facts), "");
+}
+
+TEST(Deployment, compares_with_the_patch_record_and_leaves_it_out_of_plans) {
+  Bench bench;
+  see_keys(bench, {{"kiln-commit", "0123456789ab"}, {"kiln-commit-patches", "1 0123456789ab x"}});
+  bench.desired.revision = "cccccccccccc";
+  bench.desired.descent = [](const std::string& applied) {
+    return applied == "0123456789ab 1 0123456789ab x" ? Descent::newer : Descent::apart;
+  };
+  EXPECT_EQ(bench.verdict(kDeployment), "commit: 0123456789ab -> cccccccccccc\n");
+}
+
+TEST(Deployment, uses_the_latest_record_of_a_node_while_the_northbound_is_unreadable) {
+  Bench bench;
+  for (const auto& [node, record] :
+       TextMap{{"n1", "2026-11-20T07:00:00Z apply ci 1 p cccccccccccc complete\n"},
+               {"n2", "2026-11-21T07:00:00Z apply ci 1 p 0123456789ab complete\n"}}) {
+    bench.desired.nodes[node].name = node;
+    FileSeen file;
+    file.content = record;
+    bench.see(node, FileLook{kAppliedPath}, file);
+  }
+  bench.facts.set({kCluster, roster_look()}, Unknown{"its server does not run"});
+  bench.desired.revision = "cccccccccccc";
+  bench.desired.descent = [](const std::string&) { return Descent::older; };
+  EXPECT_TRUE(why_older(bench.desired, bench.facts).starts_with("commit 0123456789ab was applied last"));
+  see_keys(bench, {{"kiln-commit", "cccccccccccc"}});
+  EXPECT_EQ(why_older(bench.desired, bench.facts), "");
+}
+
+TEST(Deployment, warns_when_the_configuration_has_no_commit_to_compare) {
+  Bench bench;
+  see_keys(bench, {});
+  EXPECT_EQ(why_not_compared(bench.desired, bench.facts), "");
+  see_keys(bench, {{"kiln-commit", "0123456789ab"}});
+  EXPECT_TRUE(why_not_compared(bench.desired, bench.facts).contains("cannot check that it is newer"));
 }
 
 }  // namespace
