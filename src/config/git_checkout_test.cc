@@ -179,7 +179,7 @@ TEST_F(GitCheckout, opens_the_repository_of_another_user_only_if_it_is_declared_
     EXPECT_EQ(state(), "clean") << value;
   }
   write("gitconfig", "[safe]\ndirectory = *\ndirectory =\n");
-  expect_error("not owned by current user");
+  expect_error("it belongs to another user");
   set_variable("GIT_CONFIG_COUNT", "1");
   set_variable("GIT_CONFIG_KEY_0", "safe.directory");
   set_variable("GIT_CONFIG_VALUE_0", "*");

@@ -106,8 +106,10 @@ Result<GitRepository> open_exactly(const fs::path& path, unsigned flags, bool an
       git_repository_open_ext(&opened, path.c_str(), flags | GIT_REPOSITORY_OPEN_NO_SEARCH, nullptr);
   if (code == 0) return GitRepository(opened);
   std::string text = git_failure("cannot open the git repository " + in_backticks(path.string())).message();
-  if (code == GIT_EOWNER)
-    text += "; if you trust it, run: git config --global --add safe.directory " + quote(path.string());
+  // libgit2 1.5 reports only the missing key if safe.directory is not set at all.
+  if (code == GIT_EOWNER || text.contains(kSafeDirectory))
+    text += "; it belongs to another user. If you trust it, run: git config --global --add safe.directory " +
+            quote(path.string());
   return fail(ErrorCode::failed, text);
 }
 
