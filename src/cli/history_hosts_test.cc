@@ -37,7 +37,7 @@ TEST(HistoryHosts, local_runs_come_first_and_unreachable_hosts_are_given_up) {
   controller.files.files["kiln.toml"] = kOneNode;
   std::vector<std::string> shown_at_looks;
   const Ran ran = controller.in_world([&](World& world) {
-    world.make_transport = [&](const Desired&, transport::Signer&) {
+    world.make_transport = [&](const auto&...) {
       return std::make_unique<Hanging>(controller.looks, [&] {
         shown_at_looks.push_back(dynamic_cast<std::ostringstream&>(world.out.stream).str());
       });
