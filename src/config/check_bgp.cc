@@ -38,6 +38,24 @@ void check_peers(const NodeSpec& node, Diags& diags) {
         .help = "add a `password` to [bgp]";
 }
 
+/// FRR identifies a neighbour by its address alone; BIRD by address and interface.
+void check_frr_peers(const NodeSpec& node, Diags& diags) {
+  FirstUse addresses;
+  for (const auto& [interface, text] : node.bgp.peers) {
+    const auto address = IpAddress::parse(text);
+    if (!address) continue;
+    const Span& place = node.bgp.places.at("peers." + interface);
+    if (const auto* first = addresses.claim(address->text, interface, place))
+      report_twice(
+          diags, "bad-value", place,
+          fmt::format("the peers of {} on {} and {} both have the address {}; FRR would treat them as "
+                      "one peer",
+                      node.name, first->by, interface, address->text),
+          *first)
+          .help = "give each peer its own address, remove them from `peers`, or use daemon = \"bird\"";
+  }
+}
+
 void check_speaker(const NodeSpec& node, const Desired& desired, Diags& diags) {
   const BgpSpec& bgp = node.bgp;
   const Span& place = bgp.places.at("interfaces");
@@ -67,6 +85,7 @@ void check_speaker(const NodeSpec& node, const Desired& desired, Diags& diags) {
                "every plan compares the password of BGP, and a plan runs no `command`")
         .help = "write `env` or `file`";
   check_peers(node, diags);
+  if (bgp.daemon == "frr") check_frr_peers(node, diags);
 }
 
 }  // namespace
