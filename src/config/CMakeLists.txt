@@ -5,7 +5,7 @@ kiln_layer(config RANK 4
     syntax_error.cc table_reader.cc value.cc written.cc
   DEPENDS base pki model catalog
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
-  TESTS defaults_test.cc check_encap_test.cc format_test.cc git_checkout_test.cc git_files_test.cc git_revision_test.cc git_squash_test.cc large_config_test.cc layout_test.cc limits_test.cc load_test.cc meant_test.cc other_words_test.cc range_test.cc read_test.cc readable_test.cc reference_test.cc schema_test.cc user_text_test.cc)
+  TESTS defaults_test.cc check_encap_test.cc expand_uplink_test.cc format_test.cc git_checkout_test.cc git_files_test.cc git_revision_test.cc git_squash_test.cc large_config_test.cc layout_test.cc limits_test.cc load_test.cc meant_test.cc other_words_test.cc range_test.cc read_test.cc readable_test.cc reference_test.cc schema_test.cc user_text_test.cc)
 if(TARGET kiln_config_test)
   target_compile_definitions(kiln_config_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

@@ -33,6 +33,10 @@ std::string bgp_router(const std::string& node) {
   return "bgp." + node;
 }
 
+std::string fallback_router(const std::string& router, const std::string& node) {
+  return "fallback." + router + '.' + node;
+}
+
 std::uint32_t stable_number(const std::string& seed) {
   return static_cast<std::uint32_t>(std::stoul(pki::sha256(seed).substr(0, 8), nullptr, 16));
 }

@@ -34,6 +34,9 @@ struct BgpLink {
 std::vector<BgpLink> bgp_links(const std::string& cluster, const NodeSpec& node);
 /// The gateway router of the node. No node has a dot in its name.
 std::string bgp_router(const std::string& node);
+/// The router, and its HA chassis group, that carries the egress of `router` from `node` to the next node of
+/// the uplink when `node` has no route for it.
+std::string fallback_router(const std::string& router, const std::string& node);
 
 /// The same for the same text, for ever.
 std::uint32_t stable_number(const std::string& seed);

@@ -18,9 +18,12 @@ class Painter {
     for (const auto& [name, node] : desired.nodes) add_node(node);
     for (const auto& [name, node] : desired.dead) box(Tier::nodes, name).lines = {node.address, "dead"};
     for (const auto& [name, router] : desired.rows_of(catalog::logical_router()))
-      if (!router.uplinks.empty())
+      for (const UplinkSpec& uplink : router.uplinks) {
         for (const Tier tier : {Tier::routers, Tier::switches})
           part_of_[{tier, "uplink." + name}] = {Tier::routers, name};
+        for (const std::string& node : uplink.bgp)
+          part_of_[{Tier::routers, fallback_router(name, node)}] = {Tier::routers, name};
+      }
     for (const auto& [name, row] : desired.rows_of(catalog::load_balancer())) {
       Picture::Box& balancer = box(Tier::load_balancers, name);
       for (const auto& [vip, backends] : std::get<TextMap>(row.at("vips"))) balancer.lines.push_back(vip);

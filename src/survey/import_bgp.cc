@@ -86,6 +86,7 @@ void import_uplink(Desired& desired, const std::string& router) {
     }
   row.uplinks = {uplink};
   erase_rows(desired, "uplink." + router, "/");
+  for (const std::string& node : uplink.bgp) erase_rows(desired, fallback_router(router, node), "/");
   erase_rows(desired, router + "/uplink", ".");
 }
 
