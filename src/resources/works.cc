@@ -214,6 +214,9 @@ class Judge {
 
   /// ovs-vswitchd.conf.db(5), other_config:flow-restore-wait.
   void judge_waiting(const NodeSpec& node) {
+    // On an HA gateway, ovn-controller 26.03 keeps the option set, and clears it briefly after each restart.
+    const ovsdb::Value* external_ids = switch_external_ids(facts_, node.name);
+    if (external_ids && external_ids->at("ovn-managed-flow-restore-wait") == "true") return;
     const ovsdb::Value* other_config = switch_other_config(facts_, node.name);
     if (other_config && other_config->at("flow-restore-wait") == "true")
       add(openvswitch_id(node.name), node.name,

@@ -190,6 +190,15 @@ TEST(Works, what_keeps_the_hosts_switch_from_forwarding_is_told) {
   EXPECT_EQ(told("br-int", "false"), "");
 }
 
+TEST(Works, flow_restore_wait_that_ovn_controller_manages_is_no_problem) {
+  Bench bench = well();
+  bench.see_rows("n1", Database::open_vswitch, "Open_vSwitch",
+                 {{row(4),
+                   {{"external_ids", ids({{"ovn-managed-flow-restore-wait", "true"}})},
+                    {"other_config", ids({{"flow-restore-wait", "true"}})}}}});
+  EXPECT_EQ(seen_in(bench), "");
+}
+
 TEST(Works, a_member_that_is_cut_off_or_hangs_is_told) {
   Bench bench = well();
   bench.see("n1", RaftLook{Database::northbound}, member("candidate", "unknown"));

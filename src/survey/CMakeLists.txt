@@ -3,4 +3,4 @@ kiln_layer(survey RANK 7 COLD
     logs.cc status.cc status_certificates.cc status_databases.cc status_nodes.cc support.cc
   DEPENDS base ovsdb pki model catalog resources transport config planner engine
   LINK nlohmann_json::nlohmann_json
-  TESTS doctor_test.cc doctor_for_test.cc logs_test.cc status_test.cc)
+  TESTS doctor_test.cc doctor_for_test.cc logs_test.cc status_bgp_test.cc status_test.cc)

@@ -67,12 +67,15 @@ std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
   auto asns = resources::asns_of(desired, facts);
   for (const NodeSpec* node : resources::bgp_nodes(desired)) {
     const auto seen = resources::bgp_on(facts, node->name, node->bgp.daemon);
+    auto vrf = resources::vrf_on(facts, *node);
+    if (vrf && seen) vrf->advertised = seen->exported;
+    if (!seen && node->bgp.daemon != "none") vrf.reset();
     for (const BgpLink& link : bgp_links(desired.cluster.name, *node))
       links.push_back({node->name, link.interface, asns[node->name],
                        seen && !seen->sessions.empty()
                            ? seen->of(link)
                            : resources::BgpSession{.veth = link.veth, .state = "unknown"},
-                       resources::vrf_on(facts, *node)});
+                       vrf});
   }
   return links;
 }

@@ -73,7 +73,9 @@ struct BgpStatus {
   std::string interface;
   std::int64_t asn = 0;  ///< 0: the daemon is somebody else's
   resources::BgpSession session;
-  std::optional<resources::VrfSeen> vrf;  ///< of the node; nothing where it is not known
+  /// The node's routes, or nothing if they are unknown. `advertised` is what the daemon exports; with a
+  /// daemon that kiln does not manage, it is what OVN offers to that daemon.
+  std::optional<resources::VrfSeen> vrf;
 };
 
 struct Status {

@@ -5,7 +5,9 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "catalog/catalog.h"
 #include "resources/bgp/seen.h"
+#include "resources/resource_for_test.h"
 
 namespace kiln::resources::bgp_test {
 namespace {
@@ -47,6 +49,14 @@ TEST(Bgp, configurations_are_the_goldens) {
   }
 }
 
+TEST(Bgp, graceful_restart_is_read_back_as_off_by_default) {
+  for (const char* daemon : kBgpDaemons) {
+    NodeSpec read = speaker(daemon);
+    read_bgp_configuration(bgp_configuration("edge", speaker(daemon), 65001, "10.3"), read);
+    EXPECT_FALSE(read.bgp.graceful_restart) << daemon;
+  }
+}
+
 TEST(Bgp, names_of_links_fit_the_kernel) {
   for (const BgpLink& link : bgp_links("edge", speaker("bird")))
     for (const std::string& name : {link.bridge, link.veth, link.veth_peer})
@@ -64,6 +74,68 @@ TEST(Bgp, the_session_of_a_link_is_the_one_that_is_established) {
   EXPECT_TRUE(seen.of(links[0]).is_established());
   EXPECT_EQ(seen.of(links[0]).peer, "fe80::91");
   EXPECT_FALSE(seen.of(links[1]).is_established());
+}
+
+TEST(Bgp, exported_prefixes_are_written_as_in_the_routing_table) {
+  const BgpSeen seen = read_bgp("frr",
+                                "exports 0.0.0.0/0\nexports 203.0.113.1/32\nexports 10.0.0.0/8\n"
+                                "exports 2001:db8::/32\nexports 2001:db8::1/128\n");
+  EXPECT_EQ(seen.exported,
+            (std::set<std::string>{"default", "203.0.113.1", "10.0.0.0/8", "2001:db8::/32", "2001:db8::1"}));
+}
+
+Bench gateways(int count) {
+  Bench bench(count);
+  for (auto& [name, node] : bench.desired.nodes) {
+    node.bgp.interfaces = {"eth2"};
+    node.bgp.vrf = 10;
+  }
+  return bench;
+}
+
+/// The problems of a gateway with an established session, whose VRF has two addresses and a default route of
+/// OVN.
+std::vector<std::string> problems_exporting(const std::string& exports) {
+  Bench bench = gateways(1);
+  bench.see("n1", UnitLook{"ovn-controller.service"}, running());
+  bench.see("n1", VrfLook{10},
+            TextSeen{"vrf kilnvrf 10\nroute 6 default proto 84\nroute 6 203.0.113.1 proto 84\n"
+                     "route 6 203.0.113.2 proto 84\n"});
+  bench.see("n1", BgpLook{"bird"},
+            TextSeen{"says kiln_eth2 BGP --- up 10:00:05.2 Established\nsays   BGP state: Established\n" +
+                     exports});
+  std::vector<Trouble> troubles;
+  add_bgp_troubles(Context(bench.desired, bench.placement, bench.facts), troubles);
+  std::vector<std::string> problems;
+  for (const Trouble& trouble : troubles) problems.push_back(trouble.seen);
+  return problems;
+}
+
+TEST(Bgp, a_route_of_ovn_that_the_daemon_does_not_export_is_a_problem) {
+  using Lines = std::vector<std::string>;
+  EXPECT_EQ(problems_exporting(""), Lines{"bird does not advertise 203.0.113.1 and 1 more to any peer"});
+  EXPECT_EQ(problems_exporting("exports 203.0.113.1/32\n"),
+            Lines{"bird does not advertise 203.0.113.2 to any peer"});
+  EXPECT_EQ(problems_exporting("exports 203.0.113.1/32\nexports 203.0.113.2/32\n"), Lines{});
+}
+
+TEST(Bgp, a_prefix_limit_that_other_gateways_can_reach_is_a_warning) {
+  Bench bench = gateways(2);
+  bench.desired.row(catalog::logical_router(), "bgp.n1");
+  for (const std::string address : {"203.0.113.1", "203.0.113.2", "2001:db8::1"})
+    bench.desired.row(catalog::static_route(), "bgp.n1/" + address)["ip-prefix"] = address;
+  const auto warnings = [&] { return warnings_of_bgp(Context(bench.desired, bench.placement, bench.facts)); };
+  BgpSpec& second = bench.desired.nodes.at("n2").bgp;
+  bench.desired.nodes.at("n1").bgp.max_prefixes = 1;
+  second.max_prefixes = 3;
+  EXPECT_TRUE(warnings().empty());
+  second.max_prefixes = 2;
+  EXPECT_EQ(warnings(),
+            std::set<std::string>{
+                "other gateways advertise 2 prefixes, and `max-prefixes` of n2 is 2: a peer that passes them "
+                "on can shut its session down; set `import` or raise `max-prefixes`"});
+  second.import = {"0.0.0.0/0"};
+  EXPECT_TRUE(warnings().empty());
 }
 
 TEST(Bgp, what_is_cut_short_is_no_session_and_no_route) {

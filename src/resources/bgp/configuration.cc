@@ -33,10 +33,13 @@ std::string router_id(const NodeSpec& node) {
   return fmt::format("10.{}.{}.{}", number >> 16 & 255, number >> 8 & 255, number & 255);
 }
 
-/// Only what OVN has put into the table leaves: the node is no way from one peer to another.
+/// Only what OVN has put into the table leaves: the node is no way from one peer to another. OVN's routes
+/// (RTPROT_OVN, 84) get a preference above BGP's 100. Otherwise the same prefix from another gateway would
+/// replace them, and the node would stop advertising it.
 std::string bird_family(const BgpSpec& bgp, const AddressFamily& family) {
   std::string text = fmt::format(
-      "protocol kernel kernel{0} {{ vrf \"{1}\"; kernel table {2}; learn; merge paths yes; ipv{0} {{ export "
+      "protocol kernel kernel{0} {{ vrf \"{1}\"; kernel table {2}; learn; merge paths yes; ipv{0} {{ import "
+      "filter {{ if krt_source = 84 then preference = 200; accept; }}; export "
       "where source = RTS_BGP; }}; }}\n"
       "filter export{0} {{ if source = RTS_INHERIT{3} then accept; reject; }}\n",
       family.number, kVrf, *bgp.vrf, bgp.advertises("default") ? "" : " && net.len > 0");
@@ -68,7 +71,8 @@ std::string bird_text(const NodeSpec& node, const std::vector<BgpLink>& links, s
                         kPasswordMark);
   if (bgp.ttl_security) text += "  ttl security on;\n";
   if (bgp.bfd) text += "  bfd on;\n";
-  if (bgp.graceful_restart) text += "  graceful restart on;\n";
+  // By default both daemons act as helpers, and keep the routes of a lost peer for its restart time (120 s).
+  text += bgp.graceful_restart ? "  graceful restart on;\n" : "  graceful restart off;\n";
   for (const AddressFamily& family : kAddressFamilies)
     text += fmt::format(
         "  ipv{0} {{ {1}import filter import{0}; export filter export{0}; import limit {2} action disable; "
@@ -108,7 +112,7 @@ std::string frr_text(const NodeSpec& node, const std::vector<BgpLink>& links, st
   text += "route-map own permit 10\n set origin igp\n set metric 0\nexit\n";
   text += fmt::format("router bgp {} vrf {}\n bgp router-id {}\n bgp bestpath as-path multipath-relax\n", asn,
                       kVrf, router_id(node));
-  if (bgp.graceful_restart) text += " bgp graceful-restart\n";
+  text += bgp.graceful_restart ? " bgp graceful-restart\n" : " bgp graceful-restart-disable\n";
   std::vector<std::string> of_all{"peer-group", "remote-as external", "capability extended-nexthop",
                                   "timers connect 2",
                                   fmt::format("timers {} {}", bgp.hold_time_s / 3, bgp.hold_time_s)};
@@ -151,7 +155,8 @@ void read_configured(const std::string& line, const std::vector<BgpLink>& links,
   if (line.contains(kPasswordMark)) bgp.password = SecretReference::parse("env:KILN_BGP_PASSWORD");
   if (line.ends_with(" bfd on;") || line.ends_with(" bfd")) bgp.bfd = true;
   if (line.contains(" ttl")) bgp.ttl_security = true;
-  if (line.contains(" graceful")) bgp.graceful_restart = true;
+  if (line.ends_with(" graceful restart on;") || line.ends_with(" graceful-restart"))
+    bgp.graceful_restart = true;
   if (line.starts_with("filter import") || line.contains("prefix-list import permit"))
     for (const std::string& word : words)
       if (word.contains('/')) bgp.import.push_back(word);

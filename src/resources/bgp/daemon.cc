@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "base/version.h"
+#include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
 #include "resources/bgp/seen.h"
 #include "resources/context.h"
@@ -174,6 +175,28 @@ class UnwantedBgpDaemon : public Resource {
   std::vector<Need> needs_;
 };
 
+/// Peers usually pass on what the other gateways advertise. Without `import` those routes count towards
+/// `max-prefixes`, even where the node's own route wins.
+void warn_of_prefix_limits(const Desired& desired, std::set<std::string>& warnings) {
+  std::map<std::string, std::set<HostName>> advertisers;  // by prefix
+  for (const NodeSpec* node : bgp_nodes(desired))
+    if (const RowSpec* gateway = desired.find(catalog::logical_router(), bgp_router(node->name)))
+      for (const RowSpec* route : desired.rows_in(*gateway, catalog::static_route()))
+        if (route->text("policy") != "src-ip") advertisers[route->text("ip-prefix")].insert(node->name);
+  for (const NodeSpec* node : bgp_nodes(desired)) {
+    if (node->bgp.daemon == "none" || !node->bgp.import.empty()) continue;
+    int ipv4 = 0;
+    int ipv6 = 0;
+    for (const auto& [prefix, nodes] : advertisers)
+      if (nodes.size() > nodes.count(node->name)) ++(prefix.contains(':') ? ipv6 : ipv4);
+    if (const int most = std::max(ipv4, ipv6); most >= node->bgp.max_prefixes)
+      warnings.insert(
+          "other gateways advertise " + count_of(static_cast<std::size_t>(most), "prefix", "prefixes") +
+          ", and `max-prefixes` of " + node->name + " is " + std::to_string(node->bgp.max_prefixes) +
+          ": a peer that passes them on can shut its session down; set `import` or raise `max-prefixes`");
+  }
+}
+
 }  // namespace
 
 std::string bgp_package(const NodeSpec& node, const Facts& facts) {
@@ -188,6 +211,7 @@ std::set<std::string> warnings_of_bgp(const Context& context) {
         !password.empty() && node->bgp.daemon != "none")
       if (const auto why = context.facts.unknown(kController, SecretLook{password}))
         warnings.insert("the password of BGP is neither compared nor changed: " + *why);
+  warn_of_prefix_limits(context.desired, warnings);
   return warnings;
 }
 

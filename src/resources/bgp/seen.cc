@@ -43,6 +43,13 @@ void read_route(const Words& words, VrfSeen& seen) {
   seen.multipath += hops > 1;
 }
 
+/// ip-route(8) omits the length of a host route, and calls a default route "default".
+std::string as_ip_route_shows(const std::string& prefix) {
+  if (prefix.ends_with("/0")) return "default";
+  return prefix.ends_with(prefix.contains(':') ? "/128" : "/32") ? prefix.substr(0, prefix.find('/'))
+                                                                 : prefix;
+}
+
 /// `show protocols all`, then `show bfd sessions`. A protocol is "kiln_eth2", and whom it has taken
 /// "kiln_eth2_1".
 std::vector<BgpSession> sessions_of_bird(const std::vector<std::string>& lines) {
@@ -132,6 +139,7 @@ BgpSeen read_bgp(const std::string& daemon, const std::string& text) {
     if (line.starts_with("line ")) seen.lines.push_back(rest);
     if (line.starts_with("password ")) seen.password = Words(rest)[0];
     if (line.starts_with("says ")) said.push_back(rest);
+    if (line.starts_with("exports ")) seen.exported.insert(as_ip_route_shows(rest));
     // Without its protocol for the table BIRD has sessions, and no routes.
     if (line == "unread" || (line.starts_with("says kernel") && Words(rest)[3] == "down")) seen.unread = true;
   }

@@ -47,6 +47,8 @@ struct BgpSeen {
   std::string password;
   bool unread = false;
   std::vector<BgpSession> sessions;
+  /// The prefixes that the daemon advertises on at least one established session, written as in VrfSeen.
+  std::set<std::string> exported;
 
   /// The one that tells most of the link.
   BgpSession of(const BgpLink& link) const;

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <iterator>
 
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
@@ -97,6 +98,24 @@ void judge_advertised(const Context& context, const HostName& host, const VrfSee
            "`ovn-appctl -t ovn-controller inc-engine/recompute` there; `kiln logs` says more"});
 }
 
+/// Reports the prefixes that OVN has handed to the daemon and that no peer receives. A node without an
+/// established session is already reported for that.
+void judge_exported(const NodeSpec& node, const VrfSeen& vrf, const BgpSeen& bgp,
+                    std::vector<Trouble>& troubles) {
+  if (std::ranges::none_of(bgp.sessions, &BgpSession::is_established)) return;
+  std::vector<std::string> missing;
+  std::ranges::set_difference(vrf.advertised, bgp.exported, std::back_inserter(missing));
+  if (!node.bgp.advertises("default")) std::erase(missing, "default");
+  if (missing.empty()) return;
+  troubles.push_back({bgp_daemon_id(node.name, node.bgp.daemon), node.name,
+                      node.bgp.daemon + " does not advertise " + missing.front() +
+                          (missing.size() > 1 ? " and " + std::to_string(missing.size() - 1) + " more" : "") +
+                          " to any peer",
+                      "run `kiln apply` if the plan changes the daemon; otherwise check that a peer accepts "
+                      "this address family",
+                      Passing::after_steps});
+}
+
 }  // namespace
 
 std::vector<Probe> probes_of_bgp(const Desired& desired) {
@@ -130,6 +149,7 @@ void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
       if (known) judge_next_hops(*known, node->name, link, *vrf, troubles);
     }
     judge_advertised(context, node->name, *vrf, troubles);
+    if (bgp) judge_exported(*node, *vrf, *bgp, troubles);
   }
 }
 

@@ -24,6 +24,7 @@ look_at_vrf() {
 #     password SHA-256
 #     unread              it runs with another one
 #     says …              what it tells of its sessions
+#     exports PREFIX      it advertises this prefix on an established session
 look_at_bgp() {
   f=/etc/$1/$1.conf
   if [ -f "$f" ]; then
@@ -40,6 +41,24 @@ look_at_bgp() {
     frr_runs_with | cmp -s - /etc/kiln/frr.running || echo unread
   fi
   printf '%s\n' "$said" | sed 's/^/says /'
+  # A session may have ended since; it then exports nothing, and only a timeout is a failure.
+  exported=$(printf '%s\n' "$said" | "exported_by_$1") || [ $? != 124 ] || return 124
+  printf '%s\n' "$exported" | grep -Eo '(^|")[0-9a-f:.]+/[0-9]+' | sed 's/^"*/exports /' | sort -u
+}
+
+# These read the daemon's list of sessions, and print the routes that it has sent on the established ones.
+exported_by_bird() {
+  for session in $(awk '/^kiln_/ && $2 == "BGP" && / Established/ { print $1 }'); do
+    timeout 10 birdc "show route exported $session" || [ $? != 124 ] || return 124
+  done
+}
+
+exported_by_frr() {
+  set --
+  for peer in $(awk '/^BGP neighbor (on|is) / { peer = substr($4, 1, length($4) - 1) } /BGP state = Established/ { print peer }'); do
+    for family in ipv4 ipv6; do set -- "$@" -c "show bgp vrf kilnvrf $family unicast neighbors $peer advertised-routes json"; done
+  done
+  [ $# = 0 ] || timeout 10 vtysh "$@"
 }
 
 # known_lines DAEMON   what somebody has written into kiln's file may hold the password in any form, and is not shown
