@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 # bats file_tags=often
 #
-# OVN 25.03: two gateway nodes, with BIRD and with FRR, each with a link to each of two peers.
+# OVN 25.03: two gateway nodes, with BIRD and with FRR, each with a link to each of two peers. The sessions have default
+# settings until the scenario about filters.
 
 # shellcheck source=common.bash
 load common
@@ -11,6 +12,8 @@ setup_file() {
   lab_setup --nodes 1
   lab up --nodes 3 --kernel
   example
+  cp "$file" example.toml
+  sed -i '/^import = /d; /^max-prefixes = /d' "$file"
 }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
@@ -41,6 +44,26 @@ setup() { the_file; }
   assert_converged
 }
 
+@test "a restarted daemon advertises the addresses that the other gateway advertises too" {
+  on n2 systemctl stop bird
+  for peer in n91 n92; do eventually 30 ways "$peer" 203.0.113.11 1; done
+  on n2 systemctl start bird
+  for peer in n91 n92; do eventually 60 ways "$peer" 203.0.113.11 2; done
+  run -1 on n2 sh -c 'ip route show vrf kilnvrf proto bird | grep ^203'
+}
+
+links() { on n2 sh -ec "ip link set eth2 $1; ip link set eth3 $1"; }
+
+# Neither end sees the carrier go, so this is the slowest case: both wait for the hold time.
+@test "egress moves to the other gateway when the active one loses all sessions" {
+  costs "silent loss of all sessions" links down
+  carries
+  run -1 kiln status "$file"
+  shows "n2 4210000000 0 0 0 n3 4210000001 3 2 2"
+  links up
+  eventually 90 all_well
+}
+
 @test "the password is in the daemon's file, and nowhere else" {
   run -1 grep -rl "$KILN_BGP_PASSWORD" .
   [ "$(on n2 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/bird/bird.conf ]
@@ -68,6 +91,9 @@ learned() { on "$1" ip route show vrf kilnvrf | grep "^$2"; }
 tells() { run kiln status "$file"; shows "$1"; }
 
 @test "a foreign prefix is not taken, none goes on to the other peer, and too many end the session" {
+  cp example.toml "$file"
+  run -0 apply
+  eventually 60 all_well
   at_peer n91 'address-family ipv4' 'network 10.98.0.0/24' 'network 10.99.1.0/24'
   for node in n2 n3; do
     eventually 30 learned "$node" 10.99.1
