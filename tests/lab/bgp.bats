@@ -53,10 +53,15 @@ setup() { the_file; }
 }
 
 links() { on n2 sh -ec "ip link set eth2 $1; ip link set eth3 $1"; }
+# The deadline is far below the 120 s for which a graceful restart helper would keep the routes.
+cut_off() {
+  links down
+  eventually 30 answers
+}
 
 # Neither end sees the carrier go, so this is the slowest case: both wait for the hold time.
 @test "egress moves to the other gateway when the active one loses all sessions" {
-  costs "silent loss of all sessions" links down
+  costs "silent loss of all sessions" cut_off
   carries
   run -1 kiln status "$file"
   shows "n2 4210000000 0 0 0 n3 4210000001 3 2 2"
