@@ -9,6 +9,8 @@
 
 #include "base/quote.h"
 #include "base/text.h"
+#include "transport/login_throttle.h"
+#include "transport/pinned_host_key.h"
 #include "transport/refusal.h"
 #include "transport/shell.h"
 
@@ -95,7 +97,9 @@ class SshLink : public HostLink {
         directory_(std::move(directory)),
         control_(directory_ + "/ctl"),
         files_(files),
-        counters_(counters) {}
+        counters_(counters) {
+    if (!target_.ssh.host_key.empty()) pin_.emplace(target_, directory_, files_);
+  }
 
   ~SshLink() override { relays_.clear(); }
 
@@ -168,6 +172,8 @@ class SshLink : public HostLink {
   std::vector<std::string> arguments(std::vector<std::string> options) const {
     // Neither the host's banner nor how ssh ends, but why (ssh_config(5)).
     options.insert(options.end(), {"-o", "LogLevel=ERROR"});
+    if (pin_)
+      for (std::string& option : pin_->options()) options.push_back(std::move(option));
     return ssh_arguments(target_, control_, known_hosts_.value_or(""), options);
   }
 
@@ -235,8 +241,19 @@ class SshLink : public HostLink {
   Result<> open() {
     if (!known_hosts_) {
       KILN_TRY_ASSIGN(target_, with_files(target_, directory_, files_));
-      KILN_TRY_ASSIGN(known_hosts_, pinned_known_hosts(target_, directory_, files_));
+      known_hosts_ = target_.ssh.known_hosts;
     }
+    const auto attempt = [this] { return start_master(); };
+    const auto log_in = [&] {
+      return target_.throttle ? target_.throttle->log_in(target_.ssh.jump, given_up_, attempt) : attempt();
+    };
+    const Result<> opened = pin_ ? pin_->connect(log_in) : log_in();
+    if (opened) return {};
+    return told(Result<>(std::unexpected(why_no_greeting(opened.error()))));
+  }
+
+  /// One attempt to connect. Its error is the unedited output of ssh.
+  Result<> start_master() {
     relays_.clear();
     shell_.reset();
     forwarding_asked_ = false;
@@ -245,11 +262,9 @@ class SshLink : public HostLink {
     ++counters_.sessions;
     auto command = arguments({"-o", "ControlMaster=yes"});
     command.push_back(shell_command());
-    KILN_TRY_ASSIGN(shell_, told(Shell::start(command, target_.hidden)));
-    const auto greeting = shell_->greeting(Duration{20000}, given_up_);
-    if (!greeting) return told(Result<>(std::unexpected(why_no_greeting(greeting.error()))));
-    connection_ = connection_in(*greeting);
-
+    KILN_TRY_ASSIGN(shell_, Shell::start(command, target_.hidden));
+    KILN_TRY_ASSIGN(const std::string greeting, shell_->greeting(Duration{20000}, given_up_));
+    connection_ = connection_in(greeting);
     return {};
   }
 
@@ -283,6 +298,7 @@ class SshLink : public HostLink {
   FileIo& files_;
   LinkCounters& counters_;
   std::optional<std::string> known_hosts_;  ///< of ssh_arguments, once what ssh needs is made
+  std::optional<PinnedHostKey> pin_;
   std::string connection_;
   std::unique_ptr<Shell> shell_;  ///< connected while it is alive
   std::optional<Error> refused_;  ///< why the last attempt to connect failed

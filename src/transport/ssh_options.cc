@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "base/text.h"
+#include "transport/login_throttle.h"
 #include "transport/parse.h"
 #include "transport/process.h"
 
@@ -66,11 +67,6 @@ std::string config_text(const SshSpec& ssh) {
   return text;
 }
 
-/// ssh_config(5), KnownHostsCommand: prints the line of the key that the host shows if it is the pinned one.
-std::string pinned_key_command(const std::string& fingerprint) {
-  return "/bin/sh -c 'if [ \"$3\" = \"$4\" ]; then echo \"$0 $1 $2\"; fi' %H %t %K %f " + fingerprint;
-}
-
 }  // namespace
 
 Result<Target> with_files(Target target, const std::string& directory, FileIo& files) {
@@ -108,55 +104,31 @@ std::vector<std::string> ssh_arguments(const Target& target, const std::string& 
     arguments.insert(arguments.end(), {"-i", ssh.identity_file});
     option("IdentitiesOnly=yes");
   }
-  if (!ssh.jump.empty()) {
-    arguments.insert(arguments.end(), {"-J", ssh.jump});
-    if (!ssh.host_key.empty()) option("KnownHostsCommand=" + pinned_key_command(ssh.host_key));
-  }
+  if (!ssh.jump.empty()) arguments.insert(arguments.end(), {"-J", ssh.jump});
   arguments.push_back("--");
   arguments.push_back(target.address);
   return arguments;
 }
 
-Result<std::string> pinned_known_hosts(const Target& target, const std::string& directory, FileIo& files) {
-  if (target.ssh.host_key.empty()) return target.ssh.known_hosts;
-  if (!target.ssh.jump.empty()) return "/dev/null";
-  const std::string port = std::to_string(target.ssh.port);
-  KILN_TRY_ASSIGN(const Ended scan, run_process({"ssh-keyscan", "-T", "10", "-p", port, "--", target.address},
-                                                "", Duration{20000}, target.hidden));
-  std::string shown;
-  for (const std::string& line : split(scan.output, '\n')) {
-    if (line.empty() || line.starts_with('#')) continue;
-    KILN_TRY_ASSIGN(const Ended print,
-                    run_process({"ssh-keygen", "-l", "-f", "-"}, line + '\n', Duration{5000}, target.hidden));
-    const std::vector<std::string> words = split(print.output, ' ');  // "256 SHA256:… host (ED25519)"
-    if (words.size() < 2) continue;
-    shown += (shown.empty() ? "" : ", ") + words[1];
-    if (words[1] != target.ssh.host_key) continue;
-    std::string path = directory + "/known_hosts-" + target.name;
-    KILN_TRY(files.write(path, line + '\n', 0600));
-    return path;
-  }
-  if (shown.empty())
-    return fail(ErrorCode::unreachable,
-                "no host key from " + target.address + " port " + port + ": " + last_words(scan.errors));
-  return fail(ErrorCode::denied,
-              target.address + " shows the host key " + shown + ", the file pins " + target.ssh.host_key);
-}
-
 Result<std::string> scan_host_key(const Target& target, const std::string& directory, FileIo& files) {
-  KILN_TRY_ASSIGN(Target unpinned, with_files(target, directory, files));
-  unpinned.ssh.host_key.clear();
+  KILN_TRY_ASSIGN(const Target unpinned, with_files(target, directory, files));
   const std::string path = directory + "/scanned";
   // Not ssh-keyscan(1), which knows neither jump hosts nor ssh_config(5).
   const auto command = ssh_arguments(unpinned, "none", path,
                                      {"-o", "StrictHostKeyChecking=accept-new", "-o", "HashKnownHosts=no",
                                       "-o", "PreferredAuthentications=none"});
-  KILN_TRY_ASSIGN(const Ended tried, run_process(command, "", Duration{30000}, target.hidden));
-  const Result<std::string> lines = files.read(path);
-  if (!lines) return fail(ErrorCode::unreachable, last_words(tried.errors));
+  const auto attempt = [&]() -> Result<> {
+    KILN_TRY_ASSIGN(const Ended tried, run_process(command, "", Duration{30000}, target.hidden));
+    if (files.is_there(path)) return {};
+    return fail(ErrorCode::unreachable, tried.errors);
+  };
+  const Result<> scanned =
+      target.throttle ? target.throttle->log_in(target.ssh.jump, nullptr, attempt) : attempt();
+  if (!scanned) return fail(scanned.error().code(), last_words(scanned.error().text()));
+  KILN_TRY_ASSIGN(const std::string lines, files.read(path));
   KILN_TRY_ASSIGN(const Ended print,
                   run_process({"ssh-keygen", "-l", "-f", path}, "", Duration{5000}, target.hidden));
-  return "# " + target.name + ": " + last_line(print.output) + '\n' + *lines;
+  return "# " + target.name + ": " + last_line(print.output) + '\n' + lines;
 }
 
 Hidden secret_variables(const Desired& desired) {

@@ -11,6 +11,8 @@
 
 namespace kiln::transport {
 
+class LoginThrottle;
+
 /// How to reach one host: [ssh] and the node's own, and its address.
 struct Target {
   HostName name;
@@ -18,6 +20,7 @@ struct Target {
   SshSpec ssh;
   std::string config = {};  ///< ssh_config(5) that is read in place of the user's, or "": see with_files
   Hidden hidden = {};
+  LoginThrottle* throttle = nullptr;  ///< shared by all targets of a command, and outlives them; may be null
 };
 
 /// The target as ssh is to see it, with what that takes in files in `directory`, which is private. Links
@@ -32,11 +35,6 @@ Result<Target> with_files(Target target, const std::string& directory, FileIo& f
 std::vector<std::string> ssh_arguments(const Target& target, const std::string& control_path,
                                        const std::string& known_hosts,
                                        const std::vector<std::string>& options);
-
-/// The known_hosts file to use: the one of the file, "" for ssh's own, or one made in `directory` from the
-/// key that the host shows, if its fingerprint is the pinned one. denied: it is not. Behind a jump host
-/// nobody can ask it beforehand: ssh does, when it connects.
-Result<std::string> pinned_known_hosts(const Target& target, const std::string& directory, FileIo& files);
 
 /// The lines of known_hosts for the key that the host shows, below a comment with its fingerprint. Nothing
 /// vouches for it, and nobody logs in. `directory` is private, and of this call alone.

@@ -71,7 +71,7 @@ class SshReads : public WithPrograms {
   std::string settings_of(const Target& target) {
     const auto prepared = with_files(target, directory(), files_);
     if (!prepared) return prepared.error().text();
-    const std::string known_hosts = pinned_known_hosts(*prepared, directory(), files_).value_or("");
+    const std::string& known_hosts = prepared->ssh.known_hosts;
     const auto ended = run_process(ssh_arguments(*prepared, "/c", known_hosts, {"-G"}), "", kLong);
     return ended ? '\n' + ended->output + ended->errors : ended.error().text();
   }
@@ -132,99 +132,6 @@ TEST_F(SshReads, of_the_users_own_jump_host_that_nobody_is_asked) {
   EXPECT_EQ(config.find("/k/"), std::string::npos) << config;
   EXPECT_TRUE(has(ssh_arguments(*with_files(target, directory(), files_), "/c", "", {}),
                   {"-F", directory() + "/ssh_config"}));
-}
-
-/// Nobody but ssh can ask a host that is behind another one for its key.
-TEST_F(SshReads, the_pinned_key_of_a_host_behind_another_when_it_connects) {
-  Target target{"n1", "10.0.0.1", {}};
-  target.ssh.jump = "10.0.0.9";
-  target.ssh.host_key = "SHA256:pinned";
-  const std::string settings = settings_of(target);
-  const std::string begin = "\nknownhostscommand ";
-  const std::size_t at = settings.find(begin);
-  ASSERT_NE(at, std::string::npos) << settings;
-  EXPECT_NE(settings.find("\nuserknownhostsfile /dev/null\n"), std::string::npos) << settings;
-  std::string command = settings.substr(at + begin.size());
-  command = command.substr(0, command.find('\n'));
-  const std::size_t tokens = command.find("%H %t %K %f");
-  ASSERT_NE(tokens, std::string::npos) << command;
-  const auto says = [&](const std::string& shown) {
-    std::string filled = command;
-    filled.replace(tokens, 11, "10.0.0.1 ssh-ed25519 AAAA " + shown);
-    const auto ended = run_process({"sh", "-c", filled}, "", kLong);
-    return ended ? std::to_string(ended->exit_code) + ' ' + ended->output : ended.error().text();
-  };
-  EXPECT_EQ(says("SHA256:pinned"), "0 10.0.0.1 ssh-ed25519 AAAA\n");
-  EXPECT_EQ(says("SHA256:other"), "0 ");
-}
-
-/// A host key, and an ssh-keyscan that shows what the test wants.
-class PinnedHostKey : public WithPrograms {
- protected:
-  /// A new key: its line in known_hosts and its fingerprint.
-  std::pair<std::string, std::string> make_key(const std::string& name) {
-    const std::string file = directory() + '/' + name;
-    const auto made = run_process({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", file}, "", kLong);
-    EXPECT_TRUE(made && made->exit_code == 0);
-    const auto print =
-        run_process({"sh", "-c", "ssh-keygen -l -f " + file + ".pub | cut -d' ' -f2"}, "", kLong);
-    std::ifstream key(file + ".pub");
-    std::string type;
-    std::string base64;
-    key >> type >> base64;
-    return {"10.0.0.1 " + type + ' ' + base64, print->output.substr(0, print->output.size() - 1)};
-  }
-  void show(const std::string& output, const std::string& errors = "") const {
-    put_program("ssh-keyscan", "echo \"$*\" >" + directory() + "/asked\ncat <<'EOF'\n" + output +
-                                   "\nEOF\necho '" + errors + "' >&2\n");
-  }
-  Result<std::string> pinned(const std::string& fingerprint) {
-    Target target{"n1", "10.0.0.1", {}};
-    target.ssh.port = 2222;
-    target.ssh.host_key = fingerprint;
-    return pinned_known_hosts(target, directory(), files_);
-  }
-
-  SystemFileIo files_;
-};
-
-TEST_F(PinnedHostKey, asks_nobody_without_a_pin) {
-  Target target{"n1", "10.0.0.1", {}};
-  EXPECT_EQ(pinned_known_hosts(target, directory(), files_).value(), "");
-  target.ssh.known_hosts = "/k/known";
-  EXPECT_EQ(pinned_known_hosts(target, directory(), files_).value(), "/k/known");
-}
-
-TEST_F(PinnedHostKey, makes_a_file_of_the_key_that_is_pinned_alone) {
-  const auto [other_line, other] = make_key("other");
-  const auto [line, fingerprint] = make_key("key");
-  show("# 10.0.0.1:2222 SSH-2.0\n" + other_line + "\n" + line);
-  const auto known = pinned(fingerprint);
-  ASSERT_TRUE(known) << known.error().text();
-  EXPECT_EQ(*known, directory() + "/known_hosts-n1");
-  EXPECT_EQ(files_.read(*known).value(), line + '\n');
-  EXPECT_EQ(files_.read(directory() + "/asked").value(), "-T 10 -p 2222 -- 10.0.0.1\n");
-}
-
-TEST_F(PinnedHostKey, denies_another_key) {
-  const auto [line, fingerprint] = make_key("key");
-  show(line);
-  const auto known = pinned("SHA256:pinned");
-  ASSERT_FALSE(known);
-  EXPECT_EQ(known.error(), Error(ErrorCode::denied, "10.0.0.1 shows the host key " + fingerprint +
-                                                        ", the file pins SHA256:pinned"));
-  EXPECT_FALSE(std::filesystem::exists(directory() + "/known_hosts-n1"));
-}
-
-TEST_F(PinnedHostKey, is_unreachable_when_the_host_shows_none) {
-  for (const char* output : {"", "# comment", "10.0.0.1 ssh-ed25519 AAAAnokey"}) {
-    show(output, "connection refused");
-    const auto known = pinned("SHA256:pinned");
-    ASSERT_FALSE(known);
-    EXPECT_EQ(known.error(),
-              Error(ErrorCode::unreachable, "no host key from 10.0.0.1 port 2222: connection refused"))
-        << output;
-  }
 }
 
 }  // namespace

@@ -22,6 +22,7 @@
 #include "transport/host_link.h"
 #include "transport/lease_rows.h"
 #include "transport/lease_script.h"
+#include "transport/login_throttle.h"
 #include "transport/look_script.h"
 #include "transport/no_link.h"
 #include "transport/parse.h"
@@ -81,7 +82,11 @@ class RealTransport : public Transport {
     host.ssh = node.ssh;
     if (host.ssh.host.empty()) host.ssh.host = node.address;
     const std::string folder = folder_of_next();
-    const Target target{.name = node.name, .address = host.ssh.host, .ssh = node.ssh, .hidden = hidden_};
+    const Target target{.name = node.name,
+                        .address = host.ssh.host,
+                        .ssh = node.ssh,
+                        .hidden = hidden_,
+                        .throttle = &throttle_};
     host.link = folder.empty()   ? make_no_link(Error(ErrorCode::failed, no_folder()))
                 : node.ssh.local ? make_local_link(node.ssh, hidden_)
                                  : make_ssh_link(target, folder, files_, links_);
@@ -556,6 +561,7 @@ class RealTransport : public Transport {
   std::mutex random_mutex_;
   const std::atomic<bool>* interrupted_ = nullptr;
   LinkCounters links_;
+  LoginThrottle throttle_;
   std::atomic<std::uint64_t> looks_{0};
   std::atomic<std::uint64_t> mutations_{0};
   std::mutex hosts_mutex_;

@@ -77,6 +77,35 @@ told() {
   shows "n1 cannot be looked at: its host key is not the one that \`host-key\` pins"
 }
 
+# unfinished_logins NODE: how many connections to its sshd have ended before a login.
+unfinished_logins() { on "$1" sh -c 'journalctl --sync; journalctl -u ssh | grep -c preauth || true'; }
+
+@test "a pinned host key of any type is checked in the connection that logs in" {
+  export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
+  on n1 sh -c 'printf "HostKey /etc/ssh/ssh_host_%s_key\n" ecdsa rsa > /etc/ssh/sshd_config.d/types.conf'
+  on n1 sh -c 'ssh-keygen -A && systemctl reload ssh'
+  for type in ed25519 ecdsa rsa; do
+    print=$(on n1 ssh-keygen -l -f "/etc/ssh/ssh_host_${type}_key.pub" | cut -d' ' -f2)
+    key n1 "ssh = { host-key = \"$print\" }"
+    run -0 kiln exec n1 "$file" -- true # finds the type
+    before=$(unfinished_logins n1)
+    run -0 kiln plan "$file"
+    shows "3 of 3 hosts answered"
+    key n1 "ssh = { jump = \"root@$(address n2)\", host-key = \"$print\" }"
+    run -0 kiln exec n1 "$file" -- true
+    [ "$(unfinished_logins n1)" = "$before" ]
+  done
+}
+
+@test "a jump host that allows one login at a time loses no node" {
+  on n2 sh -c 'echo "MaxStartups 1" > /etc/ssh/sshd_config.d/00-one.conf && systemctl reload ssh'
+  key n1 "ssh = { jump = \"root@$(address n2)\" }"
+  key n3 "ssh = { jump = \"root@$(address n2)\" }"
+  run kiln plan "$file"
+  on n2 sh -c 'rm /etc/ssh/sshd_config.d/00-one.conf && systemctl reload ssh'
+  shows "3 of 3 hosts answered"
+}
+
 # instead_of PROGRAM SCRIPT: on n2 it is this script, until `back PROGRAM`.
 instead_of() { on n2 sh -c 'mv "/usr/bin/$1" "/usr/bin/$1.away"; printf "#!/bin/sh\n%s\n" "$2" > "/usr/bin/$1"; chmod 755 "/usr/bin/$1"' - "$1" "$2"; }
 back() { on n2 mv -f "/usr/bin/$1.away" "/usr/bin/$1"; }

@@ -3,20 +3,23 @@
 #include "cli/screen.h"
 #include "cli/session.h"
 #include "engine/runner.h"
+#include "transport/login_throttle.h"
 #include "transport/private_directory.h"
 #include "transport/ssh_options.h"
 
 namespace kiln::cli {
 namespace {
 
-Result<std::string> scan(const NodeSpec& node, const Desired& desired, FileIo& files) {
+Result<std::string> scan(const NodeSpec& node, const Desired& desired, FileIo& files,
+                         transport::LoginThrottle& throttle) {
   if (node.ssh.local) return "";
   const transport::PrivateDirectory directory(transport::private_places());
   if (directory.path().empty()) return fail(ErrorCode::failed, "there is no room for a temporary folder");
   return transport::scan_host_key({.name = node.name,
                                    .address = node.ssh.host.empty() ? node.address : node.ssh.host,
                                    .ssh = node.ssh,
-                                   .hidden = transport::secret_variables(desired)},
+                                   .hidden = transport::secret_variables(desired),
+                                   .throttle = &throttle},
                                   directory.path(), files);
 }
 
@@ -26,9 +29,11 @@ ExitCode run_trust(const Arguments& arguments, World& world, Screen& screen) {
   std::vector<const NodeSpec*> nodes = wanted->desired.nodes_in_file_order();
   std::erase_if(nodes, [&](const NodeSpec* node) { return !wanted->desired.scope.has(node->name); });
   std::vector<Result<std::string>> keys(nodes.size());
+  transport::LoginThrottle throttle;
   engine::ThreadRunner runner;
-  engine::for_each(runner, nodes.size(), arguments.parallelism,
-                   [&](std::size_t at) { keys[at] = scan(*nodes[at], wanted->desired, world.files); });
+  engine::for_each(runner, nodes.size(), arguments.parallelism, [&](std::size_t at) {
+    keys[at] = scan(*nodes[at], wanted->desired, world.files, throttle);
+  });
   ExitCode code = ExitCode::done;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     screen.result(keys[at].value_or(""));
