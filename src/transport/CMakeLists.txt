@@ -3,7 +3,7 @@ kiln_layer(transport RANK 4 COLD
     ssh_transport.cc unreached.cc
   DEPENDS base ovsdb pki model catalog
   LINK Boost::headers nlohmann_json::nlohmann_json
-  TESTS action_script_test.cc greeting_test.cc guard_test.cc host_link_test.cc lease_rows_test.cc lease_script_test.cc login_throttle_test.cc look_script_test.cc parse_card_test.cc parse_log_test.cc parse_raft_test.cc parse_test.cc pinned_host_key_test.cc private_directory_test.cc process_test.cc quote_test.cc refusal_test.cc
+  TESTS action_script_test.cc greeting_test.cc guard_test.cc host_link_test.cc lease_rows_test.cc lease_script_test.cc login_throttle_test.cc look_script_test.cc look_upgrade_test.cc parse_card_test.cc parse_log_test.cc parse_raft_test.cc parse_test.cc pinned_host_key_test.cc private_directory_test.cc process_test.cc quote_test.cc refusal_test.cc
     ssh_options_test.cc ssh_transport_test.cc unreached_test.cc)
 kiln_shell(transport
   certificates convert_database copy_database copy_folder database_files drill environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons

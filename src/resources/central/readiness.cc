@@ -21,14 +21,18 @@ std::string understood(const Report& report, Database database) {
 }
 
 /// `is_behind`: it does not understand what the packages of others have brought.
-Readiness readiness_of(const Report& report, bool is_behind, const PackagesSpec& packages) {
+Readiness readiness_of(const Report& report, bool is_behind, bool is_reachable,
+                       const PackagesSpec& packages) {
   Readiness one{report.node,
                 report.version(),
                 understood(report, Database::northbound),
                 understood(report, Database::southbound),
                 {},
                 {}};
-  if (!report.silent.empty()) {
+  if (!report.silent.empty() && is_reachable) {
+    one.why_not = "not ready";
+    one.next = report.silent;
+  } else if (!report.silent.empty()) {
     one.why_not = "has not reported";
     one.next = "bring it back, or `kiln apply --convert-without " + report.node + '`';
   } else if (packages.ovn.empty() || report.is_at(packages.ovn)) {
@@ -59,7 +63,8 @@ std::vector<Readiness> readiness(const Context& context) {
   if (goes_back || (behind.empty() && upgrade.other.empty())) return {};
   std::vector<Readiness> all;
   for (const Report& report : upgrade.reports)
-    all.push_back(readiness_of(report, behind.contains(report.node), context.desired.packages));
+    all.push_back(readiness_of(report, behind.contains(report.node),
+                               why_silent(context.facts, report.node).empty(), context.desired.packages));
   return all;
 }
 

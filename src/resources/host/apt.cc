@@ -18,6 +18,20 @@ UpgradeLook look_at_all(const std::vector<std::string>& packages, const Packages
   return look;
 }
 
+/// The simulation that applies to the configuration. If the newest security update is not the newest version,
+/// shell/look_packages.sh prints a second simulation for it.
+std::string chosen_simulation(const TextSeen& output, const PackagesSpec& spec) {
+  constexpr std::string_view kSecurity = "Security ";
+  std::string newest;
+  std::string security;
+  for (const std::string& line : split(output.text, '\n'))
+    if (line.starts_with(kSecurity))
+      security += line.substr(kSecurity.size()) + '\n';
+    else
+      newest += line + '\n';
+  return spec.updates == "security" && !security.empty() ? security : newest;
+}
+
 /// Of the simulation's lines "Inst libc6 [2.36-9] (2.41-12 …" and "Remv …": packages that are not OVN's.
 std::vector<std::string> others_in(const std::string& simulation) {
   std::vector<std::string> others;
@@ -86,7 +100,7 @@ std::map<std::string, std::string> updates_of(const Facts& facts, const HostName
   const auto* said = facts.seen<TextSeen>(host, look);
   if (spec.updates == "hold" || !said) return updates;
   // "Inst ovn-host [25.03.0-1] (25.03.0-1+deb13u1 Debian-Security:13/stable-security [amd64])"
-  for (const std::string& line : split(said->text, '\n')) {
+  for (const std::string& line : split(chosen_simulation(*said, spec), '\n')) {
     const std::vector<std::string> words = split(line, ' ');
     if (words.size() < 4 || words[0] != "Inst" || !words[2].starts_with('[') || !words[3].starts_with('('))
       continue;
@@ -99,13 +113,24 @@ std::map<std::string, std::string> updates_of(const Facts& facts, const HostName
   return updates;
 }
 
+std::string as_updated(const std::string& package, const std::map<std::string, std::string>& updates,
+                       const PackagesSpec& spec) {
+  // All packages of OVN have one version, and so have all packages of Open vSwitch.
+  const auto update = std::ranges::find_if(updates, [&](const auto& other) {
+    return (is_of_ovn(package) && is_of_ovn(other.first)) ||
+           (is_of_openvswitch(package) && is_of_openvswitch(other.first));
+  });
+  if (spec.updates != "security" || update == updates.end()) return as_wanted(package, spec);
+  return package + '=' + update->second;
+}
+
 Result<std::vector<std::string>> changed_besides(const Facts& facts, const HostName& host,
                                                  const UpgradeLook& look, const std::string& what,
                                                  const PackagesSpec& spec) {
   if (auto why = facts.unknown(host, look))
     return fail(ErrorCode::unreachable, "what apt-get would do there is not known: " + *why);
   const auto* said = facts.seen<TextSeen>(host, look);
-  std::vector<std::string> others = others_in(said ? said->text : "");
+  std::vector<std::string> others = others_in(said ? chosen_simulation(*said, spec) : "");
   if (!others.empty() && !spec.allow_dependencies)
     return fail(
         ErrorCode::precondition,

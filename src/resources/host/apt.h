@@ -33,6 +33,11 @@ UpgradeLook openvswitch_upgrade_look(const PackagesSpec& spec);
 std::map<std::string, std::string> updates_of(const Facts& facts, const HostName& host,
                                               const UpgradeLook& look, const PackagesSpec& spec);
 
+/// The argument for apt-get(8) that installs the package during an update. With `updates = "security"` it
+/// names the exact version, because the newest one may not be a security update.
+std::string as_updated(const std::string& package, const std::map<std::string, std::string>& updates,
+                       const PackagesSpec& spec);
+
 /// Packages of others that change with an upgrade to `what`, "OVN 26.03"; or why it cannot be, or may not.
 Result<std::vector<std::string>> changed_besides(const Facts& facts, const HostName& host,
                                                  const UpgradeLook& look, const std::string& what,

@@ -179,7 +179,7 @@ class OpenVswitchPackage : public Resource {
     InstallPackages install{{}, held_units()};
     for (const char* package : kSwitchPackages)
       if (facts.seen<PackageSeen>(host(), PackageLook{package}))
-        install.packages.push_back(as_wanted(package, spec_));
+        install.packages.push_back(as_updated(package, updates_of(facts, host(), look, spec_), spec_));
     step.actions.push_back(std::move(install));
     step.deadline = Duration{600000};
     return step;

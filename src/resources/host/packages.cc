@@ -92,7 +92,7 @@ class Packages : public Resource {
                         ", and `[packages] source` is none: whoever installs packages there "
                         "brings it");
       upgrades = upgrades || seen;
-      missing.push_back(as_wanted(package, spec_));
+      missing.push_back(as_updated(package, updates_, spec_));
     }
     if (upgrades) return upgrade(change, facts, std::move(missing));
     Step step = make_step(change, "install",

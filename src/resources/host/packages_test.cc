@@ -181,6 +181,22 @@ TEST(Packages, a_newer_version_of_the_release_comes_if_the_file_lets_it) {
   EXPECT_EQ(bench.verdict(kId), "package ovn-host: 25.03.0-1 -> 25.03.0-1+deb13u1\n");
 }
 
+TEST(Packages, installs_the_security_update_when_a_newer_version_is_not_one) {
+  Bench bench = as_wanted();
+  bench.desired.packages.ovn = "25.03";
+  bench.desired.packages.updates = "security";
+  bench.see("n1", PackageLook{"ovn-common"}, PackageSeen{"25.03.0-1"});
+  bench.see("n1", UpgradeLook{kUpgrade.packages, true},
+            TextSeen{"Inst libc6 [2.41-12] (2.41-13 Debian:13/stable-updates [amd64])\n"
+                     "Inst ovn-host [25.03.0-1] (25.03.1-1 Debian:13/stable-updates [amd64])\n"
+                     "Security Inst ovn-host [25.03.0-1] (25.03.0-1+deb13u1 "
+                     "Debian-Security:13/stable-security [amd64])\n"});
+  EXPECT_EQ(bench.verdict(kId), "package ovn-host: 25.03.0-1 -> 25.03.0-1+deb13u1\n");
+  EXPECT_EQ(installed(bench), std::vector<std::string>{"ovn-host=25.03.0-1+deb13u1"});
+  bench.desired.packages.updates = "latest";
+  EXPECT_EQ(bench.verdict(kId), "package ovn-host: 25.03.0-1 -> 25.03.1-1\n");
+}
+
 TEST(Packages, a_missing_one_is_an_error_where_kiln_does_not_install) {
   Bench bench = as_wanted();
   bench.desired.packages.source = "none";

@@ -55,9 +55,9 @@ LOCKS
 
 # look_at_upgrade NEWEST PACKAGE=VERSION…   what apt-get(8) says that it would do for those of them that are there, or why
 # it cannot; VERSION is a pattern. Without NEWEST only where one is of another version. Then "Newest VERSION", where apt
-# knows a newer one of the release that is there
+# knows a newer one of the release that is there. With NEWEST, also the output of security_upgrade
 look_at_upgrade() {
-  other=$1
+  newest=$1 other='' installed=''
   shift
   for package; do
     shift
@@ -66,18 +66,50 @@ look_at_upgrade() {
     case $has in installed\ *) ;; *) continue ;; esac
     set -- "$@" "$package"
     has=${has#* }
-    name=${package%%=*} version=$has
+    name=${package%%=*} version=$has installed="$installed $has" pattern=${package#*=}
     # shellcheck disable=SC2254  # apt's pattern is one of the shell's
     case ${has#*:} in ${package#*=}) ;; *) other=1 ;; esac
   done
-  [ -n "$other" ] && [ $# -gt 0 ] || return 44
-  LC_ALL=C apt-get -s -q --no-install-recommends --allow-downgrades --allow-change-held-packages install -- "$@" || true
+  [ -n "$newest$other" ] && [ $# -gt 0 ] || return 44
+  simulation=$(simulate_install "$@")
+  printf '%s\n' "$simulation"
+  [ -n "$other" ] || security_upgrade "$@"
   minor=${version#*.}
   # apt-cache(8), madison: "NAME | VERSION | SOURCE"
   apt-cache madison -- "$name" 2>/dev/null | while read -r _ _ known _; do
     case $known in "${version%%.*}.${minor%%.*}".*) ;; *) continue ;; esac
     if dpkg --compare-versions "$known" gt "$version"; then echo "Newest $known"; fi
     break
+  done
+}
+
+simulate_install() {
+  LC_ALL=C apt-get -s -q --no-install-recommends --allow-downgrades --allow-change-held-packages install -- "$@" 2>&1 || true
+}
+
+# security_upgrade PACKAGE=VERSION…   If the newest version is not from a security archive but another pending version is,
+# prints the simulation for the newest such version, with "Security " before each line. Uses the variables of
+# look_at_upgrade.
+security_upgrade() {
+  printf '%s\n' "$simulation" | grep -q "^Inst $name .*-security" && return 0
+  # madison lists the newest version first, once for each archive.
+  for known in $(apt-cache madison -- "$name" 2>/dev/null | cut -d '|' -f 2 | uniq); do
+    # shellcheck disable=SC2254  # apt's pattern is also a shell pattern
+    case ${known#*:} in $pattern) ;; *) continue ;; esac
+    case $simulation in *"($known "*) continue ;; esac
+    pending=
+    for has in $installed; do
+      dpkg --compare-versions "$known" ge "$has" || return 0
+      [ "$known" = "$has" ] || pending=1
+    done
+    [ -n "$pending" ] || return 0
+    exact=
+    for package; do exact="$exact ${package%%=*}=$known"; done
+    # shellcheck disable=SC2086  # one word per package
+    candidate=$(simulate_install $exact)
+    printf '%s\n' "$candidate" | grep -qE '^Inst (ovn|openvswitch)-.*-security' || continue
+    printf '%s\n' "$candidate" | sed 's/^/Security /'
+    return 0
   done
 }
 

@@ -9,8 +9,15 @@
 #     controller installed
 #     controller-schema VERSION  of the southbound, where no schema tells it (ovn-controller(8), --version)
 #
-# Central hosts start no process for it.
+# Fails if ovn-central is installed and one of its schema files is missing.
 look_at_release() {
+  for schema in "$1" "$2"; do
+    [ ! -r "$schema" ] && command -v ovn-northd >/dev/null || continue
+    # shellcheck disable=SC2016  # the format is expanded by dpkg-query
+    [ "$(dpkg-query -W -f '${db:Status-Status}' ovn-central 2>/dev/null)" = installed ] || continue
+    echo "$schema is missing: run \`apt-get reinstall ovn-central\` on that node"
+    return 1
+  done
   schema_version nb "$1"
   schema_version sb "$2"
   program ovs-vswitchd.service /run/openvswitch/ovs-vswitchd.pid /usr/sbin/ovs-vswitchd
@@ -34,6 +41,11 @@ look_at_release() {
 # schema_version NAME FILE   in its first lines: `"version": "7.11.0",`
 schema_version() {
   [ -r "$2" ] || return 0
+  # A truncated file still has its version. During an interrupted upgrade, ovsdb-tool itself may not run.
+  if ! ovsdb-tool schema-version "$2" >/dev/null 2>&1 && ovsdb-tool --version >/dev/null 2>&1; then
+    printf '%s unknown\n' "$1"
+    return 0
+  fi
   while read -r key value; do
     [ "$key" = '"version":' ] || continue
     value=${value#\"}
