@@ -10,7 +10,7 @@ namespace kiln::planner {
 
 Result<Plan> compose(const resources::Resources& resources, const Facts& facts, Random& random,
                      const Scope& scope, const WhyNot& why_not) {
-  KILN_TRY_ASSIGN(ResourceGraph graph, make_graph(resources));
+  ResourceGraph graph = make_graph(resources);
   // The needs have no cycle: from here on every resource can be handled after what it needs.
   Plan plan;
   Changes changes(graph, facts);
@@ -25,7 +25,7 @@ Result<Plan> compose(const resources::Resources& resources, const Facts& facts, 
   // Nor is what cannot be done now.
   StepsOfResources asked = ask_for_steps(graph, facts, random, changes);
   plan.changes = std::move(changes).take();
-  plan.unchanged = resources.size() - plan.changes.size() - plan.left_out;
+  plan.unchanged = graph.resources.size() - plan.changes.size() - plan.left_out;
   // Steps belong to changes that can be made now; whatever needs a deferred change is deferred as well.
   StepGraph steps = connect(std::move(graph), std::move(asked));
   // No step can start before what its resource needs, and every edge has a reason.

@@ -61,12 +61,46 @@ TEST(Compose, a_change_that_cannot_be_planned_is_deferred_and_so_is_what_needs_i
   EXPECT_TRUE(plan.steps.empty());
 }
 
-TEST(Compose, a_cycle_is_an_error) {
+TEST(Compose, defers_the_changes_of_a_cycle_and_plans_the_rest) {
   resources::Resources resources;
   add(resources, "k", "a").stated_needs = {{{"k", "b"}, "x"}};
   add(resources, "k", "b").stated_needs = {{{"k", "a"}, "y"}};
-  FixedRandom random;
-  EXPECT_EQ(compose(resources, {}, random).error().code(), ErrorCode::failed);
+  add(resources, "k", "c").stated_needs = {{{"k", "b"}, "z"}};
+  add(resources, "k", "free");
+  const Plan plan = plan_of(resources);
+  EXPECT_EQ(plan.deferred(), 3U);
+  EXPECT_EQ(plan.changes[1].why,
+            "no safe order exists in the current state: k/a needs k/b (x), which needs k/a (y); plan again "
+            "once the hosts have settled");
+  ASSERT_EQ(plan.steps.size(), 1U);
+  EXPECT_EQ(plan.steps[0].id, "k/free:do");
+}
+
+TEST(Compose, keeps_the_order_through_a_cycle_of_unchanged_resources) {
+  resources::Resources resources;
+  FakeResource& one = add(resources, "k", "a");
+  FakeResource& other = add(resources, "k", "b");
+  one.observation = other.observation = *one.wanted_state;
+  one.stated_needs = {{{"k", "b"}, "x"}, {{"k", "z-first"}, "first"}};
+  other.stated_needs = {{{"k", "a"}, "y"}};
+  add(resources, "k", "second").stated_needs = {{{"k", "b"}, "z"}};
+  add(resources, "k", "z-first");
+  const Plan plan = plan_of(resources);
+  EXPECT_EQ(plan.deferred(), 0U);
+  ASSERT_EQ(plan.steps.size(), 2U);
+  ASSERT_EQ(plan.steps[1].needs.size(), 1U);
+  EXPECT_EQ(plan.steps[1].needs[0].step, "k/z-first:do");
+}
+
+TEST(Compose, defers_two_resources_with_one_id_even_if_the_first_is_unchanged) {
+  resources::Resources resources;
+  FakeResource& first = add(resources, "k", "a");
+  first.observation = *first.wanted_state;
+  add(resources, "k", "a");
+  const Plan plan = plan_of(resources);
+  ASSERT_EQ(plan.changes.size(), 1U);
+  EXPECT_EQ(plan.changes[0].why, "two resources are called k/a; neither is changed until only one is left");
+  EXPECT_TRUE(plan.steps.empty());
 }
 
 }  // namespace

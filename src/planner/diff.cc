@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "planner/changes.h"
+#include "planner/defer.h"
 #include "planner/planner.h"
 
 namespace kiln::planner {
@@ -70,7 +71,14 @@ Change change_of(const resources::Resource& resource, const Facts& facts) {
 Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph.resources.size()) {
   for (std::size_t at = 0; at < size(); ++at) {
     Change change = change_of(*graph.resources[at], facts);
+    if (std::ranges::binary_search(graph.duplicates, at))
+      defer(change, {Reason::not_possible, "two resources are called " + change.id.text() +
+                                               "; neither is changed until only one is left"});
     if (change.verb == Verb::none) continue;
+    if (const auto cycle = graph.cycles.find(at); cycle != graph.cycles.end() && change.verb != Verb::defer)
+      defer(change,
+            {Reason::not_possible, "no safe order exists in the current state: " + cycle->second.text() +
+                                       "; plan again once the hosts have settled"});
     places_[at] = static_cast<std::uint32_t>(changes_.size());
     changes_.push_back(std::move(change));
   }

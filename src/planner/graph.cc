@@ -32,10 +32,17 @@ class Visit {
  public:
   explicit Visit(ResourceGraph& graph) : graph_(graph), marks_(graph.resources.size(), Mark::fresh) {}
 
-  Result<> all() {
-    for (std::size_t at = 0; at < marks_.size(); ++at)
-      if (marks_[at] == Mark::fresh) KILN_TRY(from(at));
-    return {};
+  /// Fills in the order. Returns a resource on a cycle instead if there is one, and describes it in `path`.
+  std::optional<std::size_t> all(std::string& path) {
+    graph_.order.clear();
+    for (std::size_t at = 0; at < marks_.size(); ++at) {
+      if (marks_[at] != Mark::fresh) continue;
+      if (const auto member = from(at)) {
+        path = cycle(*member);
+        return member;
+      }
+    }
+    return std::nullopt;
   }
 
  private:
@@ -45,7 +52,7 @@ class Visit {
     std::size_t next = 0;  ///< of its needs
   };
 
-  Result<> from(std::size_t start) {
+  std::optional<std::size_t> from(std::size_t start) {
     enter(start);
     while (!path_.empty()) {
       Frame& frame = path_.back();
@@ -58,10 +65,10 @@ class Visit {
       const Edge& need = graph_.needs[frame.at][frame.next++];
       if (need.mutual) continue;
       const std::size_t to = need.to;
-      if (marks_[to] == Mark::open) return cycle(to);
+      if (marks_[to] == Mark::open) return to;
       if (marks_[to] == Mark::fresh) enter(to);
     }
-    return {};
+    return std::nullopt;
   }
 
   void enter(std::size_t at) {
@@ -69,15 +76,15 @@ class Visit {
     path_.push_back({at});
   }
 
-  std::unexpected<Error> cycle(std::size_t to) const {
+  std::string cycle(std::size_t to) const {
     const auto first = std::ranges::find(path_, to, &Frame::at);
-    std::string text = "the needs of resources form a cycle: " + graph_.resources[to]->id().text();
+    std::string text = graph_.resources[to]->id().text();
     for (auto frame = first; frame != path_.end(); ++frame) {
       const Edge& edge = graph_.needs[frame->at][frame->next - 1];
       text += (frame == first ? " needs " : ", which needs ") + graph_.resources[edge.to]->id().text() +
               " (" + edge.reason.text() + ')';
     }
-    return fail(ErrorCode::failed, text);
+    return text;
   }
 
   ResourceGraph& graph_;
@@ -85,18 +92,69 @@ class Visit {
   std::vector<Frame> path_;
 };
 
+/// Which resources can be reached from `start` along these edges, including `start`.
+std::vector<bool> reachable(const std::vector<std::vector<std::size_t>>& edges, std::size_t start) {
+  std::vector<bool> seen(edges.size());
+  seen[start] = true;
+  for (std::vector<std::size_t> ahead{start}; !ahead.empty();) {
+    const std::size_t at = ahead.back();
+    ahead.pop_back();
+    for (const std::size_t to : edges[at]) {
+      if (!seen[to]) ahead.push_back(to);
+      seen[to] = true;
+    }
+  }
+  return seen;
+}
+
+/// Removes all cycles through `hub` and marks their resources. The hub takes over their other needs, so that
+/// a resource that waits for any of them still waits for everything that they needed.
+void break_cycles(ResourceGraph& graph, std::size_t hub, const SharedText& path) {
+  std::vector<std::vector<std::size_t>> forward(graph.needs.size());
+  std::vector<std::vector<std::size_t>> backward(graph.needs.size());
+  for (std::size_t at = 0; at < graph.needs.size(); ++at)
+    for (const Edge& need : graph.needs[at]) {
+      if (need.mutual) continue;
+      forward[at].push_back(need.to);
+      backward[need.to].push_back(at);
+    }
+  const std::vector<bool> below = reachable(forward, hub);
+  const std::vector<bool> above = reachable(backward, hub);
+  const auto is_member = [&](std::size_t at) { return below[at] && above[at]; };
+  std::vector<Edge> outside;
+  for (std::size_t at = 0; at < graph.needs.size(); ++at) {
+    if (!is_member(at)) continue;
+    graph.cycles.emplace(at, path);
+    for (const Edge& need : graph.needs[at])
+      if (!need.mutual && !is_member(need.to))
+        outside.push_back({.to = need.to, .reason = need.reason, .order_only = true});
+    graph.needs[at] = {{.to = hub, .reason = path, .order_only = true}};
+  }
+  graph.needs[hub] = std::move(outside);
+}
+
+void remove_duplicates(ResourceGraph& graph) {
+  std::size_t kept = 0;
+  for (const resources::Resource* resource : graph.resources) {
+    if (kept > 0 && graph.resources[kept - 1]->id() == resource->id())
+      graph.duplicates.push_back(kept - 1);
+    else
+      graph.resources[kept++] = resource;
+  }
+  graph.resources.resize(kept);
+}
+
 }  // namespace
 
-Result<ResourceGraph> make_graph(const resources::Resources& resources) {
+ResourceGraph make_graph(const resources::Resources& resources) {
   ResourceGraph graph;
   for (const auto& resource : resources) graph.resources.push_back(resource.get());
-  std::ranges::sort(graph.resources, {}, id_of);
-  const auto twice = std::ranges::adjacent_find(graph.resources, {}, id_of);
-  if (twice != graph.resources.end())
-    return fail(ErrorCode::failed, "two resources are called " + (*twice)->id().text());
+  std::ranges::stable_sort(graph.resources, {}, id_of);
+  remove_duplicates(graph);
   add_needs(graph);
   graph.order.reserve(graph.resources.size());
-  KILN_TRY(Visit(graph).all());
+  std::string path;
+  while (const auto member = Visit(graph).all(path)) break_cycles(graph, *member, path);
   return graph;
 }
 

@@ -1,10 +1,10 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <vector>
 
-#include "base/error.h"
 #include "base/shared_text.h"
 #include "resources/resource.h"
 
@@ -27,10 +27,15 @@ struct ResourceGraph {
   std::vector<std::vector<Edge>> needs;  ///< of each resource, in the order in which it states them
   std::vector<std::size_t> order;        ///< every resource, after all that it needs (but for those that
                                          ///< need each other); the same every time
+  /// Resources whose needs formed a cycle, with the cycle as a path: "a/x needs b/y (why), which needs a/x
+  /// (why)". Their changes have no valid order.
+  std::map<std::size_t, SharedText> cycles;
+  /// Resources whose id was used more than once. The graph has only one of each.
+  std::vector<std::size_t> duplicates;
 };
 
-/// Needs of resources that do not exist are dropped. failed: two resources have one id, or the needs form a
-/// cycle, named as a path: "a/x needs b/y (why), which needs a/x (why)".
-Result<ResourceGraph> make_graph(const resources::Resources& resources);
+/// Needs of resources that do not exist are dropped. The result never has a cycle or a repeated id: see
+/// `cycles` and `duplicates`.
+ResourceGraph make_graph(const resources::Resources& resources);
 
 }  // namespace kiln::planner

@@ -189,7 +189,8 @@ class Northd : public Resource {
     needs_.push_back({packages_id(host()), "its packages bring the program"});
     if (!is_active(context.facts, host())) return;
     for (const NodeSpec* other : context.nodes_with("central"))
-      if (other->name != host())
+      // Two can both report active after a partition, and one in maintenance waits for this one.
+      if (!is_active(context.facts, other->name) && !other->drained())
         needs_.push_back({northd_id(other->name), "those that stand by go first", true});
   }
 
