@@ -170,10 +170,10 @@ class SshLink : public HostLink {
   }
 
   std::vector<std::string> arguments(std::vector<std::string> options) const {
-    // Neither the host's banner nor how ssh ends, but why (ssh_config(5)).
-    options.insert(options.end(), {"-o", "LogLevel=ERROR"});
     if (pin_)
       for (std::string& option : pin_->options()) options.push_back(std::move(option));
+    // Neither the host's banner nor how ssh ends, but why (ssh_config(5)).
+    options.insert(options.end(), {"-o", "LogLevel=ERROR"});
     return ssh_arguments(target_, control_, known_hosts_.value_or(""), options);
   }
 

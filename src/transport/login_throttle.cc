@@ -13,8 +13,14 @@ namespace {
 /// How often a waiting thread checks whether the command was interrupted.
 constexpr Duration kThrottlePoll{50};
 
-/// ssh does not know the address of a server that it reaches through ProxyJump or ProxyCommand.
-constexpr std::string_view kProxiedPeer = "UNKNOWN port 65535";
+constexpr std::string_view kBeforeKeyExchange = "kex_exchange_identification: ";
+
+/// Whether the connection went through ProxyJump or ProxyCommand. Then two ssh processes report the failure,
+/// and the second does not know the address of its server.
+bool was_proxied(const std::string& ssh_output) {
+  return ssh_output.contains("UNKNOWN port 65535") ||
+         ssh_output.find(kBeforeKeyExchange) != ssh_output.rfind(kBeforeKeyExchange);
+}
 
 /// "bastion:2222" for "admin@bastion:2222,inner".
 std::string first_hop(const std::string& jump) {
@@ -41,9 +47,10 @@ Result<> LoginThrottle::log_in(const std::string& jump, const std::atomic<bool>*
     lock.lock();
     queue.logins.erase(own);
     finished_.notify_all();
-    if (result || retry == settings_.retries || !was_dropped(result.error().text())) return result;
+    if (result || retry == settings_.retries || !was_dropped(result.error().text(), !jump.empty()))
+      return result;
     // Nodes without `jump` have no limit until it turns out that the user's ssh_config has a jump host.
-    if (queue.limit == 0 && result.error().text().contains(kProxiedPeer))
+    if (queue.limit == 0 && was_proxied(result.error().text()))
       queue.limit = settings_.logins;
     else if (queue.limit > 1)
       queue.limit /= 2;
@@ -57,13 +64,12 @@ bool LoginThrottle::has_room(const Queue& queue) const {
   return queue.limit == 0 || static_cast<std::size_t>(recent) < queue.limit;
 }
 
-bool was_dropped(const std::string& ssh_output) {
+bool was_dropped(const std::string& ssh_output, bool has_jump) {
   constexpr std::array<std::string_view, 8> kOtherCauses = {
       "open failed",       "Permission denied", "Host key verification failed", "timed out",
       "Could not resolve", "connect to host",   "Received disconnect",          "Unable to negotiate"};
   if (std::ranges::any_of(kOtherCauses, [&](std::string_view cause) { return ssh_output.contains(cause); }))
     return false;
-  constexpr std::string_view kBeforeKeyExchange = "kex_exchange_identification: ";
   std::vector<std::string> lines = split(ssh_output, '\n');
   std::erase_if(lines, [&](const std::string& line) {
     return !line.starts_with(kBeforeKeyExchange) && !line.starts_with("Connection closed by ") &&
@@ -71,8 +77,8 @@ bool was_dropped(const std::string& ssh_output) {
   });
   if (ssh_output.contains(kBeforeKeyExchange))
     return !lines.empty() && lines.front().starts_with(kBeforeKeyExchange);
-  // Some versions of ssh do not name the phase. Then a jump host and the node behind it have one line each.
-  return lines.size() > 1 && lines.back().contains(kProxiedPeer);
+  // Some versions of ssh do not name the phase, so a closed connection counts only behind a jump host.
+  return !lines.empty() && (has_jump || was_proxied(ssh_output));
 }
 
 }  // namespace kiln::transport

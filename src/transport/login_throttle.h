@@ -25,8 +25,8 @@ class LoginThrottle {
     std::size_t logins = 6;  ///< at a time through one jump host; halved whenever the host drops one
     int retries = 4;
     Duration first_pause{250};  ///< doubled for each further retry
-    /// A login that takes longer no longer counts: it is most likely waiting for a node that is down.
-    Duration longest_login{5000};
+    /// A login that takes longer no longer counts: it is past ssh's ConnectTimeout, so it has connected.
+    Duration longest_login{10000};
   };
 
   LoginThrottle() = default;
@@ -55,6 +55,6 @@ class LoginThrottle {
 
 /// Whether this output of ssh means that a server closed the connection before the key exchange. No login
 /// was attempted then, so a retry cannot add to a penalty (sshd_config(5), PerSourcePenalties).
-bool was_dropped(const std::string& ssh_output);
+bool was_dropped(const std::string& ssh_output, bool has_jump);
 
 }  // namespace kiln::transport

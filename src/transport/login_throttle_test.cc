@@ -13,8 +13,7 @@ namespace {
 constexpr const char* kDroppedByJumpHost =
     "kex_exchange_identification: read: Connection reset by peer\r\n"
     "Connection reset by 192.0.2.10 port 22\r\n"
-    "kex_exchange_identification: Connection closed by remote host\r\n"
-    "Connection closed by UNKNOWN port 65535\r\n";
+    "kex_exchange_identification: Connection closed by remote host\r\n";
 
 constexpr LoginThrottle::Settings kSettings{
     .logins = 4, .retries = 3, .first_pause = Duration{0}, .longest_login = std::chrono::hours(1)};
@@ -89,9 +88,9 @@ TEST(LoginThrottle, does_not_repeat_a_login_that_failed_for_another_reason) {
        {"admin@bastion: Permission denied (publickey).\r\n" + end, "Host key verification failed.\r\n" + end,
         "channel 0: open failed: connect failed: Connection refused\r\n" + end,
         "ssh: connect to host bastion port 22: Connection refused\r\n" + end,
-        "Connection closed by 192.0.2.10 port 22\r\n" + end,
-        std::string("Connection closed by 192.0.2.11 port 22\r\n"), std::string()})
+        "Connection closed by 192.0.2.10 port 22\r\n" + end, std::string()})
     EXPECT_EQ(attempts(throttle, "bastion", 100, output), 1) << output;
+  EXPECT_EQ(attempts(throttle, "", 100, "Connection closed by 192.0.2.11 port 22\r\n"), 1);
 }
 
 }  // namespace

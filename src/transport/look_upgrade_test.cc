@@ -100,7 +100,7 @@ class SecurityUpdates : public UpgradeShell {
     write("apt.conf", "Dir \"" + directory() + "\";\nDir::State::status \"" + directory() +
                           "/dpkg/status\";\nAPT::Sandbox::User \"\";\n");
     const Ended ended =
-        run("mkdir -p var/lib/apt/lists/partial var/cache/apt\napt-get -q update >&2\n" +
+        run("rm -rf var\nmkdir -p var/lib/apt/lists/partial var/cache/apt\napt-get -q update >&2\n" +
             std::string(shell::look_packages) + "look_at_upgrade newest 'ovn-host=25.03.*'\n");
     EXPECT_EQ(ended.exit_code, 0) << ended.errors;
     Lines versions;

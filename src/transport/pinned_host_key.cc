@@ -55,7 +55,7 @@ std::string key_type_in_listing(const std::string& listing, const std::string& f
 
 PinnedHostKey::PinnedHostKey(Target target, const std::string& directory, FileIo& files)
     : target_(std::move(target)), presented_path_(directory + "/presented-key"), files_(files) {
-  offer(host_key_types(""));
+  offer(host_key_types(""), false);
 }
 
 std::vector<std::string> PinnedHostKey::options() const {
@@ -67,10 +67,14 @@ std::vector<std::string> PinnedHostKey::options() const {
       target_.ssh.host_key + " \"" + presented_path_ + '"';
   const std::lock_guard lock(mutex_);
   // The user's ssh_config must not add other ways to accept a key, or change the format of %f.
-  return {"-o", "KnownHostsCommand=" + command, "-o", "HostKeyAlgorithms=" + algorithms_,
-          "-o", "UserKnownHostsFile=/dev/null", "-o", "GlobalKnownHostsFile=/dev/null",
-          "-o", "VerifyHostKeyDNS=no",          "-o", "NoHostAuthenticationForLocalhost=no",
-          "-o", "FingerprintHash=sha256"};
+  std::vector<std::string> options = {
+      "-o", "KnownHostsCommand=" + command, "-o", "HostKeyAlgorithms=" + algorithms_,
+      "-o", "UserKnownHostsFile=/dev/null", "-o", "GlobalKnownHostsFile=/dev/null",
+      "-o", "VerifyHostKeyDNS=no",          "-o", "NoHostAuthenticationForLocalhost=no",
+      "-o", "FingerprintHash=sha256"};
+  // At a lower level, ssh does not report that the host has no key of the remaining types.
+  if (is_retry_) options.insert(options.end(), {"-o", "LogLevel=INFO"});
+  return options;
 }
 
 Result<> PinnedHostKey::connect(const std::function<Result<>()>& attempt) {
@@ -79,12 +83,13 @@ Result<> PinnedHostKey::connect(const std::function<Result<>()>& attempt) {
   std::vector<std::string> wrong_keys;
   std::optional<Error> rejection;
   while (!untried.empty()) {
-    offer(untried);
+    offer(untried, rejection.has_value());
     KILN_TRY(files_.remove(presented_path_));
     Result<> result = attempt();
     const std::optional<Key> key = presented_key();
     if (key && key->fingerprint == target_.ssh.host_key) {
       remember_type(key->type);
+      offer(untried, false);
       return result;
     }
     if (result) return result;
@@ -131,11 +136,12 @@ void PinnedHostKey::remember_type(const std::string& type) {
   std::ignore = files_.write(path, type + '\n', 0644);
 }
 
-void PinnedHostKey::offer(const std::vector<std::string>& types) {
+void PinnedHostKey::offer(const std::vector<std::string>& types, bool is_retry) {
   std::vector<std::string> algorithms = types;
   // As the name of an algorithm, "ssh-rsa" would mean signatures with SHA-1 (RFC 8332).
   std::ranges::replace(algorithms, std::string("ssh-rsa"), std::string("rsa-sha2-512,rsa-sha2-256"));
   const std::lock_guard lock(mutex_);
+  is_retry_ = is_retry;
   algorithms_ = join(algorithms, ",");
 }
 

@@ -40,7 +40,7 @@ class PinnedHostKey {
   std::optional<Key> presented_key() const;
   std::string find_known_type() const;
   void remember_type(const std::string& type);
-  void offer(const std::vector<std::string>& types);
+  void offer(const std::vector<std::string>& types, bool is_retry);
 
   Target target_;
   std::string presented_path_;  ///< where ssh records the key that the host presented
@@ -48,8 +48,9 @@ class PinnedHostKey {
   std::string type_;               ///< of the pinned key; empty if unknown
   std::string first_wrong_key_;    ///< of the last search that failed
   std::optional<Error> mismatch_;  ///< the result of that search
-  mutable std::mutex mutex_;       ///< guards algorithms_
+  mutable std::mutex mutex_;       ///< guards the members below
   std::string algorithms_;
+  bool is_retry_ = false;  ///< the host has presented a key that is not the pinned one
 };
 
 }  // namespace kiln::transport

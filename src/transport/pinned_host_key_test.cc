@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <map>
 #include <optional>
@@ -79,7 +80,9 @@ class PinnedHostKeyTest : public WithPrograms {
       if (run_process({"sh", "-c", command}, "", kLong).value().output == line + '\n') return {};
       return fail(ErrorCode::unreachable, "Host key verification failed.");
     }
-    return fail(ErrorCode::unreachable, "Unable to negotiate: no matching host key type found.");
+    const bool is_logged = std::ranges::find(options, "LogLevel=INFO") != options.end();
+    return fail(ErrorCode::unreachable,
+                is_logged ? "Unable to negotiate: no matching host key type found." : "");
   }
 
   Target target_{.name = "n1", .address = "10.0.0.1", .ssh = {}};
