@@ -7,10 +7,29 @@
 #include "model/lease.h"
 #include "model/silence.h"
 #include "planner/planner.h"
+#include "resources/ids.h"
 #include "resources/nb/deployment.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
+namespace {
+
+/// Whether the change is deferred on purpose, and not because a fact is unknown or something is in its way.
+bool waits_on_purpose(const Change& change, const Desired& desired) {
+  const bool is_installed_by_others = desired.packages.source == "none" &&
+                                      change.reason == Reason::not_possible &&
+                                      (change.id == resources::packages_id(change.host) ||
+                                       change.id == resources::openvswitch_package_id(change.host));
+  return change.reason == Reason::gate_closed || change.reason == Reason::left_out || is_installed_by_others;
+}
+
+std::string first_and_count(const std::vector<std::string>& texts) {
+  if (texts.empty()) return {};
+  const std::size_t more = texts.size() - 1;
+  return texts.front() + (more == 0 ? "" : "; and " + std::to_string(more) + " more");
+}
+
+}  // namespace
 
 std::vector<Probe> plan_probes(const Desired& desired) {
   std::vector<Probe> probes = resources::all_probes(desired);
@@ -51,7 +70,8 @@ Pending pending(const Desired& desired, const Facts& facts, Random& random) {
     if (change.verb != Verb::defer)
       pending.changes.push_back(std::string(to_string(change.verb)) + ' ' + change.id.text());
     else if (!rests_on(silent, change))
-      pending.unknown.push_back(change.id.text() + ": " + change.why);
+      (waits_on_purpose(change, desired) ? pending.waiting : pending.unknown)
+          .push_back(change.id.text() + ": " + change.why);
   }
   for (const auto& [name, node] : with_former_nodes(desired, facts).nodes)
     if (node.out_of_reach)
@@ -72,9 +92,11 @@ std::string changes_in_short(const Pending& pending) {
 }
 
 std::string unknown_in_short(const Pending& pending) {
-  if (pending.unknown.empty()) return {};
-  const std::size_t more = pending.unknown.size() - 1;
-  return pending.unknown.front() + (more == 0 ? "" : "; and " + std::to_string(more) + " more");
+  return first_and_count(pending.unknown);
+}
+
+std::string waiting_in_short(const Pending& pending) {
+  return first_and_count(pending.waiting);
 }
 
 }  // namespace kiln::engine

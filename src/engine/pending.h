@@ -21,8 +21,12 @@ struct Pending {
   std::vector<HostName> unseen = {};  ///< hosts that do not answer: nothing of theirs is in `unknown`
 
   std::map<ResourceId, Verb> verbs = {};  ///< of `changes`
+  /// Changes that wait for a known condition, such as the rest of an upgrade: "schema/nb: …".
+  std::vector<std::string> waiting = {};
 
-  bool none() const { return changes.empty() && unknown.empty() && errors.empty() && unseen.empty(); }
+  bool none() const {
+    return changes.empty() && unknown.empty() && waiting.empty() && errors.empty() && unseen.empty();
+  }
   bool operator==(const Pending&) const = default;
 };
 
@@ -40,5 +44,7 @@ Pending pending(const Desired& desired, const Facts& facts, Random& random);
 std::string changes_in_short(const Pending& pending);
 /// The first of what is unknown, and how many more; "" for none.
 std::string unknown_in_short(const Pending& pending);
+/// The first change that waits, with its reason, and how many more; "" for none.
+std::string waiting_in_short(const Pending& pending);
 
 }  // namespace kiln::engine

@@ -112,6 +112,7 @@ json status_json(const survey::Status& status) {
           {"pending",
            {{"changes", status.pending.changes},
             {"unknown", status.pending.unknown},
+            {"waiting", status.pending.waiting},
             {"errors", status.pending.errors}}}};
 }
 

@@ -182,6 +182,8 @@ std::string pending_text(const engine::Pending& pending, const Style& style) {
     text += hanging("  error: ", one_line(error), style, Tone::bad);
   if (!pending.unknown.empty())
     text += hanging("  unknown: ", one_line(engine::unknown_in_short(pending)), style, Tone::warn);
+  if (!pending.waiting.empty())
+    text += hanging("  waiting: ", one_line(engine::waiting_in_short(pending)), style, Tone::warn);
   if (!pending.changes.empty()) text += hanging("  ", engine::changes_in_short(pending), style, Tone::warn);
   if (text.empty()) return text;
   return style.paint(Tone::strong, "Not as the file says (`kiln plan` shows it)") + '\n' + text + '\n';

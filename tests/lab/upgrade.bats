@@ -59,6 +59,9 @@ TOML
   run -4 apply --node n1
   shows "every member reports first"
   ping_ends n2
+  run -1 kiln doctor "$file"
+  shows "waiting: "
+  [[ $output != *UNKNOWN* ]]
   is_masked n1
   on n1 ovn-appctl -t ovn-northd version | grep -q 25.03
   lab reboot n1
