@@ -88,9 +88,7 @@ void Terminal::tell(const std::string& line) {
 }
 
 bool Terminal::approves(const Plan& plan) {
-  const std::string steps =
-      plan.steps.size() == 1 ? "this step" : fmt::format("these {} steps", plan.steps.size());
-  const std::string question = fmt::format("Apply {} to {}? [y/N] ", steps, plan.cluster);
+  const std::string question = render::approval_question(plan);
   return check_approval(question, arguments_, screen_) == ExitCode::done;
 }
 

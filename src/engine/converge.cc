@@ -12,13 +12,10 @@
 #include "engine/safeguards.h"
 #include "engine/turn.h"
 #include "model/silence.h"
+#include "planner/forecast.h"
 
 namespace kiln::engine {
 namespace {
-
-/// Rounds of plan and apply in one run. What one round puts off because something could not be known yet,
-/// such as the rows of a database that does not run, the next can plan; a deployment is whole after two.
-constexpr int kMostRounds = 3;
 
 /// Whether a plan that has been shown may begin.
 struct Consent {
@@ -78,22 +75,12 @@ Report only_checks(const Planned& planned, const Desired& desired, Session& sess
 }
 
 /// True if the plan makes nothing but what was put off by one that somebody has said yes to, and nothing that
-/// could not be undone: the plan before did not count such steps.
+/// could not be undone: the plan before only predicted such steps.
 bool is_approved(const Plan& plan, const std::set<ResourceId>& shown) {
   return !plan.goes_on && std::ranges::none_of(plan.steps, &Step::irreversible) &&
          std::ranges::all_of(plan.changes, [&](const Change& change) {
            return change.verb == Verb::defer ||
                   ((change.verb == Verb::create || change.verb == Verb::update) && shown.contains(change.id));
-         });
-}
-
-/// True if, once its steps are done, what was put off may be known, or the plan goes on.
-bool leads_on(const Planned& planned) {
-  const Plan& plan = planned.plan;
-  return (plan.deferred() > 0 || plan.goes_on) && !plan.steps.empty() &&
-         std::ranges::all_of(silent_nodes(planned.desired, planned.facts), [&](const auto& silent) {
-           return planned.desired.convert_without.contains(silent.first) ||
-                  planned.desired.rotate_without.contains(silent.first);
          });
 }
 
@@ -178,7 +165,8 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
                    .state = "nothing of this plan was begun",
                    .stopped = true});
     // From here hosts are changed, by the steps of this plan and nothing else.
-    const bool leads = round < kMostRounds && leads_on(*planned);
+    const bool leads =
+        round < planner::kMostRounds && planner::has_next_round(plan, planned->desired, planned->facts);
     Report before = std::move(run.report).value_or(Report{});
     run.report = plan.steps.empty() ? only_checks(*planned, desired, session, std::move(before))
                                     : carry_out(left, planned->desired, policy.command,

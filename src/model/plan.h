@@ -71,6 +71,13 @@ struct Step {
 enum class Origin { commits, drift, both };
 std::string_view to_string(Origin origin);
 
+/// What `kiln apply` is expected to do after the steps of a plan, when it plans again in the same run.
+struct LaterRounds {
+  std::vector<Step> steps;  ///< predictions, which are shown and counted but never run
+  bool incomplete = false;  ///< there may be more steps, which cannot be predicted
+  bool operator==(const LaterRounds&) const = default;
+};
+
 /// Everything that plan shows and apply does.
 struct Plan {
   std::string cluster;
@@ -91,6 +98,7 @@ struct Plan {
   std::map<std::string, std::string> digests;  ///< SHA-256 of its files, by path; likewise
   std::string since;                           ///< an earlier commit, or ""; likewise
   std::map<std::string, Origin> origins;       ///< by step, as seen from that
+  LaterRounds later;  ///< not part of the id, and not saved: a saved plan has one round
   bool operator==(const Plan&) const = default;
 
   bool empty() const { return steps.empty() && changes.empty(); }

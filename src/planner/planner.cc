@@ -7,6 +7,7 @@
 #include "planner/budget.h"
 #include "planner/compose.h"
 #include "planner/fingerprint.h"
+#include "planner/forecast.h"
 #include "planner/purge.h"
 #include "resources/beside.h"
 #include "resources/bgp/bgp.h"
@@ -176,6 +177,7 @@ void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts
   std::vector<std::string> problems;  // the plan has them
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
+  plan.later = forecast(plan, desired, facts);
   plan.beside = resources::beside(context);
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);

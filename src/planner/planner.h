@@ -20,15 +20,15 @@ namespace kiln::planner {
 std::vector<Change> diff(const resources::Resources& resources, const Facts& facts);
 
 /// Place, make resources, diff, ask each changed resource for its steps, put them in order. Resources that
-/// cannot be planned are deferred, and so is whatever needs them; the rest goes on. failed: the needs of
-/// resources form a cycle (kiln's own mistake), named as a path.
+/// cannot be planned are deferred, and so is whatever needs them; the rest goes on. Changes whose needs form
+/// a cycle are deferred too.
 Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& random);
 
 /// Hosts whose databases are put off: Desired::staying for whoever makes the plan's resources again.
 std::set<std::string> staying(const Plan& plan);
 
 /// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
-/// work, what others have, and what release notes say. No part of its id.
+/// work, what others have, what release notes say, and what later rounds will do. No part of its id.
 void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts);
 
 /// Rows of nb and sb that are written in one transaction at most.

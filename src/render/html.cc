@@ -173,6 +173,10 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
   page.add("Attention", attention_html(plan.troubles, plan.warnings));
   page.add("Picture", picture_html(make_picture(desired, status, &plan)));
   page.add("Steps", steps_html(plan));
+  std::string later;
+  for (const Step& step : plan.later.steps)
+    later += table_row({step.host, step.title, tags_of(step)}, !step.irreversible);
+  page.add(kLaterHeading, html_table({"node", "step", "risk"}, later));
   page.add("Changes", changes_html(plan));
   if (status) add_found(*status, page);
   const PlanSummary sum = summarize(plan);
@@ -181,17 +185,19 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
       plan.well()             ? "good"
       : plan.troubles.empty() ? "warn"
                               : "bad",
-      fmt::format("Plan {}{}, made {}; {}. {}, {}, {} irreversible.{}", plan.id,
+      fmt::format("Plan {}{}, made {}; {}. {}, {}, {} irreversible.{}{}", plan.id,
                   plan.revision.empty() ? "" : " of commit " + plan.revision, made_at, answers_text(answers),
                   count_of(sum.steps, "step", "steps"), count_of(sum.restarts, "restart", "restarts"),
-                  sum.irreversible, plan.part.empty() ? "" : " PARTIAL: " + plan.part + '.'));
+                  sum.irreversible, plan.later.incomplete ? std::string(" ") + kTotalsAreMinimum : "",
+                  plan.part.empty() ? "" : " PARTIAL: " + plan.part + '.'));
 }
 
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at) {
   std::vector<std::string> warnings = status.pending.errors;
   warnings.insert(warnings.end(), status.pauses.begin(), status.pauses.end());
-  for (const std::string& more : {status.older_commit, engine::changes_in_short(status.pending),
-                                  engine::unknown_in_short(status.pending)})
+  for (const std::string& more :
+       {status.older_commit, engine::changes_in_short(status.pending),
+        engine::unknown_in_short(status.pending), engine::waiting_in_short(status.pending)})
     if (!more.empty()) warnings.push_back(more);
   Page page;
   page.add("Attention", attention_html(status.troubles, warnings));

@@ -121,6 +121,13 @@ json frame_json(const Plan& plan, const Answers& answers) {
       {"troubles", troubles_json(plan.troubles)},
       {"beside", beside_json(plan.beside)},
       {"release_notes", release_notes_json(plan.release_notes)}};
+  for (const Step& step : plan.later.steps)
+    frame["later_steps"].push_back({{"id", step.id},
+                                    {"host", step.host},
+                                    {"title", step.title},
+                                    {"risk", to_string(step.risk)},
+                                    {"irreversible", step.irreversible}});
+  if (plan.later.incomplete) frame["totals_incomplete"] = true;
   if (!plan.since.empty()) frame["since"] = plan.since;
   for (const auto& [step, origin] : plan.origins) frame["origins"][step] = to_string(origin);
   for (const Hindrance& one : plan.hindrances)

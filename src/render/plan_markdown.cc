@@ -109,6 +109,14 @@ void add_risks(const Plan& plan, Comment& comment) {
   if (steps > 0) comment.add("#### What may hurt\n\n" + text + '\n');
 }
 
+void add_later_steps(const Plan& plan, Comment& comment) {
+  std::string text;
+  for (const Step& step : plan.later.steps)
+    text += "- " + plain(step.host) + ':' + step_line(plan, step).substr(1);
+  if (!text.empty())
+    comment.add(fmt::format("#### {}\n\n{}\n", kLaterHeading, text), plan.later.steps.size());
+}
+
 /// One node's part: what changes there, and the steps in their order.
 void add_node(const HostName& host, const Plan& plan, const Answers& answers, Comment& comment) {
   std::vector<Change> changes;
@@ -148,6 +156,7 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
     head += fmt::format("{} to create, {} to update, {} to replace, {} to remove; {}, {}, {} irreversible.\n",
                         sum.create, sum.update, sum.replace, sum.remove, count_of(sum.steps, "step", "steps"),
                         count_of(sum.restarts, "restart", "restarts"), sum.irreversible);
+    if (plan.later.incomplete) head += std::string(kTotalsAreMinimum) + '\n';
   }
   head += "Plan `" + plan.id + '`' + (plan.revision.empty() ? "" : " of commit `" + plan.revision + '`') +
           ", " + plain(answers_text(answers)) +
@@ -158,6 +167,7 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
   for (const std::string& warning : plan.warnings) comment.add("- **warning:** " + plain(warning) + '\n');
   if (!plan.troubles.empty() || !plan.warnings.empty()) comment.add("\n");
   add_risks(plan, comment);
+  add_later_steps(plan, comment);
   for (const HostName& host : hosts_of(plan)) add_node(host, plan, answers, comment);
   if (comment.is_cut())
     comment.end(fmt::format("**Cut:** {} more did not fit in here; `kiln plan` shows all of it.\n",

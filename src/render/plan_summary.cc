@@ -1,5 +1,7 @@
 #include "render/plan_summary.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -38,12 +40,21 @@ PlanSummary summarize(const Plan& plan) {
     }
   }
   summary.unchanged = plan.unchanged;
-  summary.steps = plan.steps.size();
-  for (const Step& step : plan.steps) {
-    summary.restarts += static_cast<std::size_t>(std::ranges::count_if(step.actions, restarts));
-    summary.irreversible += step.irreversible ? 1U : 0U;
-  }
+  summary.steps = plan.steps.size() + plan.later.steps.size();
+  for (const std::vector<Step>* steps : {&plan.steps, &plan.later.steps})
+    for (const Step& step : *steps) {
+      summary.restarts += static_cast<std::size_t>(std::ranges::count_if(step.actions, restarts));
+      summary.irreversible += step.irreversible ? 1U : 0U;
+    }
   return summary;
+}
+
+std::string approval_question(const Plan& plan) {
+  const PlanSummary sum = summarize(plan);
+  return fmt::format("Apply {}{}{} to {}? [y/N] ",
+                     sum.steps == 1 ? "this step" : fmt::format("these {} steps", sum.steps),
+                     sum.irreversible == 0 ? "" : fmt::format(" ({} irreversible)", sum.irreversible),
+                     plan.later.incomplete ? ", and possibly more," : "", plan.cluster);
 }
 
 std::vector<std::size_t> waves(const Plan& plan) {

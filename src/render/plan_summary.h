@@ -18,7 +18,8 @@ struct Answers {
   bool operator==(const Answers&) const = default;
 };
 
-/// A plan in numbers: the same ones in text and JSON.
+/// A plan in numbers: the same ones in text and JSON. Steps, restarts and irreversible steps include those of
+/// later rounds.
 struct PlanSummary {
   std::size_t create = 0;
   std::size_t update = 0;
@@ -31,6 +32,15 @@ struct PlanSummary {
   std::size_t irreversible = 0;  ///< steps
 };
 PlanSummary summarize(const Plan& plan);
+
+/// The question that `kiln apply` asks before it changes anything, with the totals.
+std::string approval_question(const Plan& plan);
+
+/// Introduces the steps of later rounds.
+inline constexpr const char* kLaterHeading = "Later in the same apply (not when a saved plan is applied)";
+/// Follows the totals where LaterRounds::incomplete is set.
+inline constexpr const char* kTotalsAreMinimum =
+    "The totals are a minimum: apply plans again after these steps and may add more.";
 
 /// For each step how many others, one after the other, go before it at least: steps of one wave need none
 /// of each other.

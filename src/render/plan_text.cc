@@ -43,6 +43,16 @@ std::string summary_text(const Plan& plan, const Style& style) {
   return hanging("", join(parts, ", ") + ". " + steps, style, Tone::strong);
 }
 
+std::string later_text(const LaterRounds& later, const Style& style) {
+  std::string text;
+  for (const Step& step : later.steps) {
+    const std::string tags = tags_of(step);
+    text += hanging("  " + step.host + "  ", one_line(step.title) + (tags.empty() ? "" : ' ' + tags), style);
+  }
+  if (!text.empty()) text = hanging("", std::string(kLaterHeading) + ':', style, Tone::strong) + text + '\n';
+  return later.incomplete ? text + hanging("", kTotalsAreMinimum, style) : text;
+}
+
 std::string no_changes_text(const Plan& plan, const Answers& answers, const Style& style) {
   const std::size_t broken = plan.troubles.size();
   const std::string sentence =
@@ -173,7 +183,7 @@ std::string plan_text(const Plan& plan, const Answers& answers, const Style& sty
           beside_text(plan.beside, style, verbose);
   if (!plan.changes.empty()) text += changes_text(plan.changes, answers, style, verbose, full) + '\n';
   if (!plan.steps.empty()) text += (verbose ? steps_text(plan, style) : waves_text(plan, style)) + '\n';
-  return text + origins_text(plan, style) + summary_text(plan, style);
+  return text + origins_text(plan, style) + later_text(plan.later, style) + summary_text(plan, style);
 }
 
 }  // namespace kiln::render

@@ -75,8 +75,8 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   const Plan& plan = planned->plan;
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
-    const render::SavedPlan saved{plan, answers, arguments.file, wanted->sources,
-                                  format_utc(world.clock.now())};
+    render::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
+    saved.plan.later = {};  // applying a saved plan runs only its own steps
     if (!save_plan(arguments.out, saved, world, screen)) return ExitCode::failed;
   }
   const auto text = [&] {
