@@ -12,7 +12,8 @@
 # Fails if ovn-central is installed and one of its schema files is missing.
 look_at_release() {
   for schema in "$1" "$2"; do
-    [ ! -r "$schema" ] && command -v ovn-northd >/dev/null || continue
+    [ ! -r "$schema" ] || continue
+    command -v ovn-northd >/dev/null || continue
     # shellcheck disable=SC2016  # the format is expanded by dpkg-query
     [ "$(dpkg-query -W -f '${db:Status-Status}' ovn-central 2>/dev/null)" = installed ] || continue
     echo "$schema is missing: run \`apt-get reinstall ovn-central\` on that node"
