@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "render/action_read.h"
 #include "render/json_text.h"
+#include "render/plan_migration_json.h"
 
 namespace kiln::render {
 
@@ -111,12 +112,17 @@ void check_order(const Fields& steps, const std::vector<Step>& read) {
 /// times what they do.
 class Elements {
  public:
+  /// `of_format_1`: each element is migrated before it is read.
+  explicit Elements(bool of_format_1) : of_format_1_(of_format_1) {}
+
   /// For json::parser_callback_t. False: it was taken.
-  bool keep(int depth, json::parse_event_t event, const json& parsed) {
+  bool keep(int depth, json::parse_event_t event, json& parsed) {
     using Event = json::parse_event_t;
     if (event == Event::key && depth <= 2) list_ = depth == 1 ? parsed.get<std::string>() : "";
     const bool complete = event == Event::object_end || event == Event::array_end || event == Event::value;
     if (depth != 2 || !complete) return true;
+    if (of_format_1_ && list_ == "changes") migrate_change_from_format_1(parsed);
+    if (of_format_1_ && list_ == "steps") migrate_step_from_format_1(parsed);
     if (list_ == "changes") return take(parsed, changes_, read_change);
     if (list_ == "steps") return take(parsed, steps_, read_step);
     return true;
@@ -141,11 +147,27 @@ class Elements {
     return false;
   }
 
+  bool of_format_1_;
   std::string list_;  ///< the key of the document whose list is read
   std::vector<Change> changes_;
   std::vector<Step> steps_;
   std::optional<std::string> wrong_;
 };
+
+/// The findings that a plan reports without a step for them. Format 1 has none.
+void read_findings(const Fields& fields, Plan& plan) {
+  const auto items = [&](const char* key) {
+    return fields.has(key) ? fields.at(key).items() : std::vector<Fields>{};
+  };
+  for (const Fields& one : items("troubles"))
+    plan.troubles.push_back(
+        {read_id(one.at("resource")), one.at("host").text(), one.at("seen").text(), one.at("mend").text()});
+  for (const Fields& one : items("beside"))
+    plan.beside.push_back({one.at("kind").line(), one.at("text").text(), one.at("on_ours").flag()});
+  for (const Fields& one : items("release_notes"))
+    plan.release_notes.push_back({one.at("release").line(), one.at("kind").line(), one.at("text").line(),
+                                  one.at("source").line(), one.at("touches").texts()});
+}
 
 SavedPlan read_all(const Fields& fields, Elements& elements) {
   SavedPlan saved;
@@ -154,6 +176,7 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
   plan.id = fields.at("plan_id").line();
   plan.revision = fields.at("revision").line();
   plan.warnings = fields.at("warnings").texts();
+  read_findings(fields, plan);
   if (fields.has("digests"))
     for (const auto& [path, digest] : fields.at("digests").json().items())
       plan.digests[path] = Fields(digest, "/digests").line();
@@ -205,6 +228,27 @@ std::string major_of(const std::string& version) {
   return version.substr(0, version.find('.'));
 }
 
+Result<json> parse_plan(const std::string& text, Elements& elements) {
+  bool deep = false;  // whoever reads values recurses
+  const auto keep = [&](int depth, json::parse_event_t event, json& value) {
+    deep = deep || depth > kDeepest;
+    return !deep && elements.keep(depth, event, value);
+  };
+  json parsed = json::parse(text, keep, false);
+  if (deep) return fail(ErrorCode::malformed, "it is not a plan: nested too deeply");
+  if (parsed.is_discarded()) return fail(ErrorCode::malformed, "it is not a plan: not JSON, or cut");
+  return parsed;
+}
+
+/// Parses the text a second time, because format 1 has its version after its changes. Throws Malformed.
+Result<SavedPlan> read_format_1(const std::string& text, const std::string& version) {
+  Elements elements(true);
+  KILN_TRY_ASSIGN(const json parsed, parse_plan(text, elements));
+  SavedPlan saved = read_all(Fields(parsed, ""), elements);
+  saved.earlier_format = version;
+  return saved;
+}
+
 }  // namespace
 
 std::string saved_plan_text(const SavedPlan& saved) {
@@ -224,21 +268,15 @@ bool looks_like_saved_plan(const std::string& text) {
 }
 
 Result<SavedPlan> read_saved_plan(const std::string& text) {
-  bool deep = false;  // whoever reads values recurses
-  Elements elements;
-  const auto keep = [&](int depth, json::parse_event_t event, const json& value) {
-    deep = deep || depth > kDeepest;
-    return !deep && elements.keep(depth, event, value);
-  };
-  const json parsed = json::parse(text, keep, false);
-  if (deep) return fail(ErrorCode::malformed, "it is not a plan: nested too deeply");
-  if (parsed.is_discarded()) return fail(ErrorCode::malformed, "it is not a plan: not JSON, or cut");
+  Elements elements(false);
+  KILN_TRY_ASSIGN(const json parsed, parse_plan(text, elements));
   try {
     const Fields fields(parsed, "");
-    const std::string version = fields.at("format_version").text();
+    const std::string version = fields.at("format_version").line();
+    if (major_of(version) == "1") return read_format_1(text, version);
     if (major_of(version) != major_of(kPlanFormat))
-      return fail(ErrorCode::malformed, "a plan of format " + version + "; this kiln reads " +
-                                            major_of(kPlanFormat) + ".x: make the plan anew");
+      return fail(ErrorCode::malformed, "the plan has format " + version + ", and this kiln reads up to " +
+                                            major_of(kPlanFormat) + ".x: upgrade kiln, or plan again");
     return read_all(fields, elements);
   } catch (const Malformed& error) {
     return fail(ErrorCode::malformed, std::string("it is not a plan: ") + error.what());

@@ -16,6 +16,9 @@ struct SavedPlan {
   std::string file;                            ///< as it was given to `kiln plan`
   std::map<std::string, std::string> sources;  ///< texts of the file and of what it includes, by path
   std::string made_at;                         ///< UTC, RFC 3339
+  /// The format of its file ("1.0") if that is an earlier major version, otherwise empty. Such a plan can be
+  /// shown but not applied: its steps lack safety checks, and its id cannot be verified.
+  std::string earlier_format = {};
   bool operator==(const SavedPlan&) const = default;
 };
 
@@ -25,7 +28,7 @@ std::string saved_plan_text(const SavedPlan& saved);
 /// True for what saved_plan_text() makes, and never for TOML.
 bool looks_like_saved_plan(const std::string& text);
 
-/// malformed: it is none, and where, or another version of kiln made it.
+/// Reads every released format. malformed: the text is not a plan (with the place), or has an unknown format.
 Result<SavedPlan> read_saved_plan(const std::string& text);
 
 }  // namespace kiln::render

@@ -155,13 +155,58 @@ TEST(SavedPlan, that_is_nested_deeply_is_refused) {
   EXPECT_EQ(refusal("{\"steps\": " + deep + '}'), "it is not a plan: nested too deeply");
 }
 
-TEST(SavedPlan, of_another_major_version_is_refused_and_of_a_later_minor_read) {
-  json whole = json::parse(saved_plan_text(saved(samples::one_host())));
-  for (const char* other : {"1.2", "3.0"}) {
-    whole["format_version"] = other;
-    EXPECT_EQ(refusal(whole.dump()),
-              std::string("a plan of format ") + other + "; this kiln reads 2.x: make the plan anew");
+TEST(SavedPlan, keeps_the_findings_that_have_no_step) {
+  Plan plan = samples::one_host();
+  plan.troubles = {{{"northd", "n1"}, "n1", "ovn-northd is paused", "resume it"}};
+  plan.beside = {{"ACL", "of ls1: drop", true}};
+  plan.release_notes = {{"OVN 25.09", "changed", "a default differs", "NEWS", {"router r1"}}};
+  const auto read = read_saved_plan(saved_plan_text(saved(plan)));
+  ASSERT_TRUE(read) << read.error().text();
+  EXPECT_EQ(read->plan, plan);
+}
+
+/// Each action and condition that has gained a field since format 1.0, as that format has it.
+TEST(SavedPlan, of_format_1_is_read_with_defaults_for_later_fields) {
+  Plan plan = samples::drift();
+  plan.steps.front().actions = {WriteTrust{"/ca.pem", "", false},
+                                IssueCertificate{"/pki/n1", {}, "root", false},
+                                KickMember{Database::northbound, "5d1a", ""}};
+  plan.steps.front().gates = {{"n1", CertificateServed{"192.0.2.1", 6641, "n1", ""}, Duration{1}}};
+  json old = json::parse(saved_plan_text(saved(plan)));
+  old["format_version"] = "1.0";
+  for (const char* place :
+       {"/beside", "/digests", "/dirty", "/release_notes", "/troubles", "/changes/1/reason",
+        "/changes/1/waits", "/changes/3/reason", "/changes/3/waits", "/steps/0/guards", "/steps/1/guards",
+        "/steps/0/actions/0/also", "/steps/0/actions/0/without_chassis", "/steps/0/actions/1/due",
+        "/steps/0/actions/2/address", "/steps/0/gates/0/file"}) {
+    const json::json_pointer pointer(place);
+    ASSERT_EQ(old.at(pointer.parent_pointer()).erase(pointer.back()), 1U) << place;
   }
+  SavedPlan expected = saved(plan);
+  expected.earlier_format = "1.0";
+  const auto read = read_saved_plan(old.dump());
+  ASSERT_TRUE(read) << read.error().text();
+  EXPECT_EQ(*read, expected);
+  old["format_version"] = "2.0";
+  EXPECT_EQ(refusal(old.dump()), "it is not a plan: /changes/1/reason is missing");
+}
+
+TEST(SavedPlan, of_format_1_that_is_damaged_is_refused_with_its_place) {
+  json whole = json::parse(saved_plan_text(saved(samples::drift())));
+  whole["format_version"] = "1.0";
+  for (const std::string place : {"/changes/1", "/changes/1/verb", "/steps/0", "/steps/0/actions",
+                                  "/steps/0/actions/0", "/steps/0/actions/0/type", "/steps/0/gates/0"}) {
+    json damaged = whole;
+    damaged[json::json_pointer(place)] = 7;
+    EXPECT_TRUE(refusal(damaged.dump()).starts_with("it is not a plan: " + place + ": expected")) << place;
+  }
+}
+
+TEST(SavedPlan, of_a_later_major_version_is_refused_and_of_a_later_minor_read) {
+  json whole = json::parse(saved_plan_text(saved(samples::one_host())));
+  whole["format_version"] = "3.0";
+  EXPECT_EQ(refusal(whole.dump()),
+            "the plan has format 3.0, and this kiln reads up to 2.x: upgrade kiln, or plan again");
   whole["format_version"] = "2.9";
   whole["new_key"] = 1;
   EXPECT_EQ(refusal(whole.dump()), "it was read");

@@ -1,3 +1,7 @@
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
 #include "cli/commands/commands.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
@@ -7,9 +11,28 @@
 #include "engine/recheck.h"
 #include "engine/safeguards.h"
 #include "engine/turn.h"
+#include "render/json_text.h"
 #include "render/plan_text.h"
+#include "render/stale.h"
 
 namespace kiln::cli {
+namespace {
+
+/// Reports that the plan in the file `path` is stale because of its format.
+ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string& path, Screen& screen) {
+  planner::Stale format{{"plan", saved.plan.id}, kCluster, "its format", saved.earlier_format,
+                        render::kPlanFormat,     {}};
+  for (const Step& step : saved.plan.steps) format.voids.push_back(step.id);
+  screen.talk(fmt::format(
+      "the plan is stale, and nothing was changed: an earlier kiln saved it in format {}, without today's "
+      "safety checks\nmake a new one: kiln plan -o {} {}\n",
+      saved.earlier_format, path, saved.file));
+  screen.result([] { return std::string(); },
+                [&] { return render::json_text(render::stale_json(saved.plan.id, {format})); });
+  return ExitCode::stale;
+}
+
+}  // namespace
 
 ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& screen) {
   const bool of_file = arguments.purge || arguments.new_authority || arguments.new_database ||
@@ -34,6 +57,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   }
   const std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
+  if (!saved->earlier_format.empty()) return refuse_earlier_format(*saved, arguments.file, screen);
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);
   if (!wanted) return ExitCode::invalid;
   ask_the_journal(wanted->desired, world, screen);

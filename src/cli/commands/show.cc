@@ -30,7 +30,10 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
                                  arguments.full);
       },
       [&] { return render::json_text(render::plan_json(saved->plan, saved->answers)); });
-  if (!planner::edited(saved->plan).empty())
+  if (!saved->earlier_format.empty())
+    screen.talk("warning: this plan has the earlier format " + saved->earlier_format +
+                ": apply refuses it, so plan again\n");
+  else if (!planner::edited(saved->plan).empty())
     screen.talk("warning: somebody has edited this plan since it was saved: apply refuses it\n");
   return arguments.detailed_exitcode && !saved->plan.empty() ? ExitCode::pending : ExitCode::done;
 }
