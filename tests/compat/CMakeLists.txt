@@ -1,0 +1,16 @@
+# The two compatibility promises of docs/reference/releases.md. README.md describes the tests.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME compat/interface COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/interface.py" "${PROJECT_SOURCE_DIR}" "$<TARGET_FILE:kiln>")
+add_test(NAME compat/interface-self-test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/interface_test.py" "${PROJECT_SOURCE_DIR}" "$<TARGET_FILE:kiln>")
+add_test(NAME compat/guard COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/guard_test.py")
+set_tests_properties(compat/interface compat/interface-self-test compat/guard PROPERTIES LABELS meta TIMEOUT 180)
+
+add_executable(kiln_compat_test deployment_records_test.cc local_files_test.cc outputs_test.cc
+  "${PROJECT_SOURCE_DIR}/src/render/golden_for_test.cc")
+target_include_directories(kiln_compat_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_compile_definitions(kiln_compat_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+target_link_libraries(kiln_compat_test PRIVATE
+  kiln_cli nlohmann_json::nlohmann_json GTest::gmock GTest::gtest_main kiln_warnings)
+kiln_unity(kiln_compat_test)
+add_dependencies(unit_tests kiln_compat_test)
+kiln_unit_tests(kiln_compat_test "compat/")

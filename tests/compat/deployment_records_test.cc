@@ -1,0 +1,195 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/time_span.h"
+#include "cli/world_for_test.h"
+#include "compat/samples.h"
+#include "config/load.h"
+#include "engine/global_keys.h"
+#include "engine/watch.h"
+#include "model/lease.h"
+#include "model/run_record.h"
+#include "ovsdb/standalone.h"
+#include "planner/planner.h"
+#include "resources/bgp/bgp.h"
+#include "resources/host/mark.h"
+#include "resources/nb/deployment.h"
+#include "resources/nb/roster.h"
+#include "resources/resources.h"
+
+// The marks and records that each release left in the northbound database and on its node are understood. The
+// northbound rows are those of the sample backup.
+
+namespace kiln::compat::deployment_records_test {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::Pair;
+
+const resources::Placement kOneCentral{{{"n1", {"central", "chassis", "switch"}}}, {"n1"}};
+
+Desired configuration_of(const std::string& release) {
+  return config::load(sample_path(release, "kiln.toml"), SystemFileIo()).desired.value();
+}
+
+/// The rows as a server would return them, with the columns that hold their default.
+RowsSeen northbound_rows(const std::string& release, const RowsLook& look) {
+  ovsdb::Standalone file = ovsdb::read_standalone(sample_text(release, "backup/OVN_Northbound.db")).value();
+  ovsdb::Table rows = file.rows[look.table];
+  for (auto& [uuid, row] : rows)
+    for (const auto& [column, value] : file.defaults[look.table]) row.emplace(column, value);
+  return RowsSeen(std::move(rows));
+}
+
+/// Everything that a plan reads from the northbound database. Hosts are unknown.
+Facts northbound_of(const std::string& release) {
+  Facts facts;
+  for (const Probe& probe : resources::all_probes(configuration_of(release)))
+    if (const auto* look = std::get_if<RowsLook>(&probe.look); look && look->database == Database::northbound)
+      facts.set(probe, Seen(northbound_rows(release, *look)));
+  return facts;
+}
+
+/// What a plan would do with each switch and port, and with the roster.
+std::map<std::string, Verb> verbs_of(const Desired& desired, const Facts& facts) {
+  std::map<std::string, Verb> verbs;
+  for (const Change& change : planner::diff(resources::make_resources(desired, kOneCentral, facts), facts))
+    if (change.id.kind.starts_with("logical-switch") || change.id.kind == kNodeKind)
+      verbs[change.id.text()] = change.verb;
+  return verbs;
+}
+
+std::string global_key(const std::string& release, const char* key) {
+  const Facts facts = northbound_of(release);
+  const ovsdb::Value* keys = resources::global_ids(facts);
+  return keys ? keys->at(key).value_or("") : "";
+}
+
+class NorthboundMarks : public ::testing::TestWithParam<std::string> {};
+
+TEST_P(NorthboundMarks, the_rows_are_up_to_date) {
+  EXPECT_THAT(verbs_of(configuration_of(GetParam()), northbound_of(GetParam())),
+              ElementsAre(Pair("logical-switch-port/ls1/a", Verb::none),
+                          Pair("logical-switch-port/ls1/b", Verb::none),
+                          Pair("logical-switch/ls1", Verb::none), Pair("node/n1", Verb::none)));
+}
+
+TEST_P(NorthboundMarks, a_managed_port_is_deleted_unless_it_is_protected) {
+  Desired desired = configuration_of(GetParam());
+  desired.workloads.clear();
+  desired.rows.erase("logical-switch-port");
+  const std::map<std::string, Verb> verbs = verbs_of(desired, northbound_of(GetParam()));
+  EXPECT_EQ(verbs.at("logical-switch-port/ls1/a"), Verb::defer);
+  EXPECT_EQ(verbs.at("logical-switch-port/ls1/b"), Verb::remove);
+}
+
+TEST_P(NorthboundMarks, the_roster_has_the_node) {
+  const auto roster = resources::roster(northbound_of(GetParam()));
+  ASSERT_EQ(roster.size(), 1U);
+  EXPECT_EQ(roster.at("n1").address, configuration_of(GetParam()).nodes.at("n1").address);
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, NorthboundMarks, ::testing::ValuesIn(releases()));
+
+// The first release wrote none of the following.
+
+TEST(ManagedKeys, an_option_that_leaves_the_configuration_is_removed) {
+  Desired desired = configuration_of("c310742");
+  desired.rows.at("logical-switch-port").change().at("ls1/b")["options"] = TextMap();
+  EXPECT_EQ(verbs_of(desired, northbound_of("c310742")).at("logical-switch-port/ls1/b"), Verb::update);
+}
+
+TEST(DeploymentRecords, have_the_commit_the_ca_the_includes_and_the_as_number) {
+  const Facts facts = northbound_of("c310742");
+  EXPECT_EQ(resources::commit_record(facts), "2d68a3af1b27");
+  EXPECT_EQ(resources::authority_record(facts), "control:/srv/site/pki");
+  EXPECT_THAT(resources::include_record(facts), ElementsAre(Pair("networks/*.toml", 1U)));
+  EXPECT_THAT(resources::recorded_asns(facts), ElementsAre(Pair("n1", 4210000000)));
+}
+
+TEST(DeploymentRecords, node_and_northbound_have_the_same_id) {
+  Facts facts = northbound_of("c310742");
+  FileSeen mark;
+  mark.content = sample_text("c310742", std::string("host") + resources::kMarkPath);
+  facts.set({"n1", FileLook{resources::kMarkPath}}, Seen(mark));
+  EXPECT_THAT(resources::identity(configuration_of("c310742"), facts).found,
+              ElementsAre(Pair("8d6ec2bd-05c6-8160-915b-1ad8c4d7a5d1", ElementsAre("n1", kCluster))));
+}
+
+TEST(RunRecords, of_the_northbound_are_read_newest_first) {
+  std::vector<std::string> runs;
+  for (const RunRecord& run : read_run_records(global_key("c310742", kRunsKey)))
+    runs.push_back(run.command + ' ' + run.commit + ' ' + run.result);
+  EXPECT_THAT(runs, ElementsAre("apply 2d68a3af1b27 complete", "apply 2d68a3af1b27-dirty failed",
+                                "watch 2d68a3af1b27 complete", "apply 2d68a3af1b27 complete"));
+}
+
+TEST(RunRecords, of_the_node_is_read_whole) {
+  EXPECT_THAT(read_run_records(sample_text("c310742", std::string("host") + kAppliedPath)),
+              ElementsAre(RunRecord{"2026-12-25T20:45:37Z", "apply", "root@control",
+                                    "0.1.0+git20261225121200.c310742", "0d31e0fa1d5d", "2d68a3af1b27-dirty",
+                                    "complete"}));
+}
+
+TEST(LeaseFormat1, of_a_killed_run_is_held) {
+  const Result<Lease> lease = read_lease(sample_text("c310742", std::string("host") + kLeasePath));
+  ASSERT_TRUE(lease) << lease.error().text();
+  EXPECT_TRUE(lease->held);
+  EXPECT_EQ(lease->fence, (Fence{6, "e9af99b0-9db8-4e43-bd6f-f2d1bfa566e2"}));
+  EXPECT_EQ(lease->command, "apply");
+  EXPECT_EQ(lease->user + '@' + lease->host, "root@control");
+  EXPECT_EQ(lease->pid, 1068);
+  EXPECT_EQ(lease->started, "107320");
+  EXPECT_EQ(lease->plan, "769d79144f7f");
+  EXPECT_EQ(lease->commit, "2d68a3af1b27-dirty");
+  EXPECT_EQ(lease->since, "2026-12-25T20:45:38Z");
+}
+
+TEST(LeaseFormat1, of_a_finished_run_is_free_and_matches_the_fence) {
+  const Result<Lease> lease = read_lease(global_key("c310742", kLeaseKey));
+  ASSERT_TRUE(lease) << lease.error().text();
+  EXPECT_FALSE(lease->held);
+  EXPECT_EQ(lease->fence.token, 4);
+  EXPECT_EQ(lease->fence, read_fence(global_key("c310742", kFenceKey)).value());
+}
+
+/// n1 serves the sample's northbound database. Any attempt to change it fails the test.
+class SampleServer : public cli::TaciturnTransport {
+ public:
+  explicit SampleServer(const Fact& on_controller) : TaciturnTransport(on_controller, {}) {}
+  Facts look(const HostName& host, const std::vector<Look>& looks, Duration /*timeout*/) override {
+    Facts facts;
+    for (const Look& look : looks) {
+      if (const auto* rows = std::get_if<RowsLook>(&look))
+        facts.set({host, look}, Seen(northbound_rows("c310742", *rows)));
+      if (std::holds_alternative<DatabaseLook>(look)) {
+        DatabaseSeen database;
+        database.connected = database.leader = true;
+        facts.set({host, look}, Seen(database));
+      }
+    }
+    return facts;
+  }
+};
+
+TEST(WatcherKey, keeps_its_watcher_in_charge_during_the_term) {
+  const Desired desired = configuration_of("c310742");
+  const Fact nothing = Absent{};
+  SampleServer server(nothing);
+  engine::GlobalKeys keys(desired, server, Duration{1});
+  const Result<std::string> in_charge =
+      engine::elect_watcher(keys, "root@other:/srv/site/kiln.toml", std::chrono::minutes(15),
+                            read_utc("2026-12-25T20:50:00Z").value());
+  ASSERT_TRUE(in_charge) << in_charge.error().text();
+  EXPECT_EQ(*in_charge, "root@control:/srv/site/kiln.toml");
+}
+
+}  // namespace
+}  // namespace kiln::compat::deployment_records_test

@@ -1,0 +1,247 @@
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/world_for_test.h"
+#include "render/backup_text.h"
+#include "render/certificates.h"
+#include "render/doctor_json.h"
+#include "render/event_json.h"
+#include "render/golden_for_test.h"
+#include "render/history_json.h"
+#include "render/json_text.h"
+#include "render/logs.h"
+#include "render/plan_json.h"
+#include "render/report_json.h"
+#include "render/stale.h"
+#include "render/status_json.h"
+#include "render/watch.h"
+
+// Renders every output for programs that needs hosts into tests/golden/outputs, where interface.py reads its
+// fields. Each list has an element, and each field has every type and fixed word that it can have. Other
+// values do not matter, and are mostly empty.
+
+namespace kiln::outputs_test {
+namespace {
+
+using nlohmann::json;
+
+const Span kSpan{"kiln.toml", 1, 1, 1, 2};
+const ResourceId kId{"chassis", "n1"};
+const Trouble kTrouble{kId, "n1", "", ""};
+
+void expect_output(const std::string& name, const std::vector<json>& documents) {
+  std::string text;
+  for (const json& document : documents) text += render::json_text(document);
+  render::expect_golden("outputs/" + name + ".json", text);
+}
+
+Plan full_plan() {
+  Plan plan;
+  Change& change = plan.changes.emplace_back();
+  change.id = kId;
+  change.verb = Verb::defer;
+  plan.changes.push_back(change);
+  plan.changes.back().span = kSpan;
+  plan.changes.back().attributes = {{"", std::nullopt, std::nullopt, {}}};
+  for (const AttributeValue& value :
+       std::vector<AttributeValue>{true, std::int64_t{1}, std::string(), std::set<std::string>{""}})
+    plan.changes.back().attributes.push_back({"", value, value, kSpan});
+  Step& step = plan.steps.emplace_back();
+  step.resources = {kId};
+  step.why = {""};
+  step.guards = step.gates = {{"n1", NorthdRunning{}, Duration{1}}};
+  step.actions = {DaemonReload{}};
+  step.needs.emplace_back();
+  step.pool_limits = {2, 1};
+  plan.warnings = {""};
+  plan.hindrances.emplace_back(Reason::unknown, "");
+  plan.troubles = {kTrouble};
+  plan.beside.emplace_back();
+  plan.release_notes.emplace_back().touches = {""};
+  plan.digests = {{"kiln.toml", ""}};
+  plan.since = "0123456789ab";
+  plan.origins = {{"chassis/n1:keys", Origin::drift}};
+  return plan;
+}
+
+survey::Status full_status() {
+  survey::Status status;
+  status.pauses = {""};
+  status.applied["n1"] = {};
+  survey::NodeStatus& node = status.nodes.emplace_back();
+  node.name = "n1";
+  node.services.emplace_back();
+  survey::DatabaseClusterStatus& database = status.databases.emplace_back();
+  database.members.resize(2);
+  database.members.back().node = "n1";
+  database.members.back().lag = 0;
+  status.readiness.emplace_back();
+  status.chassis.emplace_back().encaps = {""};
+  status.bgp.resize(2);
+  status.bgp.back().vrf = resources::VrfSeen();
+  status.bgp.back().vrf->advertised = {""};
+  status.certificates.emplace_back();
+  status.troubles = {kTrouble};
+  status.beside.emplace_back();
+  status.pending.changes = status.pending.unknown = status.pending.errors = {""};
+  return status;
+}
+
+survey::Trust full_trust() {
+  using enum survey::CertificateInUse::Served;
+  survey::Trust trust;
+  for (const auto served : {file, other, nobody, unknown, nowhere})
+    trust.certificates.emplace_back().served = served;
+  return trust;
+}
+
+engine::Watched full_pass() {
+  engine::Watched watched;
+  watched.applied = watched.notes = {""};
+  watched.troubles = {kTrouble};
+  watched.left = std::vector<engine::Judged>();
+  for (const engine::ChangeClass of : engine::kChangeClasses) watched.left->emplace_back().of = of;
+  return watched;
+}
+
+StepReport step_that_is(StepStatus status) {
+  StepReport step;
+  step.status = status;
+  return step;
+}
+
+TEST(Outputs, plan) {
+  expect_output("plan", {render::plan_json(full_plan(), {1, {"n1"}})});
+}
+
+TEST(Outputs, stale_plan) {
+  expect_output("stale", {render::stale_json("", {{kId, "", "", "", "", {""}}})});
+}
+
+TEST(Outputs, apply) {
+  const Report nothing;
+  Report applied;
+  applied.steps = {step_that_is(StepStatus::done)};
+  Report check_failed;
+  check_failed.checks = {step_that_is(StepStatus::failed)};
+  Report unchanged;
+  unchanged.remaining = {""};
+  Report partly = unchanged;
+  partly.mutations = 1;
+  std::vector<json> documents;
+  for (const Report& report : {nothing, applied, check_failed, unchanged, partly})
+    documents.push_back(render::report_json(report, Duration{}));
+  expect_output("apply", documents);
+}
+
+TEST(Outputs, progress) {
+  std::vector<json> lines{json::parse(render::heartbeat_line({})), json::parse(render::message_line({}, ""))};
+  for_each_type<EventBody>([&](const auto& body) {
+    lines.push_back(json::parse(render::event_line({{}, "n1", body}, [](const std::string&) { return ""; })));
+  });
+  expect_output("progress", lines);
+}
+
+TEST(Outputs, verify) {
+  expect_output("verify", {render::checks_json({}), render::checks_json({step_that_is(StepStatus::done)}),
+                           render::checks_json({step_that_is(StepStatus::failed)})});
+}
+
+TEST(Outputs, status) {
+  expect_output("status", {render::status_json(full_status())});
+}
+
+TEST(Outputs, doctor) {
+  using enum survey::Health;
+  std::vector<json> documents;
+  for (const survey::Health verdict : {pass, warn, unknown, fail}) {
+    survey::Checkup checkup;
+    survey::Examination& check = checkup.checks.emplace_back();
+    check.unseen = {"n1"};
+    if (verdict != pass) check.findings.emplace_back().verdict = verdict;
+    documents.push_back(render::doctor_json(checkup));
+  }
+  const json real = json::parse(cli::run_with({"doctor", "--json"}, {{"kiln.toml", cli::kOneNode}}).out);
+  json& names = documents.emplace_back()["checks"];
+  for (const json& check : real.at("checks")) names.push_back(json::object({{"check", check.at("check")}}));
+  expect_output("doctor", documents);
+}
+
+TEST(Outputs, history) {
+  using enum engine::PastAction::Outcome;
+  render::History history;
+  history.detailed = true;
+  history.runs.resize(4);
+  history.runs[0].steps.resize(2);
+  history.runs[0].steps[0].status = StepStatus::done;
+  for (const auto outcome : {unknown, unchanged, changed, failed})
+    history.runs[0].steps[0].actions.emplace_back().outcome = outcome;
+  engine::PastEnd end;
+  history.runs[1].end = end;
+  end.failed = 1;
+  history.runs[2].end = end;
+  end.interrupted = true;
+  history.runs[3].end = end;
+  history.unread.emplace_back();
+  history.elsewhere.emplace_back();
+  render::History unreachable;
+  unreachable.why_not_elsewhere = "no route to host";
+  expect_output("history", {render::history_json(history), render::history_json(unreachable)});
+}
+
+TEST(Outputs, backup) {
+  engine::Backup backup;
+  backup.databases.emplace_back();
+  expect_output("backup", {render::backup_json(backup)});
+}
+
+TEST(Outputs, restore_drill) {
+  expect_output("restore-drill", {json::parse(render::drill_json({}, {{"OVN_Northbound", 1}}))});
+}
+
+TEST(Outputs, logs) {
+  expect_output("logs", {json::parse(render::log_json({}))});
+}
+
+TEST(Outputs, certs) {
+  expect_output("certs", {render::certificates_json(full_trust().certificates)});
+}
+
+TEST(Outputs, ca_show) {
+  expect_output("ca-show",
+                {json::parse(cli::run_with({"ca", "show", "--json"}, {{"kiln.toml", cli::kOneNode}}).out)});
+}
+
+TEST(Outputs, ca_init) {
+  const cli::Ran ran = cli::run_with({"ca", "init", "--json"}, {{"kiln.toml", cli::file_with_passphrase()},
+                                                                {"/passphrase", "correct horse\n"}});
+  json document = json::parse(ran.out);
+  document.at("dir").get_ref<std::string&>().clear();  // it is below the working directory
+  expect_output("ca-init", {document});
+}
+
+TEST(Outputs, watch) {
+  engine::Watched ok;
+  ok.left = std::vector<engine::Judged>();
+  engine::Watched failed;
+  failed.errors = {""};
+  std::vector<json> documents;
+  for (const engine::Watched& watched : {ok, full_pass(), failed})
+    documents.push_back(json::parse(render::watched_json(watched, {})));
+  expect_output("watch", documents);
+}
+
+TEST(Outputs, metrics) {
+  engine::WatchMemory memory;
+  memory.planned_at = "2026-11-21T03:52:26Z";
+  render::expect_golden("outputs/metrics.prom",
+                        render::watched_metrics(full_pass(), memory, full_status(), full_trust(), {}));
+}
+
+}  // namespace
+}  // namespace kiln::outputs_test
