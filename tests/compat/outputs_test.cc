@@ -72,7 +72,7 @@ Plan full_plan() {
 survey::Status full_status() {
   survey::Status status;
   status.pauses = {""};
-  status.applied["n1"] = {};
+  status.applied["n1"].result = "complete";
   survey::NodeStatus& node = status.nodes.emplace_back();
   node.name = "n1";
   node.services.emplace_back();
@@ -213,8 +213,10 @@ TEST(Outputs, certs) {
 }
 
 TEST(Outputs, ca_show) {
-  expect_output("ca-show",
-                {json::parse(cli::run_with({"ca", "show", "--json"}, {{"kiln.toml", cli::kOneNode}}).out)});
+  json document = json::parse(cli::run_with({"ca", "show", "--json"}, {{"kiln.toml", cli::kOneNode}}).out);
+  for (json& value : document)
+    if (value.is_string()) value = "";  // a message names the working directory
+  expect_output("ca-show", {document});
 }
 
 TEST(Outputs, ca_init) {
