@@ -93,6 +93,9 @@ struct ProbesOf {
     if (!wait.file.empty()) probes.push_back({host, FileLook{wait.file}});
     return probes;
   }
+  std::vector<Probe> operator()(const HandshakeSucceeds& wait) const {
+    return {{host, HandshakeLook{wait.address, wait.port, wait.holder}}};
+  }
   std::vector<Probe> operator()(const PortUp&) const { return {{kCluster, ports_look()}}; }
   std::vector<Probe> operator()(const BgpEstablished& wait) const { return {{host, BgpLook{wait.daemon}}}; }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
@@ -286,6 +289,13 @@ struct GateJudge {
     }
     const std::string& name = certificate->shape.common_name;
     return name == wait.common_name ? holds("served") : not_yet("a certificate of " + name + " is served");
+  }
+
+  Verdict operator()(const HandshakeSucceeds& wait) const {
+    const HandshakeLook look{wait.address, wait.port, wait.holder};
+    const auto* seen = facts.seen<TextSeen>(host, look);
+    if (!seen) return not_seen(host, look, facts, "nothing listens there");
+    return seen->text.empty() ? holds("connected") : not_yet(seen->text);
   }
 
   Verdict operator()(const PortUp& wait) const {

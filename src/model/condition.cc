@@ -56,6 +56,10 @@ std::string describe(const Condition& condition) {
     std::string operator()(const BgpEstablished& wait) const {
       return "a session of " + wait.daemon + " established";
     }
+    std::string operator()(const HandshakeSucceeds& wait) const {
+      return "a TLS connection of " + wait.holder + " to " + wait.address + " port " +
+             std::to_string(wait.port) + " succeeds";
+    }
     std::string operator()(const PackagesFree&) const { return "dpkg's lock free"; }
     std::string operator()(const MayUpgrade& wait) const { return "OVN " + wait.release + " may come"; }
     std::string operator()(const MembersUnderstand& wait) const {

@@ -244,11 +244,25 @@ struct BgpEstablished {  ///< the daemon on `host` has a session
   bool operator==(const BgpEstablished&) const = default;
 };
 
-using Condition =
-    std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
-                 CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone, ElectionTimer,
-                 LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted, QuorumKept, NoDatabase,
-                 PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed, BgpEstablished>;
+/// The host can make a TLS connection to a database server with the certificate of `holder`.
+struct HandshakeSucceeds {
+  static constexpr const char* kType = "handshake-succeeds";
+  std::string address;
+  int port = 0;
+  std::string holder;
+  static void fields(auto& visit, auto& it) {
+    visit({"address"}, it.address);
+    visit({"port"}, it.port);
+    visit({"holder", "the daemon whose certificate is used"}, it.holder);
+  }
+  bool operator==(const HandshakeSucceeds&) const = default;
+};
+
+using Condition = std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
+                               CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone,
+                               ElectionTimer, LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted,
+                               QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade,
+                               MembersUnderstand, SchemaServed, BgpEstablished, HandshakeSucceeds>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

@@ -66,6 +66,8 @@ struct HostSeen {
   std::vector<LinkSeen> links;
   std::string ssh_address;    ///< the host's end of kiln's SSH connection; "" when local
   std::string ssh_peer = {};  ///< its other end, as the host sees it
+  /// A socket bound to [::] also accepts IPv4. False if IPv6 is disabled or net.ipv6.bindv6only is set.
+  bool dual_stack = true;
   bool operator==(const HostSeen&) const = default;
 
   const LinkSeen* find_link(const std::string& name) const;
@@ -213,10 +215,19 @@ struct OtherServerSeen {
   std::vector<std::string> databases;  ///< that it serves, without "_Server"; of one that does not tell: none
   bool operator==(const OtherServerSeen&) const = default;
 };
+/// A process other than an ovsdb-server that listens on a port of OVN's databases.
+struct PortOccupantSeen {
+  int pid = 0;
+  std::string process;
+  std::string address;  ///< as in ListenerSeen
+  int port = 0;
+  bool operator==(const PortOccupantSeen&) const = default;
+};
 struct ListenersSeen {
   std::vector<ListenerSeen> sockets;
   std::vector<RemoteSeen> remotes;  ///< of a server that did not answer within 2 s: none
   std::vector<OtherServerSeen> others = {};
+  std::vector<PortOccupantSeen> occupants = {};
   bool operator==(const ListenersSeen&) const = default;
 };
 

@@ -52,6 +52,9 @@ std::string describe(const Look& look) {
     std::string operator()(const VrfLook& at) const { return "routing table " + std::to_string(at.table); }
     std::string operator()(const BgpLook& at) const { return "sessions of " + at.daemon; }
     std::string operator()(const SecretLook&) const { return "a secret"; }
+    std::string operator()(const HandshakeLook& at) const {
+      return "TLS connection of " + at.holder + " to " + at.address + " port " + std::to_string(at.port);
+    }
     std::string operator()(const FirewallLook&) const { return "the firewall"; }
     std::string operator()(const UnattendedLook&) const { return "what is upgraded unattended"; }
     std::string operator()(const ReleaseLook&) const { return "release of OVN"; }

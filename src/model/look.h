@@ -211,12 +211,22 @@ struct SecretLook {
   auto operator<=>(const SecretLook&) const = default;
 };
 
+/// A real TLS connection from the host to a database server, made by ovsdb-client(1) with the certificate of
+/// `holder` and the CAs that the host trusts. The text is empty if both sides accept each other, and
+/// OpenSSL's reason if one does not. Absent: nothing listens there.
+struct HandshakeLook {
+  std::string address;
+  int port = 0;
+  std::string holder;  ///< as in model/certified.h
+  auto operator<=>(const HandshakeLook&) const = default;
+};
+
 using Look =
     std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
                  RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
                  DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
                  PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook,
-                 RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook>;
+                 RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook, HandshakeLook>;
 
 /// Where and how to look.
 struct Probe {

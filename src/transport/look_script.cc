@@ -177,6 +177,13 @@ Call certificate_call(const ServedCertificateLook& look) {
           quote_words({(v6 ? '[' + look.address + ']' : look.address) + ':' + std::to_string(look.port)})};
 }
 
+Call handshake_call(const HandshakeLook& look) {
+  const std::string host = look.address.contains(':') ? '[' + look.address + ']' : look.address;
+  return {{shell::look_network},
+          "look_at_handshake",
+          quote_words({"ssl:" + host + ':' + std::to_string(look.port), look.holder})};
+}
+
 Call ports_call(const PortsLook& look) {
   std::string words = quote_words({look.address});
   for (const int port : look.ports) words += ' ' + std::to_string(port);
@@ -246,6 +253,8 @@ void add_look(Builder& builder, const Look& look) {
     builder.add_look(look, {{shell::look_files}, "look_at_folder", quote_words({at->path})}, read_text);
   if (const auto* at = std::get_if<RoleLook>(&look))
     builder.add_look(look, {{shell::look_network}, "look_at_role", quote_words({at->address})}, read_text);
+  if (const auto* at = std::get_if<HandshakeLook>(&look))
+    builder.add_look(look, handshake_call(*at), read_handshake);
   if (std::holds_alternative<FirewalldLook>(look))
     builder.add_look(look, {{shell::firewalld}, "look_at_firewalld", ""}, read_text);
   if (std::holds_alternative<WrongKeysLook>(look))

@@ -149,6 +149,7 @@ Fact read_host(const std::string& output, int code) {
   seen.machine_id = pairs["machine_id"];
   for (const char* word : {"loaded", "loadable", "missing"})
     if (pairs["kernel_datapath"] == word) seen.kernel_datapath = word;
+  seen.dual_stack = pairs["dual_stack"] != "no";
   seen.links = std::move(*links);
   const std::vector<std::string> connection = split(pairs["ssh"], ' ');  // ssh(1), SSH_CONNECTION
   if (connection.size() == 4) {
@@ -231,6 +232,12 @@ Fact read_served(const std::string& output, int code) {
   return unknown(output, code);
 }
 
+Fact read_handshake(const std::string& output, int code) {
+  if (code == kNotThere) return Absent{};
+  if (code != 0) return unknown(output, code);
+  return TextSeen{trim(output).empty() ? "" : last_words(output)};
+}
+
 Fact read_ports(const std::vector<int>& ports, const std::string& output, int code) {
   std::set<int> open(ports.begin(), ports.end());
   std::map<std::string, std::vector<std::string>> closed;  // by why
@@ -286,13 +293,17 @@ Fact read_listeners(const std::string& output, int code) {
   for (const std::string& line : split(output, '\n')) {
     const std::vector<std::string> words = words_of(line);
     if (words.empty()) continue;
-    if (seen.sockets.size() + seen.remotes.size() + seen.others.size() == kMost)
+    if (seen.sockets.size() + seen.remotes.size() + seen.others.size() + seen.occupants.size() == kMost)
       return Unknown{"too many listening sockets"};
     if (words[0] == "remote" && words.size() == 3) {
       seen.remotes.push_back({words[1], words[2]});
     } else if (words[0] == "listens" && words.size() == 3) {
       ListenerSeen& socket = seen.sockets.emplace_back(words[1], "", 0);
       if (!read_socket(words[2], socket.address, socket.port)) return Unknown{"no port in " + words[2]};
+    } else if (words[0] == "occupant" && words.size() == 4) {
+      PortOccupantSeen& occupant =
+          seen.occupants.emplace_back(number_in<int>(words[1]).value_or(0), words[3], "", 0);
+      if (!read_socket(words[2], occupant.address, occupant.port)) return Unknown{"no port in " + words[2]};
     } else if (words[0] == "other" && words.size() == 4) {
       auto other = read_other_server(words);
       if (!other) return Unknown{"it says: " + last_words(line)};

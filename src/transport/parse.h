@@ -41,6 +41,7 @@ Fact read_served(const std::string& output, int code);
 Fact read_ports(const std::vector<int>& ports, const std::string& output, int code);
 Fact read_ping(const std::string& output, int code);
 /// Lines "listens DAEMON ADDRESS:PORT" and "remote DAEMON TARGET". Unknown if one is another.
+Fact read_handshake(const std::string& output, int code);
 Fact read_listeners(const std::string& output, int code);
 /// Somewhere "flow_count=N", and lines "flow FLOW" and "port PORT FLAGS". Unknown without a number.
 Fact read_flows(const std::string& output, int code);

@@ -404,5 +404,11 @@ TEST(LastLine, says_something) {
   EXPECT_EQ(last_line(""), "");
 }
 
+TEST(ReadListeners, names_other_processes_on_database_ports) {
+  ListenersSeen expected;
+  expected.occupants = {{77, "socat", "0.0.0.0", 6643}};
+  EXPECT_EQ(read_listeners("occupant 77 0.0.0.0:6643 socat\n", 0), Fact(expected));
+}
+
 }  // namespace
 }  // namespace kiln::transport::parse_test

@@ -178,6 +178,10 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
           names.insert(split(path.substr(of.path.size() + 1), '/').front());
       return TextSeen{join({names.begin(), names.end()}, "\n")};
     }
+    Fact operator()(const HandshakeLook& of) const {
+      const Fact served = cluster.network_.served_certificate({of.address, of.port});
+      return std::holds_alternative<Seen>(served) ? Fact(TextSeen{}) : served;
+    }
     Fact operator()(const RoleLook&) const { return Absent{}; }
     Fact operator()(const FirewalldLook&) const { return Absent{}; }
     Fact operator()(const WrongKeysLook&) const { return TextSeen{}; }

@@ -13,6 +13,10 @@ look_at_host() {
   set -- $(stat -f -c '%a %S' -- "$d")
   [ $# != 2 ] || printf 'free=%s\n' $(($1 * $2 / 1024))
   known /proc/sys/kernel/random/boot_id boot_id
+  # ipv6(7), IPV6_V6ONLY. The file is missing if the kernel was booted with ipv6.disable=1.
+  v6only=1
+  [ ! -r /proc/sys/net/ipv6/bindv6only ] || read -r v6only </proc/sys/net/ipv6/bindv6only
+  [ "$v6only" = 0 ] || echo dual_stack=no
   # modprobe(8): -n only looks, -q says nothing. A container has no folder of modules, and need not be asked.
   if [ -d /sys/module/openvswitch ]; then
     echo kernel_datapath=loaded

@@ -5,6 +5,7 @@
 #     listens NAME ADDRESS:PORT
 #     remote NAME TARGET             of a server that listens
 #     other PID ADDRESS:PORT DATABASE,…
+#     occupant PID ADDRESS:PORT NAME  another program on a port of OVN's databases
 look_at_listeners() {
   command -v ss >/dev/null || { echo 'ss is missing'; return 1; }
   # ss(8) -H: no heading, -l: listening, -t: TCP, -n: numbers, -p: whose.
@@ -36,6 +37,12 @@ tell_listeners() {
         told[pid, $4]
         if (pid in name) print "listens " name[pid] " " $4
         else if (user ~ /^"ovsdb-server"/) print "other " pid " " $4
+        else if ($4 ~ /:(664[1-4]|16642)$/) {
+          sub(/^"/, "", user)
+          sub(/",pid=[0-9]+$/, "", user)
+          gsub(/[^A-Za-z0-9._+-]/, "?", user)
+          print "occupant " pid " " $4 " " (user == "" ? "?" : user)
+        }
       }
     }' <<SOCKETS
 $sockets
@@ -48,6 +55,7 @@ SOCKETS
   while read -r what whose at; do
     case $what in
       listens) printf 'listens %s %s\n' "$whose" "$at" ;;
+      occupant) printf 'occupant %s %s\n' "$whose" "$at" ;;
       other)
         serves=$(served_by "$whose")
         printf 'other %s %s %s\n' "$whose" "$at" "${serves:--}"

@@ -12,6 +12,19 @@ look_at_certificate() {
   timeout "$patience" openssl s_client -connect "$1" -showcerts 2>&1
 }
 
+# look_at_handshake ssl:ADDRESS:PORT HOLDER   prints nothing if the connection works, else OpenSSL's reason
+look_at_handshake() {
+  leaf=/etc/kiln/pki/$2
+  said=$(ovsdb-client -t "$patience" -vconsole:warn -p "$leaf/key.pem" -c "$leaf/cert.pem" -C /etc/kiln/pki/ca.pem \
+    list-dbs "$1" 2>&1) && return 0
+  reason=$(printf '%s\n' "$said" | sed -n 's/.*|stream_ssl|[A-Z]*|//p' | head -n 1)
+  case $said in
+    *'Connection refused'*) return 44 ;;
+    *'|stream_ssl|'*) printf '%s\n' "$reason" ;;
+    *) printf '%s\n' "$said" && return 1 ;;
+  esac
+}
+
 # look_at_ports ADDRESS PORT…   a line for each, in any order:
 #
 #     PORT open
