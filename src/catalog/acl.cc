@@ -76,7 +76,8 @@ const RowKind& acl() {
       .name_column = "",
       .label_column = "name",
       .telling = {"action", "match"},
-      .steers = Steers::always};
+      .steers = Steers::always,
+      .unmanaged_children = {{"sample_est", "sample"}, {"sample_new", "sample"}}};
   return kKind;
 }
 

@@ -40,7 +40,8 @@ const RowKind& load_balancer() {
                  .example = "{ reject = \"true\" }"},
             .otherwise = TextMap(),
             .column = "options"}},
-      .steers = Steers::when_changed};
+      .steers = Steers::when_changed,
+      .unmanaged_children = {{"health_check", "health check"}}};
   return kKind;
 }
 

@@ -79,7 +79,8 @@ const RowKind& logical_router_port() {
                            .format = Format::network_name,
                            .reference = "switches",
                            .example = "\"ls1\""},
-                 .column = ""}}};
+                 .column = ""}},
+      .unmanaged_children = {{"gateway_chassis", "gateway chassis binding"}}};
   return kKind;
 }
 

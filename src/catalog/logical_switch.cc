@@ -56,7 +56,9 @@ const RowKind& logical_switch() {
                 .format = Format::network_name,
                 .example = "\"ls0\""},
       .also_read = {"acls", "copp", "dns_records", "forwarding_groups", "load_balancer_group", "qos_rules"},
-      .steers = Steers::never};
+      .steers = Steers::never,
+      .unmanaged_children = {
+          {"acls", "ACL"}, {"forwarding_groups", "forwarding group"}, {"qos_rules", "QoS rule"}}};
   return kKind;
 }
 

@@ -132,7 +132,8 @@ const RowKind& logical_switch_port() {
       .unique_names = true,
       .emptied = {"ha_chassis_group", "parent_name", "tag_request", "type"},
       .also_read = {"dhcpv6_options", "mirror_rules", "up"},
-      .telling = {"addresses"}};
+      .telling = {"addresses"},
+      .unmanaged_children = {{"health_checks", "health check"}}};
   return kKind;
 }
 

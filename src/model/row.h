@@ -48,6 +48,13 @@ struct RowKey {
 /// Whether packets go another way when a row changes, or as soon as it is there.
 enum class Steers { never, when_changed, always };
 
+/// A column that holds rows which the configuration cannot declare there, and which the database deletes
+/// together with their holder because their table is not a root table (RFC 7047, 3.2).
+struct UnmanagedChildren {
+  const char* column;
+  const char* called;  ///< one of them in a sentence: "QoS rule"
+};
+
 struct RowKind {
   const char* name = "";    ///< in ids and marks, for ever: "logical-switch-port"
   const char* called = "";  ///< in sentences: "logical switch port"
@@ -82,6 +89,8 @@ struct RowKind {
   Steers steers = Steers::when_changed;
   std::vector<RowKey> sugar = {};  ///< keys without a column: config/expand.h makes other rows of them
   bool has_uplinks = false;        ///< likewise
+  /// A row is not deleted while one of these columns holds anything.
+  std::vector<UnmanagedChildren> unmanaged_children = {};
 };
 
 /// How a router reaches the world outside.

@@ -222,3 +222,17 @@ with_port() {
   shows 'datapath = "netdev"'
   assert_converged
 }
+
+@test "a switch is not deleted while it has unmanaged ACLs or QoS rules" {
+  cp "$file" before.toml
+  echo '[switches.spare]' >> "$file"
+  run -0 apply
+  on n1 ovn-nbctl qos-add spare from-lport 100 ip4 dscp=10
+  cp before.toml "$file"
+  run ! apply
+  shows "deleting it would also delete 1 unmanaged QoS rule"
+  on n1 ovn-nbctl qos-list spare | grep -q dscp
+  on n1 ovn-nbctl qos-del spare
+  run -0 apply
+  assert_converged
+}

@@ -152,7 +152,11 @@ Schema with_catalog(Schema schema) {
         (key.refers_to == catalog::ha_chassis_group ? table.owns : table.knows)[key.column] =
             key.refers_to().table;
     }
-    if (!kind->parent) continue;
+    if (!kind->parent) {
+      for (const UnmanagedChildren& children : kind->unmanaged_children)
+        table.columns.insert(children.column);
+      continue;
+    }
     schema[kind->parent().table].columns.insert(kind->held_in);
     schema[kind->parent().table].owns[kind->held_in] = kind->table;
   }

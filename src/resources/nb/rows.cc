@@ -13,6 +13,7 @@ RowsLook made_look(const RowKind& kind) {
   for (const RowKey& key : kind.keys) columns.insert(key.column);
   for (const auto* more : {&kind.emptied, &kind.also_read}) columns.insert(more->begin(), more->end());
   for (const RowKind* below : catalog::kinds_in(kind)) columns.insert(below->held_in);
+  for (const UnmanagedChildren& children : kind.unmanaged_children) columns.insert(children.column);
   return {Database::northbound, kind.table, {columns.begin(), columns.end()}};
 }
 

@@ -144,6 +144,7 @@ TEST(LogicalSwitch, what_the_file_no_longer_has_is_deleted_after_its_ports) {
             "logical-switch/ls9:remove (risk data-plane, pool rows)\n"
             "  in OVN_Northbound\n"
             "    wait Logical_Switch #1 == [ports={}]\n"
+            "    wait Logical_Switch #1 == [acls={} forwarding_groups={} qos_rules={}]\n"
             "    delete Logical_Switch #1\n");
   EXPECT_EQ(bench.needs(kLost), "listener/nb\nlogical-switch-port/ls9/p\n");
   EXPECT_EQ(bench.steps({"logical-switch-port", "ls9/p"}),
@@ -184,6 +185,21 @@ TEST(LogicalSwitch, nothing_is_lost_while_the_table_is_unknown_or_not_there) {
   EXPECT_EQ(bench.all_of(catalog::logical_switch().name), "{ls1}");
   bench.lack(kCluster, bench.rows_look(Database::northbound, "Logical_Switch"));
   EXPECT_EQ(bench.all_of(catalog::logical_switch().name), "{ls1}");
+}
+
+TEST(UnmanagedChildren, keep_their_holder_from_being_deleted) {
+  for (const auto& [kind, name] :
+       {std::pair{&catalog::logical_switch(), "acls"}, std::pair{&catalog::logical_switch(), "qos_rules"},
+        std::pair{&catalog::logical_switch(), "forwarding_groups"},
+        std::pair{&catalog::load_balancer(), "health_check"}}) {
+    Bench bench;
+    ovsdb::Row holder = named("old", "edge:" + std::string(kind->name) + "/old");
+    holder[name] = row(2);
+    bench.see_rows(kCluster, Database::northbound, kind->table, {{row(1), holder}});
+    const std::string steps = bench.steps({kind->name, "old"});
+    EXPECT_TRUE(steps.starts_with("refused: deleting it would also delete 1 unmanaged ")) << steps;
+    EXPECT_TRUE(steps.ends_with(std::string(kind->table) + ' ' + row(1).text() + ' ' + name + '`')) << steps;
+  }
 }
 
 }  // namespace

@@ -69,6 +69,7 @@ class UnwantedRow : public Resource {
     if (kind_.parent && taken_.empty())
       return fail(ErrorCode::failed, "no " + std::string(kind_.parent().called) + " refers to it");
     if (!in_use_.empty()) return fail(ErrorCode::precondition, in_use_);
+    KILN_TRY(check_unmanaged_children(facts));
     Step step = make_step(change, "remove", "remove " + std::string(kind_.called) + ' ' + id().name);
     step.pool = kRows;
     step.risk = Risk::data_plane;
@@ -101,6 +102,17 @@ class UnwantedRow : public Resource {
     kept_with_ = "its " + std::string(parent.called) + ' ' + found->first + " is protected and stays";
   }
 
+  Result<> check_unmanaged_children(const Facts& facts) const {
+    const ovsdb::Row& row = rows_seen(facts, kind_)->rows().at(uuid_);
+    for (const auto& [name, called] : kind_.unmanaged_children)
+      if (const std::size_t count = column(row, name).as_uuids().size(); count > 0)
+        return fail(ErrorCode::failed, "deleting it would also delete " + std::to_string(count) +
+                                           " unmanaged " + called + (count == 1 ? "" : "s") +
+                                           "; to allow that, first run `ovn-nbctl clear " + kind_.table +
+                                           ' ' + uuid_.text() + ' ' + name + '`');
+    return {};
+  }
+
   Result<ovsdb::Transaction> deletion(const Facts& facts) const {
     ovsdb::Transaction transaction;
     for (const RowKind* below : catalog::kinds_in(kind_)) {
@@ -115,6 +127,15 @@ class UnwantedRow : public Resource {
                                         true,
                                         {{{below->held_in, ovsdb::Value::set({})}}}});
     }
+    // Likewise for an unmanaged row that is added after the plan was made.
+    const std::vector<std::string>& lacking = rows_seen(facts, kind_)->lacking().columns;
+    ovsdb::Wait still_empty{kind_.table, ovsdb::by_uuid(uuid_), {}, true, {{}}};
+    for (const UnmanagedChildren& children : kind_.unmanaged_children) {
+      if (std::ranges::count(lacking, children.column) > 0) continue;
+      still_empty.columns.emplace_back(children.column);
+      still_empty.rows.front()[children.column] = ovsdb::Value::set({});
+    }
+    if (!still_empty.columns.empty()) transaction.push_back(std::move(still_empty));
     transaction.push_back(ovsdb::Delete{kind_.table, ovsdb::by_uuid(uuid_)});
     return transaction;
   }
