@@ -6,6 +6,7 @@
 #include "base/version.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
+#include "resources/central/listen_target.h"
 #include "resources/central/server.h"
 #include "resources/context.h"
 #include "resources/nb/roster.h"
@@ -419,6 +420,7 @@ void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diag
   check_identity(context, diags);
   check_renamed(context, diags);
   check_bgp_hosts(context, diags);
+  check_listen_address(context, diags);
   if (std::string why = why_not_this_tls(context); !why.empty())
     diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =
         "upgrade it first: `ovs` in [packages]";

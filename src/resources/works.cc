@@ -49,6 +49,7 @@ class Judge {
             "make room there", Passing::by_hand);
       for (const Database database : kClustered) judge_member(*node, database);
     }
+    add_listener_troubles(context_, troubles_);
     add_tunnel_troubles(context_, troubles_);
     for (std::vector<Trouble> more : {openings(context_), obstacles(context_)})
       troubles_.insert(troubles_.end(), more.begin(), more.end());

@@ -35,6 +35,9 @@ bool encaps_are_written(const Facts& facts, const NodeSpec& node);
 /// integration bridge of the one that lead to the other.
 void add_tunnel_troubles(const Context& context, std::vector<Trouble>& troubles);
 
+/// Ports on which a database server must listen and does not, with the process that uses the port instead.
+void add_listener_troubles(const Context& context, std::vector<Trouble>& troubles);
+
 /// Behind what takes something of somebody's away: how to say instead, on the row "TABLE UUID", that it is
 /// meant.
 inline std::string or_meant(const std::string& record) {

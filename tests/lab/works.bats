@@ -118,3 +118,30 @@ load works
   eventually 60 well
   assert_converged
 }
+
+@test "another process listens on the RAFT port of a member" {
+  on n2 systemctl stop ovn-ovsdb-server-nb
+  on n2 systemd-run --unit=occupant systemd-socket-activate --accept --listen 0.0.0.0:6643 true
+  eventually 60 reachable "$(address n2)" 6643
+  on n2 systemctl start ovn-ovsdb-server-nb
+  run -2 kiln doctor "$file"
+  on n2 systemctl stop occupant
+  shows "OVN_Northbound cannot listen on port 6643: systemd-socket* (pid *) uses it"
+  on n2 systemctl restart ovn-ovsdb-server-nb
+  eventually 120 well
+  assert_converged
+}
+
+@test "a central node whose IPv6 sockets do not accept IPv4" {
+  on n2 sh -c 'echo 1 > /proc/sys/net/ipv6/bindv6only'
+  on n2 systemctl restart ovn-ovsdb-server-sb
+  eventually 60 on n2 sh -c 'ss -Hltn | grep -qF "[::]:6642"'
+  unreachable "$(address n2)" 6642
+  run -0 apply
+  shows "pssl:6642:0.0.0.0"
+  reachable "$(address n2)" 6642
+  eventually 120 well
+  on n2 sh -c 'echo 0 > /proc/sys/net/ipv6/bindv6only'
+  run -0 apply
+  assert_converged
+}

@@ -1,6 +1,7 @@
 #include "base/text.h"
 #include "pki/subject.h"
 #include "resources/central/central.h"
+#include "resources/central/listen_target.h"
 #include "resources/central/rbac.h"
 #include "resources/context.h"
 #include "resources/kinds.h"
@@ -22,13 +23,14 @@ class Listener : public Resource {
       : Resource(listener_id(database), kCluster, context.desired.central.places.self),
         database_(database),
         mark_(context.mark(id())),
-        target_("pssl:" + std::to_string(client_port(database)) + ":[::]"),
+        target_(listen_target(context, database)),
         adopts_(context.desired.cluster.adopt),
         probe_ms_(context.desired.central.inactivity_probe_ms),
         has_role_(context.rbac && database == Database::southbound) {
     const auto* rows = context.facts.seen<RowsSeen>(kCluster, connections());
     if (const auto uuid = has_role_ && rows ? find(*rows) : std::nullopt)
-      if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole) target_ = kRestrictedTarget;
+      if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole)
+        target_ = listen_target(context, database, ListenerRole::chassis);
     needs_ = context.needs_of_members(database, "all members are there before clients may come");
     for (const NodeSpec* central : context.nodes_with("central")) {
       if (context.facts.unknown(central->name, DatabaseFileLook{database}) ||

@@ -1,4 +1,5 @@
 #include "resources/central/central.h"
+#include "resources/central/listen_target.h"
 #include "resources/resource_for_test.h"
 
 namespace kiln::resources::listener_test {
@@ -177,6 +178,40 @@ TEST(Listener, there_is_none_without_a_central) {
   EXPECT_EQ(bench.all_of("listener"), "{}");
   bench.placement.services["n1"] = {"central"};
   EXPECT_EQ(bench.all_of("listener"), "{nb, sb}");
+}
+
+void see_ipv4_only_host(Bench& bench, const HostName& node) {
+  HostSeen host;
+  host.dual_stack = false;
+  bench.see(node, HostLook{}, host);
+}
+
+TEST(Listener, uses_ipv4_if_a_central_node_has_no_dual_stack_sockets) {
+  Bench bench = as_wanted();
+  see_ipv4_only_host(bench, "n1");
+  EXPECT_EQ(bench.verdict(kNb), "target: pssl:6641:[::] -> pssl:6641:0.0.0.0\n");
+  const Context context(bench.desired, bench.placement, bench.facts);
+  EXPECT_EQ(listen_target(context, Database::southbound, ListenerRole::chassis), "pssl:6642");
+}
+
+TEST(Listener, keeps_ipv4_while_a_central_node_is_unreachable) {
+  Bench bench = with_connections({{row(1), connection("pssl:6641:0.0.0.0", 60000, {{kOwnerKey, kMark}})}});
+  bench.hide("n1", HostLook{});
+  EXPECT_EQ(bench.verdict(kNb), "as wanted");
+  bench.see("n1", HostLook{}, HostSeen{});
+  EXPECT_EQ(bench.verdict(kNb), "target: pssl:6641:0.0.0.0 -> pssl:6641:[::]\n");
+}
+
+TEST(Listener, refuses_mixed_address_families_without_dual_stack_sockets) {
+  Bench bench(2);
+  bench.desired.nodes.at("n2").address = "2001:db8::12";
+  see_ipv4_only_host(bench, "n2");
+  Diags diags;
+  check_listen_address(Context(bench.desired, bench.placement, bench.facts), diags);
+  EXPECT_FALSE(diags.has_errors());
+  see_ipv4_only_host(bench, "n1");
+  check_listen_address(Context(bench.desired, bench.placement, bench.facts), diags);
+  EXPECT_TRUE(diags.has_errors());
 }
 
 }  // namespace

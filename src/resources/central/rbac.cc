@@ -5,6 +5,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "resources/central/central.h"
+#include "resources/central/listen_target.h"
 #include "resources/kinds.h"
 #include "resources/steps.h"
 
@@ -20,7 +21,9 @@ class Rbac : public Resource {
  public:
   explicit Rbac(const Context& context)
       : Resource({"rbac", "sb"}, kCluster, context.desired.central.places.at("rbac")),
-        mark_(context.mark(listener_id(Database::southbound))) {
+        mark_(context.mark(listener_id(Database::southbound))),
+        open_target_(listen_target(context, Database::southbound)),
+        restricted_target_(listen_target(context, Database::southbound, ListenerRole::chassis)) {
     needs_.push_back({listener_id(Database::southbound), "it has the row"});
     for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
       if (!node->stays()) continue;
@@ -54,11 +57,11 @@ class Rbac : public Resource {
     Step step = make_step(change, "role", "let each chassis write only its own rows");
     const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, mark_}})}};
     if (change.touches(kNotHeeded))
-      step.actions.push_back(Transact{Database::southbound,
-                                      {ovsdb::Update{"Connection", ours, {{"target", "pssl:6642:[::]"}}}}});
+      step.actions.push_back(
+          Transact{Database::southbound, {ovsdb::Update{"Connection", ours, {{"target", open_target_}}}}});
     step.actions.push_back(Transact{
         Database::southbound,
-        {ovsdb::Update{"Connection", ours, {{"role", kChassisRole}, {"target", kRestrictedTarget}}}}});
+        {ovsdb::Update{"Connection", ours, {{"role", kChassisRole}, {"target", restricted_target_}}}}});
     step.risk = Risk::control_plane;
     return only(std::move(step));
   }
@@ -67,6 +70,8 @@ class Rbac : public Resource {
   RowsLook look_ = connections_look(Database::southbound);
   std::vector<Probe> probes_{{kCluster, look_}};
   std::string mark_;
+  std::string open_target_;
+  std::string restricted_target_;
   std::vector<Need> needs_;
 };
 

@@ -14,9 +14,6 @@ struct Context;
 /// Of the southbound, without a role: for ovn-northd and the tools.
 inline constexpr int kUnrestrictedPort = 16642;
 inline constexpr const char* kChassisRole = "ovn-controller";
-/// Where the southbound listens with that role: the same place as without, spelt otherwise. Open vSwitch 3.1
-/// heeds a role only of a remote that it takes for new.
-inline constexpr const char* kRestrictedTarget = "pssl:6642:[::0]";
 
 /// An argument of the node's server, and no row: those are the same on all members.
 std::string unrestricted_remote(const NodeSpec& node);
