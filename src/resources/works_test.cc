@@ -640,5 +640,65 @@ TEST(Works, tunnels_of_chassis_that_are_not_there_or_have_another_fault_are_not_
             "chassis/n1 on n1: ovn-controller is paused: what OVN_Southbound has does not get to br-int\n");
 }
 
+/// n1 and n2 are in different transport zones; port `a` is on n1 and port `b` on n2.
+Bench with_ports_in_two_zones() {
+  Bench bench = with_tunnels();
+  put_keys(bench, "n1", {{"ovn-transport-zones", "az7"}});
+  for (const auto& [node, port] : {std::pair{"n1", "a"}, std::pair{"n2", "b"}}) {
+    bench.see_rows(node, Database::open_vswitch, "Port", {});
+    bench.see_rows(node, Database::open_vswitch, "Interface",
+                   {{row(7), {{"name", "tap0"}, {"external_ids", ids({{"iface-id", port}})}}}});
+  }
+  bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port",
+                 {{row(11), {{"name", "a"}}},
+                  {row(12), {{"name", "b"}}},
+                  {row(13), {{"name", "wire"}, {"type", "localnet"}}},
+                  {row(14), {{"name", "ls1-r"}, {"options", ids({{"router-port", "r-ls1"}})}}},
+                  {row(15), {{"name", "ls2-r"}, {"options", ids({{"router-port", "r-ls2"}})}}}});
+  return bench;
+}
+void put_switches(Bench& bench, const std::vector<std::vector<int>>& ports_of_each) {
+  ovsdb::Table switches;
+  for (const std::vector<int>& numbers : ports_of_each) {
+    std::vector<ovsdb::Atom> ports;
+    for (const int number : numbers) ports.emplace_back(row(number));
+    const int index = static_cast<int>(switches.size()) + 1;
+    switches[row(20 + index)] = {{"name", "ls" + std::to_string(index)}, {"ports", ovsdb::Value::set(ports)}};
+  }
+  bench.see_rows(kCluster, Database::northbound, "Logical_Switch", switches);
+}
+std::string lacks_tunnel(const std::string& from, const std::string& network, const std::string& to) {
+  return "chassis/" + from + " on " + from + ": " + network + " needs a tunnel to " + to +
+         ", but the nodes share no transport zone (external_ids:ovn-transport-zones)\n";
+}
+
+TEST(Works, ports_of_one_switch_need_a_common_transport_zone_unless_it_has_a_localnet_port) {
+  Bench bench = with_ports_in_two_zones();
+  put_switches(bench, {{11, 12}});
+  EXPECT_EQ(seen_in(bench),
+            lacks_tunnel("n1", "logical switch ls1", "n2") + lacks_tunnel("n2", "logical switch ls1", "n1"));
+  put_switches(bench, {{11, 12, 13}});
+  EXPECT_EQ(seen_in(bench), "");
+  put_switches(bench, {{11}, {12}});
+  EXPECT_EQ(seen_in(bench), "");
+}
+
+TEST(Works, routed_switches_and_gateways_need_a_common_transport_zone) {
+  Bench bench = with_ports_in_two_zones();
+  bench.see_rows(kCluster, Database::northbound, "Logical_Router_Port",
+                 {{row(31), {{"name", "r-ls1"}}}, {row(32), {{"name", "r-ls2"}}}});
+  ovsdb::Row router{{"name", "r"}, {"ports", ovsdb::Value::set({row(31), row(32)})}};
+  bench.see_rows(kCluster, Database::northbound, "Logical_Router", {{row(30), router}});
+  put_switches(bench, {{11, 14}, {12, 15}});
+  EXPECT_EQ(seen_in(bench),
+            lacks_tunnel("n1", "logical switch ls1", "n2") + lacks_tunnel("n2", "logical switch ls2", "n1"));
+  put_switches(bench, {{11, 14}, {12}});
+  EXPECT_EQ(seen_in(bench), "");
+  router["options"] = ids({{"chassis", "n2"}});
+  bench.see_rows(kCluster, Database::northbound, "Logical_Router", {{row(30), router}});
+  EXPECT_EQ(seen_in(bench),
+            lacks_tunnel("n1", "logical switch ls1", "n2") + lacks_tunnel("n2", "logical router r", "n1"));
+}
+
 }  // namespace
 }  // namespace kiln::resources::works_test

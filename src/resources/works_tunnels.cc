@@ -1,9 +1,12 @@
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "base/address.h"
 #include "base/text.h"
+#include "model/silence.h"
+#include "resources/nb/overlay_networks.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -35,6 +38,7 @@ class TunnelJudge {
     for (const NodeSpec* from : chassis) {
       const auto tunnels = tunnels_of(*from);
       if (!tunnels) continue;
+      std::map<std::string, std::vector<HostName>> cut_off;  // by network
       for (const NodeSpec* to : chassis) {
         if (to == from) continue;
         if (share_a_zone(*from, *to))
@@ -46,12 +50,27 @@ class TunnelJudge {
                    "external_ids:ovn-transport-zones",
                "`ovs-vsctl remove open . external_ids ovn-transport-zones` on both, or one zone "
                "for both"});
+        else if (const std::string network = networks().shared_by(from->name, to->name); !network.empty())
+          cut_off[network].push_back(to->name);
       }
+      for (const auto& [network, hosts] : cut_off)
+        troubles_.push_back({chassis_id(from->name), from->name,
+                             network + " needs a tunnel to " + hosts_in_short(hosts) +
+                                 ", but the nodes share no transport zone (external_ids:ovn-transport-zones)",
+                             "give the nodes a common zone, or run `ovs-vsctl remove open . external_ids "
+                             "ovn-transport-zones` on all of them",
+                             Passing::by_hand});
     }
   }
 
  private:
   using Tunnels = std::multimap<HostName, Tunnel>;  ///< by the chassis at the other end
+
+  /// Computed on first use: most deployments have no transport zones.
+  const OverlayNetworks& networks() {
+    if (!networks_) networks_.emplace(context_);
+    return *networks_;
+  }
 
   void add(const NodeSpec& node, std::string seen) {
     troubles_.push_back({chassis_id(node.name), node.name, std::move(seen),
@@ -78,7 +97,7 @@ class TunnelJudge {
     return external_ids->at(name).value_or("");
   }
 
-  /// A check is from a workload of the one to one of the other. Zones that no check crosses are meant so.
+  /// A check is from a workload of the one to one of the other.
   bool pings(const NodeSpec& from, const NodeSpec& to) const {
     const auto is_on = [&](const std::string& workload, const NodeSpec& node) {
       const auto found = context_.desired.workloads.find(workload);
@@ -151,6 +170,7 @@ class TunnelJudge {
   const Facts& facts_;
   std::vector<Trouble>& troubles_;
   std::set<HostName> told_;
+  std::optional<OverlayNetworks> networks_;
 };
 
 }  // namespace
