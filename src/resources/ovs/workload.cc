@@ -23,6 +23,7 @@ namespace kiln::resources {
 namespace {
 
 constexpr const char* kInnerLink = "eth0";
+constexpr int kDefaultVethMtu = 1500;
 constexpr const char* kPortPrefix = "port";
 constexpr const char* kGiveAddress = "address replace ";
 
@@ -174,6 +175,10 @@ class Workload : public Resource {
   std::string unit() const { return workload_unit(spec_.name); }
   std::string inside() const { return "ExecStart=/usr/sbin/ip -n " + spec_.name + ' '; }
 
+  /// The host's end of the veth drops frames that exceed its own MTU. It keeps its default where that is
+  /// enough.
+  int outer_mtu() const { return std::max(spec_.mtu, kDefaultVethMtu); }
+
   const ovsdb::Row* port_row(const Facts& facts) const {
     const auto* rows = facts.seen<RowsSeen>(host(), ports_look());
     const auto owned = rows ? rows->owned(mark_) : std::vector<Uuid>{};
@@ -209,6 +214,8 @@ class Workload : public Resource {
     state["mtu"] = std::int64_t{link->mtu};
     const auto* seen_host = facts.seen<HostSeen>(host(), HostLook{});
     const LinkSeen* outer = seen_host ? seen_host->find_link(workload_link(spec_.name)) : nullptr;
+    if (outer && link->mtu == spec_.mtu && outer->mtu != spec_.mtu && outer->mtu != outer_mtu())
+      state["mtu"] = std::to_string(outer->mtu) + " on " + outer->name;
     state[kLinkState] = std::string(link->up && outer && outer->up ? "up" : "down");
     if (!link->up) return;
     const auto has = [&](const std::string& address) {
@@ -255,7 +262,8 @@ class Workload : public Resource {
     if (userspace_)
       text += "ExecStart=/usr/sbin/ip netns exec " + spec_.name + " /usr/sbin/ethtool -K " + kInnerLink +
               " tx off\n";
-    text += "ExecStart=/usr/sbin/ip link set dev " + outer + " up\n";
+    text += "ExecStart=/usr/sbin/ip link set dev " + outer +
+            (outer_mtu() == kDefaultVethMtu ? "" : " mtu " + std::to_string(outer_mtu())) + " up\n";
     // The userspace datapath keeps the socket of the link that was; it opens a link again when its type
     // changes.
     if (userspace_)

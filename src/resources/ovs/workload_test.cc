@@ -318,5 +318,27 @@ TEST(Workload, an_attribute_points_at_its_line) {
   EXPECT_EQ(bench.made(kId).span_of("address").line, 6);
 }
 
+TEST(Workload, with_jumbo_frames_sets_and_compares_both_ends_of_its_link) {
+  Bench bench = nothing();
+  const std::string unit = "/etc/systemd/system/kiln-workload-vm1.service";
+  EXPECT_TRUE(bench.written(kId, unit).contains("link set dev w-vm1 up\n")) << "unchanged for small MTUs";
+  bench.desired.workloads["vm1"].mtu = 8000;
+  EXPECT_TRUE(bench.written(kId, unit).contains("link set dev w-vm1 mtu 8000 up\n"));
+
+  bench.put_files(kId);
+  bench.see("n1", kUnit, running());
+  bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:0b", 8000, {"172.16.255.11/24"}));
+  bench.see_rows("n1", Database::open_vswitch, "Interface",
+                 {{row(3), interface_row({{kOwnerKey, kMark}, {"iface-id", "ls1-vm1"}})}});
+  HostSeen host;
+  host.links = {{"w-vm1", "", true, 1500, {}}};
+  bench.see("n1", HostLook{}, host);
+  EXPECT_EQ(bench.verdict(kId), "mtu: 1500 on w-vm1 -> 8000\n");
+  EXPECT_TRUE(bench.steps(kId).contains("restart kiln-workload-vm1.service"));
+  host.links.front().mtu = 8000;
+  bench.see("n1", HostLook{}, host);
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+}
+
 }  // namespace
 }  // namespace kiln::resources::workload_test
