@@ -114,7 +114,7 @@ std::string describe(const Action& action) {
 }
 
 Result<std::string> WriteTrust::content(const std::string& authority) const {
-  const std::string all = pki::bundle(authority, also);
+  const std::string all = pki::normalised(pki::bundle(authority, also));
   return without_chassis ? pki::without_chassis(all) : all;
 }
 

@@ -78,6 +78,24 @@ Result<std::vector<Certificate>> read_certificates(std::string_view pem) {
   return memo.of(std::string(pem), [&] { return read_all(pem); });
 }
 
+std::string normalised(const std::string& pem) {
+  const auto certificates = read_certificates(pem);
+  if (!certificates) return pem;
+  std::string plain;
+  for (const Certificate& certificate : *certificates) plain += certificate.pem;
+  return plain;
+}
+
+bool has_same_certificates(const std::string& file, const std::string& wanted) {
+  if (file == wanted) return true;
+  const auto with_unix_line_ends = [](std::string text) {
+    std::erase(text, '\r');
+    return text;
+  };
+  const std::string text = with_unix_line_ends(file);
+  return text == normalised(wanted) || text == with_unix_line_ends(wanted);
+}
+
 Result<> verify_signed_by(const Certificate& leaf, const Certificate& authority) {
   static Memo<std::pair<std::string, std::string>, Result<>> memo;
   return memo.of({leaf.pem, authority.pem}, [&] { return check_signature(leaf, authority); });

@@ -63,6 +63,14 @@ Result<std::vector<Certificate>> read_certificates(std::string_view pem);
 /// Both texts, one behind the other: what is trusted is read from a file as a whole.
 std::string bundle(std::string pem, const std::string& also);
 
+/// The certificates of `pem` with Unix line ends and without other text or blocks; `pem` itself if it cannot
+/// be read.
+std::string normalised(const std::string& pem);
+
+/// True if `file` is `wanted` or just its certificates, whatever the line ends are. Any other text in `file`
+/// is a difference, because OpenSSL also trusts blocks that read_certificates() skips.
+bool has_same_certificates(const std::string& file, const std::string& wanted);
+
 /// That `authority` is one, that it signed `leaf` and that both are valid at `at`. failed says which does
 /// not hold. One link only: who vouches for `authority` is not asked.
 Result<> verify_issued_by(const Certificate& leaf, const Certificate& authority, TimePoint at);

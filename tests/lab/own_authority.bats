@@ -15,6 +15,20 @@ authority() { openssl req -x509 -nodes -days 900 -subj "/CN=$1" -keyout "$1.key"
 in_ca() { sed -i "/^${1%% *} = /d; /^\[ca\]/a $1" "$file"; }
 set_to() { cat "${@:2}" | kiln ca set "$file" "$1"; }
 
+@test "a CA whose certificates TLS would reject is refused before anything changes" {
+  authority servers rsa:2048 -addext extendedKeyUsage=serverAuth
+  mkdir -p other/pki
+  sed '/^passphrase/d; /^\[ca\]/a mode = "provided"' "$file" > "other/$file"
+  run -1 kiln ca set "other/$file" < <(cat servers.pem servers.key)
+  shows "TLS would reject a client certificate from this CA"
+  [ ! -e other/pki/ca.pem ]
+  cp servers.pem other/pki/ca.pem
+  cp servers.key other/pki/ca.key
+  run -4 kiln ca rotate "other/$file" --auto-approve
+  shows "TLS would reject a client certificate from this CA*nothing was changed"
+  only_new
+}
+
 @test "an intermediate is taken once its root is accepted, and no packet is lost" {
   authority root rsa:2048
   authority below ed25519 -CA root.pem -CAkey root.key

@@ -8,6 +8,7 @@
 #include "pki/chain.h"
 #include "resources/context.h"
 #include "resources/host/certificate.h"
+#include "resources/host/tls_checks.h"
 #include "resources/nb/deployment.h"
 #include "resources/paths.h"
 
@@ -58,6 +59,10 @@ std::optional<Others> most_of(const std::map<std::string, std::vector<HostName>>
   return Others{most->second, most->first, first ? first->fingerprint : ""};
 }
 
+FileLook kept_authority_look(const std::string& dir) {
+  return {dir + "/ca.pem.kept-1", false};
+}
+
 std::string why_elsewhere(const Others& others, const std::string& dir, const FileSeen* own,
                           const Certificates& in_dir, const Facts& facts) {
   constexpr std::size_t kShown = 3;
@@ -73,6 +78,8 @@ std::string why_elsewhere(const Others& others, const std::string& dir, const Fi
     text += own ? " has a ca.pem that cannot be read" : " has no ca.pem";
   else
     text += " has another one, " + in_dir.front().fingerprint;
+  if (facts.seen(kController, kept_authority_look(dir)))
+    text += " (earlier CAs are kept there as ca.pem.kept-N and ca.key.kept-N)";
   return text + ": " + kSignsNothing + "; bring its ca.pem and ca.key to " + dir +
          ", or replace it: kiln apply --new-authority";
 }
@@ -173,7 +180,8 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
     if (standing.silent.empty() && facts.unknown(node->name, look) &&
         !is_left_behind(desired, facts, node->name))
       standing.silent = node->name;
-    if (file && own && file->content == pki::bundle(own->content, desired.ca.anchors)) {
+    if (file && own &&
+        pki::has_same_certificates(file->content, pki::bundle(own->content, desired.ca.anchors))) {
       ++standing.ours;
       const auto* raft = facts.seen<RaftSeen>(node->name, RaftLook{Database::northbound});
       if (raft && raft->role == "leader") standing.leader_is_ours = true;
@@ -190,7 +198,7 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
         (stands_for(trusted, *issuing) || (!known && has_leaf_of(*issuing, node->name, desired, facts)))) {
       ++standing.ours;
     } else {
-      standing.others[file->content].push_back(node->name);
+      standing.others[pki::normalised(file->content)].push_back(node->name);
       ++standing.theirs;
     }
   }
@@ -225,7 +233,7 @@ std::string why_not_replaced(const Desired& desired, const Facts& facts, const F
     return silent + " has not said whom it trusts, and would be cut off: " + kSignsNothing +
            "; bring it back before --new-authority";
   if (std::string unready = why_not_ready(desired.ca, own, facts); !unready.empty()) return unready;
-  if (const std::string unfit = own ? why_unfit(own->content, desired.ca, facts) : ""; !unfit.empty())
+  if (const std::string unfit = own ? why_unfit(own->content, desired, facts) : ""; !unfit.empty())
     return authority_look(desired.ca).path + ": " + unfit + ": " + kSignsNothing;
   if (besides.any_of_most()) return "";
   return "no authority is trusted by more than half of the hosts: " + std::string(kSignsNothing) + "; put " +
@@ -275,7 +283,8 @@ FileLook authority_key_look(const CaSpec& ca) {
 }
 
 std::vector<Probe> probes_of_trust(const Desired& desired) {
-  std::vector<Probe> probes{{kController, authority_key_look(desired.ca)}};
+  std::vector<Probe> probes{{kController, authority_key_look(desired.ca)},
+                            {kController, kept_authority_look(desired.ca.dir)}};
   for (const auto& [name, node] : desired.nodes) {
     probes.insert(probes.end(), {{name, FileLook{kTrustPath}}, {name, WrongKeysLook{}}});
     for (const std::string& daemon : certified_on(desired, name))
@@ -326,6 +335,11 @@ KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
 std::vector<pki::Certificate> certificates_in(const std::string& pem) {
   auto read = pki::read_certificates(pem);
   return read ? std::move(*read) : Certificates{};
+}
+
+std::string why_unfit(const std::string& pem, const Desired& desired, const Facts& facts) {
+  const std::string why = why_unfit(pem, desired.ca, facts);
+  return why.empty() ? why_tls_would_fail(pem, desired) : why;
 }
 
 std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& facts) {

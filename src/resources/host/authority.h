@@ -68,6 +68,8 @@ KnownAuthority known_authority(const Desired& desired, const Facts& facts);
 /// to be valid by this machine's clock, where that is known; and the first needs its chain
 /// (pki::check_chain).
 std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& facts);
+/// The same, and TLS must accept the certificates that the configuration needs from this CA.
+std::string why_unfit(const std::string& pem, const Desired& desired, const Facts& facts);
 
 /// It has not said whom it trusts, and whoever replaces the authority does not wait for it.
 bool is_left_behind(const Desired& desired, const Facts& facts, const HostName& node);

@@ -35,7 +35,7 @@ const ClientSpec* find_client(const Desired& desired, const std::string& holder)
 
 /// OVS checks the chain and not the name, so the extended key usage is all that keeps a chassis from posing
 /// as a database; database servers are clients of each other too (RAFT).
-pki::CertificateShape shape_of(const Context& context, const NodeSpec& node, const std::string& daemon) {
+pki::CertificateShape shape_of(const Desired& desired, const NodeSpec& node, const std::string& daemon) {
   pki::CertificateShape shape;
   // ovn-controller's name must be its system-id (ovn-architecture(7), RBAC); the others have a dot, which no
   // node name has, so that none of them can be taken for a chassis.
@@ -48,8 +48,8 @@ pki::CertificateShape shape_of(const Context& context, const NodeSpec& node, con
   shape.usages = {pki::Usage::client};
   if (daemon == kNorthboundName || daemon == kSouthboundName)
     shape.usages = {pki::Usage::server, pki::Usage::client};
-  shape.lifetime_days = context.desired.ca.leaf_lifetime_days;
-  if (const ClientSpec* client = find_client(context.desired, daemon)) {
+  shape.lifetime_days = desired.ca.leaf_lifetime_days;
+  if (const ClientSpec* client = find_client(desired, daemon)) {
     shape.common_name = client->common_name.empty() ? client->name + ".client" : client->common_name;
     shape.lifetime_days = client->lifetime_days.value_or(shape.lifetime_days);
   }
@@ -73,7 +73,7 @@ class CertificateResource : public Resource {
         daemon_(daemon),
         owner_(std::move(owner)),
         cluster_(context.desired.cluster.name),
-        shape_(shape_of(context, node, daemon)),
+        shape_(shape_of(context.desired, node, daemon)),
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(context.authority),
         reissued_(context.desired.reissued),
@@ -250,6 +250,21 @@ std::vector<std::string> certified_on(const Desired& desired, const HostName& no
   return names;
 }
 
+std::vector<pki::CertificateShape> possible_certificates(const Desired& desired) {
+  std::vector<pki::CertificateShape> shapes;
+  for (const NodeSpec* node : desired.nodes_in_file_order()) {
+    if (!node->stays()) continue;
+    const bool central = desired.cluster.central_ips.empty() && (node->auto_services || node->has("central"));
+    std::vector<std::string> holders = clients_on(desired, node->name);
+    if (central) holders.insert(holders.end(), {kNorthboundName, kSouthboundName, kNorthdName});
+    if (central || node->client) holders.emplace_back(kClientName);
+    if (node->auto_services || node->has("chassis")) holders.emplace_back(kControllerName);
+    for (const std::string& holder : holders)
+      if (!node->certs.contains(holder)) shapes.push_back(shape_of(desired, *node, holder));
+  }
+  return shapes;
+}
+
 std::vector<std::string> clients_seen_on(const Facts& facts, const HostName& node) {
   const auto* seen = facts.seen<TextSeen>(node, certificates_look());
   std::vector<std::string> names = split(seen ? seen->text : "", '\n');
@@ -270,9 +285,10 @@ void make_certificates(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     const std::map<std::string, std::string> owners = daemons_of(context, *node);
     for (const auto& [daemon, owner] : owners)
-      resources.push_back(node->certs.contains(daemon)
-                              ? own_certificate(context, *node, daemon, shape_of(context, *node, daemon))
-                              : std::make_unique<CertificateResource>(context, *node, daemon, owner));
+      resources.push_back(
+          node->certs.contains(daemon)
+              ? own_certificate(context, *node, daemon, shape_of(context.desired, *node, daemon))
+              : std::make_unique<CertificateResource>(context, *node, daemon, owner));
     for (const std::string& client : clients_seen_on(context.facts, node->name))
       if (!owners.contains(client)) resources.push_back(std::make_unique<UnwantedCertificate>(*node, client));
     for (const std::string& daemon : daemons_with_certificate()) {

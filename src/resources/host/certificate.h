@@ -27,4 +27,7 @@ std::unique_ptr<const Resource> own_certificate(const Context& context, const No
 /// Of chassis whose certificate opens more than it should.
 std::vector<std::string> warnings_of_certificates(const Context& context);
 
+/// Every certificate that the CA may have to issue, wherever the databases are placed.
+std::vector<pki::CertificateShape> possible_certificates(const Desired& desired);
+
 }  // namespace kiln::resources

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "pki/anchor.h"
+#include "pki/verify.h"
 #include "resources/context.h"
 #include "resources/host/certificate.h"
 #include "resources/ids.h"
@@ -82,6 +83,9 @@ class OwnCertificate : public Resource {
                   "it is of " + leaf.issuer_name + ", which is neither the authority nor in `trust` of [ca]");
     if (!leaf.shape.usages.empty() && !std::ranges::includes(leaf.shape.usages, shape_.usages))
       return fail(ErrorCode::denied, "its extended key usage is too narrow for " + daemon_);
+    for (const pki::Usage usage : shape_.usages)
+      if (const Result<> accepted = pki::verify_for_tls(file->content, trusted_, usage, now); !accepted)
+        return fail(ErrorCode::denied, "TLS would reject it: " + accepted.error().text());
     if (daemon_ == kControllerName && leaf.shape.common_name != shape_.common_name)
       return fail(ErrorCode::denied, "its common name is not that of the chassis, " + shape_.common_name);
     if (daemon_ != kControllerName && std::ranges::binary_search(leaf.shape.dns_names, pki::kChassisName))

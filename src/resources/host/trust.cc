@@ -7,6 +7,7 @@
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/host/certificate.h"
+#include "resources/host/tls_checks.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
@@ -18,11 +19,12 @@ namespace {
 
 class AuthorityResource : public Resource {
  public:
-  AuthorityResource(const Desired& desired, std::optional<RenewAuthority> renewal)
+  AuthorityResource(const Desired& desired, const KnownAuthority& known)
       : Resource(authority_id(desired.cluster.name), kController, desired.ca.places.self),
         ca_(desired.ca),
         cluster_(desired.cluster.name),
-        renewal_(std::move(renewal)) {}
+        renewal_(known.renewal),
+        why_tls_fails_(known.pem.empty() ? "" : why_tls_would_fail(known.pem, desired)) {}
 
   std::vector<Probe> probes() const override {
     return {{kController, authority_look(ca_)}, {kController, authority_key_look(ca_)}};
@@ -43,6 +45,9 @@ class AuthorityResource : public Resource {
       state[kRenewal] = std::string("due");
     else if (const std::string why = why_unfit(certificate->content, ca_, facts); !why.empty())
       return Foreign{authority_look(ca_).path + ": " + why + ": " + kSignsNothing, Reason::cannot_sign};
+    if (!why_tls_fails_.empty())
+      return Foreign{authority_look(ca_).path + ": " + why_tls_fails_ + ": " + kSignsNothing,
+                     Reason::cannot_sign};
     state["certificate"] = std::string("of an authority");
     return state;
   }
@@ -74,6 +79,7 @@ class AuthorityResource : public Resource {
   CaSpec ca_;
   std::string cluster_;
   std::optional<RenewAuthority> renewal_;
+  std::string why_tls_fails_;
 };
 
 /// The authority, and in a few letters of their fingerprints those that are trusted besides.
@@ -98,7 +104,8 @@ class Trust : public Resource {
         also_(also_on(*context.authority, node.name) + context.desired.ca.anchors),
         cluster_(context.desired.cluster.name),
         serves_(context.placement.has(node.name, "central") ||
-                context.facts.seen(node.name, FileLook{kNorthboundTrustPath})) {}
+                context.facts.seen(node.name, FileLook{kNorthboundTrustPath})),
+        handshakes_(handshakes_before_untrusting(context, node)) {}
 
   std::vector<Probe> probes() const override {
     return {authority_look_, {host(), FileLook{kTrustPath}}, {host(), FileLook{kNorthboundTrustPath}}};
@@ -140,6 +147,7 @@ class Trust : public Resource {
         change, "write",
         "trust the authority of " + cluster_ +
             (!authority_->also.contains(host()) ? "" : ", and the one that signed the certificates of now"));
+    step.guards = handshakes_;
     // The other one tells how far a replacement has come.
     if (serves_) step.actions.push_back(WriteTrust{kNorthboundTrustPath, also_, true});
     step.actions.push_back(WriteTrust{kTrustPath, also_});
@@ -158,8 +166,13 @@ class Trust : public Resource {
   }
 
   std::string told(const std::string& trusted) const {
-    if (!authority_->pem.empty() && trusted == pki::bundle(authority_->pem, also_))
+    // Without a local CA, `pem` is the file of most hosts, which already includes the other trusted CAs.
+    const bool is_included = !authority_->elsewhere.empty() && authority_->pem.ends_with(also_);
+    if (!authority_->pem.empty() &&
+        pki::has_same_certificates(trusted,
+                                   is_included ? authority_->pem : pki::bundle(authority_->pem, also_)))
       return with_others(cluster_, certificates_in(also_));
+    if (!pki::has_same_certificates(trusted, pki::normalised(trusted))) return "another authority";
     std::vector<pki::Certificate> others = certificates_in(trusted);
     for (const pki::Certificate& own : certificates_in(authority_->pem))
       if (std::erase_if(others, [&](const auto& other) { return other.fingerprint == own.fingerprint; }) == 0)
@@ -172,6 +185,7 @@ class Trust : public Resource {
   std::string also_;
   std::string cluster_;
   bool serves_;  ///< the northbound, or has: its server may run until it has left
+  std::vector<Gate> handshakes_;
 };
 
 /// Of a node that is to leave, as the last thing there. One that does not answer is put off by this.
@@ -209,7 +223,7 @@ class UnwantedTrust : public Resource {
 void make_authority(const Context& context, Resources& resources) {
   // What hosts trust is never replaced; whoever would sign with it says so.
   if (!context.authority->elsewhere.empty()) return;
-  resources.push_back(std::make_unique<AuthorityResource>(context.desired, context.authority->renewal));
+  resources.push_back(std::make_unique<AuthorityResource>(context.desired, *context.authority));
 }
 
 void make_trust(const Context& context, Resources& resources) {
