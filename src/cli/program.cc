@@ -109,8 +109,8 @@ int program(int argc, char** argv) {
               .clock = clock,
               .random = random,
               .make_transport =
-                  [&](const Desired& desired, transport::Signer& signer) {
-                    return transport::make_transport(desired, signer, files, clock, random);
+                  [&](const Desired& desired, transport::Signer& signer, FileIo& local_files) {
+                    return transport::make_transport(desired, signer, local_files, clock, random);
                   },
               .own_cpu = own_cpu};
   return static_cast<int>(run(std::vector<std::string>(argv + 1, argv + argc), world));

@@ -31,7 +31,10 @@ engine::Machine machine_of(const Desired& desired, World& world, const Screen& s
   return {.files = world.files,
           .clock = world.clock,
           .random = world.random,
-          .make_transport = world.make_transport,
+          .make_transport =
+              [&world](const Desired& of, transport::Signer& signer) {
+                return world.make_transport(of, signer, world.files);
+              },
           .listen =
               [mode] {
                 return mode == render::ProgressMode::json

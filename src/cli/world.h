@@ -36,8 +36,15 @@ struct World {
   std::function<Result<>(const std::string& path)> may_write = [](const std::string&) { return Result<>(); };
   const Clock& clock;
   Random& random;
-  std::function<std::unique_ptr<transport::Transport>(const Desired&, transport::Signer&)> make_transport;
+  std::function<std::unique_ptr<transport::Transport>(const Desired&, transport::Signer&, FileIo&)>
+      make_transport;
   std::function<Duration()> own_cpu;  ///< what this process has computed so far
+
+  /// The same world with another view of the local files.
+  World with_files(FileIo& view) const {
+    return {out,     err,       in,    in_terminal, wait_for_input, environment, view,
+            mode_of, may_write, clock, random,      make_transport, own_cpu};
+  }
 };
 
 }  // namespace kiln::cli

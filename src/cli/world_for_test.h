@@ -167,10 +167,8 @@ struct Controller {
             },
         .clock = clock,
         .random = random,
-        .make_transport =
-            [this](const Desired&, transport::Signer&) {
-              return std::make_unique<TaciturnTransport>(looks, silent);
-            },
+        .make_transport = [this](const Desired&, transport::Signer&,
+                                 FileIo&) { return std::make_unique<TaciturnTransport>(looks, silent); },
         .own_cpu = [] { return Duration{1}; }};
     const ExitCode code = command(world);
     return {out.str(), err.str(), code};

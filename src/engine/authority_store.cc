@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/git_ignore.h"
 #include "engine/secret_source.h"
 #include "pki/anchor.h"
 #include "pki/chain.h"
 #include "pki/request.h"
+#include "pki/verify.h"
 #include "resources/host/authority.h"
+#include "resources/host/tls_checks.h"
 #include "transport/parse.h"
 #include "transport/process.h"
 
@@ -38,6 +41,10 @@ Result<std::string> AuthorityStore::sign(const std::string& request_pem, const p
                                               : ask_signer(request, shape));
   KILN_TRY_ASSIGN(const std::string chain, trust());
   KILN_TRY(pki::check_names(leaf, chain));
+  for (const pki::Usage usage : shape.usages)
+    if (const Result<> accepted = pki::verify_for_tls(leaf, chain, usage, clock_.now()); !accepted)
+      return fail(ErrorCode::denied, "TLS would reject the certificate of `" + shape.common_name +
+                                         "`, so it was not installed: " + accepted.error().text());
   return leaf;
 }
 
@@ -60,14 +67,16 @@ Result<std::string> AuthorityStore::ask_signer(const pki::Request& request,
   return issued;
 }
 
-Result<bool> AuthorityStore::set(const Secret& combined_pem) {
+Result<bool> AuthorityStore::set(const Secret& combined_pem, const Desired& desired) {
   const bool named = spec_.passphrase.source != SecretReference::Source::none;
   KILN_TRY_ASSIGN(const Secret secret, named ? passphrase() : Secret(""));
   KILN_TRY_ASSIGN(const pki::NewAuthority taken,
                   pki::Authority::take(combined_pem, secret, random_, clock_.now()));
   if (std::string why = resources::why_unfit(taken.certificate_pem, spec_, Facts()); !why.empty())
     return fail(ErrorCode::failed, std::move(why));
-  if (trust() == taken.certificate_pem && check_ready()) return false;
+  if (std::string why = resources::why_tls_would_fail(taken.certificate_pem, desired); !why.empty())
+    return fail(ErrorCode::failed, std::move(why));
+  if (pki::normalised(trust().value_or("")) == taken.certificate_pem && check_ready()) return false;
   KILN_TRY(retire());
   KILN_TRY(put_back({taken.certificate_pem, taken.key_pem}));
   return true;
@@ -118,6 +127,7 @@ Result<bool> AuthorityStore::renew(const RenewAuthority& action) {
 
 /// Beside, as ca.key.kept-1 and so on: nobody makes a key again.
 Result<> AuthorityStore::put_aside(const std::string& path, const std::string& content, unsigned mode) {
+  KILN_TRY(ignore_in_git(files_, spec_.dir, "ca.*.kept-*"));
   for (int number = 1;; ++number) {
     const std::string beside = path + ".kept-" + std::to_string(number);
     KILN_TRY_ASSIGN(const auto there, files_.read_if_there(beside));

@@ -27,8 +27,9 @@ class AuthorityStore : public transport::Signer {
   Result<std::string_view> password(const std::string& reference) override;
 
   /// An authority of the user's, as pki::Authority::take() reads it, in the place of the one that is there,
-  /// which is retired. False: it is that one.
-  Result<bool> set(const Secret& combined_pem);
+  /// which is retired. False: it is that one. It is refused if TLS would reject the certificates that
+  /// `desired` needs from it.
+  Result<bool> set(const Secret& combined_pem, const Desired& desired);
 
   /// ca.pem and ca.key; "" for one that was not there.
   struct Retired {

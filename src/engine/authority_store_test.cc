@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "engine/fakes_for_test.h"
+#include "engine/pending_rotation.h"
 #include "pki/workbench_for_test.h"
 
 namespace kiln::engine {
@@ -192,6 +193,63 @@ TEST_F(AuthorityStoreTest, says_what_to_set_when_nothing_is_named) {
       check().error().text(),
       "nothing says where the passphrase of the authority's key is: set `[ca] passphrase`, e.g. to { env = "
       "\"KILN_CA_PASSPHRASE\" }");
+}
+
+TEST_F(AuthorityStoreTest, a_rotation_changes_nothing_until_the_new_ca_is_written) {
+  create().value();
+  const std::string before = files_.files["/pki/ca.pem"].content;
+  files_.writes.clear();
+  PendingRotation rotation(spec_, files_, random_, clock_);
+  AuthorityStore store(spec_, rotation, random_, clock_);
+  EXPECT_FALSE(rotation.is_there("/pki/ca.pem"));
+  EXPECT_TRUE(store.check_ready());
+  EXPECT_EQ(rotation.finish(), false);
+  EXPECT_TRUE(files_.writes.empty());
+  EXPECT_EQ(files_.files["/pki/ca.pem"].content, before);
+
+  EXPECT_EQ(store.create({"edge", 3650}), true);
+  EXPECT_EQ(rotation.finish(), true);
+  EXPECT_EQ(files_.files["/pki/ca.pem.kept-1"].content, before);
+  EXPECT_NE(files_.files["/pki/ca.pem"].content, before);
+  EXPECT_EQ(store.trust(), files_.files["/pki/ca.pem"].content);
+  EXPECT_TRUE(check());
+}
+
+TEST_F(AuthorityStoreTest, git_ignores_archived_keys_before_they_are_written) {
+  create().value();
+  files_.files["/pki/.gitignore"] = {"*.bak", 0644};
+  files_.writes.clear();
+  ASSERT_TRUE(AuthorityStore(spec_, files_, random_, clock_).retire());
+  EXPECT_EQ(files_.writes,
+            (std::vector<std::string>{"/pki/.gitignore", "/pki/ca.pem.kept-1", "/pki/ca.key.kept-1"}));
+  EXPECT_EQ(files_.files["/pki/.gitignore"].content, "*.bak\nca.*.kept-*\n");
+}
+
+TEST_F(AuthorityStoreTest, opens_files_with_windows_line_ends) {
+  create().value();
+  for (auto& [path, file] : files_.files) {
+    std::string converted;
+    for (const char c : file.content) converted += c == '\n' ? "\r\n" : std::string(1, c);
+    file.content = converted;
+  }
+  EXPECT_TRUE(check());
+}
+
+TEST_F(AuthorityStoreTest, set_refuses_a_ca_whose_certificates_tls_would_reject) {
+  create().value();
+  files_.writes.clear();
+  const pki::Workbench workbench;
+  workbench.must(
+      "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca.pem -days 30 "
+      "-subj /CN=servers -addext extendedKeyUsage=serverAuth");
+  spec_.mode = "provided";
+  Desired desired;
+  desired.nodes["n1"].name = "n1";
+  const Result<bool> set = AuthorityStore(spec_, files_, random_, clock_)
+                               .set(Secret(workbench.read("ca.pem") + workbench.read("key")), desired);
+  ASSERT_FALSE(set);
+  EXPECT_TRUE(set.error().text().starts_with("TLS would reject a client certificate")) << set.error().text();
+  EXPECT_TRUE(files_.writes.empty());
 }
 
 }  // namespace

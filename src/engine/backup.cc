@@ -1,4 +1,5 @@
 #include "engine/backup.h"
+#include "engine/git_ignore.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -269,6 +270,7 @@ Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& l
   backup.cluster = desired.cluster.name;
   backup.time = format_utc(seams.clock.now());
   KILN_TRY_ASSIGN(PartFolder folder, PartFolder::make(under, backup.cluster, for_a_name(backup.time)));
+  KILN_TRY(ignore_in_git(files, folder.path(), "*"));
   Cluster cluster(desired, seams.transport, limits.look_timeout, of.holders);
   const Tools tools(desired);
   // What is to be encrypted never lies there as it is.

@@ -13,6 +13,7 @@
 #include "base/folder_claim.h"
 #include "engine/fakes_for_test.h"
 #include "engine/restore.h"
+#include "transport/process.h"
 
 namespace kiln::engine {
 namespace {
@@ -114,6 +115,16 @@ TEST_F(BackupTest, what_a_killed_one_has_left_goes_with_the_next_and_nothing_els
   std::ranges::sort(folders);
   EXPECT_EQ(folders, (std::vector<std::string>{".edge-20191219T000001Z.part", ".other-20191219T000000Z.part",
                                                "edge-20191218T000000Z", "edge-20191220T000000Z"}));
+}
+
+TEST_F(BackupTest, is_ignored_by_git) {
+  ASSERT_TRUE(take());
+  const auto status = transport::run_process(
+      {"sh", "-ec", "cd \"$0\"; git init -q; touch other; git status --porcelain --untracked-files=all",
+       directory_},
+      "", Duration{30000});
+  ASSERT_TRUE(status);
+  EXPECT_EQ(status->output, "?? other\n");
 }
 
 TEST_F(BackupTest, is_read_as_it_was_made) {

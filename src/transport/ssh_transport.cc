@@ -230,6 +230,7 @@ class RealTransport : public Transport {
   }
 
   Fact read_here(const FileLook& look) {
+    if (!files_.is_there(look.path)) return Absent{};  // a CA rotation hides files that are on disk
     struct stat status{};
     if (::stat(look.path.c_str(), &status) != 0) {
       if (errno == ENOENT || errno == ENOTDIR) return Absent{};

@@ -119,6 +119,20 @@ fingerprints() { for node in n1 n2 n3; do on "$node" sh -c 'sha256sum $(find /et
   assert_converged
 }
 
+@test "ca rotate changes no file while it waits for confirmation" {
+  sha256sum pki/* > before
+  mkfifo answers
+  env --default-signal=INT script -qefc "$KILN ca rotate $file" prompt.log < answers > /dev/null &
+  asking=$!
+  exec {answers}> answers
+  eventually 120 logged 'y/N' prompt.log
+  sha256sum pki/* | diff before -
+  printf '\003' >&"$answers"
+  wait "$asking" || true
+  exec {answers}>&-
+  sha256sum pki/* | diff before -
+}
+
 @test "ca rotate replaces the authority, and goes on where it was killed" {
   was=$(openssl x509 -in pki/ca.pem -noout -fingerprint -sha256)
   lab cut n3
@@ -137,6 +151,11 @@ fingerprints() { for node in n1 n2 n3; do on "$node" sh -c 'sha256sum $(find /et
   run -0 kiln ca rotate "$file" --auto-approve
   [ "$now" = "$(openssl x509 -in pki/ca.pem -noout -fingerprint -sha256)" ]
   run -0 only_new
+  git init -q pki
+  run -0 git -C pki status --porcelain
+  rm -rf pki/.git
+  [[ $output == *ca.pem* && $output != *kept* ]]
+  [ -e pki/ca.key.kept-1 ]
   run -0 kiln ca show "$file"
   shows "SHA-256"
   assert_converged

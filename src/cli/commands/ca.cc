@@ -8,6 +8,7 @@
 #include "cli/option_values.h"
 #include "cli/terminal.h"
 #include "engine/authority_store.h"
+#include "engine/pending_rotation.h"
 #include "model/silence.h"
 #include "render/certificates.h"
 #include "render/json_text.h"
@@ -43,6 +44,10 @@ ExitCode show(const survey::Trust& trust, const Desired& desired, Screen& screen
                 });
   const bool well = authority.problem.empty() && authority.days_left >= 0 && trust.elsewhere.empty();
   return well ? ExitCode::done : ExitCode::failed;
+}
+
+std::string kept_note(const CaSpec& ca) {
+  return "the previous CA is kept in " + ca.dir + " as ca.pem.kept-N and ca.key.kept-N";
 }
 
 /// An apply, and what has become of each certificate.
@@ -81,15 +86,13 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
   }
   wanted.desired.new_authority = true;
   if (!begins) return bring_hosts(wanted, "ca rotate", arguments, world, screen);
-  // The plan shows what comes in its place. Who says no to that keeps it.
-  engine::AuthorityStore store(desired.ca, world.files, world.random, world.clock);
-  const auto retired = store.retire();
-  if (!retired) {
-    screen.error(retired.error().text(), "nothing was changed");
-    return ExitCode::failed;
-  }
-  const ExitCode code = bring_hosts(wanted, "ca rotate", arguments, world, screen);
-  if (const Result<> back = store.put_back(*retired); !back) screen.error(back.error().text(), "");
+  engine::PendingRotation files(desired.ca, world.files, world.random, world.clock);
+  World rotating = world.with_files(files);
+  const ExitCode code = bring_hosts(wanted, "ca rotate", arguments, rotating, screen);
+  if (const Result<bool> archived = files.finish(); !archived)
+    screen.error(archived.error().text(), kept_note(desired.ca));
+  else if (*archived)
+    screen.talk(kept_note(desired.ca) + '\n');
   return code;
 }
 
@@ -123,8 +126,8 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   }
   std::string pem(std::size_t{1} << 20, '\0');
   pem.resize(static_cast<std::size_t>(world.in.read(pem.data(), std::ssize(pem)).gcount()));
-  const Result<bool> changed =
-      engine::AuthorityStore(ca, world.files, world.random, world.clock).set(Secret(std::move(pem)));
+  const Result<bool> changed = engine::AuthorityStore(ca, world.files, world.random, world.clock)
+                                   .set(Secret(std::move(pem)), wanted.desired);
   audit("set_custom_ca", changed, wanted.desired, arguments, world, screen);
   wanted.desired.new_authority = true;
   if (changed && arguments.auto_approve) return bring_hosts(wanted, "ca set", arguments, world, screen);
