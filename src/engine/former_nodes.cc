@@ -98,6 +98,34 @@ std::map<std::string, RosterEntry> known_nodes(const Desired& desired, const Fac
   return nodes;
 }
 
+/// No configured node has been touched by kiln: the hosts are new or were reinstalled.
+bool all_hosts_are_fresh(const Desired& desired, const Facts& facts) {
+  const FileLook mark{resources::kMarkPath};
+  bool any_fresh = false;
+  for (const auto& [name, node] : desired.nodes) {
+    if (facts.seen(name, mark)) return false;
+    any_fresh = any_fresh || (node.stays() && facts.absent(name, mark));
+  }
+  return any_fresh;
+}
+
+/// Drops from the journal's members those that report having no database file. A member that is unreachable
+/// or still has its file stays remembered, and prevents a second database until the user allows one.
+Desired without_reinstalled_members(Desired desired, const Facts& facts) {
+  std::map<Database, std::set<std::string>> members;
+  for (const Database database : kClustered)
+    for (const std::string& node : desired.remembered(database)) {
+      const auto* file = facts.seen<DatabaseFileSeen>(node, DatabaseFileLook{database});
+      const bool has_none = facts.absent(node, DatabaseFileLook{database}) || (file && !file->clustered);
+      if (!has_none) members[database].insert(node);
+    }
+  desired.remembered = [members](Database database) {
+    return members.contains(database) ? members.at(database) : std::set<std::string>();
+  };
+  desired.last_nodes = [] { return std::map<std::string, std::string>(); };
+  return desired;
+}
+
 }  // namespace
 
 std::optional<SshSpec> ssh_of(const std::string& way, const SshSpec& defaults) {
@@ -145,10 +173,17 @@ std::pair<Desired, Facts> with_all_nodes(const Desired& desired, transport::Tran
   // says is anybody's.
   constexpr int kMostLooks = 4;
   Desired whole = desired;
+  std::optional<Facts> of_fresh_hosts;
   for (int looks = 1;; ++looks) {
     Facts facts = look(whole);
+    // The journal's nodes lead to no northbound database, so they are not part of what the fresh hosts
+    // become.
+    if (of_fresh_hosts && !facts.seen(kCluster, resources::roster_look()))
+      return {without_reinstalled_members(desired, facts), std::move(*of_fresh_hosts)};
     Desired more = with_former_nodes(desired, facts);
     if (looks == kMostLooks || !has_more_nodes(more, whole)) return {std::move(whole), std::move(facts)};
+    if (looks == 1 && facts.absent(kCluster, resources::roster_look()) && all_hosts_are_fresh(desired, facts))
+      of_fresh_hosts = std::move(facts);
     reach_former_nodes(more, transport);
     whole = std::move(more);
   }

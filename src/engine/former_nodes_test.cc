@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/fakes_for_test.h"
+#include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 
 namespace kiln::engine {
@@ -172,6 +174,52 @@ TEST(FormerNodes, do_not_push_out_who_has_a_place_already) {
       desired, with_roster({{"kiln-node-n2", "192.0.2.12"}, {"kiln-node-n4", "192.0.2.14"}}));
   EXPECT_TRUE(whole.nodes.contains("n2"));
   EXPECT_TRUE(whole.waiting.empty());
+}
+
+/// The journal remembers n1 and n3 as members; the configuration has only n1, which was reinstalled.
+/// `of_n3` is the answer to everything that is asked of n3.
+Desired after_reinstallation(const Fact& of_n3, const Fact& mark_of_n1 = Absent{}) {
+  Desired desired = with_nodes({"n1"});
+  desired.remembered = [](Database) { return std::set<std::string>{"n1", "n3"}; };
+  desired.last_nodes = [] {
+    return std::map<std::string, std::string>{{"n1", "192.0.2.11"}, {"n3", "192.0.2.13"}};
+  };
+  desired.way_to_former = [](const std::string&, const std::string&) { return std::optional(SshSpec()); };
+  FakeTransport transport;
+  const auto look = [&](const Desired& nodes) {
+    Facts facts;
+    facts.set({"n1", FileLook{resources::kMarkPath}}, mark_of_n1);
+    const bool asks_n3 = nodes.nodes.contains("n3");
+    const bool n3_is_empty = std::holds_alternative<Absent>(of_n3);
+    facts.set({kCluster, resources::roster_look()},
+              !asks_n3 || n3_is_empty ? Fact(Absent{}) : Fact(Unknown{"no quorum"}));
+    for (const Database database : kClustered) {
+      facts.set({"n1", DatabaseFileLook{database}}, Absent{});
+      if (asks_n3) facts.set({"n3", DatabaseFileLook{database}}, of_n3);
+    }
+    return facts;
+  };
+  return with_all_nodes(desired, transport, look).first;
+}
+
+TEST(FormerNodes, are_forgotten_if_they_were_reinstalled_too) {
+  const Desired whole = after_reinstallation(Absent{});
+  EXPECT_EQ(whole.nodes.size(), 1U);
+  EXPECT_TRUE(whole.remembered(Database::northbound).empty());
+}
+
+TEST(FormerNodes, that_may_still_hold_a_database_only_prevent_a_second_one) {
+  DatabaseFileSeen member;
+  member.clustered = true;
+  for (const Fact& of_n3 : {Fact(Unknown{"no route to host"}), Fact(Seen(member))}) {
+    const Desired whole = after_reinstallation(of_n3);
+    EXPECT_EQ(whole.nodes.size(), 1U) << "nothing is deferred on a node that is not configured";
+    EXPECT_EQ(whole.remembered(Database::northbound), std::set<std::string>{"n3"});
+  }
+}
+
+TEST(FormerNodes, stay_while_a_configured_host_belongs_to_the_deployment) {
+  EXPECT_TRUE(after_reinstallation(Absent{}, Seen(FileSeen{})).nodes.contains("n3"));
 }
 
 }  // namespace

@@ -43,6 +43,8 @@ std::map<Database, std::set<std::string>> remembered_members(const PastRuns& pas
       if (!of || step.actions.empty()) continue;
       // A cluster that kiln took over was made by nobody, and its servers are started by kiln.
       const bool started = of->what == "start" && step.status == StepStatus::done;
+      // A new database replaces the previous one with all its members.
+      if (of->what == "create" && step.status == StepStatus::done) members[of->database].clear();
       if (started || (kEnter.contains(of->what) && became_member(step)))
         members[of->database].insert(of->node);
       else if (kLeave.contains(of->what))

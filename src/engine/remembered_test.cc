@@ -78,5 +78,11 @@ TEST(Remembered, are_the_nodes_of_the_last_file) {
             (std::map<std::string, std::string>{{"n1", "192.0.2.11"}, {"n2", "192.0.2.12"}}));
 }
 
+TEST(Remembered, not_the_members_of_a_database_that_was_created_again) {
+  const auto members = of({step("database/n1/nb:create", changed), step("database/n2/nb:join", changed),
+                           step("database/n3/nb:create", changed)});
+  EXPECT_EQ(members.at(Database::northbound), (Members{"n3"}));
+}
+
 }  // namespace
 }  // namespace kiln::engine::remembered_test

@@ -20,7 +20,7 @@ std::string why_not_made_anew(const Context& context, Database database);
 /// What tells so; and what to do then.
 std::string trace_of(const Context& context, Database database);
 inline constexpr const char* kPutBack =
-    "put the nodes that hold it back into the file (an include may have lost some); only where all of it is "
-    "lost for good: `kiln apply --new-database`";
+    "put the nodes that hold it back into the file (an include may have lost some); if the old deployment is "
+    "gone for good, for example because its hosts were reinstalled, run `kiln apply --new-database`";
 
 }  // namespace kiln::resources

@@ -44,7 +44,8 @@ TEST(Trace, of_a_chassis_that_was_told_of_databases) {
       bench.steps(kNb),
       "refused: no new OVN_Northbound is made, as this deployment has one already: n2 is a chassis of the "
       "databases at ssl:192.0.2.1:6642; put the nodes that hold it back into the file (an include may "
-      "have lost some); only where all of it is lost for good: `kiln apply --new-database`");
+      "have lost some); if the old deployment is gone for good, for example because its hosts were "
+      "reinstalled, run `kiln apply --new-database`");
   EXPECT_TRUE(is_refused(bench, kSb));
   bench.desired.new_database = true;
   EXPECT_FALSE(is_refused(bench, kNb));
