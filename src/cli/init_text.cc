@@ -33,7 +33,10 @@ std::string head_text(const InitAnswers& answers) {
   text +=
       "[central]\n# How many of the nodes with services = \"auto\" hold the databases: 3 survive the loss of "
       "one.\n";
-  return text + (centrals >= 3 ? "count = 3\n\n" : "count = 1\n\n");
+  text += centrals >= 3 ? "count = 3\n" : "count = 1\n";
+  return text +
+         "# Each chassis may change only its own southbound rows. Central nodes must reach each other on\n"
+         "# TCP port 16642.\nrbac = \"auto\"\n\n";
 }
 
 std::string ca_text(const InitAnswers& answers) {

@@ -122,6 +122,8 @@ const std::vector<DoctorCheck>& doctor_checks() {
                                                    {"iface-ids", judge_iface_ids, false},
                                                    {"mtu", judge_mtu, false},
                                                    {"certificates", judge_certificates, false},
+                                                   {"tls", judge_tls, false},
+                                                   {"rbac", judge_rbac, true},
                                                    {"disk", judge_disk, true},
                                                    {"database-files", judge_database_files, true},
                                                    {"works", judge_works, false}};
@@ -167,6 +169,7 @@ Checkup examine(const Desired& desired, engine::Seams& seams, const engine::Limi
   Facts facts = observe(desired, doctor_probes(desired), seams, limits);
   settle(desired, facts, seams, limits);
   facts.merge(observe(desired, doctor_port_probes(desired, facts), seams, limits));
+  facts.merge(observe(desired, doctor_handshake_probes(desired, facts), seams, limits));
   // Everything that is judged is seen, absent or unknown.
   Checkup checkup = judge_all(desired, facts, seams.clock.now());
   if (engine::nobody_answers(desired, facts)) {  // all else is unknown for the same reasons

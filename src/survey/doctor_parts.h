@@ -50,6 +50,11 @@ void judge_ports(const Patient& patient, Examination& found);
 /// At the centrals that serve, by the facts: where nobody answers a port each look takes seconds.
 std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts);
 
+void judge_tls(const Patient& patient, Examination& found);
+void judge_rbac(const Patient& patient, Examination& found);
+/// One test connection for each certificate. `facts` must include the answers to doctor_port_probes().
+std::vector<Probe> doctor_handshake_probes(const Desired& desired, const Facts& facts);
+
 void judge_stale_chassis(const Patient& patient, Examination& found);
 void judge_duplicate_chassis(const Patient& patient, Examination& found);
 std::vector<Probe> doctor_chassis_probes();

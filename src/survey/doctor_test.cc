@@ -166,7 +166,7 @@ TEST(Doctor, with_centrals_of_others_only_the_nodes_are_judged) {
   std::vector<std::string> slugs;
   for (const Examination& check : ward.all().checks) slugs.push_back(check.check);
   EXPECT_EQ(slugs, (Slugs{"deployment", "hosts", "units", "endpoints", "inactivity-probes", "versions",
-                          "iface-ids", "mtu", "certificates", "works"}));
+                          "iface-ids", "mtu", "certificates", "tls", "works"}));
 }
 
 TEST(DoctorMembers, a_member_without_a_leader) {
@@ -721,6 +721,35 @@ TEST(DoctorDisk, against_the_databases) {
   ward.edit<FileSeen>("n2", FileLook{"/var/lib/ovn/ovnsb_db.db", false},
                       [](FileSeen& file) { file.size = std::int64_t{600} << 20; });
   EXPECT_EQ(ward.check("disk"), "WARN n2: 1000 MiB are free for its databases of 630 MiB\n");
+}
+
+TEST(DoctorTls, a_new_connection_is_tried_with_every_certificate_and_must_succeed) {
+  Ward ward;
+  const std::vector<Probe> probes = doctor_handshake_probes(ward.desired, ward.facts);
+  std::set<std::string> holders;
+  for (const Probe& probe : probes) {
+    if (probe.host == "n2") holders.insert(std::get<HandshakeLook>(probe.look).holder);
+    ward.see(probe.host, probe.look, TextSeen{});
+  }
+  EXPECT_EQ(holders, (std::set<std::string>{"ovn-client", "ovn-controller", "ovn-northbound", "ovn-northd",
+                                            "ovn-southbound"}));
+  EXPECT_EQ(ward.check("tls"), "PASS: 15 new TLS connections succeeded");
+  const HandshakeLook look{"192.0.2.12", 6641, "ovn-northbound"};
+  ward.see("n2", look, TextSeen{"alert unsupported certificate"});
+  EXPECT_EQ(
+      ward.check("tls"),
+      "FAIL n2: a new TLS connection of ovn-northbound to 192.0.2.12 port 6641 fails: alert unsupported "
+      "certificate\n");
+  ward.facts.set({"n2", look}, Unknown{"timed out"});
+  EXPECT_TRUE(ward.check("tls").starts_with("UNKNOWN n2: "));
+}
+
+TEST(DoctorRbac, notes_that_it_is_off_without_changing_the_verdict) {
+  Ward ward;
+  EXPECT_TRUE(ward.check("rbac").starts_with("PASS: note: RBAC is off")) << ward.check("rbac");
+  EXPECT_TRUE(ward.check("rbac").ends_with("set `rbac = \"auto\"` in [central]"));
+  ward.desired.central.rbac = true;
+  EXPECT_TRUE(ward.check("rbac").starts_with("PASS: on"));
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ fingerprint() {
   fingerprint > after
   diff before after
   run -0 kiln doctor "$file"
-  [[ $output == *"PASS     quorum"*"3 members"* && $output == *"20 checks: 20 PASS"* ]]
+  [[ $output == *"PASS     quorum"*"3 members"* && $output == *"22 checks: 22 PASS"* ]]
   assert_converged
 }
 
@@ -226,6 +226,7 @@ PY
   only certificates
   sign "$(date -u -d '-90 days' +%Y%m%d%H%M%SZ)" "$(date -u -d '-2 days' +%Y%m%d%H%M%SZ)"
   run -0 found certificates FAIL n2 "the certificate of ovn-northbound expired"
+  found tls FAIL n2 "a new TLS connection of ovn-northbound to $(address n2) port 6641 fails"
   run -0 apply
   eventually 120 all_well
 }
