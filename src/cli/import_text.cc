@@ -41,7 +41,7 @@ std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) 
 
 std::string firewall_text(const FirewallSpec& firewall) {
   if (firewall.manage == "none") return "";
-  std::string text = "[firewall]\n" + entry("manage", firewall.manage);
+  std::string text = "[firewall]\n" + entry("manage", firewall.manage) + entry("zone", firewall.zone);
   if (!firewall.clients.empty()) text += "clients = " + list_of(firewall.clients) + '\n';
   if (!firewall.chassis.empty()) text += "chassis = " + list_of(firewall.chassis) + '\n';
   return text + '\n';
@@ -57,7 +57,8 @@ std::string central_text(const survey::Imported& imported) {
       entry("rbac", central.rbac, false) +
       (central.tls.min_version == otherwise.tls.min_version
            ? ""
-           : entry("tls.min-version", central.tls.min_version));
+           : entry("tls.min-version", central.tls.min_version)) +
+      (central.tls.ciphers.empty() ? "" : "tls.ciphers = " + list_of(central.tls.ciphers) + '\n');
   return text.empty() ? "" : "[central]\n" + text + '\n';
 }
 
@@ -69,15 +70,21 @@ std::string ca_text(const survey::Imported& imported) {
                 "mode = \"provided\",\n# with its ca.pem and ca.key in `dir`.\n"
               : "# ca.pem and ca.key are in `dir`, beside this file.\n";
   text += "[ca]\n" + (ca.mode == "provided" ? entry("mode", ca.mode) : "") + entry("dir", ca.dir);
+  const CaSpec otherwise;
+  text += entry("lifetime-days", ca.lifetime_days, otherwise.lifetime_days) +
+          entry("leaf-lifetime-days", ca.leaf_lifetime_days, otherwise.leaf_lifetime_days) +
+          entry("shared-root", ca.shared_root, false);
+  if (!ca.trust.empty()) text += "trust = " + list_of(ca.trust) + '\n';
   text += "# A reference: env, file or command. A guess: hosts do not know it.\n";
   return text + (ca.mode == "provided" ? "# " : "") + "passphrase = { env = \"KILN_CA_PASSPHRASE\" }\n\n";
 }
 
-std::string logging_text(const LoggingSpec& logging) {
+/// `where` is the path of the enclosing table with its dot, or "".
+std::string logging_text(const LoggingSpec& logging, const std::string& where = "") {
   std::string text;
   for (const LoggedDaemon& daemon : logged_daemons())
     if (const auto& levels = logging.of(daemon.name).levels; !levels.empty())
-      text += "[logging." + std::string(daemon.name) + "]\nlevels = " + list_of(levels) + "\n\n";
+      text += '[' + where + "logging." + std::string(daemon.name) + "]\nlevels = " + list_of(levels) + "\n\n";
   return text;
 }
 
@@ -109,15 +116,26 @@ std::string speaker_text(const NodeSpec& node) {
 std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   std::string text = comments(notes, "nodes." + node.name) + "[nodes." + as_key(node.name) + "]\n" +
                      entry("address", node.address);
+  if (node.drained()) text += entry("state", node.state);
   if (!node.ssh.host.empty()) text += "ssh = { host = " + quoted(node.ssh.host) + " }\n";
   text += "services = " + list_of(node.services) + '\n' + encap_text(node) + entry("datapath", node.datapath);
   if (node.client) text += entry("client", *node.client);
-  text += '\n' + speaker_text(node);
+  text += '\n' + speaker_text(node) + logging_text(node.logging, "nodes." + as_key(node.name) + '.');
+  for (const auto& [daemon, own] : node.certs)
+    text += "[nodes." + as_key(node.name) + ".certs." + as_key(daemon) + "]\n" + entry("key", own.key) +
+            entry("certificate", own.certificate) + '\n';
   for (const auto& [name, bridge] : node.bridges)
     text += "[nodes." + as_key(node.name) + ".bridges." + as_key(name) + "]\n" +
             (bridge.datapath == "system" ? "" : entry("datapath", bridge.datapath)) +
             entry("port", bridge.port) + entry("address", bridge.address) + '\n';
   return text;
+}
+
+std::string client_text(const ClientSpec& client) {
+  return "[clients." + as_key(client.name) + "]\n" + entry("node", client.node) +
+         (client.user == ClientSpec{}.user ? "" : entry("user", client.user)) +
+         entry("common-name", client.common_name) +
+         entry("lifetime-days", client.lifetime_days.value_or(0), 0) + '\n';
 }
 
 /// A key where it is not what holds without it.
@@ -160,6 +178,7 @@ std::string import_text(const survey::Imported& imported, const InitAnswers& ssh
   std::string text = head_text(imported, ssh) + central_text(imported) + firewall_text(desired.firewall) +
                      ca_text(imported) + logging_text(desired.logging);
   for (const NodeSpec* node : desired.nodes_in_file_order()) text += node_text(*node, imported.notes);
+  for (const auto& [name, client] : desired.clients) text += client_text(client);
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)
       for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row, "");

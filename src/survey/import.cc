@@ -13,6 +13,7 @@
 #include "resources/central/rbac.h"
 #include "resources/central/server.h"
 #include "resources/host/logging.h"
+#include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
@@ -79,6 +80,14 @@ std::string cluster_of_file(const FileSeen& file) {
   return file.content.substr(from, file.content.find(':', from) - from);
 }
 
+/// The text after `start` up to the first of the characters in `ends`; "" if `start` does not occur.
+std::string between(const std::string& text, std::string_view start, const char* ends) {
+  const std::size_t at = text.find(start);
+  if (at == std::string::npos) return "";
+  const std::size_t from = at + start.size();
+  return text.substr(from, text.find_first_of(ends, from) - from);
+}
+
 /// Without these the first apply would open what kiln has closed. Nodes are let in by addresses, others by
 /// networks.
 void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
@@ -87,6 +96,12 @@ void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
   if (options && options->content.contains("pssl:" + std::to_string(resources::kUnrestrictedPort)))
     to.central.rbac = true;
   if (options && options->content.contains(resources::kOnlyTls13)) to.central.tls.min_version = "1.3";
+  if (const std::string ciphers = options ? between(options->content, "--ssl-ciphers=", " \"'\n") : "";
+      !ciphers.empty() && ciphers != resources::kDefaultCiphers)
+    to.central.tls.ciphers = split(ciphers, ':');
+  if (const auto* policy = facts.seen<FileSeen>(host, FileLook{resources::kPolicyPath}))
+    if (const std::string zone = between(policy->content, "<ingress-zone name=\"", "\""); zone != "ANY")
+      to.firewall.zone = zone;
   resources::Admitted admitted = resources::admitted_on(facts, host);
   if (!admitted.contains(client_port(Database::southbound)) || to.firewall.manage != "none") return;
   to.firewall.manage = facts.seen(host, FileLook{resources::kRulesPath}) ? "nftables" : "firewalld";
@@ -124,6 +139,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
           std::string(resources::kNbctlPath), std::string(resources::kRulesPath)})
       add(FileLook{path});
     add(FileLook{resources::key_path(kClientName), false});
+    for (const Probe& probe : resources::marks_of_certificates(host->name)) add(probe.look);
     for (const RowsLook& rows : {resources::open_vswitch_look(), resources::bridges_look(),
                                  resources::ports_look(), resources::interfaces_look()})
       add(rows);
@@ -152,7 +168,8 @@ Result<Imported> import_hosts(const Desired& hosts, const std::map<std::string, 
   KILN_TRY(all_seen(probes, facts));
   KILN_TRY_ASSIGN(auto found, names_of(hosts, facts, names));
   ImportSource source{hosts, facts, std::move(found)};
-  const std::vector<Probe> units = import_unit_probes(source);
+  std::vector<Probe> units = import_unit_probes(source);
+  for (Probe& probe : import_certificate_probes(source)) units.push_back(std::move(probe));
   facts.merge(observe(hosts, units, seams, limits));
   KILN_TRY(all_seen(units, facts));
   return imported_from(source, cluster);
@@ -166,6 +183,7 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   if (cluster.empty() && marked.empty()) note_guess(imported);
   import_nodes(source, imported);
   for (const auto& [host, name] : source.names) import_confinement(source.facts, host, imported.desired);
+  if (!imported.desired.cluster.adopt) import_certificates(source, imported);
   import_network(source.facts, imported);
   import_workloads(source, imported);
   import_bgp(source, imported);

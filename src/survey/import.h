@@ -48,11 +48,14 @@ void note_guess(Imported& to);
 /// Rows of the kinds that the file has; what else the northbound holds becomes a note.
 void import_network(const Facts& facts, Imported& to);
 void import_workloads(const ImportSource& source, Imported& to);
+/// [ca], [clients] and each node's `certs`. If `ca.trust` names a file, the caller writes `ca.anchors` to it.
+void import_certificates(const ImportSource& source, Imported& to);
 /// `bgp` and `uplink` in the place of the rows and bridges that they stand for, which have been read.
 void import_bgp(const ImportSource& source, Imported& to);
 
 /// What import_hosts() looks at, and then for what it has found.
 std::vector<Probe> import_probes(const Desired& hosts);
 std::vector<Probe> import_unit_probes(const ImportSource& source);
+std::vector<Probe> import_certificate_probes(const ImportSource& source);
 
 }  // namespace kiln::survey

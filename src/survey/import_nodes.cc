@@ -51,10 +51,14 @@ class Host {
   }
 
   void read() {
-    if (runs("ovn-controller.service")) node_.services.push_back("chassis");
-    if (runs("ovs-vswitchd.service")) node_.services.push_back("switch");
+    // A daemon that kiln has configured belongs to the node even while it is stopped.
+    if (runs("ovn-controller.service") || is_managed(resources::controller_environment_path()))
+      node_.services.push_back("chassis");
+    if (runs("ovs-vswitchd.service") || is_managed(resources::kSwitchMarkPath) || node_.has("chassis"))
+      node_.services.push_back("switch");
     for (const Database database : {Database::northbound, Database::southbound}) read_database(database);
     std::ranges::sort(node_.services);
+    read_maintenance();
     read_northd();
     if (const ovsdb::Value* ids = resources::switch_external_ids(facts_, host_)) read_external_ids(*ids);
     read_bridges();
@@ -67,6 +71,22 @@ class Host {
   bool runs(const std::string& unit) const {
     const auto* seen = facts_.seen<UnitSeen>(host_, UnitLook{unit});
     return seen && seen->active_state == "active";
+  }
+
+  bool is_managed(const std::string& path) const {
+    const auto* file = facts_.seen<FileSeen>(host_, FileLook{path});
+    return file && file->content.starts_with(resources::file_mark(cluster_));
+  }
+
+  /// In maintenance, ovn-controller and ovn-northd are masked, whichever of them the node has.
+  void read_maintenance() {
+    const auto is_idle = [&](const char* service, const char* unit) {
+      const auto* seen = facts_.seen<UnitSeen>(host_, UnitLook{unit});
+      return !node_.has(service) || (seen && seen->file_state == "masked");
+    };
+    if (!to_.desired.cluster.adopt && (node_.has("chassis") || node_.has("central")) &&
+        is_idle("chassis", "ovn-controller.service") && is_idle("central", resources::kNorthdUnit))
+      node_.state = "maintenance";
   }
 
   void read_database(Database database) {
@@ -194,7 +214,7 @@ class Host {
     for (const LoggedDaemon& daemon : logged_daemons()) {
       const auto* file = facts_.seen<FileSeen>(host_, FileLook{resources::levels_path(daemon.name)});
       if (!file || file->content.find(resources::file_mark(cluster_)) == std::string::npos) continue;
-      std::vector<std::string>& levels = to_.desired.logging.of(daemon.name).levels;
+      std::vector<std::string>& levels = node_.logging.of(daemon.name).levels;
       levels.clear();
       for (const LogLevel& level : resources::levels_in(file->content)) levels.push_back(level.text());
     }
@@ -214,6 +234,18 @@ class Host {
   std::string remotes_;
 };
 
+/// Moves log levels to [logging] if every node that runs the daemon has the same ones.
+void hoist_common_logging(Desired& desired) {
+  for (const LoggedDaemon& daemon : logged_daemons()) {
+    std::set<std::vector<std::string>> variants;
+    for (const auto& [name, node] : desired.nodes)
+      if (node.has(std::string(daemon.service))) variants.insert(node.logging.of(daemon.name).levels);
+    if (variants.size() != 1) continue;
+    desired.logging.of(daemon.name).levels = *variants.begin();
+    for (auto& [name, node] : desired.nodes) node.logging.of(daemon.name).levels.clear();
+  }
+}
+
 FileLook workload_look(const std::string& name) {
   return FileLook{resources::unit_path(resources::workload_unit(name))};
 }
@@ -229,6 +261,7 @@ void import_nodes(const ImportSource& source, Imported& to) {
     centrals = centrals || to.desired.nodes.at(source.names.at(host->name)).has("central");
     if (remotes.empty()) remotes = reader.remotes();
   }
+  hoist_common_logging(to.desired);
   const auto* connections =
       source.facts.seen<RowsSeen>(kCluster, resources::connections_look(Database::northbound));
   for (const auto& [uuid, row] : connections ? connections->rows() : ovsdb::Table{})

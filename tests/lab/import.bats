@@ -14,7 +14,16 @@ setup_file() {
   cat >> "$file" <<'TOML'
 [logging.ovn-controller]
 levels = ["pinctrl:file:dbg"]
+
+[nodes.n2.logging.nb]
+levels = ["raft:file:warn"]
+
+[clients.monitor]
+node = "n3"
+common-name = "monitor.example.net"
 TOML
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj /CN=other -keyout other.key -out other.pem 2> /dev/null
+  sed -i 's/^dir = "pki"$/&\ntrust = ["other.pem"]/' "$file"
   sed -i 's/^election-timer-ms = 4000$/&\ninactivity-probe-ms = 30000\nnorthd-threads = 2/' "$file"
   deployed
 }
@@ -25,6 +34,8 @@ import() { kiln import --force --ssh-known-hosts "$(lab path)/known_hosts" --ssh
 
 @test "of a deployment of kiln's nothing is left to change" {
   run -0 import --host "$(address n1)" --host "$(address n2)" --host "$(address n3)" imported.toml
+  [[ $output != *warning* ]]
+  cmp other.pem pki/trusted-*.pem
   run ! grep -q '^adopt' imported.toml
   kiln validate imported.toml
   kiln fmt --check imported.toml

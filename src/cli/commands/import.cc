@@ -7,6 +7,8 @@
 #include "cli/option_values.h"
 #include "cli/session.h"
 #include "cli/write_checked.h"
+#include "config/load.h"
+#include "engine/pending.h"
 
 namespace kiln::cli {
 namespace {
@@ -44,6 +46,22 @@ Result<survey::Imported> from_hosts(const Arguments& arguments, World& world, Sc
   return survey::import_hosts(hosts, names, arguments.init.cluster, session.seams(), session.limits());
 }
 
+/// Some settings cannot be read from the hosts, such as `[packages] files`. A plan shows whether any is
+/// missing.
+void warn_if_plan_is_not_empty(const Arguments& arguments, World& world, Screen& screen) {
+  const config::Loaded loaded = config::load(arguments.file, world.files);
+  if (!loaded.desired) return;
+  Session session(*loaded.desired, world, arguments, screen);
+  const Facts facts = engine::observe(*loaded.desired, engine::plan_probes(*loaded.desired), session.seams(),
+                                      session.limits());
+  const engine::Pending pending = engine::pending(*loaded.desired, facts, world.random);
+  screen.progress().clear_for_result();
+  if (!pending.changes.empty())
+    screen.talk(
+        "warning: the imported configuration differs from the hosts; review the plan before you apply it: " +
+        engine::changes_in_short(pending) + '\n');
+}
+
 ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   const std::string& file = arguments.file;
   const bool of_tree = !arguments.tree.empty();
@@ -62,12 +80,21 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     screen.error(imported.error().text(), "nothing was written");
     return ExitCode::failed;
   }
+  std::string text;
+  for (const std::string& name : imported->desired.ca.trust) {
+    if (const Result<> written = world.files.write(beside(file, name), imported->desired.ca.anchors, 0644);
+        !written) {
+      screen.error(written.error().text(), "nothing was written");
+      return ExitCode::failed;
+    }
+    text += fmt::format("wrote {}\n", beside(file, name));
+  }
   if (const ExitCode code =
           write_checked(file, import_text(*imported, arguments.init), "the hosts", world, screen);
       code != ExitCode::done)
     return code;
   const std::string ca = beside(file, imported->desired.ca.dir + "/ca.pem");
-  std::string text = fmt::format("wrote {}\n", file);
+  text += fmt::format("wrote {}\n", file);
   if (!ca_certificate.empty() && !world.files.is_there(ca)) {
     if (const Result<> written = world.files.write(ca, ca_certificate, 0644); !written) {
       screen.error(written.error().text(), "the file is written, the CA certificate is not");
@@ -75,6 +102,7 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     }
     text += fmt::format("wrote {}\n", ca);
   }
+  if (!of_tree && !imported->desired.cluster.adopt) warn_if_plan_is_not_empty(arguments, world, screen);
   screen.result(text + fmt::format("\nNext: read its comments, then\n  kiln plan {}\n", file));
   return ExitCode::done;
 }

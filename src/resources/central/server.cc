@@ -15,8 +15,8 @@ constexpr const char* kLibraries = "openvswitch-common";
 /// The ciphers are those of TLS 1.2, and its floor, too, as none of them is there before it: --ssl-protocols
 /// has no spelling that Open vSwitch 3.1 and 3.5 both take for "1.2 and later".
 std::vector<std::string> tls_arguments(const TlsSpec& tls) {
-  std::vector<std::string> arguments{
-      "--ssl-ciphers=" + (tls.ciphers.empty() ? "ECDHE+AESGCM:ECDHE+CHACHA20" : join(tls.ciphers, ":"))};
+  std::vector<std::string> arguments{"--ssl-ciphers=" +
+                                     (tls.ciphers.empty() ? kDefaultCiphers : join(tls.ciphers, ":"))};
   if (tls.min_version == "1.3") arguments.emplace_back(kOnlyTls13);
   return arguments;
 }

@@ -16,4 +16,7 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
 std::string why_not_this_tls(const Context& context);
 std::vector<Probe> probes_of_tls(const Desired& desired);
 
+/// The TLS 1.2 ciphers of the database servers unless `[central] tls.ciphers` is set.
+inline constexpr const char* kDefaultCiphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
+
 }  // namespace kiln::resources

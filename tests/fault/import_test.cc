@@ -1,0 +1,66 @@
+#include "survey/import.h"
+
+#include <gmock/gmock.h>
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "fault/story.h"
+#include "support/fake_authority.h"
+
+// The plan after `kiln import` of a deployment that kiln manages is empty, whatever was configured.
+
+namespace kiln::test::import_test {
+namespace {
+
+using ::testing::IsEmpty;
+
+/// Applies the configuration, replaces it by what import reads, and returns the changes of the next plan.
+std::vector<std::string> plan_after_import(Lab& lab) {
+  EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+  std::map<std::string, std::string> names;
+  for (const auto& [name, node] : lab.desired.nodes) names[name] = name;
+  NoEvents events;
+  engine::Seams seams{lab.cluster, lab.cluster.time(), lab.cluster.random(), events};
+  Result<survey::Imported> imported = survey::import_hosts(lab.desired, names, "", seams, {});
+  if (!imported) return {imported.error().text()};
+  imported->desired.ca.dir = lab.desired.ca.dir;
+  lab.desired = std::move(imported->desired);
+  return lab.remaining();
+}
+
+TEST(Import, keeps_other_trusted_cas_and_clients) {
+  Lab lab(deployment(3));
+  lab.desired.ca.anchors = authority_pem(3);
+  lab.desired.ca.leaf_lifetime_days = 90;
+  lab.desired.clients["monitor"] = {.name = "monitor",
+                                    .node = "n2",
+                                    .common_name = "monitor.example.net",
+                                    .lifetime_days = 30,
+                                    .places = {}};
+  EXPECT_THAT(plan_after_import(lab), IsEmpty());
+  EXPECT_EQ(lab.desired.ca.anchors, authority_pem(3));
+  EXPECT_EQ(lab.desired.ca.leaf_lifetime_days, 90);
+  EXPECT_EQ(lab.desired.clients.at("monitor").lifetime_days, 30);
+}
+
+TEST(Import, keeps_ciphers_and_log_levels_of_single_nodes) {
+  Lab lab(deployment(3));
+  lab.desired.central.tls.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384"};
+  lab.desired.logging.nb.levels = {"raft:file:dbg"};
+  lab.desired.nodes.at("n2").logging.ovn_controller.levels = {"binding:file:dbg"};
+  EXPECT_THAT(plan_after_import(lab), IsEmpty());
+}
+
+TEST(Import, keeps_a_node_in_maintenance) {
+  Lab lab(deployment(3));
+  EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+  lab.desired.nodes.at("n3").state = "maintenance";
+  EXPECT_THAT(plan_after_import(lab), IsEmpty());
+}
+
+}  // namespace
+}  // namespace kiln::test::import_test
