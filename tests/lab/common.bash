@@ -19,6 +19,7 @@ root=$(cd "${BATS_TEST_FILENAME%/*}/../.." && pwd)
 KILN=${KILN:-build/release/kiln}
 [[ $KILN == /* ]] || KILN=$root/$KILN
 export KILN_PROGRESS=actions # scenarios kill kiln at an action
+unset CI # kiln apply is stricter in a pipeline; scenarios that test that set it themselves
 logs=${KILN_LAB_LOGS:-/tmp/kiln-lab-logs}
 
 lab() { "$root/lab/lab" "$@"; }

@@ -19,7 +19,7 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   run -0 pipeline
   has_switch pushed
   grep -q "$(sha256sum < "$file" | cut -d' ' -f1)" runner/kept/*.plan
-  run -0 kiln history
+  run -0 kiln history --host-timeout 60s
   shows "Applied from elsewhere*apply*$(now) complete"
   run -0 kiln status
   shows "applied last n2: last changed*commit $(now)"
