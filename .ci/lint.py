@@ -79,7 +79,9 @@ def ruff(files: list[str]) -> list[list[str]]:
 def mypy(files: list[str]) -> list[list[str]]:
     # The last two options keep older modules exempt when a new one imports them.
     command = ["mypy", "--strict", "--cache-dir=build/mypy-cache", "--follow-imports=silent", "--allow-untyped-calls"]
-    return [[*command, file] for file in python_files(files) if not re.search(r"^tests/|_test\.py$", file)]
+    # A script imports its neighbours, but mypy looks beside a file only if its name ends in .py.
+    return [["env", f"MYPYPATH={Path(file).parent}", *command, file]
+            for file in python_files(files) if not re.search(r"^tests/|_test\.py$", file)]
 
 
 def shellcheck(files: list[str]) -> list[list[str]]:

@@ -48,6 +48,7 @@ look_at_bgp() {
 
 # These read the daemon's list of sessions, and print the routes that it has sent on the established ones.
 exported_by_bird() {
+  # shellcheck disable=SC2013  # one name a line, without blanks
   for session in $(awk '/^kiln_/ && $2 == "BGP" && / Established/ { print $1 }'); do
     timeout 10 birdc "show route exported $session" || [ $? != 124 ] || return 124
   done
@@ -55,6 +56,7 @@ exported_by_bird() {
 
 exported_by_frr() {
   set --
+  # shellcheck disable=SC2013  # likewise
   for peer in $(awk '/^BGP neighbor (on|is) / { peer = substr($4, 1, length($4) - 1) } /BGP state = Established/ { print peer }'); do
     for family in ipv4 ipv6; do set -- "$@" -c "show bgp vrf kilnvrf $family unicast neighbors $peer advertised-routes json"; done
   done
