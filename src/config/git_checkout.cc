@@ -77,7 +77,7 @@ Result<bool> has_all_matches(CommitTree& tree, const std::string& pattern,
                   in_backticks(path) + " is committed and matches the include pattern " +
                       in_backticks(pattern) +
                       ", but it is missing from the work tree: restore it with `git restore` or `git "
-                      "sparse-checkout add`, or delete it with `git rm`");
+                      "sparse-checkout add`, or delete it with `git rm` and commit");
     all = false;
   }
   return all;

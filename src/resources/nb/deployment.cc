@@ -61,8 +61,7 @@ class Deployment : public Resource {
     // Before anything of it is made: whoever comes with an older one meanwhile is told.
     const std::string& commit = context.desired.revision;
     if (!commit.empty() && why_older(context.desired, context.facts).empty()) keys_[kCommitKey] = commit;
-    if (!commit.empty() && context.facts.unknown(kCluster, roster_look()))
-      probes_ = commit_probes(context.desired);
+    if (context.facts.unknown(kCluster, roster_look())) probes_ = commit_probes(context.desired);
     remember_includes(context);
   }
 
