@@ -56,7 +56,7 @@ struct InheritedTable {
 
 /// An upper bound for the rows that the uplink of `router` generates on the node with these settings.
 std::size_t uplink_rows(const RowSpec& router, const BgpSpec& bgp, const Desired& desired) {
-  constexpr std::size_t kRowsPerGateway = 5;
+  constexpr std::size_t kRowsPerGateway = 20;  // with those for failover
   std::size_t rows = kRowsPerGateway;
   if (bgp.advertises("connected"))
     for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
