@@ -26,6 +26,16 @@ TEST(Fmt, takes_kiln_toml_unless_told_otherwise) {
   EXPECT_EQ(controller.run({"fmt"}).out, "");
 }
 
+TEST(Fmt, leaves_a_formatted_file_with_crlf_line_ends_alone) {
+  std::string checked_out;
+  for (const char c : std::string(kTidy)) checked_out += c == '\n' ? "\r\n" : std::string(1, c);
+  Controller controller;
+  controller.files.files = {{"kiln.toml", checked_out}};
+  EXPECT_EQ(controller.run({"fmt", "--check"}).code, ExitCode::done);
+  EXPECT_EQ(controller.run({"fmt"}).out, "");
+  EXPECT_EQ(controller.files.files["kiln.toml"], checked_out);
+}
+
 TEST(Fmt, check_changes_nothing) {
   Controller controller;
   controller.files.files = {{"kiln.toml", kUntidy}, {"tidy.toml", kTidy}};

@@ -30,6 +30,16 @@ Outcome format_input(const Arguments& arguments, World& world, Screen& screen) {
   return *laid_out == text ? Outcome::same : Outcome::different;
 }
 
+/// The text as git checks it out with core.autocrlf=true.
+std::string with_crlf(const std::string& text) {
+  std::string converted;
+  for (const char c : text) {
+    if (c == '\n' && !converted.ends_with('\r')) converted += '\r';
+    converted += c;
+  }
+  return converted;
+}
+
 Outcome format_file(const std::string& file, const Arguments& arguments, World& world, Screen& screen) {
   const Result<std::string> text = world.files.read(file);
   if (!text) {
@@ -38,7 +48,7 @@ Outcome format_file(const std::string& file, const Arguments& arguments, World& 
   }
   const auto laid_out = lay_out(file, *text, screen);
   if (!laid_out) return Outcome::unreadable;
-  if (*laid_out == *text) return Outcome::same;
+  if (*laid_out == *text || with_crlf(*laid_out) == *text) return Outcome::same;
   if (!arguments.check) {
     const Result<> written = world.files.write(file, *laid_out, world.mode_of(file));
     if (!written) {
