@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "resources/ovs/rows.h"
 #include "resources/works.h"
+#include "resources/works_parts.h"
 #include "survey/doctor_parts.h"
 
 // Checks of `kiln doctor`: logical ports on the hosts, and the tunnels between them.
@@ -85,7 +86,7 @@ void judge_mtu(const Patient& patient, Examination& found) {
     const int overhead = resources::tunnel_overhead(node, ip);
     const int left = link->mtu - overhead;
     if (least == 0 || left < least) least = left;
-    if (left < overlay.mtu)
+    if (left < overlay.mtu && resources::has_peers(patient.context))
       found.fail(node.name,
                  fmt::format("{} carries {} bytes and tunnels take {} of them, so {} are left; workload {} "
                              "sends up to {}: large packets are lost",
@@ -104,6 +105,7 @@ void judge_mtu(const Patient& patient, Examination& found) {
   }
   found.passed = fmt::format("tunnels carry packets of up to {} bytes", least) +
                  (overlay.mtu == 0 ? "" : fmt::format("; workloads send up to {}", overlay.mtu));
+  if (!resources::has_peers(patient.context)) found.passed += "; a single chassis uses no tunnel";
 }
 
 std::vector<Probe> doctor_network_probes(const Desired& desired) {

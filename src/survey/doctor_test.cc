@@ -590,6 +590,14 @@ TEST(DoctorIfaceIds, of_two_hosts_and_of_two_interfaces) {
       << one_host.check("iface-ids");
 }
 
+TEST(DoctorMtu, does_not_limit_the_workloads_of_a_single_chassis) {
+  Ward ward;
+  ward.desired.workloads.begin()->second.mtu = 8000;
+  EXPECT_TRUE(ward.check("mtu").starts_with("FAIL"));
+  for (const char* name : {"n2", "n3"}) ward.desired.nodes.erase(name);
+  EXPECT_TRUE(ward.check("mtu").starts_with("PASS")) << ward.check("mtu");
+}
+
 TEST(DoctorMtu, of_the_underlay_below_what_tunnels_need) {
   Ward ward;
   const auto set_mtu = [&](int mtu) {
