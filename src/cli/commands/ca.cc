@@ -47,7 +47,7 @@ ExitCode show(const survey::Trust& trust, const Desired& desired, Screen& screen
 }
 
 std::string kept_note(const CaSpec& ca) {
-  return "the previous CA is kept in " + ca.dir + " as ca.pem.kept-N and ca.key.kept-N";
+  return "the previous CA is archived in " + ca.dir + ", in the newest ca.pem.kept-* and ca.key.kept-* files";
 }
 
 /// An apply, and what has become of each certificate.
@@ -92,7 +92,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
   if (const Result<bool> archived = files.finish(); !archived)
     screen.error(archived.error().text(), kept_note(desired.ca));
   else if (*archived)
-    screen.talk(kept_note(desired.ca) + '\n');
+    screen.talk(kept_note(desired.ca) + "; commit the new ca.pem and ca.key\n");
   return code;
 }
 
