@@ -77,6 +77,11 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
        hosts.n1.free_bytes = std::int64_t{100} << 20;
        hosts.facts.set({"n1", DatabaseFileLook{Database::southbound}}, DatabaseFileSeen{});
      }},
+    {"encap-default-ignored",
+     [](Hosts& hosts) {
+       hosts.file.insert(hosts.file.find("encap = { ") + 10, "ips = [\"10.0.1.11\", \"192.0.2.11\"], ");
+       hosts.facts.set({"n1", PackageLook{"ovn-host"}}, PackageSeen{"24.03.2-1"});
+     }},
     {"encap-outside-open-vswitch",
      [](Hosts& hosts) { hosts.file.insert(hosts.file.find("encap = "), "datapath = \"netdev\"\n"); }},
     {"heard-though-dead",
