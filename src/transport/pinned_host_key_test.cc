@@ -32,9 +32,10 @@ class PinnedHostKeyTest : public WithPrograms {
     if (cache_before_)
       use_cache(*cache_before_);
     else
-      ::unsetenv("XDG_CACHE_HOME");
+      ::unsetenv("XDG_CACHE_HOME");  // NOLINT(concurrency-mt-unsafe): no other thread runs between tests
     WithPrograms::TearDown();
   }
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): called only while no other thread runs
   static void use_cache(const std::string& path) { ::setenv("XDG_CACHE_HOME", path.c_str(), 1); }
 
   /// One run of kiln: "logged in" or the error, and how many connections did not log in.
