@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/time_span.h"
+#include "base/visible_text.h"
 #include "model/id.h"
 #include "model/logging.h"
 
@@ -494,9 +495,7 @@ std::string wanted(Format format) {
 std::string in_backticks(std::string_view text) {
   constexpr std::size_t kLongest = 80;
   if (text.size() <= kLongest) return fmt::format("`{}`", text);
-  std::size_t end = kLongest;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-  return fmt::format("`{}…`", text.substr(0, end));
+  return fmt::format("`{}…`", utf8_prefix(text, kLongest));
 }
 
 std::size_t code_points(std::string_view text) {

@@ -8,6 +8,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
@@ -58,9 +59,7 @@ constexpr Column kOfPorts[] = {{"dhcpv4_options", "DHCP option set", "answers th
 std::string in_short(const std::string& text) {
   constexpr std::size_t kMost = 80;
   if (text.size() <= kMost) return text;
-  std::size_t end = kMost;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;  // no half of a letter
-  return text.substr(0, end) + "...";
+  return std::string(utf8_prefix(text, kMost)) + "...";
 }
 
 std::string row_name(const ovsdb::Row& row) {
