@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/error.h"
 #include "config/load.h"
 #include "config/load_for_test.h"
 
@@ -34,6 +35,32 @@ TEST(LargeConfig, vips_of_one_load_balancer) {
   ASSERT_EQ(loaded.diags.size(), 1U);
   EXPECT_EQ(loaded.diags.all()[0].slug, "bad-address");
   EXPECT_EQ(loaded.diags.all()[0].span.line, 100'008) << "each VIP keeps its own place";
+}
+
+/// A main file that includes many files with one switch each.
+class ManyFiles : public in_memory::SingleFile {
+ public:
+  static constexpr std::size_t kCount = 10'000;
+
+  ManyFiles()
+      : SingleFile("include = [\"s/*\"]\n[cluster]\nname = \"edge\"\n[ca]\npassphrase = { env = \"P\" }\n" +
+                   std::string(kNode)) {}
+  Result<std::string> read(const std::string& path) const override {
+    if (!path.starts_with("s/")) return SingleFile::read(path);
+    return "[switches.s" + path.substr(2) + "]\n";
+  }
+  std::vector<std::string> match(const std::string& /*pattern*/) const override {
+    std::vector<std::string> paths(kCount);
+    for (std::size_t n = 0; n < kCount; ++n) paths[n] = fmt::format("s/{}", n);
+    return paths;
+  }
+};
+
+TEST(LargeConfig, included_files) {
+  const Loaded loaded = load("kiln.toml", ManyFiles());
+  EXPECT_EQ(findings(loaded), Findings{});
+  if (!loaded.desired) FAIL() << "the configuration is not valid";
+  EXPECT_EQ(loaded.desired->includes.at("s/*"), ManyFiles::kCount);
 }
 
 TEST(LargeConfig, addresses_of_one_port) {
