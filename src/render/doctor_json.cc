@@ -20,11 +20,13 @@ json check_json(const survey::Examination& check) {
   json findings = json::array();
   for (const survey::Finding& finding : check.findings) findings.push_back(finding_json(finding));
   const bool passed = check.verdict() == Health::pass;
-  return {{"check", check.check},
-          {"verdict", to_string(check.verdict())},
-          {"evidence", passed ? check.passed : ""},
-          {"findings", std::move(findings)},
-          {"not_seen", check.unseen}};
+  json result{{"check", check.check},
+              {"verdict", to_string(check.verdict())},
+              {"evidence", passed ? check.passed : ""},
+              {"findings", std::move(findings)},
+              {"not_seen", check.unseen}};
+  if (!check.notes.empty()) result["notes"] = check.notes;
+  return result;
 }
 
 }  // namespace

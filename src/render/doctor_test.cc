@@ -38,6 +38,18 @@ TEST(DoctorText, shows_no_escapes_of_hosts) {
   EXPECT_EQ(text.find('\x1b'), std::string::npos) << text;
 }
 
+TEST(DoctorNote, is_shown_without_changing_the_verdict) {
+  const survey::Checkup checkup{
+      "edge", {{.check = "plan", .passed = "fine", .findings = {}, .notes = {"waiting: n2\x1b"}}}};
+  const std::string text = doctor_text(checkup, {false, true, 80});
+  EXPECT_TRUE(text.starts_with("NOTE     waiting: n2")) << text;
+  EXPECT_EQ(text.find('\x1b'), std::string::npos) << text;
+  const json document = doctor_json(checkup);
+  EXPECT_EQ(document.at("verdict"), "PASS");
+  EXPECT_EQ(document.at("/checks/0/notes/0"_json_pointer), "waiting: n2\x1b");
+  EXPECT_EQ(schema_problems(kSchema, document), "");
+}
+
 TEST(DoctorJson, troubled) {
   expect_golden("cli/doctor/troubled.json", json_text(doctor_json(samples::troubled_checkup())));
 }

@@ -72,6 +72,17 @@ std::string block_text(const Block& block, const Style& style) {
          '\n';
 }
 
+std::string notes_text(const std::vector<Examination>& checks, const Style& style) {
+  const std::string indent(kVerdictWidth, ' ');
+  std::string text;
+  for (const Examination& check : checks)
+    for (const std::string& note : check.notes)
+      text += style.paint(Tone::strong, pad("NOTE", kVerdictWidth)) +
+              hanging(indent, one_line(note), style).substr(kVerdictWidth) +
+              hanging(indent + "check: ", check.check, style, Tone::dim) + '\n';
+  return text;
+}
+
 std::string passed_text(const std::vector<Examination>& checks, const Style& style) {
   std::size_t width = 0;
   for (const Examination& check : checks)
@@ -102,6 +113,7 @@ std::string doctor_text(const survey::Checkup& checkup, const Style& style) {
   std::string text;
   for (const Health health : {Health::fail, Health::unknown, Health::warn})
     for (const Block& block : blocks_of(checkup.checks, health)) text += block_text(block, style);
+  text += notes_text(checkup.checks, style);
   const std::string passed = passed_text(checkup.checks, style);
   text += passed + (passed.empty() ? "" : "\n");
   return text +

@@ -194,10 +194,11 @@ Examination judge_plan(const engine::Pending& pending) {
   for (const std::string& error : pending.errors) found.fail(kSubject, error, "`kiln plan` shows its place");
   if (!pending.changes.empty())
     found.warn(kSubject, changes_in_short(pending), "`kiln plan` shows them, `kiln apply` makes them");
-  if (!pending.waiting.empty())
-    found.warn(kSubject, "waiting: " + waiting_in_short(pending),
-               "nothing, if the pause is intended; `kiln plan` lists every waiting change, and `kiln apply` "
-               "continues");
+  if (!pending.waiting.empty()) {
+    found.passed = "no change can be applied yet";
+    found.notes.push_back("waiting: " + waiting_in_short(pending) +
+                          "; `kiln plan` lists every waiting change");
+  }
   if (!pending.unknown.empty())
     found.findings.push_back(
         {Health::unknown, kSubject, unknown_in_short(pending), "`kiln plan` says of each what it waits for"});

@@ -35,6 +35,8 @@ struct Examination {
   std::vector<HostName> unseen =
       {};                   ///< hosts that do not answer: it judges the others; `hosts` tells of them
   bool saw_a_host = false;  ///< a check that saw none has judged nothing, and is UNKNOWN
+  /// Intended states that are worth knowing. They do not affect the verdict.
+  std::vector<std::string> notes = {};
 
   void fail(std::string subject, std::string evidence, std::string mend);
   void warn(std::string subject, std::string evidence, std::string mend);

@@ -104,11 +104,11 @@ void judge_rbac(const Patient& patient, Examination& found) {
     found.passed = "on: each chassis can change only its own southbound rows";
     return;
   }
-  found.passed =
-      "note: RBAC is off, so any chassis can change or delete the southbound rows of other chassis; ";
-  found.passed += desired.central.rbac
-                      ? resources::why_no_rbac(desired, patient.placement().centrals, patient.facts())
-                      : "to turn it on, set `rbac = \"auto\"` in [central]";
+  found.passed = "off";
+  found.notes.push_back(
+      "RBAC is off, so any chassis can change or delete the southbound rows of other chassis; " +
+      (desired.central.rbac ? resources::why_no_rbac(desired, patient.placement().centrals, patient.facts())
+                            : "to turn it on, set `rbac = \"auto\"` in [central]"));
 }
 
 }  // namespace kiln::survey

@@ -754,9 +754,16 @@ TEST(DoctorTls, a_new_connection_is_tried_with_every_certificate_and_must_succee
 
 TEST(DoctorRbac, notes_that_it_is_off_without_changing_the_verdict) {
   Ward ward;
-  EXPECT_TRUE(ward.check("rbac").starts_with("PASS: note: RBAC is off")) << ward.check("rbac");
-  EXPECT_TRUE(ward.check("rbac").ends_with("set `rbac = \"auto\"` in [central]"));
+  const auto notes = [&] {
+    const Checkup checkup = ward.all();
+    return std::ranges::find(checkup.checks, "rbac", &Examination::check)->notes;
+  };
+  EXPECT_EQ(ward.check("rbac"), "PASS: off");
+  ASSERT_EQ(notes().size(), 1U);
+  EXPECT_TRUE(notes()[0].starts_with("RBAC is off")) << notes()[0];
+  EXPECT_TRUE(notes()[0].ends_with("set `rbac = \"auto\"` in [central]")) << notes()[0];
   ward.desired.central.rbac = true;
+  EXPECT_TRUE(notes().empty());
   EXPECT_TRUE(ward.check("rbac").starts_with("PASS: on"));
 }
 

@@ -147,11 +147,12 @@ TEST(PausedUpgrade, is_reported_by_doctor_with_what_it_waits_for) {
   lab.desired.scope.only = {"n1", "n4"};
   apply_in_rounds(lab);
   lab.desired.scope = {};
-  for (const char* source : {"apt", "none"}) {
+  for (const std::string source : {"apt", "none"}) {
     lab.desired.packages.source = source;
     const survey::Examination check = plan_check(lab);
-    EXPECT_EQ(check.verdict(), survey::Health::warn) << source << ": " << check.findings.back().evidence;
-    EXPECT_THAT(check.findings.back().evidence, HasSubstr("OVN 26.03 has yet to come to n2, n3"));
+    // With apt, kiln itself can upgrade n2 and n3, so those changes are pending.
+    EXPECT_EQ(check.verdict(), source == "apt" ? survey::Health::warn : survey::Health::pass) << source;
+    EXPECT_THAT(check.notes, Contains(HasSubstr("OVN 26.03 has yet to come to n2, n3"))) << source;
   }
 }
 
