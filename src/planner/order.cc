@@ -7,11 +7,10 @@
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "planner/chain_reason.h"
 
 namespace kiln::planner {
 namespace {
-
-constexpr const char* kChainReason = "the steps of one resource run in order";
 
 /// The steps of one resource: they follow each other in the graph.
 struct Chain {
