@@ -136,7 +136,7 @@ TEST(FileIo, does_not_wait_for_a_pipe_where_a_file_is_expected) {
   ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
   for (const std::string& path : {pipe, std::string("/dev/zero")})
     EXPECT_EQ(files.read_start(path, 10, FileIo::Takes::regular_files).error().message(),
-              "cannot read `" + path + "`: it is a pipe or a device, and no file");
+              "cannot read `" + path + "`: it is a pipe or a device, not a regular file");
 }
 
 TEST(FileIo, what_a_link_points_to_is_replaced_and_the_link_stays) {

@@ -134,9 +134,10 @@ Result<std::string> SystemFileIo::read_start(const std::string& path, std::size_
   if (file.get() < 0) return fail_errno("read", path);
   struct stat seen{};
   if (::fstat(file.get(), &seen) != 0) return fail_errno("read", path);
-  if (S_ISDIR(seen.st_mode)) return fail(ErrorCode::failed, "cannot read `" + path + "`: it is a folder");
+  if (S_ISDIR(seen.st_mode)) return fail(ErrorCode::failed, "cannot read `" + path + "`: it is a directory");
   if (regular && !S_ISREG(seen.st_mode))
-    return fail(ErrorCode::failed, "cannot read `" + path + "`: it is a pipe or a device, and no file");
+    return fail(ErrorCode::failed,
+                "cannot read `" + path + "`: it is a pipe or a device, not a regular file");
   return read_all(file.get(), most, path);
 }
 
@@ -148,10 +149,11 @@ Result<> SystemFileIo::write(const std::string& written, const std::string& cont
     target = std::filesystem::weakly_canonical(target, error);
   else
     error.clear();  // not there yet
-  if (error) return fail(ErrorCode::failed, "cannot follow `" + written + "`: " + error.message());
+  if (error) return fail(ErrorCode::failed, "cannot follow the link `" + written + "`: " + error.message());
   const std::string path = target.string();
   if (target.has_parent_path()) std::filesystem::create_directories(target.parent_path(), error);
-  if (error) return fail(ErrorCode::failed, "cannot make the folder of `" + path + "`: " + error.message());
+  if (error)
+    return fail(ErrorCode::failed, "cannot create the directory for `" + path + "`: " + error.message());
 
   const std::string beside = path + ".kiln-new";
   ::unlink(beside.c_str());  // left by a run that was killed; O_EXCL below keeps others' links out

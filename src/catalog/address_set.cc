@@ -9,18 +9,21 @@ const RowKind& address_set() {
       .name = "address-set",
       .called = "address set",
       .one = "address set",
-      .what = "Addresses under one name, for the matches of ACLs (ovn-nb(5)).",
+      .what = "A named set of addresses, for use in ACL matches (ovn-nb(5)).",
       .table = "Address_Set",
       .block = {.name = "address-sets",
-                .doc = "Address_Set, by name; the match of an ACL has them as `$NAME`.",
+                .doc = "Address_Set rows, by name. An ACL match refers to a set as `$NAME`.",
                 .format = Format::set_name,
                 .example = "offices"},
-      .keys = {{.field = {.name = "addresses",
-                          .doc = "Address_Set.addresses: IPv4 addresses and networks, or IPv6 ones, or MACs.",
-                          .format = Format::set_address,
-                          .example = "[\"198.51.100.0/24\", \"192.0.2.7\"]"},
-                .otherwise = std::vector<std::string>(),
-                .column = "addresses"}},
+      .keys =
+          {{.field =
+                {.name = "addresses",
+                 .doc =
+                     "Address_Set.addresses: addresses and networks of one type, either IPv4, IPv6 or MAC.",
+                 .format = Format::set_address,
+                 .example = "[\"198.51.100.0/24\", \"192.0.2.7\"]"},
+            .otherwise = std::vector<std::string>(),
+            .column = "addresses"}},
       .unique_names = true,
       .telling = {"addresses"}};
   return kKind;

@@ -5,8 +5,7 @@
 
 #include "model/row.h"
 
-/// The tables of OVN_Northbound whose rows the file has, one file each. docs/how-to/add-a-row-kind.md adds
-/// one.
+/// The tables of OVN_Northbound whose rows the file has, one file each. docs/guides/extending.md adds one.
 
 namespace kiln::catalog {
 

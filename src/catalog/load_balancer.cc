@@ -7,37 +7,37 @@ const RowKind& load_balancer() {
       .name = "load-balancer",
       .called = "load balancer",
       .one = "load balancer",
-      .what = "Virtual addresses, and the backends of each (ovn-nb(5)).",
+      .what = "A load balancer: virtual addresses and their backends (ovn-nb(5)).",
       .table = "Load_Balancer",
       .block = {.name = "load-balancers",
-                .doc = "Load_Balancer, by name.",
+                .doc = "Load_Balancer rows, by name.",
                 .format = Format::network_name,
                 .example = "web"},
       .keys =
-          {{.field = {.name = "vips",
-                      .doc = "Load_Balancer.vips: backends with commas between them, by virtual address; all "
-                             "with a port, or none.",
-                      .example = "{ \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\" }"},
+          {{.field =
+                {.name = "vips",
+                 .doc =
+                     "Load_Balancer.vips: maps each virtual address to a comma-separated list of backends. "
+                     "Give a port for both the virtual address and its backends, or for neither.",
+                 .example = "{ \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\" }"},
             .otherwise = TextMap(),
             .column = "vips",
             .whole = true},
            {.field = {.name = "protocol",
-                      .doc = "Load_Balancer.protocol; without it, tcp.",
+                      .doc = "Load_Balancer.protocol. Defaults to tcp.",
                       .choices = {"tcp", "udp", "sctp"},
                       .example = "\"tcp\""},
             .column = "protocol"},
            {.field = {.name = "selection-fields",
-                      .doc = "Load_Balancer.selection_fields: what decides on the backend; without it, the "
-                             "connection.",
+                      .doc = "Load_Balancer.selection_fields: the packet fields that select the backend. By "
+                             "default, it is selected per connection.",
                       .choices = {"eth_src", "eth_dst", "ip_src", "ip_dst", "tp_src", "tp_dst"},
                       .example = "[\"ip_src\"]"},
             .otherwise = std::vector<std::string>(),
             .column = "selection_fields"},
-           {.field =
-                {.name = "options",
-                 .doc =
-                     "Load_Balancer.options, with OVN's names of the keys; what others have set there stays.",
-                 .example = "{ reject = \"true\" }"},
+           {.field = {.name = "options",
+                      .doc = "Load_Balancer.options, with OVN's key names. Keys set by other tools are kept.",
+                      .example = "{ reject = \"true\" }"},
             .otherwise = TextMap(),
             .column = "options"}},
       .steers = Steers::when_changed,

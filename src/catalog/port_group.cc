@@ -10,20 +10,23 @@ const RowKind& port_group() {
       .name = "port-group",
       .called = "port group",
       .one = "port group",
-      .what = "Ports that have ACLs in common (ovn-nb(5)).",
+      .what = "A group of ports that share ACLs (ovn-nb(5)).",
       .table = "Port_Group",
       .block = {.name = "port-groups",
-                .doc = "Port_Group, by name; the match of an ACL has them as `@NAME`.",
+                .doc = "Port_Group rows, by name. An ACL match refers to a group as `@NAME`.",
                 .format = Format::set_name,
                 .example = "web"},
-      .keys = {{.field = {.name = "ports",
-                          .doc = "Port_Group.ports: logical switch ports of the file, as `<switch>/<port>`.",
-                          .format = Format::port_key,
-                          .reference = "ports",
-                          .example = "[\"ls1/vm1\", \"ls1/vm2\"]"},
-                .otherwise = std::vector<std::string>(),
-                .column = "ports",
-                .refers_to = logical_switch_port}},
+      .keys =
+          {{.field =
+                {.name = "ports",
+                 .doc =
+                     "Port_Group.ports: logical switch ports from the configuration, as `<switch>/<port>`.",
+                 .format = Format::port_key,
+                 .reference = "ports",
+                 .example = "[\"ls1/vm1\", \"ls1/vm2\"]"},
+            .otherwise = std::vector<std::string>(),
+            .column = "ports",
+            .refers_to = logical_switch_port}},
       .unique_names = true,
       .telling = {"ports"}};
   return kKind;

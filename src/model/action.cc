@@ -33,10 +33,12 @@ std::string describe(const Action& action) {
   struct Text {
     std::string operator()(const WriteFile& act) const { return "write " + act.path; }
     std::string operator()(const CopyFile& act) const { return "copy " + act.from + " to " + act.path; }
-    std::string operator()(const IndexPackages& act) const { return "let apt know " + act.folder; }
+    std::string operator()(const IndexPackages& act) const {
+      return "index the packages in " + act.folder + " for apt";
+    }
     std::string operator()(const RemoveFile& act) const { return "remove " + act.path; }
     std::string operator()(const RemoveAddress& act) const {
-      return "take " + act.address + " off " + act.link;
+      return "remove " + act.address + " from " + act.link;
     }
     std::string operator()(const UnitAction& act) const {
       return std::string(to_string(act.verb)) + ' ' + act.unit;
@@ -46,9 +48,7 @@ std::string describe(const Action& action) {
     std::string operator()(const CreateAuthority& act) const {
       return "create certificate authority " + act.name;
     }
-    std::string operator()(const WriteTrust& act) const {
-      return "write the authority's certificate to " + act.path;
-    }
+    std::string operator()(const WriteTrust& act) const { return "write the CA certificate to " + act.path; }
     std::string operator()(const IssueCertificate& act) const {
       return "issue certificate " + act.shape.common_name + " (" + act.shape.organizational_unit + ") in " +
              act.directory;
@@ -58,26 +58,26 @@ std::string describe(const Action& action) {
     }
     std::string operator()(const AdoptDatabase& act) const {
       return "create " + std::string(schema_name(act.database)) + " at " + act.local_address +
-             ", with the rows of the standalone database there";
+             ", with the rows of the existing standalone database";
     }
     std::string operator()(const ArmGuard& act) const {
-      return "arm a guard that takes this step back after " + std::to_string(act.within_s) + " s";
+      return "arm a guard that rolls this step back after " + std::to_string(act.within_s) + " s";
     }
-    std::string operator()(const DisarmGuard&) const { return "disarm the guard, over a new connection"; }
-    std::string operator()(const RollBack&) const { return "have the guard take the step back"; }
-    std::string operator()(const RenewAuthority&) const { return "renew the certificate of the authority"; }
+    std::string operator()(const DisarmGuard&) const {
+      return "disarm the rollback guard over a new connection";
+    }
+    std::string operator()(const RollBack&) const { return "roll the step back"; }
+    std::string operator()(const RenewAuthority&) const { return "renew the CA certificate"; }
     std::string operator()(const SetMode& act) const { return "set owner and mode of " + act.path; }
     std::string operator()(const LinkCertificate& act) const {
       return "link " + act.directory + " to " + act.certificate;
     }
-    std::string operator()(const LoadPolicy& act) const {
-      return "have firewalld read " + act.path + " again";
-    }
+    std::string operator()(const LoadPolicy& act) const { return "reload " + act.path + " in firewalld"; }
     std::string operator()(const ConfigureBgp& act) const { return "configure " + act.daemon; }
     std::string operator()(const ReleaseBgp& act) const {
-      return "give " + act.daemon + " its former configuration";
+      return "restore the previous configuration of " + act.daemon;
     }
-    std::string operator()(const RemoveKept&) const { return "remove what was put aside of the databases"; }
+    std::string operator()(const RemoveKept&) const { return "remove the archived databases"; }
     std::string operator()(const JoinDatabase& act) const {
       return "join " + std::string(schema_name(act.database)) + " as " + act.local_address;
     }
@@ -85,11 +85,11 @@ std::string describe(const Action& action) {
       return "leave " + std::string(schema_name(act.database));
     }
     std::string operator()(const RetireDatabase& act) const {
-      return "move " + std::string(file_path(act.database)) + " to a folder beside it";
+      return "move " + std::string(file_path(act.database)) + " to an archive directory";
     }
     std::string operator()(const RecreateDatabase& act) const {
-      return "create " + std::string(schema_name(act.database)) + " at " + act.local_address +
-             " anew, with the rows of cluster " + act.cluster_id;
+      return "recreate " + std::string(schema_name(act.database)) + " at " + act.local_address +
+             " with the rows of cluster " + act.cluster_id;
     }
     std::string operator()(const KickMember& act) const {
       return "kick server " + act.server_id + " of " + std::string(schema_name(act.database));

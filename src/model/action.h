@@ -38,7 +38,7 @@ struct CopyFile {
   std::string sha256;
   static void fields(auto& visit, auto& it) {
     visit({"path"}, it.path);
-    visit({"from", "path on the machine that kiln runs on"}, it.from);
+    visit({"from", "path on the local machine"}, it.from);
     visit({"sha256"}, it.sha256);
   }
   bool operator==(const CopyFile&) const = default;
@@ -107,10 +107,10 @@ struct RenewAuthority {
   int lifetime_days = 0;
   std::string renewed;
   static void fields(auto& visit, auto& it) {
-    visit({"fingerprint", "of the certificate that ends"}, it.fingerprint);
+    visit({"fingerprint", "fingerprint of the expiring certificate"}, it.fingerprint);
     visit({"lifetime_days"}, it.lifetime_days);
     visit({.name = "renewed",
-           .doc = "PEM of one that was made elsewhere, which is taken instead",
+           .doc = "a certificate (PEM) that was renewed elsewhere, to use instead of a new one",
            .many_lines = true},
           it.renewed);
   }
@@ -125,7 +125,9 @@ struct WriteTrust {
   static void fields(auto& visit, auto& it) {
     visit({"path"}, it.path);
     visit({.name = "also", .many_lines = true}, it.also);
-    visit({"without_chassis", "no certificate of a chassis is valid under them"}, it.without_chassis);
+    visit(
+        {"without_chassis", "if true, chassis certificates are not valid under the written CA certificates"},
+        it.without_chassis);
   }
   bool operator==(const WriteTrust&) const = default;
 
@@ -143,8 +145,9 @@ struct IssueCertificate {
   static void fields(auto& visit, auto& it) {
     visit({"directory"}, it.directory);
     visit({"shape"}, it.shape);
-    visit({"owner", "user of the host who owns key.pem (0600)"}, it.owner);
-    visit({"due", "the one before nears its end, and nobody has asked"}, it.due);
+    visit({"owner", "the user on the host who owns key.pem (0600)"}, it.owner);
+    visit({"due", "if true, the old certificate expires soon and the renewal was not requested explicitly"},
+          it.due);
   }
   bool operator==(const IssueCertificate&) const = default;
 };
@@ -236,7 +239,7 @@ struct KickMember {
   bool operator==(const KickMember&) const = default;
 };
 /// Another member of the cluster becomes the leader, unless the server on the host does not lead
-/// (cluster/failure-test transfer-leadership: docs/decisions/0014). Which one is up to RAFT.
+/// (cluster/failure-test transfer-leadership: docs/concepts/clusters.md). Which one is up to RAFT.
 struct HandOver {
   static constexpr const char* kType = "hand-over";
   Database database{};
@@ -251,7 +254,7 @@ struct ConvertDatabase {
   std::string schema;  ///< "7.18.0"
   static void fields(auto& visit, auto& it) {
     visit({"database"}, it.database);
-    visit({"schema", "its version"}, it.schema);
+    visit({"schema", "schema version"}, it.schema);
   }
   bool operator==(const ConvertDatabase&) const = default;
 };
@@ -293,9 +296,11 @@ struct ArmGuard {
   std::vector<std::string> links;
   int within_s = 30;
   static void fields(auto& visit, auto& it) {
-    visit({"unit", "whether it runs, and starts at boot; it is restarted with the files of before"}, it.unit);
+    visit({"unit",
+           "the unit whose active and enabled states are restored; it is restarted with the restored files"},
+          it.unit);
     visit({"files"}, it.files);
-    visit({"links", "their addresses"}, it.links);
+    visit({"links", "the links whose addresses are restored"}, it.links);
     visit({"within_s"}, it.within_s);
   }
   bool operator==(const ArmGuard&) const = default;
@@ -329,7 +334,7 @@ struct Transact {
   ovsdb::Transaction transaction;
   static void fields(auto& visit, auto& it) {
     visit({"database"}, it.database);
-    visit({"operations", "as RFC 7047, 5.2 writes them"}, it.transaction);
+    visit({"operations", "OVSDB operations, in the format of RFC 7047, section 5.2"}, it.transaction);
   }
   bool operator==(const Transact&) const = default;
 };

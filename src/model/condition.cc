@@ -10,7 +10,7 @@ std::string describe(const Condition& condition) {
       return std::string(schema_name(wait.database)) + " connected and caught up";
     }
     std::string operator()(const MemberGone& wait) const {
-      return std::string(schema_name(wait.database)) + " without " + wait.address;
+      return std::string(schema_name(wait.database)) + " no longer lists " + wait.address;
     }
     std::string operator()(const MemberFollows& wait) const {
       return std::string(schema_name(wait.database)) + " led by another member";
@@ -23,7 +23,7 @@ std::string describe(const Condition& condition) {
     }
     std::string operator()(const Rebooted&) const { return "rebooted"; }
     std::string operator()(const ElectionTimer& wait) const {
-      return std::string(schema_name(wait.database)) + " with an election timer of " +
+      return std::string(schema_name(wait.database)) + " has an election timer of " +
              std::to_string(wait.ms) + " ms";
     }
     std::string operator()(const UnitActive& wait) const { return wait.unit + " active"; }
@@ -44,27 +44,28 @@ std::string describe(const Condition& condition) {
     std::string operator()(const PortUp& wait) const { return "logical switch port " + wait.port + " up"; }
     std::string operator()(const QuorumKept& wait) const {
       if (!wait.gone.empty())
-        return std::string(schema_name(wait.database)) + " without the server " + wait.gone.substr(0, 4);
-      std::string text = std::string(schema_name(wait.database)) + " with its members, all connected";
-      if (!wait.but.empty()) text += " but " + join(wait.but, " and ");
-      if (!wait.silent.empty()) text += ", and nobody hears " + wait.silent;
+        return std::string(schema_name(wait.database)) + " no longer lists server " + wait.gone.substr(0, 4);
+      std::string text = std::string(schema_name(wait.database)) + " has all its members connected";
+      if (!wait.but.empty()) text += " except " + join(wait.but, " and ");
+      if (!wait.silent.empty()) text += ", and " + wait.silent + " is unreachable";
       return text;
     }
     std::string operator()(const NoDatabase& wait) const {
       return "no " + std::string(schema_name(wait.database)) + " on any other host";
     }
     std::string operator()(const BgpEstablished& wait) const {
-      return "a session of " + wait.daemon + " established";
+      return "a BGP session of " + wait.daemon + " is established";
     }
     std::string operator()(const HandshakeSucceeds& wait) const {
       return "a TLS connection of " + wait.holder + " to " + wait.address + " port " +
              std::to_string(wait.port) + " succeeds";
     }
-    std::string operator()(const PackagesFree&) const { return "dpkg's lock free"; }
-    std::string operator()(const MayUpgrade& wait) const { return "OVN " + wait.release + " may come"; }
+    std::string operator()(const PackagesFree&) const { return "the dpkg lock is free"; }
+    std::string operator()(const MayUpgrade& wait) const {
+      return "the upgrade to OVN " + wait.release + " is allowed";
+    }
     std::string operator()(const MembersUnderstand& wait) const {
-      return "every member understands schema " + wait.schema + " of " +
-             std::string(schema_name(wait.database));
+      return "every node supports schema " + wait.schema + " of " + std::string(schema_name(wait.database));
     }
     std::string operator()(const SchemaServed& wait) const {
       return std::string(schema_name(wait.database)) + " has schema " + wait.schema;

@@ -116,7 +116,7 @@ struct CertificateServed {  ///< the TLS server at address:port serves a certifi
     visit({"address"}, it.address);
     visit({"port"}, it.port);
     visit({"common_name"}, it.common_name);
-    visit({"file", "it is the very one in this file of the host, or empty"}, it.file);
+    visit({"file", "a file on the host that the served certificate must equal, or empty"}, it.file);
   }
   bool operator==(const CertificateServed&) const = default;
 };
@@ -143,10 +143,12 @@ struct PlannedMember {
   std::string id;
   bool listed = true;
   static void fields(auto& visit, auto& it) {
-    visit({"host", "empty: it cannot be asked"}, it.host);
+    visit({"host", "empty if the member cannot be queried"}, it.host);
     visit({"address"}, it.address);
-    visit({"id", "or the first four digits of it; empty: not known when the plan was made"}, it.id);
-    visit({"listed", "false: the others may list it or not, as it comes or goes in this plan"}, it.listed);
+    visit({"id", "the server id or its first four digits; empty if unknown when the plan was made"}, it.id);
+    visit({"listed",
+           "false if the member joins or leaves in this plan, so that other members need not list it"},
+          it.listed);
   }
   bool operator==(const PlannedMember&) const = default;
 };
@@ -160,14 +162,18 @@ struct QuorumKept {  ///< asked of the leader: its cluster has these members, an
   bool mends = false;
   static void fields(auto& visit, auto& it) {
     visit({"database"}, it.database);
-    visit({"members", "of the cluster, as the plan knows them"}, it.members);
-    visit({"but", "addresses that need not be connected: the step makes, mends or removes them"}, it.but);
+    visit({"members", "the cluster members that the plan expects"}, it.members);
+    visit({"but",
+           "addresses of members that need not be connected, because the step creates, repairs or removes "
+           "them"},
+          it.but);
     visit({"gone", "id of a server that must not be listed, or empty"}, it.gone);
-    visit({"silent", "address from which nobody may have heard for two election timers, or empty"},
+    visit({"silent",
+           "address of a member that must have been unreachable for two election timer periods, or empty"},
           it.silent);
     visit({"mends",
-           "holds too where the step can cost nothing: the server that it restarts serves nobody, or "
-           "all run and nobody leads"},
+           "if true, the condition also holds when the step can do no harm: the server that it restarts "
+           "serves no clients, or all servers run and there is no leader"},
           it.mends);
   }
   bool operator==(const QuorumKept&) const = default;
@@ -208,7 +214,7 @@ struct MayUpgrade {  ///< the host may get the packages of another release of OV
   static void fields(auto& visit, auto& it) {
     visit({"release"}, it.release);
     visit({"centrals"}, it.centrals);
-    visit({"others", "the nodes that are no centrals"}, it.others);
+    visit({"others", "the nodes that are not central nodes"}, it.others);
   }
   bool operator==(const MayUpgrade&) const = default;
 };
@@ -220,9 +226,9 @@ struct MembersUnderstand {  ///< every node has reported that it understands the
   std::vector<HostName> others;
   static void fields(auto& visit, auto& it) {
     visit({"database"}, it.database);
-    visit({"schema", "its version"}, it.schema);
+    visit({"schema", "schema version"}, it.schema);
     visit({"centrals"}, it.centrals);
-    visit({"others", "the nodes that are no centrals"}, it.others);
+    visit({"others", "the nodes that are not central nodes"}, it.others);
   }
   bool operator==(const MembersUnderstand&) const = default;
 };

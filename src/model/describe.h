@@ -53,25 +53,25 @@ struct Ping {
 
 template <typename Visitor>
 void describe(Visitor& visit, ClusterSpec& cluster) {
+  visit({.name = "name",
+         .doc = "Name of the deployment. It cannot be changed later, because it is part of the ownership "
+                "mark `external_ids:kiln-owner`.",
+         .format = Format::label,
+         .example = "\"edge\"",
+         .required = true},
+        cluster.name);
   visit(
-      {.name = "name",
-       .doc =
-           "Name of the deployment; part of the ownership mark `external_ids:kiln-owner`, so it is for ever.",
-       .format = Format::label,
-       .example = "\"edge\"",
-       .required = true},
-      cluster.name);
-  visit({.name = "central-ips",
-         .doc = "Addresses of OVN centrals that somebody else runs: the nodes are chassis of that deployment "
-                "(Open_vSwitch external_ids:ovn-remote), and no database is made here.",
-         .format = Format::ip,
-         .minimum = 1,
-         .example = "[\"192.0.2.101\", \"192.0.2.102\", \"192.0.2.103\"]"},
-        cluster.central_ips);
+      {.name = "central-ips",
+       .doc = "Addresses of external OVN central nodes, which kiln does not manage. The nodes join that "
+              "deployment as chassis (Open_vSwitch external_ids:ovn-remote), and kiln creates no databases.",
+       .format = Format::ip,
+       .minimum = 1,
+       .example = "[\"192.0.2.101\", \"192.0.2.102\", \"192.0.2.103\"]"},
+      cluster.central_ips);
   visit({.name = "adopt",
-         .doc = "True: what is there already, has nobody's mark and is in the file becomes kiln's and keeps "
-                "what it holds: standalone databases, their listeners, logical switches, ports, "
-                "port groups, address sets, bridges.",
+         .doc = "If true, kiln adopts existing objects that are in the configuration and have no ownership "
+                "mark, and keeps their data: standalone databases, their listeners, logical switches, ports, "
+                "port groups, address sets and bridges.",
          .example = "true"},
         cluster.adopt);
 }
@@ -81,20 +81,20 @@ void describe(Visitor& visit, SshDefaults& ssh) {
   visit({.name = "user", .doc = "User to log in as.", .format = Format::user, .example = "\"root\""},
         ssh.spec.user);
   visit({.name = "become",
-         .doc = "How that user becomes root: `sudo` (without a password), or empty where the user is root.",
+         .doc = "How the SSH user becomes root: `sudo` (without a password), or empty if the user is root.",
          .choices = {"", "sudo"},
          .example = "\"sudo\"",
          .may_be_empty = true},
         ssh.spec.become);
   visit({.name = "identity-file",
-         .doc =
-             "Private key to log in with (ssh_config(5) IdentityFile); without it, what ssh finds by itself.",
+         .doc = "Private key to log in with (ssh_config(5) IdentityFile). By default, ssh chooses the key.",
          .format = Format::path,
          .example = "\"~/.ssh/id_ed25519\"",
          .may_be_empty = true},
         ssh.spec.identity_file);
   visit({.name = "known-hosts",
-         .doc = "File with the hosts' keys (ssh_config(5) UserKnownHostsFile); without it, ssh's own files.",
+         .doc = "File with the host keys (ssh_config(5) UserKnownHostsFile). By default, ssh uses its usual "
+                "files.",
          .format = Format::path,
          .example = "\"known_hosts\"",
          .may_be_empty = true},
@@ -102,7 +102,7 @@ void describe(Visitor& visit, SshDefaults& ssh) {
   visit({.name = "port", .doc = "TCP port of sshd.", .minimum = 1, .maximum = 65535, .example = "22"},
         ssh.spec.port);
   visit({.name = "jump",
-         .doc = "Hosts to go through, as ssh_config(5) ProxyJump takes them.",
+         .doc = "Jump hosts, in the syntax of ssh_config(5) ProxyJump.",
          .format = Format::jump,
          .example = "\"admin@bastion:2222\"",
          .may_be_empty = true},
@@ -112,19 +112,19 @@ void describe(Visitor& visit, SshDefaults& ssh) {
 template <typename Visitor>
 void describe(Visitor& visit, SshSpec& ssh) {
   visit({.name = "host",
-         .doc = "Name or address to connect to, where it is not the node's `address`.",
+         .doc = "Host name or address to connect to. Defaults to the node's `address`.",
          .format = Format::host,
          .example = "\"n1.example.net\"",
          .own = true},
         ssh.host);
   visit({.name = "host-key",
-         .doc = "Fingerprint of the host's key, as `ssh-keygen -l` prints it; no other key is accepted.",
+         .doc = "Fingerprint of the host key, as `ssh-keygen -l` prints it. No other key is accepted.",
          .format = Format::host_key,
          .example = "\"SHA256:…\"",
          .own = true},
         ssh.host_key);
   visit({.name = "local",
-         .doc = "True for the machine that kiln runs on: it is reached without ssh.",
+         .doc = "If true, this node is the local machine, and kiln manages it without SSH.",
          .example = "true",
          .own = true},
         ssh.local);
@@ -135,55 +135,49 @@ void describe(Visitor& visit, SshSpec& ssh) {
 template <typename Visitor>
 void describe(Visitor& visit, PackagesSpec& packages) {
   visit({.name = "source",
-         .doc = "`apt` installs what is missing; `files` does so too, with Debian packages that kiln brings "
-                "to the "
-                "hosts; `none` takes what is there, and a missing package is an error.",
+         .doc = "Source of missing packages. `apt`: the host's repositories; `files`: Debian packages that "
+                "kiln copies to the hosts; `none`: nothing is installed, and a missing package is an error.",
          .choices = {"apt", "files", "none"},
          .example = "\"apt\""},
         packages.source);
-  visit(
-      {.name = "files",
-       .doc =
-           "Folder with the packages of `source = \"files\"`: OVN's, Open vSwitch's, and what of others the "
-           "hosts' apt lacks.",
-       .format = Format::path,
-       .example = "\"debs\""},
-      packages.files);
+  visit({.name = "files",
+         .doc = "Directory with the packages for `source = \"files\"`: OVN, Open vSwitch, and any "
+                "dependencies that the hosts' repositories lack.",
+         .format = Format::path,
+         .example = "\"debs\""},
+        packages.files);
   visit({.name = "ovn",
-         .doc = "Release of OVN that every node is to run, upgraded while all goes on where one has another; "
-                "without it, whatever is installed stays.",
+         .doc = "OVN release for all nodes. Nodes with another release get a rolling upgrade. If unset, the "
+                "installed release is kept.",
          .format = Format::release,
          .example = "\"25.03\""},
         packages.ovn);
   visit({.name = "ovs",
-         .doc =
-             "Release of Open vSwitch that every node is to run, upgraded by itself after OVN, node by node; "
-             "without it, whatever is installed stays.",
+         .doc = "Open vSwitch release for all nodes. It is upgraded after OVN, one node at a time. If unset, "
+                "the installed release is kept.",
          .format = Format::ovs_release,
          .example = "\"3.5\""},
         packages.ovs);
   visit({.name = "updates",
-         .doc =
-             "What becomes of a node whose apt knows a newer version of the release that it runs. `hold`: it "
-             "stays; `latest`: it gets it, as it would get another release; `security`: only one that comes "
-             "from an archive of security updates.",
+         .doc = "Whether to install newer package versions within the installed release. `hold`: never; "
+                "`security`: only from a security archive; `latest`: always. Updates are rolled out like "
+                "upgrades.",
          .choices = {"hold", "security", "latest"},
          .example = "\"latest\""},
         packages.updates);
-  visit(
-      {.name = "allow-dependencies",
-       .doc = "True: an upgrade may also change packages that are neither OVN's nor Open vSwitch's, such as "
-              "libc6, where the new ones need it.",
-       .example = "true"},
-      packages.allow_dependencies);
+  visit({.name = "allow-dependencies",
+         .doc = "If true, an upgrade may also change other packages, such as libc6, when the new OVN or Open "
+                "vSwitch packages require it.",
+         .example = "true"},
+        packages.allow_dependencies);
 }
 
 template <typename Visitor>
 void describe(Visitor& visit, CentralSpec& central) {
   visit({.name = "count",
-         .doc =
-             "Centrals (members of OVN_Northbound's and OVN_Southbound's RAFT clusters) among the nodes with "
-             "`services = \"auto\"`; nodes that name `central` themselves count too.",
+         .doc = "Number of central nodes (members of the RAFT clusters of both databases). Nodes that list "
+                "`central` in `services` count first; kiln chooses the rest among the nodes with `services = "
+                "\"auto\"`.",
          .minimum = 1,
          .maximum = 15,
          .example = "3"},
@@ -195,97 +189,99 @@ void describe(Visitor& visit, CentralSpec& central) {
          .unit = "milliseconds",
          .example = "16000"},
         central.election_timer_ms);
+  visit({.name = "inactivity-probe-ms",
+         .doc = "Inactivity probe interval of database connections. Sets Connection.inactivity_probe in both "
+                "databases, NB_Global options:northd_probe_interval, and Open_vSwitch "
+                "external_ids:ovn-remote-probe-interval on every chassis.",
+         .minimum = kShortestProbeMs,
+         .maximum = kLongestProbeMs,
+         .unit = "milliseconds",
+         .example = "60000"},
+        central.inactivity_probe_ms);
   visit(
-      {.name = "inactivity-probe-ms",
-       .doc =
-           "How long a silent peer is waited for: Connection.inactivity_probe of both databases, NB_Global "
-           "options:northd_probe_interval, and Open_vSwitch external_ids:ovn-remote-probe-interval of every "
-           "chassis.",
-       .minimum = kShortestProbeMs,
-       .maximum = kLongestProbeMs,
-       .unit = "milliseconds",
-       .example = "60000"},
-      central.inactivity_probe_ms);
-  visit({.name = "northd-threads",
-         .doc = "Threads with which ovn-northd computes logical flows (ovn-northd(8), --n-threads).",
-         .minimum = 1,
-         .maximum = 256,
-         .example = "4"},
-        central.northd_threads);
+      {.name = "northd-threads",
+       .doc = "Number of threads that ovn-northd uses to compute logical flows (ovn-northd(8), --n-threads).",
+       .minimum = 1,
+       .maximum = 256,
+       .example = "4"},
+      central.northd_threads);
   visit({.name = "rbac",
-         .doc = "True: a chassis may write only its own rows of the southbound (Connection.role, "
-                "ovn-architecture(7)). ovn-northd and the tools then use port 16642, which a firewall has to "
-                "keep chassis from. `auto`: true unless OVN is one that would learn no route by BGP then.",
+         .doc = "If true, a chassis may write only its own rows in the southbound database (Connection.role, "
+                "ovn-architecture(7)). ovn-northd and the OVN tools then use port 16642, which a firewall "
+                "must close to the chassis. `auto` means true, unless RBAC would stop the installed OVN from "
+                "learning BGP routes.",
          .example = "true"},
         OrAuto{central.rbac, central.rbac_where_possible});
-  visit.table({.name = "tls",
-               .doc = "What the servers of both databases speak, to clients and to each other.",
-               .example = "{ min-version = \"1.3\" }"},
-              central.tls);
+  visit.table(
+      {.name = "tls",
+       .doc = "TLS settings of both database servers, for connections from clients and between members.",
+       .example = "{ min-version = \"1.3\" }"},
+      central.tls);
 }
 
 template <typename Visitor>
 void describe(Visitor& visit, SafetySpec& safety) {
   visit({.name = "max-delete",
-         .doc = "Resources that one apply may delete because the file no longer has them; without it, the "
-                "larger of 3 and a tenth of what kiln owns. More needs `--allow-delete`.",
+         .doc = "Maximum number of resources that one apply may delete because they are no longer in the "
+                "configuration. Defaults to a tenth of the managed resources, and at least 3. Deleting more "
+                "requires `--allow-delete`.",
          .minimum = 0,
          .maximum = 1000000,
          .example = "10"},
         safety.max_delete);
-  visit(
-      {.name = "allow-last-central-removal",
-       .doc = "True: the file may leave no node with `central`. The files of the databases are put aside on "
-              "their nodes; nobody serves their rows any more.",
-       .example = "true"},
-      safety.allow_last_central_removal);
-  visit(
-      {.name = "left-databases",
-       .doc = "What becomes of the databases of a node that leaves. `keep`: their files are put aside on it, "
-              "in /var/lib/ovn/kiln-left-TIME; `pull`: besides, a backup comes to the machine that kiln runs "
-              "on before anything is done, as it does when the last central goes.",
-       .choices = {"keep", "pull"},
-       .example = "\"pull\""},
-      safety.left_databases);
+  visit({.name = "allow-last-central-removal",
+         .doc = "If true, the configuration may remove the last central node. The database files are "
+                "archived on their nodes, and the databases are no longer served.",
+         .example = "true"},
+        safety.allow_last_central_removal);
+  visit({.name = "left-databases",
+         .doc = "What happens to the databases of a removed node. `keep`: the files are archived on the "
+                "node, in /var/lib/ovn/kiln-left-TIME; `pull`: kiln also downloads a backup to the local "
+                "machine first, as it does before it removes the last central node.",
+         .choices = {"keep", "pull"},
+         .example = "\"pull\""},
+        safety.left_databases);
 }
 
 template <typename Visitor>
 void describe(Visitor& visit, RolloutSpec& rollout) {
   visit({.name = "canary",
-         .doc = "Nodes that get another release of OVN first, one after the other.",
+         .doc = "Nodes that are upgraded to a new OVN release first, one at a time.",
          .reference = "nodes",
          .example = "[\"n4\"]"},
         rollout.canary);
   visit({.name = "batch",
-         .doc = "How many chassis that are no centrals get it at a time. Centrals follow one by one.",
+         .doc = "Number of chassis that are upgraded at the same time. Central nodes follow, one at a time.",
          .minimum = 1,
          .maximum = 1000,
          .example = "10"},
         rollout.batch);
   visit({.name = "max-failed",
-         .doc = "How many of them may fail in one run: after one more no other is begun. Without it, it goes "
-                "on while `max-unavailable` leaves a place.",
+         .doc = "Number of chassis whose upgrade may fail in one run. After one more failure, no further "
+                "upgrade starts. If unset, the rollout continues as long as `max-unavailable` allows.",
          .minimum = 0,
          .maximum = 1000,
          .example = "2"},
         rollout.max_failed);
-  visit({.name = "max-unavailable",
-         .doc = "How many nodes may be away at once: being upgraded, failed, or silent. Without it, `batch` "
-                "and `max-failed` together, and one is upgraded however many are silent.",
-         .minimum = 1,
-         .maximum = 2000,
-         .example = "12"},
-        rollout.max_unavailable);
+  visit(
+      {.name = "max-unavailable",
+       .doc =
+           "Maximum number of nodes that may be upgrading, failed or unreachable at the same time. If unset, "
+           "the limit is `batch` plus `max-failed`, but unreachable nodes alone never stop the rollout.",
+       .minimum = 1,
+       .maximum = 2000,
+       .example = "12"},
+      rollout.max_unavailable);
   visit({.name = "soak",
-         .doc = "How long it has to run well on the canaries before other nodes get it, and on all of them "
-                "before the last central does, after which the databases are converted: `90s`, `10m`, `2h` "
-                "or `1d`.",
+         .doc = "How long a new release must be healthy on the canaries before other nodes are upgraded. The "
+                "same wait applies to all other nodes before the last central node is upgraded and the "
+                "databases are converted. Write `90s`, `10m`, `2h` or `1d`.",
          .format = Format::time_span,
          .example = "\"10m\""},
         rollout.soak);
   visit({.name = "allow-unsupported-path",
-         .doc = "True: also from a release to one that OVN does not support the way to and that kiln has not "
-                "measured.",
+         .doc = "If true, allow an upgrade between two releases that OVN does not support and that kiln has "
+                "not been tested with.",
          .example = "true"},
         rollout.allow_unsupported_path);
 }
@@ -293,9 +289,8 @@ void describe(Visitor& visit, RolloutSpec& rollout) {
 template <typename Visitor>
 void describe(Visitor& visit, AuditSpec& audit) {
   visit({.name = "enabled",
-         .doc = "False: no security events, in the words of OWASP's logging vocabulary, for what an apply "
-                "changes; else they are in kiln's journal and in the log of the machine that kiln runs on "
-                "(syslog(3), facility authpriv).",
+         .doc = "If true, apply logs its changes as security events (in the OWASP logging vocabulary) to "
+                "kiln's journal and to the syslog of the local machine (facility authpriv).",
          .example = "true"},
         audit.enabled);
 }
@@ -303,10 +298,10 @@ void describe(Visitor& visit, AuditSpec& audit) {
 template <typename Visitor>
 void describe(Visitor& visit, DaemonLoggingSpec& daemon) {
   visit({.name = "levels",
-         .doc = "What `vlog/set` is told (ovs-appctl(8)), at once and at every start: "
-                "`module:destination:level`, where `any` is every module and the destinations are console, "
-                "syslog and file. Without `destination:` it is all three, without `module:` every module. A "
-                "module's own level wins. What is not listed is left alone.",
+         .doc = "Log levels, as `module:destination:level` (ovs-appctl(8), `vlog/set`). They are set "
+                "immediately and at every start. The destinations are console, syslog and file; omit "
+                "`destination:` for all three. Omit `module:` or write `any` for all modules; a level for "
+                "one module overrides that. Levels that are not listed are not changed.",
          .format = Format::log_level,
          .example = "[\"any:syslog:info\", \"pinctrl:file:dbg\"]"},
         daemon.levels);
@@ -323,45 +318,41 @@ void describe(Visitor& visit, LoggingSpec& logging) {
                .example = "levels = [\"raft:file:dbg\"]"},
               logging.sb);
   visit.table({.name = "ovn-northd",
-               .doc = "ovn-northd of every central.",
+               .doc = "ovn-northd on every central node.",
                .example = "levels = [\"inc_proc_eng:file:dbg\"]"},
               logging.ovn_northd);
   visit.table({.name = "ovn-controller",
-               .doc = "ovn-controller of every chassis.",
+               .doc = "ovn-controller on every chassis.",
                .example = "levels = [\"pinctrl:file:dbg\"]"},
               logging.ovn_controller);
   visit.table({.name = "ovsdb-server",
-               .doc = "ovsdb-server of the hosts' Open vSwitch.",
+               .doc = "ovsdb-server of Open vSwitch on the hosts.",
                .example = "levels = [\"any:syslog:info\"]"},
               logging.ovsdb_server);
   visit.table({.name = "ovs-vswitchd",
-               .doc = "ovs-vswitchd of the hosts' Open vSwitch.",
+               .doc = "ovs-vswitchd on the hosts.",
                .example = "levels = [\"bridge:file:dbg\"]"},
               logging.ovs_vswitchd);
 }
 
 template <typename Visitor>
 void describe(Visitor& visit, EncapSpec& encap) {
-  visit(
-      {.name = "ip",
-       .doc =
-           "Tunnel endpoint: Open_vSwitch external_ids:ovn-encap-ip; without it, the node's `address`. With "
-           "`ips`, the one of them that others prefer: external_ids:ovn-encap-ip-default, which needs OVN "
-           "24.09.",
-       .format = Format::ip,
-       .example = "\"10.0.1.11\"",
-       .own = true},
-      encap.ip);
-  visit(
-      {.name = "ips",
-       .doc =
-           "Several tunnel endpoints, such as one on each network card: external_ids:ovn-encap-ip. Each has "
-           "its row of Encap.",
-       .format = Format::ip,
-       .minimum = 1,
-       .example = "[\"10.0.1.11\", \"10.0.2.11\"]",
-       .own = true},
-      encap.ips);
+  visit({.name = "ip",
+         .doc = "Tunnel endpoint (Open_vSwitch external_ids:ovn-encap-ip). Defaults to the node's `address`. "
+                "With `ips`, it is the endpoint that other chassis prefer "
+                "(external_ids:ovn-encap-ip-default, requires OVN 24.09).",
+         .format = Format::ip,
+         .example = "\"10.0.1.11\"",
+         .own = true},
+        encap.ip);
+  visit({.name = "ips",
+         .doc = "Several tunnel endpoints, such as one per network card (external_ids:ovn-encap-ip). Each "
+                "gets its own Encap row.",
+         .format = Format::ip,
+         .minimum = 1,
+         .example = "[\"10.0.1.11\", \"10.0.2.11\"]",
+         .own = true},
+        encap.ips);
   visit({.name = "types",
          .doc = "Tunnel types: Open_vSwitch external_ids:ovn-encap-type. The order has no effect: OVN uses "
                 "`geneve` if both ends have it. `vxlan` on any chassis limits the whole deployment to 4095 "
@@ -375,12 +366,12 @@ void describe(Visitor& visit, EncapSpec& encap) {
 template <typename Visitor>
 void describe(Visitor& visit, BridgeSpec& bridge) {
   visit({.name = "datapath",
-         .doc = "Bridge.datapath_type: `system` is the kernel's, `netdev` is in userspace.",
+         .doc = "Bridge.datapath_type: `system` is the kernel datapath, `netdev` the userspace datapath.",
          .choices = {"system", "netdev"},
          .example = "\"system\""},
         bridge.datapath);
   visit({.name = "port",
-         .doc = "Interface of the host that becomes a port of the bridge, and is brought up.",
+         .doc = "Host interface that kiln adds to the bridge as a port and brings up.",
          .format = Format::link_name,
          .example = "\"eth1\""},
         bridge.port);
@@ -395,70 +386,72 @@ void describe(Visitor& visit, BridgeSpec& bridge) {
 template <typename Visitor>
 void describe(Visitor& visit, NodeSpec& node) {
   visit({.name = "address",
-         .doc = "Address by which the other nodes and kiln reach it; databases listen there.",
+         .doc = "IP address at which kiln and the other nodes reach this node. The databases listen on it.",
          .format = Format::ip,
          .example = "\"192.0.2.11\"",
          .required = true,
          .own = true},
         node.address);
   visit({.name = "state",
-         .doc =
-             "`present`; `maintenance`: it stays a member and leads no database, its ovn-northd and "
-             "ovn-controller are stopped, also after a reboot; `absent`: all that kiln made there leaves, "
-             "after which the node can be taken out of the file; `dead`: it is powered off for good, and the "
-             "others let it go.",
+         .doc = "`present`: normal operation. `maintenance`: the node stays a member but is not a leader, "
+                "and its ovn-northd and ovn-controller stay stopped, also after a reboot. `absent`: kiln "
+                "removes everything that it created on the host; you can then delete the node from the "
+                "configuration. `dead`: the host is permanently off, and kiln removes it from the deployment "
+                "without contacting it.",
          .choices = {"present", "maintenance", "absent", "dead"},
          .example = "\"absent\"",
          .own = true},
         node.state);
   visit({.name = "services",
-         .doc = "What runs there: `central` (databases and ovn-northd), `chassis` (ovn-controller), `switch` "
-                "(Open "
-                "vSwitch); `auto` is chassis and switch, and central on [central] `count` nodes.",
+         .doc = "Services of the node: `central` (databases and ovn-northd), `chassis` (ovn-controller), "
+                "`switch` (Open vSwitch). `auto` means `chassis` and `switch`, plus `central` on as many "
+                "nodes as [central] `count` requires.",
          .choices = {"central", "chassis", "switch"},
          .example = "[\"central\", \"chassis\", \"switch\"]"},
         Services{node.auto_services, node.services});
   visit({.name = "zone",
-         .doc = "Rack or room; automatic centrals are spread over zones.",
+         .doc = "Failure zone, such as a rack or room. kiln spreads automatically chosen central nodes "
+                "across zones.",
          .example = "\"rack1\""},
         node.zone);
   visit.table({.name = "encap", .doc = "Tunnels to the other chassis.", .example = "{ ip = \"10.0.1.11\" }"},
               node.encap);
-  visit(
-      {.name = "datapath",
-       .doc =
-           "Datapath of the integration bridge (Open_vSwitch external_ids:ovn-bridge-datapath-type); without "
-           "it, `netdev` if a bridge here is, else `system`.",
-       .choices = {"system", "netdev"},
-       .example = "\"system\""},
-      node.datapath);
+  visit({.name = "datapath",
+         .doc = "Datapath of the integration bridge (Open_vSwitch external_ids:ovn-bridge-datapath-type). "
+                "Defaults to `netdev` if another bridge of the node uses `netdev`, otherwise to `system`.",
+         .choices = {"system", "netdev"},
+         .example = "\"system\""},
+        node.datapath);
   visit({.name = "client",
-         .doc = "User who may use ovn-nbctl, ovn-sbctl and ovn-trace there; without it, root on centrals and "
-                "nobody elsewhere.",
+         .doc = "User who may run ovn-nbctl, ovn-sbctl and ovn-trace on this node. Defaults to root on "
+                "central nodes and to no user on other nodes.",
          .format = Format::user,
          .example = "\"admin\""},
         node.client);
-  visit.map({.name = "bridges",
-             .doc = "Open vSwitch bridges of the host's own, by name; br-int is OVN's.",
-             .format = Format::bridge_name,
-             .example = "br-phys"},
-            node.bridges, BridgeSpec{});
-  visit.table(
-      {.name = "bgp", .doc = "BGP on this node, over [bgp].", .example = "{ interfaces = [\"eth2\"] }"},
-      node.bgp);
+  visit.map(
+      {.name = "bridges",
+       .doc = "Additional Open vSwitch bridges, by name. Do not list br-int, the integration bridge of OVN.",
+       .format = Format::bridge_name,
+       .example = "br-phys"},
+      node.bridges, BridgeSpec{});
+  visit.table({.name = "bgp",
+               .doc = "BGP settings of this node. They override [bgp].",
+               .example = "{ interfaces = [\"eth2\"] }"},
+              node.bgp);
   visit.map({.name = "certs",
-             .doc = "Keys and certificates that are on the node already, by daemon as `kiln certs` names "
-                    "them: kiln checks them, and never renews them.",
+             .doc = "Keys and certificates that already exist on the node, by the daemon name that `kiln "
+                    "certs` shows. kiln checks them but never renews them.",
              .format = Format::label,
              .example = "ovn-controller"},
             node.certs, OwnCertificateSpec{});
   visit.table({.name = "logging",
-               .doc = "What its daemons log, over [logging]: a level here wins over the same one there.",
+               .doc = "Log levels of this node's daemons. They override the matching levels in [logging].",
                .example = "ovn-controller = { levels = [\"pinctrl:file:dbg\"] }",
                .own = true},
               node.logging);
-  visit.table({.name = "ssh", .doc = "How kiln reaches this node, over [ssh].", .example = "{ port = 2222 }"},
-              node.ssh);
+  visit.table(
+      {.name = "ssh", .doc = "SSH settings of this node. They override [ssh].", .example = "{ port = 2222 }"},
+      node.ssh);
 }
 
 /// A row of the northbound: what its kind says of it (src/catalog/).
@@ -466,7 +459,9 @@ template <typename Visitor>
 void describe(Visitor& visit, RowSpec& row) {
   for (const RowSpec& fresh : row.fresh) visit.map(fresh.kind->block, row.blocks[fresh.kind->name], fresh);
   if (row.kind->has_uplinks)
-    visit.array({.name = "uplink", .doc = "How it reaches the world outside; one so far."}, row.uplinks);
+    visit.array({.name = "uplink",
+                 .doc = "Connection of the router to external networks. A router can have one uplink."},
+                row.uplinks);
   for (const auto* keys : {&row.kind->keys, &row.kind->sugar})
     for (const RowKey& key : *keys) {
       RowValue value = row.at(key.field.name);
@@ -474,9 +469,8 @@ void describe(Visitor& visit, RowSpec& row) {
       if (value != row.at(key.field.name)) row[key.field.name] = std::move(value);
     }
   visit({.name = "protect",
-         .doc =
-             "True: kiln does not delete it, not even when its block is gone, until an apply has set this to "
-             "false (kept on the row as external_ids:kiln-protect).",
+         .doc = "If true, kiln does not delete this row, even if you remove it from the configuration. To "
+                "delete it, first apply `protect = false`. Stored in external_ids:kiln-protect.",
          .example = "true"},
         row.protect);
   visit(row.kind->moved, row.moved);
@@ -485,7 +479,7 @@ void describe(Visitor& visit, RowSpec& row) {
 template <typename Visitor>
 void describe(Visitor& visit, WorkloadSpec& workload) {
   visit({.name = "node",
-         .doc = "Node on which it lives; another one moves it.",
+         .doc = "Node that runs the workload. Changing it moves the workload.",
          .format = Format::label,
          .reference = "nodes",
          .example = "\"n1\"",
@@ -493,28 +487,31 @@ void describe(Visitor& visit, WorkloadSpec& workload) {
         workload.node);
   visit(
       {.name = "port",
-       .doc = "Logical switch port that it is wired to: Interface external_ids:iface-id is that port's name.",
+       .doc =
+           "Logical switch port of the workload. Interface external_ids:iface-id is set to the port's name.",
        .format = Format::port_key,
        .reference = "ports",
        .example = "\"ls1/vm1\"",
        .required = true},
       workload.port);
   visit({.name = "ip",
-         .doc = "Address on its interface; one of the port's, if the port lists any.",
+         .doc = "Address of the workload's interface. If the port lists addresses, it must be one of them.",
          .format = Format::interface,
          .example = "\"172.16.255.11/24\""},
         workload.ip);
-  visit({.name = "mtu",
-         .doc = "MTU of its interface; 1400 leaves room for Geneve on an underlay of 1500.",
-         .minimum = 576,
-         .maximum = 9000,
-         .unit = "octets",
-         .example = "1400"},
-        workload.mtu);
+  visit(
+      {.name = "mtu",
+       .doc =
+           "MTU of the workload's interface. 1400 leaves room for Geneve on an underlay with an MTU of 1500.",
+       .minimum = 576,
+       .maximum = 9000,
+       .unit = "octets",
+       .example = "1400"},
+      workload.mtu);
   visit({.name = "protect",
          .doc =
-             "True: kiln does not delete it, not even when its block is gone, until an apply has set this to "
-             "false (kept on the node's Port row as external_ids:kiln-protect).",
+             "If true, kiln does not delete this workload, even if you remove it from the configuration. To "
+             "delete it, first apply `protect = false`. Stored in external_ids:kiln-protect of its Port row.",
          .example = "true"},
         workload.protect);
 }
@@ -522,14 +519,14 @@ void describe(Visitor& visit, WorkloadSpec& workload) {
 template <typename Visitor>
 void describe(Visitor& visit, Ping& ping) {
   visit({.name = "from",
-         .doc = "Workload that sends.",
+         .doc = "Workload that sends the ping.",
          .format = Format::workload_name,
          .reference = "workloads",
          .example = "\"vm1\"",
          .required = true},
         ping.from);
   visit({.name = "to",
-         .doc = "Workload that answers.",
+         .doc = "Workload that must reply.",
          .format = Format::workload_name,
          .reference = "workloads",
          .example = "\"vm2\"",
@@ -540,7 +537,7 @@ void describe(Visitor& visit, Ping& ping) {
 template <typename Visitor>
 void describe(Visitor& visit, CheckSpec& check) {
   visit.table({.name = "ping",
-               .doc = "ICMP echo from a workload to another, which must be answered.",
+               .doc = "Ping from one workload to another. The check fails if there is no reply.",
                .example = "{ from = \"vm1\", to = \"vm2\" }",
                .required = true},
               Ping{check.from, check.to});

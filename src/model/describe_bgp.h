@@ -16,47 +16,51 @@ struct BgpDefaults {
 template <typename Visitor>
 void describe_sessions(Visitor& visit, BgpSpec& bgp) {
   visit({.name = "daemon",
-         .doc = "Who speaks BGP; `none`: a daemon of yours, in the VRF `kilnvrf`.",
+         .doc = "BGP daemon that kiln configures. With `none`, run your own daemon in the VRF `kilnvrf`.",
          .choices = {"bird", "frr", "none"},
          .example = "\"bird\""},
         bgp.daemon);
   visit({.name = "password",
-         .doc = "Where to find that of TCP MD5 (RFC 2385). There is no TCP-AO: Debian's kernels have it off.",
+         .doc = "Where to read the TCP MD5 password (RFC 2385). TCP-AO is not supported, because Debian's "
+                "kernels disable it.",
          .example = "{ env = \"KILN_BGP_PASSWORD\" }"},
         bgp.password);
   visit({.name = "ttl-security",
-         .doc = "True: only a peer on the link itself is heard, which has to do the same (RFC 5082).",
+         .doc = "If true, accept packets only from a directly connected peer (GTSM, RFC 5082). The peer must "
+                "enable it too.",
          .example = "true"},
         bgp.ttl_security);
   visit({.name = "import",
-         .doc = "Routes that are taken: these networks and what is in them, but of `0.0.0.0/0` and `::/0` "
-                "only the default route; without it, all.",
+         .doc = "Accept only routes to these networks and their subnets. `0.0.0.0/0` and `::/0` match only "
+                "the default route. If unset, all routes are accepted.",
          .format = Format::network,
          .minimum = 1,
          .example = "[\"0.0.0.0/0\", \"198.51.100.0/24\"]"},
         bgp.import);
   visit({.name = "max-prefixes",
-         .doc = "A session that brings more routes of one family is shut down.",
+         .doc = "A session is shut down if it receives more routes than this for one address family.",
          .minimum = 1,
          .maximum = 1000000,
          .example = "100"},
         bgp.max_prefixes);
   visit({.name = "advertise",
-         .doc = "What of routers with an uplink here: addresses of NAT and load balancers, networks of their "
-                "ports, their static routes, and among those a default route.",
+         .doc = "Routes to advertise for routers with an uplink on this node. `nat`: NAT addresses; `lb`: "
+                "load balancer addresses; `connected`: networks of the router ports; `static`: static routes "
+                "other than default routes; `default`: static default routes.",
          .choices = {"nat", "lb", "connected", "static", "default"},
          .example = "[\"nat\", \"lb\"]"},
         bgp.advertise);
   visit({.name = "bfd",
-         .doc = "True: a peer that is gone is noticed within a second (RFC 5881); all have to be in `peers`.",
+         .doc = "If true, BFD detects a failed peer within a second (RFC 5881). Every peer must be listed in "
+                "`peers`.",
          .example = "true"},
         bgp.bfd);
   visit({.name = "graceful-restart",
-         .doc = "True: peers keep the routes of a daemon that has crashed (RFC 4724).",
+         .doc = "If true, peers keep this node's routes when its BGP daemon crashes (RFC 4724).",
          .example = "true"},
         bgp.graceful_restart);
   visit({.name = "hold-time-s",
-         .doc = "How long a silent peer is waited for; keepalives go three times as often.",
+         .doc = "BGP hold time. The keepalive interval is a third of it.",
          .minimum = 3,
          .maximum = 65535,
          .unit = "seconds",
@@ -67,8 +71,8 @@ void describe_sessions(Visitor& visit, BgpSpec& bgp) {
 template <typename Visitor>
 void describe(Visitor& visit, BgpDefaults& bgp) {
   visit({.name = "asn-range",
-         .doc = "Numbers for nodes without an `asn`; each keeps its own for ever (NB_Global "
-                "external_ids:kiln-asn-NODE).",
+         .doc = "Range of AS numbers for nodes without an `asn`. A node keeps its number permanently "
+                "(NB_Global external_ids:kiln-asn-NODE).",
          .example = "\"4210000000-4210000999\""},
         bgp.spec.asn_range);
   describe_sessions(visit, bgp.spec);
@@ -77,24 +81,26 @@ void describe(Visitor& visit, BgpDefaults& bgp) {
 template <typename Visitor>
 void describe(Visitor& visit, BgpSpec& bgp) {
   visit({.name = "interfaces",
-         .doc = "Those of the host that lead to a peer each; they are given to Open vSwitch.",
+         .doc = "Host interfaces that each connect to one peer. kiln adds them to Open vSwitch.",
          .format = Format::link_name,
          .minimum = 1,
          .example = "[\"eth2\", \"eth3\"]",
          .required = true},
         bgp.interfaces);
-  visit({.name = "peers",
-         .doc = "Link-local address of the peer, by interface; without one, whoever connects there is taken.",
-         .example = "{ eth2 = \"fe80::91\" }"},
-        bgp.peers);
+  visit(
+      {.name = "peers",
+       .doc =
+           "Link-local address of the peer, by interface. An interface that is not listed accepts any peer.",
+       .example = "{ eth2 = \"fe80::91\" }"},
+      bgp.peers);
   visit({.name = "vrf",
-         .doc = "Routing table of the VRF; without it, one that follows from the node's name.",
+         .doc = "Routing table number of the VRF. By default, it is derived from the node's name.",
          .minimum = 1,
          .maximum = 16711679,
          .example = "3001"},
         bgp.vrf);
   visit({.name = "asn",
-         .doc = "Number of its autonomous system; without it, one of `asn-range`.",
+         .doc = "AS number of the node. By default, kiln assigns one from `asn-range`.",
          .minimum = 1,
          .maximum = 4294967294,
          .example = "65001"},
@@ -105,19 +111,21 @@ void describe(Visitor& visit, BgpSpec& bgp) {
 template <typename Visitor>
 void describe(Visitor& visit, UplinkSpec& uplink) {
   visit({.name = "bgp",
-         .doc = "Nodes that advertise it; the first that answers does its NAT and load balancing.",
+         .doc = "Nodes that advertise the router's routes. The first available node does the NAT and load "
+                "balancing.",
          .minimum = 1,
          .reference = "nodes",
          .example = "[\"n4\", \"n5\"]",
          .required = true},
         uplink.bgp);
   visit({.name = "snat",
-         .doc = "`auto`: what comes from the networks of its ports leaves as `address`.",
+         .doc = "With `auto`, outgoing traffic from the networks of the router's ports is translated to "
+                "`address`.",
          .choices = {"none", "auto"},
          .example = "\"auto\""},
         uplink.snat);
   visit({.name = "address",
-         .doc = "That `snat` translates to; it is advertised as NAT is.",
+         .doc = "Address that `snat` translates to. It is advertised like other NAT addresses.",
          .format = Format::ip,
          .example = "\"203.0.113.1\""},
         uplink.address);

@@ -16,13 +16,14 @@ struct UtcTime {
 template <typename Visitor>
 void describe(Visitor& visit, GitSpec& git) {
   visit({.name = "allowed-signers",
-         .doc =
-             "File with the SSH keys of those whose commits may be applied (ssh-keygen(1), ALLOWED SIGNERS).",
+         .doc = "File with the SSH keys that may sign the commits that kiln applies (ssh-keygen(1), ALLOWED "
+                "SIGNERS).",
          .format = Format::path,
          .example = "\"allowed_signers\""},
         git.allowed_signers);
   visit({.name = "gpg-keyring",
-         .doc = "The same for OpenPGP, as `gpg --export` writes it.",
+         .doc = "File with the OpenPGP keys that may sign the commits that kiln applies, as `gpg --export` "
+                "writes it.",
          .format = Format::path,
          .example = "\"signers.gpg\""},
         git.gpg_keyring);
@@ -30,8 +31,9 @@ void describe(Visitor& visit, GitSpec& git) {
 
 template <typename Visitor>
 void describe(Visitor& visit, PauseSpec& pause) {
-  visit({.name = "who", .doc = "Whom to ask.", .example = "\"ann\"", .required = true}, pause.who);
-  visit({.name = "why", .doc = "What is going on.", .example = "\"a capture runs\"", .required = true},
+  visit({.name = "who", .doc = "Person to contact about the pause.", .example = "\"ann\"", .required = true},
+        pause.who);
+  visit({.name = "why", .doc = "Reason for the pause.", .example = "\"a capture runs\"", .required = true},
         pause.why);
   visit({.name = "until",
          .doc = "When the pause ends: a TOML date-time or an RFC 3339 string, with `Z` or an offset.",
@@ -43,29 +45,30 @@ void describe(Visitor& visit, PauseSpec& pause) {
 template <typename Visitor>
 void describe(Visitor& visit, WatchSpec& watch) {
   visit({.name = "apply",
-         .doc = "What is done unattended: `drift` from the commit that was applied last, certificates to "
-                "`renew`, `updates` of packages within their release; or `everything` that is on `branch`. "
-                "The rest is reported.",
+         .doc = "Changes that `kiln watch` applies unattended. `drift`: revert drift from the last applied "
+                "commit; `renew`: renew certificates; `updates`: update packages within their release; "
+                "`everything`: apply all that is on `branch`. Other changes are only reported.",
          .choices = {"drift", "renew", "updates", "everything"},
          .example = "[\"drift\", \"renew\"]"},
         watch.apply);
   visit({.name = "branch",
-         .doc = "No commit is used that is not on this one (gitrevisions(7)).",
+         .doc = "The watcher uses only commits on this branch (gitrevisions(7)).",
          .example = "\"origin/main\""},
         watch.branch);
   visit({.name = "hours",
-         .doc = "When updates may begin, in UTC or with an offset (`22:00-04:00 +01:00`); without it, never.",
+         .doc = "Time window in which package updates may start, in UTC or with an offset (`22:00-04:00 "
+                "+01:00`). If unset, they never start.",
          .example = "\"22:00-04:00\""},
         watch.hours);
-  visit(
-      {.name = "take-over-after",
-       .doc =
-           "How long the watcher in charge may be silent before another one is: some periods of their timer.",
-       .format = Format::time_span,
-       .example = "\"15m\""},
-      watch.take_over_after);
+  visit({.name = "take-over-after",
+         .doc = "How long the active watcher may be inactive before another watcher takes over. Use several "
+                "times the interval of the watch timer.",
+         .format = Format::time_span,
+         .example = "\"15m\""},
+        watch.take_over_after);
   visit({.name = "metrics-file",
-         .doc = "Written after each pass, for the textfile collector of Prometheus' node exporter.",
+         .doc = "File that is written after each pass, for the textfile collector of the Prometheus node "
+                "exporter.",
          .format = Format::path,
          .example = "\"/var/lib/prometheus/node-exporter/kiln.prom\""},
         watch.metrics_file);
@@ -73,12 +76,13 @@ void describe(Visitor& visit, WatchSpec& watch) {
 
 template <typename Visitor>
 void describe(Visitor& visit, NotifySpec& notify) {
-  visit({.name = "url",
-         .doc = "Gets what `kiln watch --json` prints by POST, when the state has changed.",
-         .example = "\"https://alerts.example.net/kiln\""},
-        notify.url);
+  visit(
+      {.name = "url",
+       .doc = "URL that receives the output of `kiln watch --json` in a POST request when the state changes.",
+       .example = "\"https://alerts.example.net/kiln\""},
+      notify.url);
   visit({.name = "secret-url",
-         .doc = "Where to find another such, which is a secret.",
+         .doc = "Where to read a second notification URL that must be kept secret.",
          .example = "{ env = \"KILN_NOTIFY_URL\" }"},
         notify.secret_url);
 }

@@ -10,23 +10,23 @@ namespace kiln {
 template <typename Visitor>
 void describe(Visitor& visit, FirewallSpec& firewall) {
   visit({.name = "manage",
-         .doc = "`nftables`: a table of kiln's own on each node lets to the ports of the databases and the "
-                "tunnels only who needs them, and touches no other port; `firewalld`: a policy does.",
+         .doc = "How kiln restricts the database and tunnel ports to the hosts that need them. `nftables`: "
+                "with its own table on each node; `firewalld`: with a policy. Other ports are not affected.",
          .choices = {"none", "nftables", "firewalld"},
          .example = "\"nftables\""},
         firewall.manage);
   visit({.name = "zone",
-         .doc = "The zone of firewalld that the rules are for; without it, whichever an interface is in.",
+         .doc = "firewalld zone that the rules apply to. By default, they apply to every zone.",
          .format = Format::user,
          .example = "\"internal\""},
         firewall.zone);
   visit({.name = "clients",
-         .doc = "Networks of others who use both databases, such as a cloud management system.",
+         .doc = "Networks of external clients of both databases, such as a cloud management system.",
          .format = Format::network,
          .example = "[\"192.0.2.200/32\"]"},
         firewall.clients);
   visit({.name = "chassis",
-         .doc = "Networks of chassis that are no nodes of this file, and of the ends of their tunnels.",
+         .doc = "Networks of chassis that are not in this configuration, including their tunnel endpoints.",
          .format = Format::network,
          .example = "[\"198.51.100.0/24\"]"},
         firewall.chassis);
@@ -35,37 +35,38 @@ void describe(Visitor& visit, FirewallSpec& firewall) {
 template <typename Visitor>
 void describe(Visitor& visit, SignSpec& sign) {
   visit({.name = "command",
-         .doc = "Program and arguments, run in `dir`: it reads a certificate request (PEM) and prints the "
-                "certificate, with the names and usages that the request asks for.",
+         .doc = "Program and arguments, run in `dir`. The program reads a certificate request (PEM) and "
+                "prints a certificate with the requested names and usages.",
          .minimum = 1,
          .example = "[\"./sign\"]",
          .repeats = true},
         sign.command);
-  visit({.name = "environment",
-         .doc = "Variables with its secrets: no other program that kiln starts gets them.",
-         .example = "[\"VAULT_TOKEN\"]"},
-        sign.environment);
+  visit(
+      {.name = "environment",
+       .doc = "Environment variables that hold the command's secrets. kiln passes them to no other program.",
+       .example = "[\"VAULT_TOKEN\"]"},
+      sign.environment);
 }
 
 template <typename Visitor>
 void describe(Visitor& visit, CaSpec& ca) {
   visit({.name = "mode",
-         .doc = "`self-signed`: kiln makes an authority in `dir`; `provided`: `ca.pem` and `ca.key` are "
-                "there; `external`: `ca.pem` is, and `sign` issues.",
+         .doc = "`self-signed`: kiln creates a CA in `dir`; `provided`: you put `ca.pem` and `ca.key` in "
+                "`dir`; `external`: you put `ca.pem` in `dir`, and the `sign` command issues certificates.",
          .choices = {"self-signed", "provided", "external"},
          .example = "\"self-signed\""},
         ca.mode);
   visit({.name = "dir",
-         .doc = "Folder of the authority on the machine that kiln runs on: `ca.pem` and `ca.key`.",
+         .doc = "Directory on the local machine that holds the CA's `ca.pem` and `ca.key`.",
          .format = Format::path,
          .example = "\"pki\""},
         ca.dir);
   visit({.name = "passphrase",
-         .doc = "Where to find the passphrase that encrypts `ca.key`.",
+         .doc = "Where to read the passphrase that encrypts `ca.key`.",
          .example = "{ env = \"KILN_CA_PASSPHRASE\" }"},
         ca.passphrase);
   visit({.name = "lifetime-days",
-         .doc = "How long the certificate of a self-signed authority is valid.",
+         .doc = "How long the certificate of a self-signed CA is valid.",
          .minimum = 1,
          .maximum = 36500,
          .unit = "days",
@@ -79,24 +80,24 @@ void describe(Visitor& visit, CaSpec& ca) {
          .example = "365"},
         ca.leaf_lifetime_days);
   visit({.name = "renew-before",
-         .doc = "How long before its end a certificate of a daemon or client is due, but not in the first "
-                "quarter of its life; without it, a third of that.",
+         .doc = "How long before its expiry a daemon or client certificate is due for renewal. Defaults to a "
+                "third of its lifetime. A certificate is never due in the first quarter of its lifetime.",
          .format = Format::time_span,
          .example = "\"30d\""},
         ca.renew_before);
   visit.table({.name = "sign",
-               .doc = "Who issues certificates where `mode` is external.",
+               .doc = "Command that issues certificates when `mode` is `external`.",
                .example = "{ command = [\"./sign\"] }"},
               ca.sign);
   visit({.name = "trust",
-         .doc = "Files with further authorities that every daemon trusts: whoever has a certificate of one "
-                "is let in.",
+         .doc = "Files with additional CA certificates that every daemon trusts. Any certificate from these "
+                "CAs is accepted.",
          .format = Format::path,
          .example = "[\"other-root.pem\"]"},
         ca.trust);
   visit({.name = "shared-root",
-         .doc = "True: the authority may be an intermediate. Open vSwitch checks nothing but the chain, so "
-                "that any certificate under its root is let in, of other intermediates too.",
+         .doc = "If true, allow an intermediate CA. Open vSwitch verifies only the chain, so it accepts "
+                "every certificate under the same root CA, including those from other intermediate CAs.",
          .example = "true"},
         ca.shared_root);
 }
@@ -104,14 +105,14 @@ void describe(Visitor& visit, CaSpec& ca) {
 template <typename Visitor>
 void describe(Visitor& visit, TlsSpec& tls) {
   visit({.name = "min-version",
-         .doc = "The oldest version of TLS that is taken (ovsdb-server(1), --ssl-protocols); 1.3 needs Open "
-                "vSwitch 3.5 on every node.",
+         .doc = "Minimum TLS version (ovsdb-server(1), --ssl-protocols). 1.3 requires Open vSwitch 3.5 on "
+                "every node.",
          .choices = {"1.2", "1.3"},
          .example = "\"1.3\""},
         tls.min_version);
   visit({.name = "ciphers",
-         .doc =
-             "Those of TLS 1.2 (ovsdb-server(1), --ssl-ciphers); without it, ECDHE with AES-GCM or ChaCha20.",
+         .doc = "TLS 1.2 cipher suites (ovsdb-server(1), --ssl-ciphers). Defaults to ECDHE with AES-GCM or "
+                "ChaCha20.",
          .choices = {"ECDHE-ECDSA-AES128-GCM-SHA256", "ECDHE-ECDSA-AES256-GCM-SHA384",
                      "ECDHE-ECDSA-CHACHA20-POLY1305"},
          .minimum = 1,
@@ -122,22 +123,25 @@ void describe(Visitor& visit, TlsSpec& tls) {
 template <typename Visitor>
 void describe(Visitor& visit, ClientSpec& client) {
   visit({.name = "node",
-         .doc = "Where its key is made, in /etc/kiln/pki/client-NAME; a node that runs nothing else has "
-                "`services = []`.",
+         .doc = "Node on which the client's key is created, in /etc/kiln/pki/client-NAME. Set `services = "
+                "[]` on a node that runs nothing else.",
          .format = Format::label,
          .reference = "nodes",
          .example = "\"n1\"",
          .required = true},
         client.node);
-  visit({.name = "user", .doc = "Who owns its key there.", .format = Format::user, .example = "\"neutron\""},
+  visit({.name = "user",
+         .doc = "User who owns the key on that node.",
+         .format = Format::user,
+         .example = "\"neutron\""},
         client.user);
   visit({.name = "common-name",
-         .doc = "Of its certificate; without it, NAME.client.",
+         .doc = "Common name of the client's certificate. Defaults to NAME.client.",
          .format = Format::network_name,
          .example = "\"neutron.example.net\""},
         client.common_name);
   visit({.name = "lifetime-days",
-         .doc = "How long its certificate is valid; without it, `leaf-lifetime-days` of [ca].",
+         .doc = "How long the client's certificate is valid. Defaults to `leaf-lifetime-days` in [ca].",
          .minimum = 1,
          .maximum = 3650,
          .unit = "days",
@@ -153,7 +157,7 @@ void describe(Visitor& visit, OwnCertificateSpec& own) {
          .required = true},
         own.key);
   visit({.name = "certificate",
-         .doc = "Absolute path of its certificate there.",
+         .doc = "Absolute path of the certificate on the node.",
          .example = "\"/etc/ssl/ovn.pem\"",
          .required = true},
         own.certificate);

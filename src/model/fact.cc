@@ -82,7 +82,7 @@ void Facts::merge(Facts other) {
 }
 
 const Fact& Facts::at(const Probe& probe) const {
-  static const Fact kNotLooked = Unknown{"not looked at"};
+  static const Fact kNotLooked = Unknown{"not inspected"};
   const auto found = facts_.find(probe);
   return found == facts_.end() ? kNotLooked : found->second;
 }

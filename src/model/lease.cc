@@ -61,7 +61,7 @@ bool read_number(std::string_view text, Number& number) {
 }
 
 std::unexpected<Error> not_a_lease(const std::string& what) {
-  return fail(ErrorCode::malformed, "it is not a lease of kiln's: " + what);
+  return fail(ErrorCode::malformed, "not a valid kiln lock: " + what);
 }
 
 /// key=value words behind the title.
@@ -71,13 +71,13 @@ Result<std::map<std::string, std::string>> read_words(std::string_view text) {
   std::map<std::string, std::string> words;
   bool first = true;
   for (const std::string& part : split(std::string(text), ' ')) {
-    if (first && part != kTitle) return not_a_lease("another first word");
+    if (first && part != kTitle) return not_a_lease("wrong first word");
     const std::size_t equals = part.find('=');
-    if (!first && equals == std::string::npos) return not_a_lease("a word without =");
+    if (!first && equals == std::string::npos) return not_a_lease("a field has no =");
     for (const char c : part)
-      if (!is_plain(c) && c != '=') return not_a_lease("a character that is in none");
+      if (!is_plain(c) && c != '=') return not_a_lease("invalid character");
     if (!first && !words.emplace(part.substr(0, equals), part.substr(equals + 1)).second)
-      return not_a_lease("a word twice");
+      return not_a_lease("duplicate field");
     first = false;
   }
   return words;
@@ -91,10 +91,10 @@ Result<Fence> read_fence(std::string_view text) {
   // Whoever may write to a database may have written it: one more than it has to be a number, too.
   if (slash == std::string_view::npos || !read_number(text.substr(0, slash), fence.token) ||
       fence.token > Fence::kMost)
-    return fail(ErrorCode::malformed, "it is not a fence of kiln's");
+    return fail(ErrorCode::malformed, "not a valid kiln fencing token");
   fence.run = text.substr(slash + 1);
   if (fence.run.empty() || word(fence.run) != fence.run)
-    return fail(ErrorCode::malformed, "it is not a fence of kiln's");
+    return fail(ErrorCode::malformed, "not a valid kiln fencing token");
   return fence;
 }
 
@@ -139,15 +139,16 @@ Result<Lease> read_lease(std::string_view text) {
     return found == words.end() ? std::string() : found->second;
   };
   Lease lease;
-  if (!read_number(at("format"), lease.format) || lease.format == 0) return not_a_lease("its format");
+  if (!read_number(at("format"), lease.format) || lease.format == 0)
+    return not_a_lease("invalid format version");
   lease.kiln = at("kiln");
   if (lease.format > kLeftFormat) return lease;
   KILN_TRY_ASSIGN(lease.fence, read_fence(at("fence")));
   const std::string state = at("state");
-  if (state != "held" && state != "free") return not_a_lease("its state");
+  if (state != "held" && state != "free") return not_a_lease("invalid state");
   lease.held = state == "held";
   if (!read_number(at("renewed"), lease.renewed) || !read_number(at("pid"), lease.pid))
-    return not_a_lease("a number");
+    return not_a_lease("invalid number");
   lease.command = at("command");
   lease.user = exact_text(at("user-hex"), at("user"));
   lease.host = exact_text(at("host-hex"), at("host"));

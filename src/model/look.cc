@@ -41,23 +41,25 @@ std::string describe(const Look& look) {
     }
     std::string operator()(const ListenersLook&) const { return "listening TCP sockets"; }
     std::string operator()(const FlowsLook& at) const { return "flows of " + at.bridge; }
-    std::string operator()(const PackagesLockLook&) const { return "dpkg's lock"; }
+    std::string operator()(const PackagesLockLook&) const { return "the dpkg lock"; }
     std::string operator()(const PortsLook& at) const { return "TCP ports at " + at.address; }
-    std::string operator()(const UpgradeLook&) const { return "what apt-get would upgrade"; }
-    std::string operator()(const ModesLook&) const { return "modes of files"; }
-    std::string operator()(const FolderLook& at) const { return "folder " + at.path; }
-    std::string operator()(const RoleLook& at) const { return "the role at " + at.address; }
+    std::string operator()(const UpgradeLook&) const { return "available package upgrades"; }
+    std::string operator()(const ModesLook&) const { return "file permissions"; }
+    std::string operator()(const FolderLook& at) const { return "directory " + at.path; }
+    std::string operator()(const RoleLook& at) const { return "the RBAC role at " + at.address; }
     std::string operator()(const FirewalldLook&) const { return "firewalld"; }
-    std::string operator()(const WrongKeysLook&) const { return "keys of certificates"; }
+    std::string operator()(const WrongKeysLook&) const { return "certificate keys"; }
     std::string operator()(const VrfLook& at) const { return "routing table " + std::to_string(at.table); }
-    std::string operator()(const BgpLook& at) const { return "sessions of " + at.daemon; }
+    std::string operator()(const BgpLook& at) const { return "BGP sessions of " + at.daemon; }
     std::string operator()(const SecretLook&) const { return "a secret"; }
     std::string operator()(const HandshakeLook& at) const {
       return "TLS connection of " + at.holder + " to " + at.address + " port " + std::to_string(at.port);
     }
     std::string operator()(const FirewallLook&) const { return "the firewall"; }
-    std::string operator()(const UnattendedLook&) const { return "what is upgraded unattended"; }
-    std::string operator()(const ReleaseLook&) const { return "release of OVN"; }
+    std::string operator()(const UnattendedLook&) const {
+      return "packages that unattended-upgrades may change";
+    }
+    std::string operator()(const ReleaseLook&) const { return "OVN release"; }
     std::string operator()(const LogLook& at) const { return "log of " + at.daemon; }
   };
   return std::visit(Text{}, look);

@@ -73,7 +73,7 @@ struct RowKind {
 
   std::vector<RowKey> keys = {};
   Field moved{.name = "moved",
-              .doc = "Name that it had in the file before: its row is renamed and stays.",
+              .doc = "Previous name in the configuration. The row is renamed, not recreated.",
               .format = Format::network_name,
               .example = "\"old\"",
               .own = true};

@@ -19,7 +19,7 @@ std::string why_silent(const Facts& facts, const HostName& host) {
     const auto* unknown = std::get_if<Unknown>(&at->second);
     any = any || !unknown;
     if (!unknown) continue;
-    if (first.empty()) first = unknown->why.empty() ? "it says nothing" : unknown->why;
+    if (first.empty()) first = unknown->why.empty() ? "no response" : unknown->why;
     const bool bears_others =
         std::holds_alternative<HostLook>(look) || std::holds_alternative<UnitLook>(look);
     if (of_part.empty() && bears_others) of_part = describe(look) + ": " + unknown->why;
@@ -52,7 +52,7 @@ std::vector<std::string> told_together(const std::map<HostName, std::string>& si
   }
   std::vector<std::string> texts;
   for (const auto& [why, hosts] : causes)
-    texts.push_back(hosts_in_short(hosts) + " cannot be looked at: " + why);
+    texts.push_back(hosts_in_short(hosts) + " cannot be inspected: " + why);
   return texts;
 }
 

@@ -24,7 +24,7 @@ std::map<HostName, std::string> silent_nodes(const Desired& desired, const Facts
 /// "n1", "n1 and n2", "n1, n2, n3, n4 and 60 more".
 std::string hosts_in_short(const std::vector<HostName>& hosts);
 
-/// For each reason "n1 and n2 cannot be looked at: no route leads there", in the order of their first hosts.
+/// For each reason "n1 and n2 cannot be inspected: no route to host", in the order of their first hosts.
 std::vector<std::string> told_together(const std::map<HostName, std::string>& silent);
 
 /// The same of one host; "" if it is none of them.

@@ -31,8 +31,8 @@ TEST(Silence, is_of_a_host_that_is_half_known) {
 
 TEST(Silence, is_told_once_for_each_cause) {
   EXPECT_EQ(told_together({{"n1", "it is off"}, {"n2", "who knows"}, {"n3", "it is off"}}),
-            (std::vector<std::string>{"n1 and n3 cannot be looked at: it is off",
-                                      "n2 cannot be looked at: who knows"}));
+            (std::vector<std::string>{"n1 and n3 cannot be inspected: it is off",
+                                      "n2 cannot be inspected: who knows"}));
 }
 
 TEST(Silence, is_what_a_change_there_rests_on_and_one_that_waits_for_it) {
@@ -40,7 +40,7 @@ TEST(Silence, is_what_a_change_there_rests_on_and_one_that_waits_for_it) {
   const auto rests = [&](const HostName& host, Reason reason) {
     Change change;
     change.host = host;
-    change.why = "n2 cannot be looked at: it is off";
+    change.why = "n2 cannot be inspected: it is off";
     change.reason = reason;
     return rests_on(silent, change);
   };
