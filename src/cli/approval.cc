@@ -5,8 +5,7 @@ namespace kiln::cli {
 ExitCode check_approval(const std::string& question, const Arguments& arguments, Screen& screen) {
   if (arguments.auto_approve) return ExitCode::done;
   if (!screen.can_ask()) {
-    screen.error("nobody to ask: this is not a terminal, and --auto-approve was not given",
-                 "nothing was changed");
+    screen.error("cannot ask for approval without a terminal; use --auto-approve", "nothing was changed");
     return ExitCode::gate_closed;
   }
   if (screen.agreed(question)) return ExitCode::done;
@@ -18,12 +17,13 @@ ExitCode check_name(const std::string& cluster, const std::string& question, con
                     Screen& screen) {
   std::string name = arguments.cluster;
   if (name.empty() && !screen.can_ask()) {
-    screen.error("nobody to ask: this is not a terminal, and --name was not given", "nothing was changed");
+    screen.error("cannot ask for confirmation without a terminal; use --name with the cluster name",
+                 "nothing was changed");
     return ExitCode::gate_closed;
   }
   if (name.empty()) name = screen.answer_to(question);
   if (name == cluster) return ExitCode::done;
-  screen.error("`" + name + "` is not the cluster's name, which is `" + cluster + '`', "nothing was changed");
+  screen.error("`" + name + "` does not match the cluster name `" + cluster + '`', "nothing was changed");
   return ExitCode::gate_closed;
 }
 

@@ -59,7 +59,7 @@ Answer unknown_word(const std::string& word, const CommandSpec* command) {
   const std::vector<std::string> near = near_names(word.substr(0, word.find('=')), names);
   std::string help;
   if (option && command != nullptr && find_option(command, word) != nullptr)
-    help = "it stands behind the command: `kiln " + std::string(command->name) + ' ' + word + '`';
+    help = "put the option after the command: `kiln " + std::string(command->name) + ' ' + word + '`';
   else if (option || command == nullptr)
     help = habit_help(word, command);
   if (help.empty() && !near.empty())
@@ -92,7 +92,7 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
   const CommandSpec* const command = chosen.empty() ? nullptr : find_command(chosen.front()->get_name());
   if (command != nullptr && command->takes_command && !arguments.help &&
       (arguments.word.empty() || arguments.remote.empty()))
-    return usage_error("a node, `--` and a command are expected", command->example);
+    return usage_error("expected a node, `--` and a command", command->example);
   if (const std::vector<std::string> unknown = app.remaining(true); !unknown.empty())
     return unknown_word(unknown.front(), command);
   if (arguments.help) return Answer{command == nullptr ? help_text() : help_text(*command)};
@@ -100,17 +100,18 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
   if (*command->words != '\0')
     if (const std::string more = take_file(arguments); !more.empty()) return unknown_word(more, command);
   if (command->takes_step && arguments.step.empty())
-    return usage_error("STEP is missing", "`kiln explain --help` tells more");
+    return usage_error("expected a resource id, a step id or a slug", "see `kiln explain --help`");
   if (command->needs_database && !arguments.database)
-    return usage_error("--db is missing", "--db nb or --db sb says which database is meant");
+    return usage_error("--db is missing", "choose the database with --db nb or --db sb");
   if (*command->verbs != '\0') {
     const std::vector<std::string> verbs = split(command->verbs, '|');
     if (std::ranges::find(verbs, arguments.word) == verbs.end())
-      return usage_error('`' + std::string(command->name) + "` wants one of " + join(verbs, ", "),
-                         "`kiln " + std::string(command->name) + " --help` tells more");
+      return usage_error(
+          '`' + std::string(command->name) + "` needs one of these subcommands: " + join(verbs, ", "),
+          "see `kiln " + std::string(command->name) + " --help`");
   }
   if (command->takes_backup && arguments.backup.empty())
-    return usage_error("DIR is missing", "`kiln restore --help` tells more");
+    return usage_error("DIR is missing", "see `kiln restore --help`");
   if (command->takes_run && arguments.run.empty() && is_run(arguments.file))
     arguments.run = std::exchange(arguments.file, Arguments{}.file);
   if (!arguments.run.empty() && !is_run(arguments.run)) return unknown_word(arguments.run, command);

@@ -70,9 +70,9 @@ TEST(Arguments, a_backup_goes_before_the_file_and_a_database_has_a_short_name) {
   EXPECT_EQ(arguments.file, "site.toml");
   EXPECT_EQ(arguments.database, Database::southbound);
   EXPECT_EQ(arguments.folder, "backups");
-  EXPECT_EQ(answer_of({"restore"}).text, "kiln: DIR is missing\nhelp: `kiln restore --help` tells more\n");
+  EXPECT_EQ(answer_of({"restore"}).text, "kiln: DIR is missing\nhelp: see `kiln restore --help`\n");
   EXPECT_EQ(answer_of({"recover"}).text,
-            "kiln: --db is missing\nhelp: --db nb or --db sb says which database is meant\n");
+            "kiln: --db is missing\nhelp: choose the database with --db nb or --db sb\n");
   EXPECT_EQ(answer_of({"recover", "--db=ovs"}).code, ExitCode::usage);
 }
 
@@ -112,17 +112,17 @@ TEST(Arguments, words_of_other_tools_are_answered_with_our_own) {
   expect_usage({"apply", "--dry-run"},
                "kiln: unknown option `--dry-run`\n"
                "help: `kiln plan` shows what apply would do, and changes nothing\n");
-  expect_usage({"status", "-f", "edge.toml"},
-               "kiln: unknown option `-f`\nhelp: the file is an argument: `kiln status edge.toml`\n");
+  expect_usage(
+      {"status", "-f", "edge.toml"},
+      "kiln: unknown option `-f`\nhelp: pass the configuration as an argument: `kiln status edge.toml`\n");
   expect_usage({"diff"},
                "kiln: unknown command `diff`\nhelp: `kiln plan` shows what differs, and changes nothing\n");
-  expect_usage(
-      {"destroy", "--yes"},
-      "kiln: unknown option `--yes`\nhelp: `--name edge`, with the cluster's name, asks no question\n");
+  expect_usage({"destroy", "--yes"},
+               "kiln: unknown option `--yes`\nhelp: `--name CLUSTER` skips the confirmation prompt\n");
   expect_usage({"apply", "-yes"},
-               "kiln: unknown option `--yes`\nhelp: `-y` (`--auto-approve`) asks no question\n");
+               "kiln: unknown option `--yes`\nhelp: `-y` (`--auto-approve`) skips the approval prompt\n");
   expect_usage({"-y", "apply"},
-               "kiln: unknown option `-y`\nhelp: it stands behind the command: `kiln apply -y`\n");
+               "kiln: unknown option `-y`\nhelp: put the option after the command: `kiln apply -y`\n");
   // Where the word is an option it stays one.
   EXPECT_TRUE(arguments_of({"fmt", "--check"}).check);
   EXPECT_TRUE(arguments_of({"logs", "-f"}).follow);
@@ -158,17 +158,18 @@ TEST(Arguments, long_options_may_have_one_hyphen) {
         << word;
   EXPECT_EQ(arguments_of({"history", "-n=3"}).newest, 3U);
   expect_usage({"plan", "-target=n1"},
-               "kiln: unknown option `--target=n1`\nhelp: `--node n1` is for a part of the deployment\n");
+               "kiln: unknown option `--target=n1`\nhelp: `--node n1` limits the run to one node\n");
   // What follows an option is its value.
   EXPECT_EQ(arguments_of({"lock", "break", "--reason", "-reason=none"}).reason, "-reason=none");
 }
 
 TEST(Arguments, a_result_is_not_written_over_a_file_of_kilns) {
   for (const char* option : {"--out", "--json-into"})
-    expect_usage({"plan", option, "site.toml"},
-                 "kiln: " + std::string(option == std::string("--out") ? "-o,--out" : option) +
-                     ": `site.toml` would be overwritten; another name is expected\n"
-                     "help: `kiln --help` lists commands and options\n");
+    expect_usage(
+        {"plan", option, "site.toml"},
+        "kiln: " + std::string(option == std::string("--out") ? "-o,--out" : option) +
+            ": `site.toml` looks like a configuration file and would be overwritten; choose another name\n"
+            "help: `kiln --help` lists commands and options\n");
 }
 
 TEST(Arguments, version_help_and_yes_as_elsewhere) {

@@ -125,17 +125,16 @@ TEST(Cli, explain_of_a_finding_reads_no_file) {
   const Ran near = run_with({"explain", "unknown-keys"}, {});
   EXPECT_EQ(near.code, ExitCode::failed);
   EXPECT_EQ(near.out, "");
-  EXPECT_EQ(
-      near.err,
-      "kiln: error: there is no finding `unknown-keys`\na finding with a similar name: `unknown-key`\n");
+  EXPECT_EQ(near.err,
+            "kiln: error: no error or warning is called `unknown-keys`\ndid you mean `unknown-key`?\n");
   EXPECT_EQ(run_with({"explain", "xyz"}, {}).err,
-            "kiln: error: there is no finding `xyz`\n"
-            "docs/reference/messages.md lists them; the name of a step has `:` or `/`\n");
+            "kiln: error: no error or warning is called `xyz`\n"
+            "docs/reference/messages.md lists them; resource and step ids contain `/`, as in chassis/n2\n");
 }
 
 TEST(Cli, explain_of_a_step_still_plans) {
   const Ran ran = run_with({"explain", "chassis/n1:run"}, {{"kiln.toml", kOneNode}});
-  EXPECT_NE(ran.err.find("the plan has no step `chassis/n1:run`"), std::string::npos) << ran.err;
+  EXPECT_NE(ran.err.find("the plan has no resource or step `chassis/n1:run`"), std::string::npos) << ran.err;
 }
 
 TEST(Cli, valid_file) {
@@ -151,7 +150,7 @@ TEST(Cli, nothing_is_planned_where_no_host_answers) {
     const Ran ran = controller.run({command});
     EXPECT_EQ(ran.code, ExitCode::failed);
     EXPECT_EQ(ran.out, "");
-    EXPECT_NE(ran.err.find("n1 and n2 cannot be looked at: no route leads there\n"), std::string::npos)
+    EXPECT_NE(ran.err.find("n1 and n2 cannot be inspected: no route leads there\n"), std::string::npos)
         << ran.err;
     EXPECT_TRUE(
         ran.err.ends_with("kiln: error: no host can be looked at, so that there is nothing to plan\n"
@@ -194,11 +193,11 @@ TEST(Cli, a_host_that_is_silent_is_one_line_of_the_plan_and_its_cause_is_told_on
   controller.silent = {"n2"};
   const Ran ran = controller.run({"plan"});
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
-  EXPECT_NE(ran.out.find("1 of 2 hosts answered (n2 did not)"), std::string::npos) << ran.out;
+  EXPECT_NE(ran.out.find("1 of 2 hosts reachable (unreachable: n2)"), std::string::npos) << ran.out;
   const std::size_t line = ran.out.find("\n  ! n2: ");
   ASSERT_NE(line, std::string::npos) << ran.out;
   EXPECT_NE(ran.out.find("resources are unknown (-v shows all)\n", line), std::string::npos) << ran.out;
-  const std::string cause = "n2 cannot be looked at: no route leads there\n";
+  const std::string cause = "n2 cannot be inspected: no route leads there\n";
   const std::size_t told = ran.err.find(cause);
   ASSERT_NE(told, std::string::npos) << ran.err;
   EXPECT_EQ(ran.err.find(cause, told + 1), std::string::npos) << ran.err;
@@ -222,9 +221,9 @@ TEST(Cli, apply_with_nobody_to_ask_is_a_closed_gate) {
   const Ran ran = run_with(
       {"apply"}, {{"kiln.toml", file_with_passphrase()}, {"/passphrase", "correct horse battery staple\n"}});
   EXPECT_EQ(ran.code, ExitCode::gate_closed) << ran.err;
-  EXPECT_TRUE(ran.err.ends_with(
-      "kiln: error: nobody to ask: this is not a terminal, and --auto-approve was not given\n"
-      "nothing was changed\n"))
+  EXPECT_TRUE(
+      ran.err.ends_with("kiln: error: cannot ask for approval without a terminal; use --auto-approve\n"
+                        "nothing was changed\n"))
       << ran.err;
 }
 
@@ -245,7 +244,7 @@ TEST(Cli, apply_looks_again_after_its_question) {
 
 TEST(Cli, history_of_nothing_is_a_sentence) {
   const Ran ran = run_with({"history", "--local"}, {{"kiln.toml", kOneNode}});
-  EXPECT_EQ(ran.out, "edge: no run of `kiln apply` is in the journal\n" + std::string(kJournal) + '\n');
+  EXPECT_EQ(ran.out, "edge: the journal " + std::string(kJournal) + " has no runs of `kiln apply`\n");
   EXPECT_EQ(ran.err, "");
   EXPECT_EQ(ran.code, ExitCode::done);
   const Ran json = run_with({"history", "--json"}, {{"kiln.toml", kOneNode}});
@@ -258,7 +257,7 @@ TEST(Cli, without_a_home_there_is_no_journal_and_that_is_said) {
   controller.files.files = {{"kiln.toml", kOneNode}};
   const Ran ran = controller.run({"history"});
   EXPECT_EQ(ran.code, ExitCode::failed);
-  EXPECT_EQ(ran.err, "kiln: error: neither HOME nor XDG_STATE_HOME says where the journal is; set one\n");
+  EXPECT_EQ(ran.err, "kiln: error: cannot locate the journal: set HOME or XDG_STATE_HOME\n");
 }
 
 /// It decides whether a database may be made, and whom kiln may contact.
@@ -274,8 +273,10 @@ TEST(Cli, a_journal_that_cannot_be_read_is_not_taken_for_an_empty_one) {
     EXPECT_TRUE(desired.remembered(Database::southbound).empty());
     return ExitCode::done;
   });
-  EXPECT_EQ(ran.err, "warning: what earlier runs made and whom they reached is not known: cannot read `" +
-                         std::string(kJournal) + "`: Permission denied\n");
+  EXPECT_EQ(ran.err,
+            "warning: the journal is unreadable, so the databases and nodes of earlier runs are unknown: "
+            "cannot read `" +
+                std::string(kJournal) + "`: Permission denied\n");
 }
 
 TEST(Cli, history_newest_first) {
@@ -295,7 +296,7 @@ TEST(Cli, history_of_a_run_that_is_not_there_or_not_one) {
   EXPECT_EQ(none.err, "kiln: error: no run `dead` in " + std::string(kJournal) + '\n');
   EXPECT_EQ(none.code, ExitCode::failed);
   const Ran two = history_with({"4f1c"});
-  EXPECT_EQ(two.err, "kiln: error: `4f1c` begins the ids of 2 runs in " + std::string(kJournal) +
+  EXPECT_EQ(two.err, "kiln: error: `4f1c` matches 2 runs in " + std::string(kJournal) +
                          ": `4f1c2a9be07d`, `4f1cdddddddd`\n");
   EXPECT_EQ(two.code, ExitCode::failed);
 }

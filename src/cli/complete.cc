@@ -83,7 +83,7 @@ Candidates nodes(const Before& before, const World& world) {
 Candidates daemons(const Before&, const World&) {
   Candidates found;
   for (const LoggedDaemon& daemon : logged_daemons())
-    found.push_back({std::string(daemon.name), "of " + std::string(daemon.service)});
+    found.push_back({std::string(daemon.name), std::string(daemon.service) + " service"});
   return found;
 }
 
@@ -96,6 +96,8 @@ Candidates steps(const Before&, const World& world) {
     const Result<std::string> text = world.files.read(path);
     const auto saved = text ? render::read_saved_plan(*text) : fail(text.error(), "");
     if (!saved) continue;
+    for (const Change& change : saved->plan.changes)
+      found.push_back({change.id.text(), path + ": " + std::string(to_string(change.verb))});
     for (const Step& step : saved->plan.steps) found.push_back({step.id, path + ": " + step.title});
   }
   return found;

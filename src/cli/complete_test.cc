@@ -68,6 +68,7 @@ TEST(Complete, runs_findings_and_steps_of_saved_plans) {
   EXPECT_EQ(offered({"explain", "unknown-k"}), Words{"unknown-key"});
   EXPECT_TRUE(has(offered({"explain", "authority/"}), "authority/edge:create"))
       << join(offered({"explain", "authority/"}), " ");
+  EXPECT_TRUE(has(offered({"explain", "authority/"}), "authority/edge"));
   EXPECT_EQ(offered({"explain", "unknown-key", ""}), Words{});  // a file
 }
 

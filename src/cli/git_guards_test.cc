@@ -64,6 +64,16 @@ TEST_F(GitGuards, require_clean_needs_a_commit) {
   EXPECT_EQ(run({"validate", "--require-clean"}).code, ExitCode::done);
 }
 
+TEST_F(GitGuards, only_commands_that_change_hosts_report_that_nothing_was_changed) {
+  configure(kOneNode);
+  for (const std::string command : {"validate", "plan", "apply"})
+    for (const char* option : {"--require-clean", "--rev=missing"}) {
+      const Ran ran = run({command, option});
+      EXPECT_EQ(ran.code, ExitCode::invalid) << ran.err;
+      EXPECT_EQ(ran.err.contains("nothing was changed"), command == "apply") << command << ran.err;
+    }
+}
+
 TEST_F(GitGuards, the_signers_of_head_count_when_the_work_tree_lacks_them) {
   commit(std::string(kOneNode) + "[git]\nallowed-signers = \"signers\"\n");
   git("checkout -b unsigned");
@@ -78,9 +88,9 @@ TEST_F(GitGuards, a_pipeline_may_edit_its_file_unless_git_is_configured) {
   configure(std::string(kOneNode) + "# generated\n");
   const Ran ran = run({"apply", "-y"});
   EXPECT_NE(ran.code, ExitCode::invalid) << ran.err;
-  EXPECT_TRUE(ran.err.starts_with("warning: the files are not as they are in the commit")) << ran.err;
+  EXPECT_TRUE(ran.err.starts_with("warning: the configuration has uncommitted changes")) << ran.err;
   configure(std::string(kOneNode) + "[git]\n");
-  expect_refusal({"apply", "-y"}, "error: the files are not as they are in the commit");
+  expect_refusal({"apply", "-y"}, "error: the configuration has uncommitted changes");
 }
 
 TEST(PipelineRule, only_a_deployment_from_a_clean_commit_requires_one) {

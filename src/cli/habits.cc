@@ -21,19 +21,20 @@ const std::vector<Habit>& habits_of_options() {
   constexpr const char* kYes =
       "-y --yes --assume-yes --force --no-input --non-interactive --confirm --autoapprove --auto-approve";
   static const std::vector<Habit> kOptions{
-      {kFile, "the file is an argument: `kiln COMMAND edge.toml`",
+      {kFile, "pass the configuration as an argument: `kiln COMMAND edge.toml`",
        "plan apply validate status doctor verify backup destroy reboot recover fmt"},
-      {kFile, "the file is an argument, and no option"},
+      {kFile, "pass the configuration as an argument, not as an option"},
       {kDry, "`kiln plan` shows what apply would do, and changes nothing", "plan apply"},
-      {kDry, "it shows what it would do, and asks before it does it", "destroy reboot recover restore"},
-      {kPart, "`--node n1` is for a part of the deployment", "plan apply"},
-      {kYes, "`-y` (`--auto-approve`) asks no question", "apply reboot recover"},
-      {kYes, "`--name edge`, with the cluster's name, asks no question", "destroy restore"},
-      {"--fix --repair", "`kiln apply` mends what `kiln plan` shows"},
-      {"--forks --threads --jobs -j", "`--parallelism 8` is for hosts that are worked on at once"},
-      {"--no-color --no-colour --nocolor", "`--color never`"},
-      {"--output --format", "`--json`", "plan apply status doctor history show verify"},
-      {"--output --format --json", "`--diagnostics json`", "validate"},
+      {kDry, "this command shows its plan and asks for approval before it changes anything",
+       "destroy reboot recover restore"},
+      {kPart, "`--node n1` limits the run to one node", "plan apply"},
+      {kYes, "`-y` (`--auto-approve`) skips the approval prompt", "apply reboot recover"},
+      {kYes, "`--name CLUSTER` skips the confirmation prompt", "destroy restore"},
+      {"--fix --repair", "`kiln apply` fixes the differences that `kiln plan` shows"},
+      {"--forks --threads --jobs -j", "`--parallelism 8` works on up to 8 hosts at a time"},
+      {"--no-color --no-colour --nocolor", "use `--color never`"},
+      {"--output --format", "use `--json`", "plan apply status doctor history show verify"},
+      {"--output --format --json", "use `--diagnostics json`", "validate"},
   };
   return kOptions;
 }
@@ -42,17 +43,18 @@ const std::vector<Habit>& habits_of_commands() {
   static const std::vector<Habit> kCommands{
       {"diff preview refresh", "`kiln plan` shows what differs, and changes nothing"},
       {"deploy run up converge sync push install provision reconcile",
-       "`kiln apply` makes the hosts what the file says"},
-      {"format", "`kiln fmt`"},
-      {"check lint test", "`kiln validate` looks at the file, `kiln doctor` at the hosts"},
-      {"rollback undo revert", "put the file back (`git revert`), then `kiln apply`"},
-      {"state list ls ps get", "`kiln status`"},
-      {"fix repair heal", "`kiln doctor` says what is wrong, and what mends it"},
+       "`kiln apply` changes the hosts to match the configuration"},
+      {"format", "use `kiln fmt`"},
+      {"check lint test", "`kiln validate` checks the configuration, and `kiln doctor` checks the hosts"},
+      {"rollback undo revert", "revert the configuration (`git revert`), then run `kiln apply`"},
+      {"state list ls ps get", "use `kiln status`"},
+      {"fix repair heal", "`kiln doctor` finds problems and suggests fixes"},
       {"down teardown delete remove",
-       "`kiln destroy`; a part goes with its table in the file, and `kiln apply`"},
-      {"new create bootstrap", "`kiln init` writes a file, `kiln apply` makes what it says"},
-      {"log journal", "`kiln logs`; what kiln did is in `kiln history`"},
-      {"unlock force-unlock", "`kiln lock break`"},
+       "`kiln destroy` removes everything; to remove one resource, delete it from the configuration and run "
+       "`kiln apply`"},
+      {"new create bootstrap", "`kiln init` writes a configuration, and `kiln apply` deploys it"},
+      {"log journal", "`kiln logs` shows the daemons' logs, and `kiln history` shows kiln's past runs"},
+      {"unlock force-unlock", "use `kiln lock break`"},
   };
   return kCommands;
 }

@@ -10,6 +10,20 @@
 namespace kiln::cli {
 namespace {
 
+const char* heading_of(CommandGroup group) {
+  switch (group) {
+    case CommandGroup::inspect:
+      return "Inspect";
+    case CommandGroup::change:
+      return "Change the deployment";
+    case CommandGroup::set_up:
+      return "Set up";
+    case CommandGroup::other:
+      break;
+  }
+  return "Other";
+}
+
 std::string options_text(const std::vector<OptionSpec>& options) {
   std::string text;
   for (const OptionSpec& option : options) {
@@ -27,7 +41,7 @@ std::string options_text(const std::vector<OptionSpec>& options) {
 std::string usage_of(const CommandSpec& command) {
   const std::string files = command.takes_files ? " [FILE…]" : command.takes_command ? " -- COMMAND…" : "";
   const std::string word = *command.word == '\0' ? "" : " [" + std::string(command.word) + ']';
-  const std::string first = command.takes_step       ? " STEP"
+  const std::string first = command.takes_step       ? " RESOURCE|STEP|SLUG"
                             : command.takes_backup   ? " DIR"
                             : command.takes_command  ? " NODE"
                             : *command.verbs != '\0' ? ' ' + std::string(command.verbs)
@@ -39,30 +53,28 @@ std::string usage_of(const CommandSpec& command) {
 
 std::string help_text() {
   std::string text =
-      "kiln: turns a description of an OVN deployment into a running one, and keeps it so\n\n"
+      "kiln: deploy and maintain OVN from a TOML configuration\n\n"
       "usage: kiln COMMAND [options] [FILE]\n";
   std::string group;
   for (const CommandSpec& command : command_table()) {
-    if (group != command.group) text += fmt::format("\n{}:\n", command.group);
-    group = command.group;
+    if (group != heading_of(command.group)) text += fmt::format("\n{}:\n", heading_of(command.group));
+    group = heading_of(command.group);
     text += render::hanging(fmt::format("  {:<10} ", command.name), command.summary, {});
   }
-  text += "\nOptions of every command:\n" + options_text(common_options());
+  text += "\nGlobal options:\n" + options_text(common_options());
   return text +
-         "\nFILE is kiln.toml here unless it is given. `kiln COMMAND --help` tells more.\n"
-         "Exit codes: 0 done, 1 error, 2 changes pending, 3 file not valid, 4 not\n"
-         "approved, or an upgrade waits, 5 saved plan is stale, 6 another run is at work,\n"
-         "7 partly applied (run it again), 8 a step was taken back, 9 that failed,\n"
-         "10 hosts did not answer (plan --detailed-exitcode), 64 usage.\n\n"
+         "\nFILE is the configuration (default: kiln.toml in the current directory).\n"
+         "Run `kiln COMMAND --help` for details. `man kiln` lists the exit codes.\n\n"
          "Example: kiln plan site.toml && kiln apply site.toml\n";
 }
 
 std::string help_text(const CommandSpec& command) {
   std::string text =
       fmt::format("kiln {}: {}\n\nusage: {}\n", command.name, command.summary, usage_of(command));
-  if (*command.detail != '\0') text += '\n' + render::hanging("", join(split(command.detail, '\n'), " "), {});
+  for (const std::string& paragraph : split(command.detail, '\n'))
+    if (!paragraph.empty()) text += '\n' + render::hanging("", paragraph, {});
   if (!command.options.empty()) text += "\nOptions:\n" + options_text(command.options);
-  text += "\nOptions of every command:\n" + options_text(common_options());
+  text += "\nGlobal options:\n" + options_text(common_options());
   return text + fmt::format("\nExample: {}\n", command.example);
 }
 

@@ -51,7 +51,7 @@ TEST(ImportMicroovn, what_cannot_be_read_is_not_taken_for_missing) {
   std::string ca;
   const auto imported = survey::import_microovn(tree, "edge", files, ca);
   ASSERT_FALSE(imported);
-  EXPECT_EQ(imported.error().text(), "cannot read `" + tree + "/data/pki/cacert.pem`: it is a folder");
+  EXPECT_EQ(imported.error().text(), "cannot read `" + tree + "/data/pki/cacert.pem`: it is a directory");
 }
 
 Uuid row(std::uint8_t number) {
@@ -180,16 +180,36 @@ TEST(Import, a_host_that_does_not_answer_leaves_no_file) {
   controller.silent = {"192.0.2.11"};
   const Ran ran = controller.run({"import", "--host", "192.0.2.11"});
   EXPECT_EQ(ran.code, ExitCode::failed);
-  EXPECT_NE(ran.err.find("192.0.2.11 cannot be looked at: no route leads there\nnothing was written\n"),
+  EXPECT_NE(ran.err.find("192.0.2.11 cannot be inspected: no route leads there\nnothing was written\n"),
             std::string::npos)
       << ran.err;
   EXPECT_TRUE(controller.files.files.empty());
 }
 
+TEST(Import, next_steps_name_the_ca_files_that_are_missing) {
+  Desired desired;
+  FakeFiles files;
+  const auto next = [&] { return import_next_steps(desired, "site/kiln.toml", files); };
+  EXPECT_EQ(next(),
+            "Next:\n"
+            "  read the comments in site/kiln.toml\n"
+            "  copy ca.pem and ca.key of the existing CA to site/pki/\n"
+            "  export KILN_CA_PASSPHRASE=…   # the passphrase of the CA key\n"
+            "  kiln plan site/kiln.toml\n");
+  desired.cluster.adopt = true;
+  EXPECT_TRUE(next().contains("site/pki/ and set mode = \"provided\" in [ca], unless you want a new CA\n"))
+      << next();
+  desired.ca.mode = "provided";
+  files.files["site/pki/ca.pem"] = "";
+  EXPECT_TRUE(next().contains("  copy ca.key of the existing CA to site/pki/\n")) << next();
+  files.files["site/pki/ca.key"] = "";
+  EXPECT_EQ(next(), "Next:\n  read the comments in site/kiln.toml\n  kiln plan site/kiln.toml\n");
+}
+
 TEST(Import, keeps_a_file_that_is_there) {
   const Ran ran = run_with({"import", "--host", "192.0.2.11"}, {{"kiln.toml", "mine"}});
   EXPECT_EQ(ran.code, ExitCode::failed);
-  EXPECT_EQ(ran.err, "kiln: error: `kiln.toml` is there already\nnothing was written; --force replaces it\n");
+  EXPECT_EQ(ran.err, "kiln: error: `kiln.toml` already exists\nnothing was written; --force replaces it\n");
 }
 
 TEST(Import, takes_a_file_that_it_may_not_read_for_one_that_is_there) {
@@ -199,8 +219,7 @@ TEST(Import, takes_a_file_that_it_may_not_read_for_one_that_is_there) {
     controller.files.refused = "kiln.toml";
     const Ran ran = controller.run(words);
     EXPECT_EQ(ran.code, ExitCode::failed);
-    EXPECT_EQ(ran.err,
-              "kiln: error: `kiln.toml` is there already\nnothing was written; --force replaces it\n");
+    EXPECT_EQ(ran.err, "kiln: error: `kiln.toml` already exists\nnothing was written; --force replaces it\n");
   }
 }
 

@@ -1,11 +1,13 @@
 #include "cli/import_text.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "cli/toml_text.h"
+#include "config/paths.h"
 #include "model/logging.h"
 
 namespace kiln::cli {
@@ -26,13 +28,15 @@ std::string comments(const survey::ImportNotes& notes, const std::string& table)
 std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) {
   const Desired& desired = imported.desired;
   std::string text =
-      "# Written by `kiln import`: what was there. `kiln plan` shows what apply would change.\n\n";
+      "# Written by `kiln import` from an existing deployment. `kiln plan` shows what apply would "
+      "change.\n\n";
   text += comments(imported.notes, "cluster") + "[cluster]\n" + entry("name", desired.cluster.name);
   if (!desired.cluster.central_ips.empty())
     text += "central-ips = " + list_of(desired.cluster.central_ips) + '\n';
   if (desired.cluster.adopt)
     text +=
-        "# What is there and in this file becomes kiln's with what it holds. Not needed after that.\n"
+        "# Take over the existing objects that this file lists, with their data. Remove after the first "
+        "apply.\n"
         "adopt = true\n";
   text += "\n[ssh]\n" + entry("user", ssh.user.empty() ? "root" : ssh.user) + entry("become", ssh.become) +
           entry("identity-file", ssh.identity) + entry("known-hosts", ssh.known_hosts);
@@ -66,16 +70,16 @@ std::string ca_text(const survey::Imported& imported) {
   const CaSpec& ca = imported.desired.ca;
   std::string text = comments(imported.notes, "ca");
   text += imported.desired.cluster.adopt && ca.mode == "self-signed"
-              ? "# kiln makes an authority in `dir`, beside this file. To keep the one that is there: "
-                "mode = \"provided\",\n# with its ca.pem and ca.key in `dir`.\n"
-              : "# ca.pem and ca.key are in `dir`, beside this file.\n";
+              ? "# kiln creates a new CA in `dir`, relative to this file. To keep the existing CA, set\n"
+                "# mode = \"provided\" and copy its ca.pem and ca.key to `dir`.\n"
+              : "# The existing CA's ca.pem and ca.key must be in `dir`, which is relative to this file.\n";
   text += "[ca]\n" + (ca.mode == "provided" ? entry("mode", ca.mode) : "") + entry("dir", ca.dir);
   const CaSpec otherwise;
   text += entry("lifetime-days", ca.lifetime_days, otherwise.lifetime_days) +
           entry("leaf-lifetime-days", ca.leaf_lifetime_days, otherwise.leaf_lifetime_days) +
           entry("shared-root", ca.shared_root, false);
   if (!ca.trust.empty()) text += "trust = " + list_of(ca.trust) + '\n';
-  text += "# A reference: env, file or command. A guess: hosts do not know it.\n";
+  text += "# Where to read the passphrase of the CA key: env, file or command. This value is a guess.\n";
   return text + (ca.mode == "provided" ? "# " : "") + "passphrase = { env = \"KILN_CA_PASSPHRASE\" }\n\n";
 }
 
@@ -184,6 +188,22 @@ std::string import_text(const survey::Imported& imported, const InitAnswers& ssh
       for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row, "");
   for (const auto& [name, workload] : desired.workloads) text += workload_text(workload);
   return text + comments(imported.notes, "");
+}
+
+std::string import_next_steps(const Desired& imported, const std::string& file, const FileIo& files) {
+  const std::string directory = config::beside(imported.ca.dir, file) + '/';
+  std::vector<std::string> missing;
+  for (const char* const name : {"ca.pem", "ca.key"})
+    if (!files.is_there(directory + name)) missing.emplace_back(name);
+  std::string text = "Next:\n  read the comments in " + file + '\n';
+  if (!missing.empty()) {
+    const std::string copy = "copy " + join(missing, " and ") + " of the existing CA to " + directory;
+    const bool creates_ca = imported.cluster.adopt && imported.ca.is_kilns();
+    text += creates_ca ? "  " + copy + " and set mode = \"provided\" in [ca], unless you want a new CA\n"
+                       : "  " + copy + '\n';
+  }
+  if (imported.ca.is_kilns()) text += "  export KILN_CA_PASSPHRASE=…   # the passphrase of the CA key\n";
+  return text + "  kiln plan " + file + '\n';
 }
 
 }  // namespace kiln::cli

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "base/seams.h"
 #include "cli/init_answers.h"
 #include "survey/import.h"
 
@@ -10,5 +11,8 @@ namespace kiln::cli {
 /// The file that says what was imported: only keys that do not hold their default, and a comment wherever
 /// something was guessed, or stays outside of it. `ssh`: how the hosts are reached.
 std::string import_text(const survey::Imported& imported, const InitAnswers& ssh);
+
+/// The steps between an import into `file` and the first plan. It names the CA files that are still missing.
+std::string import_next_steps(const Desired& imported, const std::string& file, const FileIo& files);
 
 }  // namespace kiln::cli

@@ -75,7 +75,8 @@ std::string take_passphrase(InitAnswers& answers, const std::string& text) {
   const auto [source, which] = cut(text, ':');
   // What else was typed may be the secret itself: it is not shown.
   if ((source != "env" && source != "file" && source != "command") || which.empty())
-    return "a passphrase is given by reference only: env:NAME, file:PATH or command:COMMAND";
+    return "give a reference to the passphrase, not the passphrase itself: env:NAME, file:PATH or "
+           "command:COMMAND";
   answers.passphrase = {source, which};
   return "";
 }

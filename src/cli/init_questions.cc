@@ -45,8 +45,7 @@ class Questions {
       : answers_(answers), file_(file), world_(world), screen_(screen) {}
 
   bool ask_all() {
-    if (answers_.cluster.empty() &&
-        !ask("name of the cluster", "edge", answers_.cluster, form(Format::label)))
+    if (answers_.cluster.empty() && !ask("cluster name", "edge", answers_.cluster, form(Format::label)))
       return false;
     const bool asks_nodes = answers_.nodes.empty();
     if (asks_nodes && !ask_nodes()) return false;
@@ -61,7 +60,7 @@ class Questions {
           screen_.line_to(question + (preset.empty() ? "" : " [" + preset + ']') + ": ");
       if (!typed) return false;
       const std::string& chosen = typed->empty() ? preset : *typed;
-      const std::string wrong = chosen.empty() ? "an answer is needed" : check(chosen);
+      const std::string wrong = chosen.empty() ? "an answer is required" : check(chosen);
       if (wrong.empty()) {
         answer = chosen;
         return true;
@@ -84,7 +83,7 @@ class Questions {
       const std::string question = fmt::format("name of node {}", answers_.nodes.size() + 1);
       const auto check = [this](const std::string& text) {
         const bool known = std::ranges::find(answers_.nodes, text, &InitNode::name) != answers_.nodes.end();
-        return known ? "`" + text + "` is there already" : form(Format::label)(text);
+        return known ? "`" + text + "` is already a node" : form(Format::label)(text);
       };
       if (!(answers_.nodes.empty() ? ask(question, "", name, check) : ask_optional(question, name, check)))
         return false;
@@ -137,14 +136,14 @@ class Questions {
       return wrong ? "`" + text + "` does not have the form BRIDGE=PORT[,ADDRESS/LENGTH]" : std::string();
     };
     if (!ask(whose + "address", node.address, node.address, form(Format::ip)) ||
-        !ask(whose + "services, as central+chassis+switch", services, services, check_services))
+        !ask(whose + "services, such as central+chassis+switch", services, services, check_services))
       return false;
     node.services = services == "auto" ? std::vector<std::string>() : split(services, '+');
     const std::string encap = node.encap.empty() ? node.address : node.encap;
-    if (!ask(whose + "address that tunnels end at", encap, node.encap, form(Format::ip))) return false;
+    if (!ask(whose + "tunnel endpoint address", encap, node.encap, form(Format::ip))) return false;
     if (node.encap == node.address) node.encap.clear();
     return ask_optional(whose + "zone", node.zone, form(Format::text)) &&
-           ask_optional(whose + "bridge, as br-phys=eth1,10.0.1.11/24", bridge, check_bridge);
+           ask_optional(whose + "bridge, such as br-phys=eth1,10.0.1.11/24", bridge, check_bridge);
   }
 
   bool ask_bgp() {
@@ -154,8 +153,7 @@ class Questions {
       return std::string();
     };
     std::string interfaces;
-    if (!ask_optional("interfaces on which every chassis speaks BGP, as eth2+eth3", interfaces, check))
-      return false;
+    if (!ask_optional("BGP interfaces of every chassis, such as eth2+eth3", interfaces, check)) return false;
     for (InitNode& node : answers_.nodes)
       if (node.services.empty() || std::ranges::count(node.services, "chassis") > 0)
         node.bgp = split(interfaces, '+');
@@ -172,16 +170,15 @@ class Questions {
       return take_passphrase(scratch, text);
     };
     if (answers_.ca.empty() &&
-        !ask("certificate authority, self-signed or provided", "self-signed", answers_.ca, check_ca))
+        !ask("certificate authority (CA), self-signed or provided", "self-signed", answers_.ca, check_ca))
       return false;
     const auto check_folder = [this](const std::string& text) {
       return answers_.ca == "provided" ? readable_path(text, "/ca.pem") : form(Format::path)(text);
     };
-    if (answers_.ca_dir.empty() && !ask("folder of the authority", "pki", answers_.ca_dir, check_folder))
-      return false;
+    if (answers_.ca_dir.empty() && !ask("CA directory", "pki", answers_.ca_dir, check_folder)) return false;
     if (!answers_.passphrase.first.empty()) return true;
     std::string reference;
-    const std::string question = "passphrase of its key, as env:NAME, file:PATH or command:COMMAND";
+    const std::string question = "source of the CA key passphrase: env:NAME, file:PATH or command:COMMAND";
     if (!(answers_.ca == "provided" ? ask_optional(question, reference, check_passphrase)
                                     : ask(question, "env:KILN_CA_PASSPHRASE", reference, check_passphrase)))
       return false;
@@ -191,13 +188,18 @@ class Questions {
 
   bool ask_ssh() {
     const bool user_given = !answers_.user.empty();
-    if (!user_given && !ask("user to log in as", "root", answers_.user, form(Format::user))) return false;
+    if (!user_given && !ask("SSH user", "root", answers_.user, form(Format::user))) return false;
     if (!user_given && answers_.user != "root" && answers_.become.empty()) answers_.become = "sudo";
     const auto check = [this](const std::string& text) { return readable_path(text, ""); };
-    if (answers_.identity.empty() && !ask_optional("private key to log in with", answers_.identity, check))
+    if (answers_.identity.empty() && !ask_optional("SSH private key file", answers_.identity, check))
       return false;
+    // `kiln trust scan` creates the known_hosts file from the configuration, so it need not exist yet.
+    const auto check_known_hosts = [this](const std::string& text) {
+      const bool exists = world_.files.is_there(config::absolute_path(text, file_));
+      return exists ? readable_path(text, "") : form(Format::path)(text);
+    };
     return !answers_.known_hosts.empty() ||
-           ask_optional("file with the hosts' keys", answers_.known_hosts, check);
+           ask_optional("SSH known_hosts file (need not exist yet)", answers_.known_hosts, check_known_hosts);
   }
 
   /// `inside` is there, too: "/ca.pem" of a folder.

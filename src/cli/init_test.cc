@@ -83,6 +83,29 @@ TEST(Init, takes_no_default_that_cannot_be) {
   EXPECT_NE(controller.files.files["kiln.toml"].find("\ndir = \"/k\"\n"), std::string::npos);
 }
 
+TEST(Init, accepts_a_known_hosts_file_that_does_not_exist_yet) {
+  Controller controller;
+  controller.terminal = true;
+  controller.files.refused = "/keys/unreadable";
+  controller.typed =
+      "edge\nn1\n192.0.2.11\n\n\n\n\n\n"
+      "\n\n\n"  // CA
+      "\n\n/keys/unreadable\n/keys/known_hosts\n\n";
+  const Ran ran = controller.run({"init"});
+  EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
+  EXPECT_TRUE(ran.err.contains("cannot read `/keys/unreadable`: Permission denied")) << ran.err;
+  EXPECT_TRUE(controller.files.files["kiln.toml"].contains("\nknown-hosts = \"/keys/known_hosts\"\n"));
+  EXPECT_TRUE(ran.out.contains("  kiln trust scan kiln.toml > /keys/known_hosts ")) << ran.out;
+}
+
+TEST(Init, does_not_suggest_overwriting_an_existing_known_hosts_file) {
+  const Ran ran =
+      run_with({"init", "--name=edge", "--node=n1=192.0.2.11", "--ssh-known-hosts=/keys/known_hosts"},
+               {{"/keys/known_hosts", ""}});
+  EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
+  EXPECT_FALSE(ran.out.contains("kiln trust scan")) << ran.out;
+}
+
 TEST(Init, asks_only_for_what_the_options_do_not_say) {
   Controller controller;
   controller.terminal = true;
@@ -90,7 +113,7 @@ TEST(Init, asks_only_for_what_the_options_do_not_say) {
   const Ran ran =
       controller.run({"init", "--name", "edge", "--ca", "self-signed", "--ca-passphrase", "env:P"});
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
-  EXPECT_EQ(ran.err.find("name of the cluster"), std::string::npos);
+  EXPECT_EQ(ran.err.find("cluster name"), std::string::npos);
   EXPECT_EQ(ran.err.find("passphrase"), std::string::npos);
 }
 
@@ -101,7 +124,7 @@ TEST(Init, keeps_a_file_that_is_there) {
   words.insert(words.begin(), "init");
   const Ran ran = controller.run(words);
   EXPECT_EQ(ran.code, ExitCode::failed);
-  EXPECT_EQ(ran.err, "kiln: error: `kiln.toml` is there already\nnothing was written; --force replaces it\n");
+  EXPECT_EQ(ran.err, "kiln: error: `kiln.toml` already exists\nnothing was written; --force replaces it\n");
   EXPECT_EQ(controller.files.files["kiln.toml"], "mine");
   words.push_back("--force");
   EXPECT_EQ(controller.run(words).code, ExitCode::done);
@@ -114,8 +137,8 @@ TEST(Init, writes_nothing_that_is_not_valid) {
   EXPECT_EQ(ran.code, ExitCode::invalid);
   EXPECT_NE(ran.err.find("[chassis-without-switch]"), std::string::npos) << ran.err;
   EXPECT_TRUE(
-      ran.err.ends_with("kiln: error: the answers do not make a valid file\n"
-                        "nothing was written; the text is on stdout\n"))
+      ran.err.ends_with("kiln: error: the answers do not produce a valid configuration\n"
+                        "nothing was written; the configuration is on stdout\n"))
       << ran.err;
   EXPECT_NE(ran.out.find("[nodes.n1]"), std::string::npos) << ran.out;
   EXPECT_TRUE(controller.files.files.empty());
@@ -125,7 +148,7 @@ TEST(Init, without_a_terminal_says_which_option_is_missing) {
   const Ran ran = run_with({"init", "--name", "edge"}, {});
   EXPECT_EQ(ran.code, ExitCode::usage);
   EXPECT_EQ(ran.err,
-            "kiln: error: --node is missing, and nobody can be asked: this is not a terminal\nnothing was "
+            "kiln: error: --node is missing, and kiln cannot prompt for it without a terminal\nnothing was "
             "written\n");
 }
 
@@ -140,8 +163,8 @@ TEST(Init, answers_are_kept_when_the_input_ends_early_or_somebody_stops_it) {
        {"name = \"edge\"", "[nodes.n1]\naddress = \"192.0.2.11\"", "[nodes.n2]\naddress = \"192.0.2.12\""})
     EXPECT_NE(ran.out.find(answer), std::string::npos) << answer << ran.out;
   EXPECT_TRUE(
-      ran.err.ends_with("kiln: error: stopped before everything was answered\n"
-                        "nothing was written; what was answered is on stdout\n"))
+      ran.err.ends_with("kiln: error: stopped before the last question\n"
+                        "nothing was written; your answers so far are on stdout\n"))
       << ran.err;
   controller.lines_typed = 3;
   ran = controller.run({"init", "--color=never"});
@@ -157,7 +180,7 @@ TEST(Init, answers_are_kept_where_the_file_cannot_be_written) {
   const Ran ran = controller.run({"init", "--color=never"});
   EXPECT_EQ(ran.code, ExitCode::failed);
   EXPECT_NE(ran.out.find("[nodes.n1]\naddress = \"192.0.2.11\""), std::string::npos) << ran.out;
-  EXPECT_TRUE(ran.err.ends_with("Permission denied\nnothing was written; the text is on stdout\n"))
+  EXPECT_TRUE(ran.err.ends_with("Permission denied\nnothing was written; the configuration is on stdout\n"))
       << ran.err;
 }
 
@@ -167,7 +190,7 @@ TEST(Init, nothing_is_asked_for_a_file_that_cannot_be_written) {
   controller.unwritable = "cannot write `kiln.toml`: Read-only file system";
   const Ran ran = controller.run({"init", "--color=never"});
   EXPECT_EQ(ran.code, ExitCode::failed);
-  EXPECT_EQ(ran.err, "kiln: error: cannot write `kiln.toml`: Read-only file system\nnothing was asked\n");
+  EXPECT_EQ(ran.err, "kiln: error: cannot write `kiln.toml`: Read-only file system\nnothing was written\n");
 }
 
 TEST(Init, a_node_that_does_not_fit_is_asked_for_again_at_once) {

@@ -19,20 +19,23 @@ std::size_t possible_centrals(const InitAnswers& answers) {
 std::string head_text(const InitAnswers& answers) {
   std::string text =
       "#:schema kiln.schema.json\n"
-      "# An OVN deployment: `kiln plan` shows what differs from this, `kiln apply` makes it so.\n\n"
-      "[cluster]\n# In the ownership mark of every row that is kiln's: choose it once.\n" +
+      "# An OVN deployment. `kiln plan` shows the changes that the hosts need, and `kiln apply` makes "
+      "them.\n\n"
+      "[cluster]\n# Every row that kiln manages is marked with this name. Do not change it after the first "
+      "apply.\n" +
       entry("name", answers.cluster) +
-      "# Centrals that somebody else runs: then only Open vSwitch and ovn-controller run here.\n# "
+      "# To use external central nodes, list them. Your nodes then run only Open vSwitch and "
+      "ovn-controller.\n# "
       "central-ips = [\"10.0.0.1\", \"10.0.0.2\"]\n\n"
-      "[ssh]\n# Another user than root needs become = \"sudo\".\n" +
+      "[ssh]\n# A user other than root needs become = \"sudo\".\n" +
       entry("user", answers.user.empty() ? "root" : answers.user) + entry("become", answers.become) +
-      "# Without these two, what ssh finds by itself. No host is trusted at first sight.\n" +
+      "# These two default to your ssh settings. kiln refuses to connect to a host whose key is unknown.\n" +
       entry("identity-file", answers.identity, "\"~/.ssh/id_ed25519\"") +
       entry("known-hosts", answers.known_hosts, "\"known_hosts\"") + '\n';
   const std::size_t centrals = possible_centrals(answers);
   text +=
-      "[central]\n# How many of the nodes with services = \"auto\" hold the databases: 3 survive the loss of "
-      "one.\n";
+      "[central]\n# The number of central nodes, which run the databases. A cluster of 3 survives the loss "
+      "of one.\n";
   text += centrals >= 3 ? "count = 3\n" : "count = 1\n";
   return text +
          "# Each chassis may change only its own southbound rows. Central nodes must reach each other on\n"
@@ -41,13 +44,15 @@ std::string head_text(const InitAnswers& answers) {
 
 std::string ca_text(const InitAnswers& answers) {
   const bool provided = answers.ca == "provided";
-  std::string text =
-      provided ? "# ca.pem and ca.key are in `dir`, beside this file.\n[ca]\nmode = \"provided\"\n"
-               : "# kiln makes an authority in `dir`, beside this file; its key is encrypted.\n[ca]\nmode "
-                 "= \"self-signed\"\n";
+  std::string text = provided ? "# Your CA: put ca.pem and ca.key in `dir`, which is relative to this "
+                                "file.\n[ca]\nmode = \"provided\"\n"
+                              : "# The first apply creates a CA in `dir`, relative to this file. Commit it: "
+                                "the key is encrypted.\n[ca]\nmode "
+                                "= \"self-signed\"\n";
   text += entry("dir", answers.ca_dir.empty() ? "pki" : answers.ca_dir);
   const auto& [source, which] = answers.passphrase;
-  text += "# A reference: env, file or command. kiln takes no secret as text.\n";
+  text +=
+      "# Where to read the passphrase of the CA key: env, file or command. Secrets cannot be written here.\n";
   if (!source.empty()) return text + fmt::format("passphrase = {{ {} = {} }}\n\n", source, quoted(which));
   return text + (provided ? "# " : "") + "passphrase = { env = \"KILN_CA_PASSPHRASE\" }\n\n";
 }
@@ -75,11 +80,11 @@ std::string node_text(const InitNode& node, const std::vector<InitBridge>& bridg
 std::string init_text(const InitAnswers& answers) {
   std::string text =
       head_text(answers) + ca_text(answers) +
-      "# Hosts. services = \"auto\" is Open vSwitch and ovn-controller, and the databases on [central]\n"
-      "# `count` nodes. Tunnels end at `encap`, else at `address`.\n";
+      "# The nodes. With services = \"auto\", a node runs Open vSwitch and ovn-controller, and kiln picks\n"
+      "# the central nodes from among them. The tunnel endpoint is `encap.ip`, or `address` by default.\n";
   for (const InitNode& node : answers.nodes) text += node_text(node, answers.bridges);
   return text +
-         "# What runs on it, for example:\n"
+         "# Example: a logical switch with two test workloads and a ping check.\n"
          "# [switches.ls1.ports.\"vm[1-2]\"]\n"
          "# addresses = [\"02:ac:10:ff:00:{x} 172.16.255.{n+10}\"]\n"
          "# [workloads.\"vm[1-2]\"]\n"

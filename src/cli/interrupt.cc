@@ -18,7 +18,8 @@ std::atomic<bool> tells{true};
 int depth = 0;  ///< of the main thread's
 static_assert(std::atomic<bool>::is_always_lock_free);
 
-constexpr std::string_view kStopping = "kiln: stopping after what is running; once more stops at once";
+constexpr std::string_view kStopping =
+    "kiln: stopping after the current work; interrupt again to stop immediately";
 
 void notice(std::string_view text) {
   [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, text.data(), text.size());
@@ -27,7 +28,7 @@ void notice(std::string_view text) {
 /// Async-signal-safe: write(2) and _exit(2) only (signal-safety(7)).
 void on_signal(int /*number*/) {
   if (stop_asked.exchange(true)) {
-    notice("\nkiln: stopped at once; run it again to continue\n");
+    notice("\nkiln: stopped immediately; run the command again to resume\n");
     _exit(static_cast<int>(ExitCode::partly));
   }
   if (!tells) return;

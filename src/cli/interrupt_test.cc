@@ -19,9 +19,10 @@ TEST(InterruptsDeathTest, the_second_signal_ends_the_process_at_once) {
     std::raise(second);
     std::_Exit(0);
   };
-  EXPECT_EXIT(ask(SIGINT, SIGINT), testing::ExitedWithCode(kPartly),
-              "once more stops at once(.|\n)*stopped at once; run it again to continue");
-  EXPECT_EXIT(ask(SIGTERM, SIGINT), testing::ExitedWithCode(kPartly), "stopped at once");
+  EXPECT_EXIT(
+      ask(SIGINT, SIGINT), testing::ExitedWithCode(kPartly),
+      "interrupt again to stop immediately(.|\n)*stopped immediately; run the command again to resume");
+  EXPECT_EXIT(ask(SIGTERM, SIGINT), testing::ExitedWithCode(kPartly), "stopped immediately");
 }
 
 TEST(InterruptsDeathTest, a_signal_that_is_ignored_stays_so) {

@@ -41,7 +41,7 @@ TEST(Json, a_file_that_is_not_valid_is_told_on_stdout_too) {
 TEST(Json, so_is_what_stops_a_command) {
   const json closed = failure_of(run_with({"backup", "--json", "--survivor=n9"}, {{"kiln.toml", kOneNode}}));
   EXPECT_EQ(closed["error"], "no node `n9` in kiln.toml");
-  EXPECT_EQ(closed["state"], "there is no backup");
+  EXPECT_EQ(closed["state"], "no backup was created");
   const json usage = failure_of(run_with({"plan", "--json", "--jsn"}, {}));
   EXPECT_EQ(usage["exit_code"], 64);
   EXPECT_TRUE(usage["error"].get<std::string>().starts_with("kiln: unknown option `--jsn`")) << usage;

@@ -14,24 +14,24 @@ Ran logs(std::vector<std::string> words) {
 TEST(Logs, tell_who_does_not_answer) {
   const Ran ran = logs({});
   EXPECT_EQ(ran.out, "");
-  EXPECT_EQ(ran.err, "kiln: error: n1 cannot be looked at: n1 does not tell\n");
+  EXPECT_EQ(ran.err, "kiln: error: n1 cannot be inspected: n1 does not tell\n");
   EXPECT_EQ(ran.code, ExitCode::failed);
 }
 
 TEST(Logs, take_nodes_daemons_units_and_services_in_any_order) {
   for (const char* word : {"n1", "nb", "ovn-ovsdb-server-nb", "ovn-ovsdb-server-nb.service", "central"})
-    EXPECT_EQ(logs({word, "n1"}).err, "kiln: error: n1 cannot be looked at: n1 does not tell\n") << word;
-  EXPECT_EQ(logs({"chassis"}).err, "kiln: error: n1 cannot be looked at: n1 does not tell\n");
+    EXPECT_EQ(logs({word, "n1"}).err, "kiln: error: n1 cannot be inspected: n1 does not tell\n") << word;
+  EXPECT_EQ(logs({"chassis"}).err, "kiln: error: n1 cannot be inspected: n1 does not tell\n");
 }
 
 TEST(Logs, suggest_what_may_be_meant) {
   const Ran ran = logs({"n1", "ovn-contoller"});
   EXPECT_EQ(ran.err,
-            "kiln: error: `ovn-contoller` is neither a node of the file nor a daemon; a similar name: "
-            "`ovn-controller`\n");
+            "kiln: error: `ovn-contoller` is neither a configured node nor a daemon; did you mean "
+            "`ovn-controller`?\n");
   EXPECT_EQ(ran.code, ExitCode::usage);
   EXPECT_EQ(logs({"qwertz"}).err,
-            "kiln: error: `qwertz` is neither a node of the file nor a daemon; the daemons are nb, sb, "
+            "kiln: error: `qwertz` is neither a configured node nor a daemon; the daemons are nb, sb, "
             "ovn-northd, ovn-controller, ovsdb-server, ovs-vswitchd\n");
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <vector>
 
 #include "base/text.h"
 #include "cli/help.h"
@@ -54,7 +55,7 @@ std::string exit_codes_in_roff() {
 }
 
 std::string options_in_markdown(const std::vector<OptionSpec>& options) {
-  std::string text = "| option | |\n|---|---|\n";
+  std::string text = "| Option | Description |\n|---|---|\n";
   for (const OptionSpec& option : options) {
     const std::string value = *option.value == '\0' ? "" : std::string(" ") + option.value;
     text += fmt::format("| `{}{}` | {} |\n", join(split(option.names, ','), "`, `"), value, option.doc);
@@ -62,14 +63,32 @@ std::string options_in_markdown(const std::vector<OptionSpec>& options) {
   return text;
 }
 
+std::string command_table_in_markdown() {
+  std::string text = "| Command | Description |\n|---|---|\n";
+  for (const CommandSpec& command : command_table())
+    text += fmt::format("| [`kiln {0}`](#kiln-{0}) | {1} |\n", command.name, command.summary);
+  return text;
+}
+
+std::string json_commands_sentence() {
+  std::vector<std::string> names;
+  for (const CommandSpec& command : command_table())
+    if (find_option(&command, "--json") != nullptr) names.push_back(fmt::format("`{}`", command.name));
+  return "These commands accept `--json`: " + join(names, ", ") + ".\n";
+}
+
+std::string capitalised(const std::string& text) {
+  return upper(text.substr(0, 1)) + text.substr(1);
+}
+
 }  // namespace
 
 std::string man_page() {
-  std::string text = header("kiln", "make and keep OVN deployments from a TOML file");
+  std::string text = header("kiln", "deploy and maintain OVN from a TOML configuration");
   text += ".SH SYNOPSIS\n.B kiln\n\\fICOMMAND\\fR [options] [\\fIFILE\\fR]\n.SH COMMANDS\n";
   for (const CommandSpec& command : command_table())
     text += fmt::format(".TP\n\\fBkiln\\-{}\\fR(1)\n{}\n", command.name, roff(command.summary));
-  return text + ".SH OPTIONS OF EVERY COMMAND\n" + options_in_roff(common_options()) + exit_codes_in_roff();
+  return text + ".SH GLOBAL OPTIONS\n" + options_in_roff(common_options()) + exit_codes_in_roff();
 }
 
 std::string man_page(const CommandSpec& command) {
@@ -78,20 +97,23 @@ std::string man_page(const CommandSpec& command) {
   if (*command.detail != '\0') text += fmt::format(".SH DESCRIPTION\n{}\n", roff(command.detail));
   text += ".SH OPTIONS\n" + options_in_roff(command.options) + options_in_roff(common_options());
   text += fmt::format(".SH EXAMPLES\n.nf\n{}\n.fi\n", roff(command.example));
-  return text + exit_codes_in_roff() + ".SH SEE ALSO\n.BR kiln (1)\n";
+  return text + ".SH SEE ALSO\n.BR kiln (1)\nlists the exit codes.\n";
 }
 
 std::string commands_reference() {
   std::string text =
-      "# Commands\n\nMade from `src/cli/commands`; so are `--help`, `kiln man` "
-      "and `kiln "
-      "completion`. The result is on stdout, and talk on stderr.\n\n| code | meaning |\n|---|---|\n";
+      "# Commands\n\n<!-- Generated from src/cli/commands. Do not edit. -->\n\n" +
+      command_table_in_markdown() +
+      "\nFILE is the configuration (default: `kiln.toml` in the current directory). Results go to stdout. "
+      "Progress, prompts and errors go to stderr.\n\n" +
+      json_commands_sentence() + "\n## Exit codes\n\n| Code | Meaning |\n|---|---|\n";
   for (const ExitMeaning& exit : exit_meanings())
     text += fmt::format("| {} | {} |\n", exit.code, exit.meaning);
-  text += "\n## Options of every command\n\n" + options_in_markdown(common_options());
+  text += "\n`kiln exec` exits with the code of the remote command instead.\n\n## Global options\n\n" +
+          options_in_markdown(common_options());
   for (const CommandSpec& command : command_table()) {
-    text += fmt::format("\n## kiln {}\n\n{}.\n\n```text\n{}\n```\n", command.name, command.summary,
-                        usage_of(command));
+    text += fmt::format("\n## kiln {}\n\n{}.\n\n```text\n{}\n```\n", command.name,
+                        capitalised(command.summary), usage_of(command));
     if (*command.detail != '\0') text += fmt::format("\n{}\n", command.detail);
     if (!command.options.empty()) text += '\n' + options_in_markdown(command.options);
     text += fmt::format("\nExample: `{}`\n", command.example);

@@ -59,6 +59,15 @@ TEST(Completion, has_a_script_for_each_shell_that_help_names) {
   EXPECT_EQ(completion_script("csh"), "");
 }
 
+TEST(CommandsReference, begins_with_a_table_of_all_commands) {
+  const std::string page = commands_reference();
+  const std::string head = page.substr(0, page.find("\n## "));
+  for (const CommandSpec& command : command_table())
+    EXPECT_TRUE(head.contains("| [`kiln " + std::string(command.name) + "`](#kiln-" + command.name + ") | "))
+        << command.name;
+  EXPECT_TRUE(head.contains("These commands accept `--json`: `plan`, `show`, `status`, ")) << head;
+}
+
 TEST(CommandsReference, is_the_one_in_the_repository) {
   const std::string path = KILN_SOURCE_DIR "/docs/reference/commands.md";
   if (std::getenv("KILN_ACCEPT")) {
@@ -67,7 +76,7 @@ TEST(CommandsReference, is_the_one_in_the_repository) {
   }
   std::ifstream file(path, std::ios::binary);
   EXPECT_EQ(commands_reference(), std::string(std::istreambuf_iterator<char>(file), {}))
-      << "run with KILN_ACCEPT=1 to write it anew";
+      << "run with KILN_ACCEPT=1 to regenerate it";
 }
 
 }  // namespace

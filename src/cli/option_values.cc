@@ -57,14 +57,14 @@ std::string take_lock_timeout(Arguments& arguments, const std::string& value) {
   if (value == "0" || value == "0s") return "";
   std::size_t count = 0;
   if (!take_number(count, digits, kMost).empty() || count * (unit == units.end() ? 1 : unit->second) > kMost)
-    return "`" + value + "` is not a span such as 90s or 5m, of a day at most";
+    return "`" + value + "` is not a duration such as 90s or 5m (the maximum is 1d)";
   arguments.lock_timeout_s = static_cast<int>(count * (unit == units.end() ? 1 : unit->second));
   return "";
 }
 
 std::string take_pattern(Arguments& arguments, const std::string& value) {
   arguments.empty_includes.push_back(value);
-  return value.empty() ? "a pattern is missing" : "";
+  return value.empty() ? "the pattern is missing" : "";
 }
 
 std::string take_format(Arguments& arguments, const std::string& value) {
@@ -76,12 +76,12 @@ std::string take_format(Arguments& arguments, const std::string& value) {
 std::string take_most_bytes(Arguments& arguments, const std::string& value) {
   constexpr std::size_t kLeast = 1000;
   const std::string wrong = take_number(arguments.most_bytes, value, 100'000'000);
-  return wrong.empty() && arguments.most_bytes < kLeast ? "less than 1000 bytes hold no plan" : wrong;
+  return wrong.empty() && arguments.most_bytes < kLeast ? "the minimum is 1000 bytes" : wrong;
 }
 
 std::string take_part(Arguments& arguments, const std::string& value) {
   arguments.renewals = true;
-  return value == "renew" ? "" : "`" + value + "` is not `renew`";
+  return value == "renew" ? "" : "`" + value + "` is not supported; the only value is `renew`";
 }
 
 }  // namespace kiln::cli

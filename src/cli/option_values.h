@@ -30,74 +30,80 @@ std::string take_part(Arguments& arguments, const std::string& value);
 template <std::string Arguments::* kMember>
 std::string take_new_file(Arguments& arguments, const std::string& value) {
   arguments.*kMember = value;
-  if (value.ends_with(".toml")) return "`" + value + "` would be overwritten; another name is expected";
-  return value.empty() ? "a file's name is missing" : "";
+  if (value.ends_with(".toml"))
+    return "`" + value + "` looks like a configuration file and would be overwritten; choose another name";
+  return value.empty() ? "the file name is missing" : "";
 }
 
 template <std::string InitAnswers::* kMember>
 std::string take_init(Arguments& arguments, const std::string& value) {
   arguments.init.*kMember = value;
-  return value.empty() ? "it is empty" : "";
+  return value.empty() ? "the value is empty" : "";
 }
 
 template <std::string Arguments::* kMember>
 std::string take_text(Arguments& arguments, const std::string& value) {
   arguments.*kMember = value;
-  return value.empty() ? "it is empty" : "";
+  return value.empty() ? "the value is empty" : "";
 }
 
 template <std::vector<std::string> Arguments::* kMember>
 std::string take_nodes(Arguments& arguments, const std::string& value) {
   for (const std::string& name : split(value, ',')) (arguments.*kMember).push_back(name);
-  return value.empty() ? "a node's name is missing" : "";
+  return value.empty() ? "the node name is missing" : "";
 }
 
 inline constexpr OptionSpec kNode{"--node",
                                   "NODE",
-                                  "only these, and what their changes need; repeatable",
+                                  "limit the run to this node and the changes it depends on; repeatable",
                                   nullptr,
                                   take_nodes<&Arguments::nodes>,
                                   true};
+inline constexpr OptionSpec kOnlyNode{
+    "--node", "NODE", "only this node; repeatable", nullptr, take_nodes<&Arguments::nodes>, true};
 inline constexpr OptionSpec kExclude{
-    "--exclude", "NODE", "all but these; repeatable", nullptr, take_nodes<&Arguments::excluded>, true};
-inline constexpr OptionSpec kRevision{"--rev", "REF",
-                                      "read the file and its includes as they are in this commit of git",
-                                      nullptr, take_text<&Arguments::revision>};
+    "--exclude", "NODE", "skip this node; repeatable", nullptr, take_nodes<&Arguments::excluded>, true};
+inline constexpr OptionSpec kRevision{"--rev", "REF", "read the configuration from this git commit", nullptr,
+                                      take_text<&Arguments::revision>};
 inline constexpr OptionSpec kRequireClean{"--require-clean", "",
                                           "refuse a configuration that is not a clean git commit",
                                           &Arguments::require_clean};
 inline constexpr OptionSpec kAllowedSigners{"--allowed-signers", "FILE",
-                                            "only a commit that one of these SSH keys has signed", nullptr,
-                                            take_text<&Arguments::allowed_signers>};
-inline constexpr OptionSpec kAllowOlder{
-    "--allow-older", "", "a newer commit was applied, and is meant to be undone", &Arguments::allow_older};
-inline constexpr OptionSpec kOnly{"--only", "WHAT", "`renew`: certificates that are due, and nothing else",
-                                  nullptr, take_part};
+                                            "require a commit that is signed by one of the SSH keys in FILE",
+                                            nullptr, take_text<&Arguments::allowed_signers>};
+inline constexpr OptionSpec kAllowOlder{"--allow-older", "",
+                                        "allow a commit that is older than the last applied commit",
+                                        &Arguments::allow_older};
+inline constexpr OptionSpec kOnly{
+    "--only", "WHAT", "with the value `renew`: only renew certificates that are due", nullptr, take_part};
 inline constexpr OptionSpec kEmptyInclude{"--allow-empty-include",
                                           "PATTERN",
-                                          "that this pattern of include matches no more is meant; repeatable",
+                                          "allow this include pattern to match no files; repeatable",
                                           nullptr,
                                           take_pattern,
                                           true};
-inline constexpr OptionSpec kAutoApprove{"-y,--auto-approve", "", "do not ask", &Arguments::auto_approve};
-inline constexpr OptionSpec kJson{"--json", "", "the result as JSON, alone on stdout; an error too",
+inline constexpr OptionSpec kAutoApprove{"-y,--auto-approve", "", "do not ask for approval",
+                                         &Arguments::auto_approve};
+inline constexpr OptionSpec kJson{"--json", "", "print the result or the error as JSON on stdout",
                                   &Arguments::json};
-inline constexpr OptionSpec kJsonInto{"--json-into", "FILE",
-                                      "the result as JSON in FILE, beside what is shown", nullptr,
+inline constexpr OptionSpec kJsonInto{"--json-into", "FILE", "also write the result to FILE as JSON", nullptr,
                                       take_new_file<&Arguments::json_into>};
-inline constexpr OptionSpec kFormat{
-    "--format", "OUTPUT", "text, json, markdown (for a merge request) or html", nullptr, take_format};
-inline constexpr OptionSpec kMostBytes{"--max-bytes", "N", "of markdown: cut it there (60000)", nullptr,
-                                       take_most_bytes};
-inline constexpr OptionSpec kFull{"--full", "", "show all changes, however many are of a kind",
+inline constexpr OptionSpec kFormat{"--format", "OUTPUT",
+                                    "output format: text, json, markdown (for a merge request) or html",
+                                    nullptr, take_format};
+inline constexpr OptionSpec kMostBytes{
+    "--max-bytes", "N", "truncate Markdown output to N bytes (default: 60000)", nullptr, take_most_bytes};
+inline constexpr OptionSpec kFull{"--full", "", "list every resource and the step order, without grouping",
                                   &Arguments::full};
-inline constexpr OptionSpec kFolder{"--out", "DIR", "make the folder in DIR (backups)", nullptr,
+inline constexpr OptionSpec kFolder{"--out", "DIR", "write backups to DIR (default: backups)", nullptr,
                                     take_text<&Arguments::folder>};
-inline constexpr OptionSpec kLockTimeout{
-    "--lock-timeout", "SPAN", "wait so long for another run (0), such as 5m", nullptr, take_lock_timeout};
-inline constexpr OptionSpec kPurge{"--purge", "", "wipe what is put aside on nodes that leave",
+inline constexpr OptionSpec kLockTimeout{"--lock-timeout", "SPAN",
+                                         "how long to wait for the lock, such as 5m (default: 0)", nullptr,
+                                         take_lock_timeout};
+inline constexpr OptionSpec kPurge{"--purge", "", "also delete the archived files on nodes that are removed",
                                    &Arguments::purge};
-inline constexpr OptionSpec kDiagnostics{"--diagnostics", "FORM", "findings as text, json, github or sarif",
-                                         nullptr, take_diagnostics};
+inline constexpr OptionSpec kDiagnostics{
+    "--diagnostics", "FORM", "format of configuration errors and warnings: text, json, github or sarif",
+    nullptr, take_diagnostics};
 
 }  // namespace kiln::cli

@@ -37,12 +37,15 @@ std::string take_parallelism(Arguments& arguments, const std::string& value) {
 
 const std::vector<OptionSpec>& common_options() {
   static const std::vector<OptionSpec> options{
-      {"-v,--verbose", "", "show every attribute, step, action and row of others", &Arguments::verbose},
-      {"-q,--quiet", "", "no progress, only results and problems", &Arguments::quiet},
-      {"--color", "WHEN", "auto (for terminals), always or never", nullptr, take_color},
-      {"--progress", "STYLE", "auto, lines, actions or json ($KILN_PROGRESS)", nullptr, take_progress},
-      {"--parallelism", "N", "hosts that are worked on at once (16)", nullptr, take_parallelism},
-      {"-h,--help", "", "this text", &Arguments::help},
+      {"-v,--verbose", "", "show every attribute, step, action and unmanaged row", &Arguments::verbose},
+      {"-q,--quiet", "", "show only results and problems, no progress", &Arguments::quiet},
+      {"--color", "WHEN", "use colour: auto (on a terminal), always or never", nullptr, take_color},
+      {"--progress", "STYLE",
+       "auto, lines (one per finished step), actions (also each action and wait) or json; default: "
+       "$KILN_PROGRESS, or auto",
+       nullptr, take_progress},
+      {"--parallelism", "N", "work on up to N hosts at a time (default: 16)", nullptr, take_parallelism},
+      {"-h,--help", "", "show this help", &Arguments::help},
   };
   return options;
 }
@@ -62,25 +65,30 @@ const std::vector<CommandSpec>& command_table() {
 
 const std::vector<ExitMeaning>& exit_meanings() {
   static const std::vector<ExitMeaning> meanings{
-      {0, "done: nothing to do, or all applied and verified"},
-      {1, "an error not listed below; doctor: a WARN or UNKNOWN, and no FAIL"},
+      {0, "Success: there was nothing to do, or all changes were applied and verified."},
+      {1,
+       "An error that is not listed below. `status`, `verify` and `certs` found a problem. `doctor` reported "
+       "WARN or UNKNOWN, but no FAIL."},
       {2,
-       "changes pending, or something does not work (watch, --detailed-exitcode, --exit-code); doctor: "
-       "a FAIL"},
-      {3, "the file is not valid (or fmt --check would change it)"},
+       "Changes are pending or something is unhealthy (only `plan --detailed-exitcode`, `show --exit-code` "
+       "and `watch`). `doctor` reported FAIL."},
+      {3, "The configuration is invalid, or `fmt --check` found a file that needs formatting."},
       {4,
-       "a gate is closed: not approved, more would be deleted than one apply may, what is lost may come "
-       "back, the hosts tell of an authority or a database that is not here, an include lost its files, "
-       "a reboot is asked for while not all is well, or an upgrade waits for members or for `soak`"},
-      {5,
-       "the plan is stale: facts that it rests on have changed since it was saved, or while somebody was "
-       "asked"},
-      {6, "another run holds the lease: nothing was changed"},
-      {7, "partly applied, put off or interrupted; a new run continues"},
-      {8, "a step that could cut its host off failed, and the host has taken it back"},
-      {9, "such a step failed, and the host is not known to be as before"},
-      {10, "nothing would change on the hosts that answer, and not all did (only with --detailed-exitcode)"},
-      {64, "usage"},
+       "A safety check stopped the command. For example: the plan was not approved, it exceeds the deletion "
+       "limit, lost members may still return, the hosts' CA or database is missing, an include pattern no "
+       "longer matches any file, the deployment is not healthy enough to reboot, or an upgrade is waiting "
+       "for members or for `soak`."},
+      {5, "The plan is stale: the hosts changed after it was saved, or while kiln waited for approval."},
+      {6, "Another run holds the lock. Nothing was changed."},
+      {7,
+       "The run is incomplete: a step failed, changes were deferred, or the run was interrupted. Fix the "
+       "cause, then run the command again to resume."},
+      {8, "A step that could disconnect its host failed, and the host rolled it back."},
+      {9, "A step that could disconnect its host failed, and the rollback failed or could not be confirmed."},
+      {10,
+       "The reachable hosts need no changes, but some hosts are unreachable (only `plan "
+       "--detailed-exitcode`)."},
+      {64, "The command line is invalid."},
   };
   return meanings;
 }

@@ -24,11 +24,14 @@ struct OptionSpec {
   bool takes_value() const { return *value != '\0'; }
 };
 
+/// A heading in the help. The commands of `change` also need a known and trusted commit.
+enum class CommandGroup { inspect, change, set_up, other };
+
 struct CommandSpec {
   const char* name;
-  const char* group;        ///< heading in the help
+  CommandGroup group;
   const char* summary;      ///< one line
-  const char* detail = "";  ///< the rest of its own help
+  const char* detail = "";  ///< the rest of its own help; empty lines separate paragraphs
   const char* example;
   bool takes_file = false;
   std::vector<OptionSpec> options = {};

@@ -20,7 +20,7 @@ class SavedSources : public FileIo {
     return found->second;
   }
   Result<> write(const std::string& path, const std::string&, unsigned) override {
-    return fail(ErrorCode::denied, path + ": a saved plan is not written to");
+    return fail(ErrorCode::denied, path + ": a saved plan is read-only");
   }
   std::vector<std::string> match(const std::string& pattern) const override {
     std::vector<std::string> paths;
@@ -50,7 +50,7 @@ std::optional<render::SavedPlan> load_saved(const std::string& path, World& worl
   }
   Result<render::SavedPlan> saved = render::read_saved_plan(*text);
   if (saved) return std::move(*saved);
-  screen.error(path + ": " + saved.error().text(), "`kiln plan -o FILE` saves one");
+  screen.error(path + ": " + saved.error().text(), "save a plan with `kiln plan -o FILE`");
   return std::nullopt;
 }
 
@@ -74,7 +74,7 @@ bool save_plan(const std::string& path, const render::SavedPlan& saved, World& w
     return false;
   }
   screen.talk(fmt::format(
-      "saved to {0}: `kiln show {0}` shows it, `kiln apply {0}` does it and nothing else\n", path));
+      "saved to {0}: review it with `kiln show {0}`, apply exactly this plan with `kiln apply {0}`\n", path));
   return true;
 }
 

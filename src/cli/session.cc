@@ -70,9 +70,9 @@ Result<> check_clean(const Desired& desired, const Arguments& arguments, const W
   if (!dirty && !desired.revision.empty()) return {};
   const bool pipeline = is_pipeline_apply(arguments, world);
   const bool required = arguments.require_clean || (pipeline && desired.git.places.self.known());
-  const std::string differs = "the files are not as they are in the commit (" + desired.revision + ')';
+  const std::string differs = "the configuration has uncommitted changes (" + desired.revision + ')';
   if (required)
-    return fail(ErrorCode::denied, dirty ? differs + ": commit them, or name one: --rev HEAD"
+    return fail(ErrorCode::denied, dirty ? differs + ": commit them, or use --rev HEAD"
                                          : "a clean commit is required, but `" + desired.files.front() +
                                                "` is not in a git commit: commit it to a repository");
   if (pipeline && dirty) screen.talk("warning: " + differs + "; --require-clean makes this an error\n");
@@ -83,8 +83,9 @@ std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const 
                                                   const World& world, Session& session, Screen& screen) {
   if (!desired.revision.empty() && !desired.revision.ends_with("-dirty")) return std::nullopt;
   if (!check_clean(desired, arguments, world, screen))
-    return engine::Refusal{engine::Ending::invalid,
-                           "the plan was not made from a clean commit: commit the files, and plan again"};
+    return engine::Refusal{
+        engine::Ending::invalid,
+        "the plan was not created from a clean commit: commit the configuration and plan again"};
   if (!is_pipeline_apply(arguments, world)) return std::nullopt;
   return engine::check_committed(desired, engine::observe(desired, resources::commit_probes(desired),
                                                           session.seams(), session.limits()));
@@ -94,7 +95,7 @@ Result<std::string> journal_of(const Desired& desired, const World& world) {
   std::string state_home = world.environment("XDG_STATE_HOME");
   const std::string home = world.environment("HOME");
   if (state_home.empty() && home.empty())
-    return fail(ErrorCode::failed, "neither HOME nor XDG_STATE_HOME says where the journal is; set one");
+    return fail(ErrorCode::failed, "cannot locate the journal: set HOME or XDG_STATE_HOME");
   if (state_home.empty()) state_home = home + "/.local/state";
   return engine::journal_path(desired.cluster.name, state_home);
 }
@@ -105,6 +106,17 @@ Result<std::string> read_journal_of(const Desired& desired, const World& world) 
 }
 
 namespace {
+
+bool changes_hosts(const Arguments& arguments) {
+  if (arguments.command == "certs") return !arguments.words.empty() && arguments.words.front() == "reissue";
+  return find_command(arguments.command)->group == CommandGroup::change && arguments.command != "lock" &&
+         arguments.word != "show";
+}
+
+/// The state to report after an early error. A command that never changes hosts has none.
+std::string state_after_refusal(const Arguments& arguments) {
+  return changes_hosts(arguments) ? "nothing was changed" : "";
+}
 
 /// Whether the nodes that --node and --exclude name are in the file.
 bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& screen) {
@@ -118,7 +130,7 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
       const std::vector<std::string> near = near_names(name, known);
       screen.error("no node `" + name + "` in " + arguments.file +
                        (near.empty() ? "" : "; did you mean `" + near.front() + "`?"),
-                   "nothing was changed");
+                   state_after_refusal(arguments));
       return false;
     }
   return true;
@@ -136,8 +148,9 @@ void ask_the_journal(Desired& desired, const World& world, Screen& screen) {
       *read = journal ? engine::read_journal(*journal) : engine::PastRuns{};
       // Without it a database that was lost looks like one that never was.
       if (!journal && journal.error().code() != ErrorCode::not_found)
-        screen.talk("warning: what earlier runs made and whom they reached is not known: " +
-                    journal.error().text() + '\n');
+        screen.talk(
+            "warning: the journal is unreadable, so the databases and nodes of earlier runs are unknown: " +
+            journal.error().text() + '\n');
     }
     return **read;
   };
@@ -164,12 +177,6 @@ bool stays_here(const std::string& command) {
 /// All but those that are asked for by name, and are of no use by halves.
 bool heeds_pauses(const std::string& command) {
   return !std::set<std::string>{"destroy", "recover", "support", "sudoers", "trust"}.contains(command);
-}
-
-bool changes_hosts(const Arguments& arguments) {
-  if (arguments.command == "certs") return !arguments.words.empty() && arguments.words.front() == "reissue";
-  return find_command(arguments.command)->group == std::string_view("Change") &&
-         arguments.command != "lock" && arguments.word != "show";
 }
 
 /// Records the commit of the files. If it cannot be determined, only the commands that neither change hosts
@@ -203,7 +210,8 @@ Result<GitSpec> signers_in(const config::Loaded& loaded) {
   if (loaded.desired) return loaded.desired->git;
   for (const auto& [path, text] : loaded.sources)
     if (text.contains("allowed-signers") || text.contains("gpg-keyring"))
-      return fail(ErrorCode::denied, "the checkout says who may sign, and is not valid: `kiln validate`");
+      return fail(ErrorCode::denied,
+                  "the checked-out configuration lists allowed signers but is invalid: run `kiln validate`");
   return GitSpec{};
 }
 
@@ -240,7 +248,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   if (!arguments.revision.empty()) {
     auto found = config::files_of_commit(arguments.file, arguments.revision);
     if (!found) {
-      screen.error(found.error().text(), "nothing was changed");
+      screen.error(found.error().text(), state_after_refusal(arguments));
       return std::nullopt;
     }
     commit = std::move(*found);
@@ -260,7 +268,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   const Result<std::string> revision =
       commit.files ? Result<std::string>(commit.commit) : checkout.revision();
   if (const Result<> allowed = check_git(*loaded.desired, arguments, revision, world, screen); !allowed) {
-    screen.error(allowed.error().text(), "nothing was changed");
+    screen.error(allowed.error().text(), state_after_refusal(arguments));
     return std::nullopt;
   }
   for (const auto& [path, text] : loaded.sources) loaded.desired->digests[path] = pki::sha256(text);

@@ -2,7 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <utility>
+#include <variant>
 
 #include "base/text.h"
 #include "cli/approval.h"
@@ -43,7 +47,26 @@ ExitCode exit_code_of(engine::Ending ending) {
   return ExitCode::failed;
 }
 
+bool step_creates_ca(const Step& step) {
+  return std::ranges::any_of(
+      step.actions, [](const Action& action) { return std::holds_alternative<CreateAuthority>(action); });
+}
+
+bool has_unlisted_deferral(const Plan& plan, const std::vector<Change>& listed) {
+  std::set<ResourceId> ids;
+  for (const Change& change : listed)
+    if (change.verb == Verb::defer) ids.insert(change.id);
+  return std::ranges::any_of(plan.changes, [&](const Change& change) {
+    return change.verb == Verb::defer && !ids.contains(change.id);
+  });
+}
+
 }  // namespace
+
+std::string new_ca_reminder(const CaSpec& ca) {
+  return "created a CA in " + ca.dir +
+         ": commit this directory (the key is encrypted) and keep the passphrase. Later runs need both.\n";
+}
 
 engine::Policy policy_of(const Arguments& arguments, const Desired& desired, const std::string& command) {
   return {.command = command,
@@ -58,7 +81,7 @@ engine::Policy policy_of(const Arguments& arguments, const Desired& desired, con
 void Terminal::found(const Diags& diags) {
   screen_.findings(diags, wanted_.sources);
   if (diags.has_errors() && !screen_.findings_for_programs())
-    screen_.talk("the file does not fit the hosts; nothing was changed\n");
+    screen_.talk("the configuration cannot be applied to these hosts; nothing was changed\n");
 }
 
 void Terminal::show(const engine::Planned& planned) {
@@ -73,6 +96,8 @@ void Terminal::show(const engine::Planned& planned) {
 }
 
 void Terminal::begins(const Plan& plan) {
+  // `kiln ca` reports its own changes to the CA directory.
+  if (arguments_.command != "ca" && std::ranges::any_of(plan.steps, step_creates_ca)) creates_ca_ = true;
   screen_.progress().clear();
   const bool is_shown = screen_.progress_mode() == render::ProgressMode::live;
   const std::string journal = is_shown ? read_journal_of(wanted_.desired, world_).value_or("") : "";
@@ -94,24 +119,24 @@ bool Terminal::approves(const Plan& plan) {
 
 bool Terminal::accepts_loss(const Plan& /*plan*/) {
   const std::string& cluster = wanted_.desired.cluster.name;
-  const char* const loss = arguments_.command == "destroy"
-                               ? "All of this goes."
-                               : "Databases are made anew, without a row of those that are lost.";
-  return check_name(cluster, fmt::format("{} Type the cluster's name, {}, if it is meant: ", loss, cluster),
+  const char* const loss = arguments_.command == "destroy" ? "Everything listed above will be deleted."
+                                                           : "The lost databases will be recreated empty.";
+  return check_name(cluster, fmt::format("{} Type the cluster name ({}) to confirm: ", loss, cluster),
                     arguments_, screen_) == ExitCode::done;
 }
 
 bool Terminal::may_contact(const NodeSpec& node) {
   return screen_.can_ask() &&
-         screen_.agreed(node.name + " is in the northbound, at " + node.address +
-                        ", and in no file that this machine has applied. Contact it? [y/N] ");
+         screen_.agreed(
+             node.name + " is in the node roster, at " + node.address +
+             ", but in no configuration that was applied from this machine. Connect to it? [y/N] ");
 }
 
 ExitCode Terminal::end(const engine::Converged& run) {
   if (run.refusal) {
     if (!run.refusal->stale.empty()) {
       show_stale(run.plan.id, run.refusal->stale, !run.report);
-      screen_.talk("run it again: it plans anew\n");
+      screen_.talk("run the command again to create a new plan\n");
     }
     end(*run.refusal);
     if (run.report) end(*run.report);  // what the rounds before this one did
@@ -122,7 +147,8 @@ ExitCode Terminal::end(const engine::Converged& run) {
   if (run.plan.left_out > 0)
     screen_.talk(fmt::format("PARTIAL ({}): {} left out\n", run.plan.part,
                              count_of(run.plan.left_out, "change was", "changes were")));
-  end_put_off(run.plan, ExitCode::done);
+  // The text of the report lists the remaining changes; its JSON is not for people.
+  end_put_off(run.plan, ExitCode::done, arguments_.json ? std::vector<Change>{} : run.report->changes);
   return exit_code_of(run.ending);
 }
 
@@ -131,32 +157,34 @@ ExitCode Terminal::end(const engine::Refusal& refusal) {
   if (refusal.stopped) {
     screen_.stopped(refusal.text, refusal.state);
   } else if (!refusal.text.empty()) {
-    const std::string allow =
-        refusal.deletions == 0
-            ? ""
-            : fmt::format("\nif all of them are meant to go: kiln apply --allow-delete={} {}",
-                          refusal.deletions, arguments_.file);
+    const std::string allow = refusal.deletions == 0
+                                  ? ""
+                                  : fmt::format("\nto allow these deletions: kiln apply --allow-delete={} {}",
+                                                refusal.deletions, arguments_.file);
     screen_.error(refusal.text + allow, refusal.state);
     if (refusal.ending == engine::Ending::held)
       screen_.talk(
-          fmt::format("to wait for it: --lock-timeout 5m; one that says nothing for {} s is taken over. "
-                      "Who holds what: kiln lock status {}\n",
+          fmt::format("to wait for the lock, add --lock-timeout 5m; a lock that is not renewed for {} s is "
+                      "taken over\nto see the holder: kiln lock status {}\n",
                       engine::HeldLease::kTakeOver.count() / 1000, arguments_.file));
   }
   return exit_code_of(refusal.ending);
 }
 
 ExitCode Terminal::end(const Report& report, const std::vector<Trouble>& told) {
+  const CaSpec& ca = wanted_.desired.ca;
+  if (std::exchange(creates_ca_, false) && world_.files.is_there(ca.dir + "/ca.pem"))
+    screen_.talk(new_ca_reminder(ca));
   screen_.result([&] { return render::report_text(report, screen_.out_style(), arguments_.verbose, told); },
                  [&] { return render::json_text(render::report_json(report, world_.own_cpu())); });
   return exit_code_of(engine::ending_of(report));
 }
 
-ExitCode Terminal::end_put_off(const Plan& plan, ExitCode code) {
+ExitCode Terminal::end_put_off(const Plan& plan, ExitCode code, const std::vector<Change>& listed) {
   if (plan.deferred() == 0) return code;
-  screen_.talk(render::put_off_text(plan, screen_.err_style()));
+  if (has_unlisted_deferral(plan, listed)) screen_.talk(render::put_off_text(plan, screen_.err_style()));
   if (const Change* refused = engine::refused_change(plan)) {
-    screen_.error(refused->why, "the rest of the plan does not need it");
+    screen_.error(refused->why, "the rest of the plan does not depend on this change");
     return ExitCode::gate_closed;
   }
   if (code == ExitCode::done && engine::waits_for_members(plan)) return ExitCode::gate_closed;

@@ -32,9 +32,12 @@ class Terminal : public engine::Observer {
   ExitCode end(const engine::Converged& run);
   ExitCode end(const engine::Refusal& refusal);
   /// `told`: troubles that stand right above it.
-  ExitCode end(const Report& report, const std::vector<Trouble>& told = {});
-  /// That a saved plan has put off changes, if any, which keeps `code` from being `done`.
-  ExitCode end_put_off(const Plan& plan, ExitCode code);
+  ExitCode end(
+      const Report& report,
+      const std::vector<Trouble>& told = {});  /// Reports the plan's deferred changes, which keep `code` from
+                                               /// being `done`. Those in `listed` are already
+  /// on the screen; the list is printed only if there are others.
+  ExitCode end_put_off(const Plan& plan, ExitCode code, const std::vector<Change>& listed = {});
   /// Why the plan is not carried out any more. `is_result`: there will be no other.
   void show_stale(const std::string& plan_id, const std::vector<planner::Stale>& stale, bool is_result);
 
@@ -43,7 +46,11 @@ class Terminal : public engine::Observer {
   const Arguments& arguments_;
   const World& world_;
   Screen& screen_;
+  bool creates_ca_ = false;  ///< whether a plan of this run has a step that creates the CA
 };
+
+/// Tells the user to keep the files of a CA that was just created.
+std::string new_ca_reminder(const CaSpec& ca);
 
 /// `kiln COMMAND` for who types it: hosts become what is wanted.
 ExitCode converge(const Wanted& wanted, const std::string& command, const Arguments& arguments, World& world,

@@ -11,12 +11,13 @@ namespace {
 
 /// Whoever may write to the northbound may have written `live`.
 std::string why_not_held_to(const std::string& live, const std::string& branch, Descent of_branch) {
-  if (live.empty()) return "no commit has been applied: `kiln apply` one";
+  if (live.empty()) return "no commit has been applied yet: run `kiln apply` from a clean commit";
   if (live.ends_with("-dirty"))
-    return "what was applied last (" + live + ") is in no commit: commit it, push and apply";
+    return "the last applied configuration (" + live +
+           ") had uncommitted changes: commit, push and apply them";
   if (of_branch != Descent::same && of_branch != Descent::newer)
-    return "commit " + live + " was applied last, and is not on " + branch +
-           ": push it, or apply the branch; in a shallow clone, `git fetch --unshallow`";
+    return "the last applied commit " + live + " is not on " + branch +
+           ": push it, or apply the branch; in a shallow clone, run `git fetch --unshallow`";
   return "";
 }
 
@@ -37,7 +38,8 @@ class Clone {
     // It would keep its signers and its [watch] for ever.
     if (descent == Descent::apart || descent == Descent::unknown)
       return fail(ErrorCode::failed,
-                  "this clone cannot follow, as it is shallow or history was rewritten: clone anew");
+                  "this clone cannot be updated because it is shallow or the history was rewritten: clone "
+                  "the repository again");
     const bool is_later = descent == Descent::newer;
     if (is_later) KILN_TRY(move_to(id));
     Arguments at = arguments_;
@@ -51,7 +53,7 @@ class Clone {
       return std::move(*wanted);
     }
     if (is_later) KILN_TRY(git({"reset", "--quiet", "--keep", head->id}));
-    return fail(ErrorCode::failed, wanted ? "it is of another cluster" : screen_.take_error());
+    return fail(ErrorCode::failed, wanted ? "it configures a different cluster" : screen_.take_error());
   }
 
  private:
@@ -60,9 +62,9 @@ class Clone {
     later.revision = id.substr(0, 12);
     for (const GitSpec& signers : {checkout_.git, GitSpec{arguments_.allowed_signers, {}, {}}})
       if (const Result<> good = engine::check_signature(later, signers); !good)
-        return fail(ErrorCode::denied,
-                    good.error().text() +
-                        "; find out who made it: `git pull` in this clone would trust it, and its signers");
+        return fail(ErrorCode::denied, good.error().text() +
+                                           "; check who created this commit: after a `git pull` in this "
+                                           "clone, kiln would trust the commit and the signers it lists");
     const std::vector<std::string> merge{"merge", "--quiet", "--ff-only", id};
     if (git(merge)) return {};
     // It may have been renewed here; the hosts have that one, too.
@@ -104,7 +106,8 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   if (const Result<> fetched = clone.fetch(); !fetched) watched.errors.push_back(fetched.error().text());
   const auto tip = config::find_commit(file, branch);
   if (!tip)
-    return refuse("there is no branch " + branch + ": run it in a clone, or name one as `branch` in [watch]");
+    return refuse("there is no branch " + branch +
+                  ": run `kiln watch` in a git clone, or set `branch` in [watch]");
   const Descent of_branch = live.empty() ? Descent::newer : config::git_descent(file, tip->id, live);
   // After a squash merge the branch may be applied, but `live` is not on it and must not be used.
   const bool branch_is_newer =
@@ -113,12 +116,12 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   if (branch_is_newer && checkout.watch.applies("everything")) {
     if (auto wanted = load(tip->id)) return wanted;
   } else if (branch_is_newer) {
-    watched.notes.push_back("commit " + tip->id.substr(0, 12) + " waits to be applied");
+    watched.notes.push_back("commit " + tip->id.substr(0, 12) + " is waiting to be applied");
   }
   if (std::string why = why_not_held_to(live, branch, of_branch); !why.empty()) return refuse(std::move(why));
   const auto commit = config::find_commit(file, live);
   if (!commit || live.size() < 12 || !commit->id.starts_with(live))
-    return refuse("the northbound names no commit: `kiln apply` one");
+    return refuse("the northbound database records no valid commit: run `kiln apply` from a clean commit");
   return load(commit->id);
 }
 

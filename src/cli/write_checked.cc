@@ -19,7 +19,7 @@ class Unwritten : public FileIo {
     return path == path_ ? FileIo::read_start(path, most, takes) : others_.read_start(path, most, takes);
   }
   Result<> write(const std::string& path, const std::string&, unsigned) override {
-    return fail(ErrorCode::denied, path + ": a look at a file writes nothing");
+    return fail(ErrorCode::denied, path + ": validation does not write files");
   }
 
  private:
@@ -36,19 +36,19 @@ config::Loaded load_unwritten(const std::string& file, const std::string& text, 
 
 bool may_replace(const std::string& file, const Arguments& arguments, const World& world, Screen& screen) {
   if (arguments.force || !world.files.is_there(file)) return true;
-  screen.error('`' + file + "` is there already", "nothing was written; --force replaces it");
+  screen.error('`' + file + "` already exists", "nothing was written; --force replaces it");
   return false;
 }
 
 ExitCode write_checked(const std::string& file, const std::string& text, const std::string& what,
                        World& world, Screen& screen) {
-  constexpr const char* kState = "nothing was written; the text is on stdout";
+  constexpr const char* kState = "nothing was written; the configuration is on stdout";
   const config::Loaded loaded = load_unwritten(file, text, world);
   if (!loaded.diags.empty())
     screen.talk(render::render_diags(loaded.diags, loaded.sources, screen.err_style().color));
   if (loaded.diags.has_errors()) {
     screen.result(text);
-    screen.error(what + " do not make a valid file", kState);
+    screen.error(what + " do not produce a valid configuration", kState);
     return ExitCode::invalid;
   }
   Diags none;

@@ -18,47 +18,49 @@ ExitCode run_apply(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec apply_command() {
-  return {.name = "apply",
-          .group = "Change",
-          .summary = "carry out the plan and prove the result",
-          .detail =
-              "Plans, asks, carries out the steps, then looks again: nothing may differ and every\n"
-              "check must pass. Interrupt it once to stop after what is running, twice to stop at\n"
-              "once; in both cases, and after a failure, a new apply continues (exit code 7).\n"
-              "Where the last servers of a database stop, a backup is made first.\n"
-              "FILE may be a saved plan: then exactly its steps are done, unless a fact that they\n"
-              "rest on has changed (exit code 5).",
-          .example = "kiln apply --auto-approve",
-          .takes_file = true,
-          .options = {kAutoApprove,
-                      kFull,
-                      kNode,
-                      kExclude,
-                      kOnly,
-                      kEmptyInclude,
-                      kRevision,
-                      kRequireClean,
-                      kAllowedSigners,
-                      kAllowOlder,
-                      {"--allow-delete", "N", "N deletions are meant ([safety] max-delete)", nullptr,
-                       take_allow_delete},
-                      {"--convert-without", "NODE",
-                       "convert the databases though this one has not reported; repeatable", nullptr,
-                       take_nodes<&Arguments::convert_without>, true},
-                      {"--new-authority", "", "replace the authority that hosts trust by the one in [ca] dir",
-                       &Arguments::new_authority},
-                      {"--new-database", "",
-                       "make databases anew that are lost for good; asks for the cluster's name",
-                       &Arguments::new_database},
-                      {"--name", "NAME", "of the cluster, for --new-database: do not ask", nullptr,
-                       take_text<&Arguments::cluster>},
-                      kPurge,
-                      kFolder,
-                      kLockTimeout,
-                      kDiagnostics,
-                      kJson,
-                      kJsonInto},
-          .run = run_apply};
+  return {
+      .name = "apply",
+      .group = CommandGroup::change,
+      .summary = "change the hosts to match the configuration",
+      .detail =
+          "Shows the plan, asks for approval and runs the steps. Then verifies that the hosts match "
+          "the configuration and that every check passes. Takes a backup first if the plan stops the "
+          "last servers of a database.\n\n"
+          "Press Ctrl-C once to stop after the running steps, or twice to stop immediately. After an "
+          "interruption or a failure (exit code 7), run `kiln apply` again to resume.\n\n"
+          "FILE may be a saved plan. kiln then runs exactly the saved steps without asking. It refuses "
+          "the plan if the state that the plan depends on has changed (exit code 5).",
+      .example = "kiln apply --auto-approve",
+      .takes_file = true,
+      .options = {kAutoApprove,
+                  kFull,
+                  kNode,
+                  kExclude,
+                  kOnly,
+                  kEmptyInclude,
+                  kRevision,
+                  kRequireClean,
+                  kAllowedSigners,
+                  kAllowOlder,
+                  {"--allow-delete", "N", "allow N deletions, overriding [safety] max-delete", nullptr,
+                   take_allow_delete},
+                  {"--convert-without", "NODE",
+                   "in an upgrade, convert the database schemas without waiting for this node; repeatable",
+                   nullptr, take_nodes<&Arguments::convert_without>, true},
+                  {"--new-authority", "", "replace the CA that the hosts trust with the CA in [ca] dir",
+                   &Arguments::new_authority},
+                  {"--new-database", "",
+                   "recreate permanently lost databases, empty; asks for the cluster name",
+                   &Arguments::new_database},
+                  {"--name", "NAME", "confirm --new-database with the cluster name instead of a prompt",
+                   nullptr, take_text<&Arguments::cluster>},
+                  kPurge,
+                  kFolder,
+                  kLockTimeout,
+                  kDiagnostics,
+                  kJson,
+                  kJsonInto},
+      .run = run_apply};
 }
 
 }  // namespace kiln::cli

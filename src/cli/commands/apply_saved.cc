@@ -23,10 +23,10 @@ ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string
   planner::Stale format{{"plan", saved.plan.id}, kCluster, "its format", saved.earlier_format,
                         render::kPlanFormat,     {}};
   for (const Step& step : saved.plan.steps) format.voids.push_back(step.id);
-  screen.talk(fmt::format(
-      "the plan is stale, and nothing was changed: an earlier kiln saved it in format {}, without today's "
-      "safety checks\nmake a new one: kiln plan -o {} {}\n",
-      saved.earlier_format, path, saved.file));
+  screen.talk(
+      fmt::format("the plan is stale, and nothing was changed: an earlier kiln saved it in format {}, "
+                  "without the current safety checks\ncreate a new plan: kiln plan -o {} {}\n",
+                  saved.earlier_format, path, saved.file));
   screen.result([] { return std::string(); },
                 [&] { return render::json_text(render::stale_json(saved.plan.id, {format})); });
   return ExitCode::stale;
@@ -40,18 +40,19 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   const bool of_part = !Scope{arguments.nodes, arguments.excluded, arguments.renewals}.whole();
   if (of_part || of_file) {
     screen.error(
-        of_file ? std::string("a saved plan is carried out as it is: --") +
-                      (arguments.purge           ? "purge"
-                       : arguments.new_authority ? "new-authority"
-                       : arguments.new_database  ? "new-database"
-                                                 : "convert-without") +
-                      " is for an apply of the file"
-                : "a saved plan is carried out whole: give --node, --exclude and --only to `kiln plan -o`",
+        of_file
+            ? std::string("a saved plan cannot be modified: --") +
+                  (arguments.purge           ? "purge"
+                   : arguments.new_authority ? "new-authority"
+                   : arguments.new_database  ? "new-database"
+                                             : "convert-without") +
+                  " works only when you apply a configuration"
+            : "a saved plan is always applied in full: pass --node, --exclude and --only to `kiln plan -o`",
         "nothing was changed");
     return ExitCode::usage;
   }
   if (!arguments.allowed_signers.empty()) {
-    screen.error("a saved plan has no signature: give --allowed-signers to `kiln plan -o`",
+    screen.error("a saved plan has no signature: pass --allowed-signers to `kiln plan -o`",
                  "nothing was changed");
     return ExitCode::usage;
   }
@@ -68,7 +69,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   const engine::Policy policy = policy_of(arguments, wanted->desired, "apply");
   const auto refuse = [&](const std::vector<planner::Stale>& stale) {
     terminal.show_stale(saved->plan.id, stale, true);
-    screen.talk("make a new one: kiln plan -o " + arguments.file + ' ' + saved->file + '\n');
+    screen.talk("create a new plan: kiln plan -o " + arguments.file + ' ' + saved->file + '\n');
     return ExitCode::stale;
   };
   if (const auto edited = planner::edited(saved->plan); !edited.empty()) return refuse(edited);
@@ -101,7 +102,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
       engine::carry_out(plan, desired, policy.command, engine::Proof::this_plan, session, terminal);
   const ExitCode code = terminal.end(report);
   if (code != ExitCode::done || plan.deferred() == 0) return code;
-  screen.talk("That is of this plan's steps. A new plan may have more: when this one was made, ");
+  screen.talk("Run `kiln plan` again: more steps may be needed. When this plan was saved, ");
   return terminal.end_put_off(plan, code);
 }
 

@@ -16,7 +16,7 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   Session session(wanted->desired, world, arguments, screen);
   if (!arguments.survivor.empty() && !wanted->desired.nodes.contains(arguments.survivor)) {
-    screen.error("no node `" + arguments.survivor + "` in " + arguments.file, "there is no backup");
+    screen.error("no node `" + arguments.survivor + "` in " + arguments.file, "no backup was created");
     return ExitCode::failed;
   }
   engine::BackupOf of;
@@ -25,7 +25,7 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   const Result<engine::Backup> backup = engine::take_backup(
       wanted->desired, session.seams(), session.limits(), world.files, arguments.folder, of);
   if (!backup) {
-    screen.error(backup.error().text(), "there is no backup");
+    screen.error(backup.error().text(), "no backup was created");
     return ExitCode::failed;
   }
   screen.result([&] { return render::backup_text(*backup, screen.out_style()); },
@@ -34,7 +34,7 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   if (arguments.keep == 0) return ExitCode::done;
   const auto removed = engine::prune_backups(*backup, arguments.keep, world.files);
   if (!removed) {
-    screen.error(removed.error().text(), "the new backup is there");
+    screen.error(removed.error().text(), "the new backup was created");
     return ExitCode::failed;
   }
   for (const std::string& folder : *removed) screen.talk("removed " + folder + '\n');
@@ -48,29 +48,32 @@ std::string take_keep(Arguments& arguments, const std::string& value) {
 }  // namespace
 
 CommandSpec backup_command() {
-  return {.name = "backup",
-          .group = "Look",
-          .summary = "copy both databases to this machine",
-          .detail =
-              "Makes a folder CLUSTER-TIME with a copy of the northbound and of the southbound, and\n"
-              "backup.json, which says what they are. Each copy is of one moment, is opened on its\n"
-              "host before it is sent, and has the checksum here that it had there. The folder\n"
-              "appears whole or not at all. Without a majority --survivor takes the rows of one\n"
-              "node's files, whether or not its servers run.",
-          .example = "kiln backup --out /srv/backups",
-          .takes_file = true,
-          .options = {{"--survivor", "NODE", "from the files of this node, without a majority", nullptr,
-                       take_text<&Arguments::survivor>},
-                      {"--to", "DIR", "the same as --out", nullptr, take_text<&Arguments::folder>},
-                      kFolder,
-                      {"--keep", "N", "then remove all but the newest N of this cluster there", nullptr,
-                       take_keep},
-                      {"--encrypt-to", "FILE", "public keys of age(1) or SSH, one a line", nullptr,
-                       take_text<&Arguments::age_file>},
-                      kDiagnostics,
-                      kJson,
-                      kJsonInto},
-          .run = run_backup};
+  return {
+      .name = "backup",
+      .group = CommandGroup::inspect,
+      .summary = "back up both databases to the local machine",
+      .detail =
+          "Creates a directory CLUSTER-TIME with a copy of the northbound database, a copy of the "
+          "southbound database, and backup.json, which describes them. Each copy is a consistent "
+          "snapshot. kiln opens it on the host before the transfer and verifies its checksum "
+          "afterwards. A failed backup leaves no directory.\n\n"
+          "If a database has lost its quorum, use --survivor to read the database files of one node. "
+          "Its servers need not be running.",
+      .example = "kiln backup --out /srv/backups",
+      .takes_file = true,
+      .options = {{"--survivor", "NODE", "back up this node's database files; needs no quorum", nullptr,
+                   take_text<&Arguments::survivor>},
+                  {"--to", "DIR", "the same as --out", nullptr, take_text<&Arguments::folder>},
+                  kFolder,
+                  {"--keep", "N",
+                   "afterwards, keep only the newest N backups of this cluster in the directory", nullptr,
+                   take_keep},
+                  {"--encrypt-to", "FILE", "encrypt to the age(1) or SSH public keys in FILE, one per line",
+                   nullptr, take_text<&Arguments::age_file>},
+                  kDiagnostics,
+                  kJson,
+                  kJsonInto},
+      .run = run_backup};
 }
 
 }  // namespace kiln::cli

@@ -28,10 +28,10 @@ ExitCode show(const survey::Trust& trust, const Desired& desired, Screen& screen
   const survey::CertificateStatus& authority = authority_of(trust);
   std::string text = authority.serial.empty()
                          ? authority.problem + '\n'
-                         : fmt::format("{}\nSHA-256   {}\nserial    {}\nleft      {} days\nin        {}\n",
+                         : fmt::format("{}\nSHA-256   {}\nserial    {}\nexpires   in {} days\ndirectory {}\n",
                                        authority.subject, authority.fingerprint, authority.serial,
                                        authority.days_left, desired.ca.dir);
-  if (trust.rotates) text += "the hosts are on their way to it: `kiln apply` goes on\n";
+  if (trust.rotates) text += "the rotation to this CA is unfinished: run `kiln apply` to resume\n";
   if (!trust.elsewhere.empty()) text += trust.elsewhere + '\n';
   screen.progress().clear_for_result();
   screen.result([&] { return text; },
@@ -71,8 +71,9 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
   const bool begins = !trust.rotates && trust.elsewhere.empty();
   if (begins && !desired.ca.is_kilns()) {
     screen.error("`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
-                     (desired.ca.is_external() ? "" : " and ca.key") + " of the new authority into " +
-                     desired.ca.dir + " first; a longer certificate of the same key takes only `kiln apply`",
+                     (desired.ca.is_external() ? "" : " and ca.key") + " of the new CA into " +
+                     desired.ca.dir +
+                     " first; for a renewed CA certificate with the same key, just run `kiln apply`",
                  "nothing was changed");
     return ExitCode::gate_closed;
   }
@@ -80,8 +81,10 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
         return !desired.rotate_without.contains(node.first);
       })) {
     for (const std::string& silent : told_together(trust.silent)) screen.error(silent, "");
-    screen.error("who does not answer would be cut off: bring it back, or go on --without NODE",
-                 "nothing was changed");
+    screen.error(
+        "unreachable nodes would be disconnected by the rotation: make them reachable, or skip them with "
+        "--without NODE",
+        "nothing was changed");
     return ExitCode::gate_closed;
   }
   wanted.desired.new_authority = true;
@@ -104,7 +107,8 @@ ExitCode tell_of_folder(const Result<bool>& changed, const CaSpec& ca, Screen& s
   }
   screen.result(
       [&] {
-        return "the authority is in " + ca.dir + (*changed ? " now\n" : " already; nothing was changed\n");
+        return *changed ? "the CA is now in " + ca.dir + '\n'
+                        : "the CA is already in " + ca.dir + "; nothing was changed\n";
       },
       [&] { return render::json_text({{"format_version", "1.0"}, {"dir", ca.dir}, {"changed", *changed}}); });
   return ExitCode::done;
@@ -120,7 +124,7 @@ void audit(const char* action, const Result<bool>& changed, const Desired& desir
 ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   const CaSpec& ca = wanted.desired.ca;
   if (ca.mode != "provided" || world.in_terminal) {
-    screen.error("write `mode = \"provided\"` in [ca], and then: cat chain.pem key.pem | kiln ca set",
+    screen.error("set `mode = \"provided\"` in [ca], then run: cat chain.pem key.pem | kiln ca set",
                  "nothing was changed");
     return ExitCode::usage;
   }
@@ -133,7 +137,8 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   if (changed && arguments.auto_approve) return bring_hosts(wanted, "ca set", arguments, world, screen);
   // Nobody can be asked by what has brought the key.
   const ExitCode code = tell_of_folder(changed, ca, screen);
-  if (changed == true) screen.talk("`kiln ca rotate` brings hosts to it that trust another one\n");
+  if (changed == true)
+    screen.talk("if the hosts trust a different CA, run `kiln ca rotate` to switch them to this one\n");
   return code;
 }
 
@@ -145,6 +150,7 @@ ExitCode run_ca(const Arguments& arguments, World& world, Screen& screen) {
     engine::AuthorityStore store(ca, world.files, world.random, world.clock);
     const Result<bool> made = store.create({wanted->desired.cluster.name, ca.lifetime_days});
     audit("create_ca", made, wanted->desired, arguments, world, screen);
+    if (made == true) screen.talk(new_ca_reminder(ca));
     return tell_of_folder(made, ca, screen);
   }
   Session session(wanted->desired, world, arguments, screen);
@@ -157,20 +163,23 @@ ExitCode run_ca(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec ca_command() {
   return {.name = "ca",
-          .group = "Change",
-          .summary = "show the certificate authority, or replace it while everything runs",
+          .group = CommandGroup::change,
+          .summary = "show, create or replace the certificate authority (CA)",
           .detail =
-              "`show` tells which authority the hosts trust, and how long it is valid. `rotate` makes a\n"
-              "new one: first every host trusts both, then all daemons get certificates of the new one,\n"
-              "then the old one is forgotten; no daemon is restarted. Killed anywhere, the same command\n"
-              "goes on. What was in `[ca] dir` is kept there, as ca.pem.kept-1 and ca.key.kept-1.\n"
-              "`init` makes a self-signed one before the first apply would. `set` reads chain and key of\n"
-              "your own from stdin, checks them and puts them there; with --auto-approve it applies, too.",
+              "`show` prints the CA that the hosts trust and how long it is valid.\n\n"
+              "`rotate` replaces the CA without restarting any daemon. First every host trusts both CAs, "
+              "then every daemon gets a certificate from the new CA, and then the hosts stop trusting the "
+              "old CA. If it is interrupted, run it again to resume. The old files stay in `[ca] dir` as "
+              "ca.pem.kept-1 and ca.key.kept-1.\n\n"
+              "`init` creates a self-signed CA now. Otherwise the first apply creates it.\n\n"
+              "`set` reads your own certificate chain and key from stdin, checks them and stores them in "
+              "`[ca] dir`. With --auto-approve, it also applies the change to the hosts.",
           .example = "kiln ca rotate",
           .takes_file = true,
           .options = {kAutoApprove,
-                      {"--without", "NODE", "do not wait for this one, which is cut off then; repeatable",
-                       nullptr, take_nodes<&Arguments::without>, true},
+                      {"--without", "NODE",
+                       "rotate without this node, which then loses its connections; repeatable", nullptr,
+                       take_nodes<&Arguments::without>, true},
                       kLockTimeout,
                       kDiagnostics,
                       kJson,

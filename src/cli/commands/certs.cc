@@ -35,8 +35,9 @@ Result<Certificates> choose(const Certificates& certificates, const std::vector<
   for (const std::string& word : words) {
     if (word == "all") continue;
     if (!known.contains(word))
-      return fail(ErrorCode::not_found, fmt::format("`{}` has no certificate, and is none; there are {}",
-                                                    word, join({known.begin(), known.end()}, ", ")));
+      return fail(ErrorCode::not_found,
+                  fmt::format("`{}` is neither a certificate nor a node that has one; choose from {}", word,
+                              join({known.begin(), known.end()}, ", ")));
     (known_nodes.contains(word) ? nodes : names).insert(word);
   }
   Certificates chosen;
@@ -46,7 +47,7 @@ Result<Certificates> choose(const Certificates& certificates, const std::vector<
       chosen.push_back(certificate);
   if (chosen.empty())
     return fail(ErrorCode::not_found,
-                fmt::format("{} {} no {}", join({nodes.begin(), nodes.end()}, ", "),
+                fmt::format("{} {} no certificate for {}", join({nodes.begin(), nodes.end()}, ", "),
                             nodes.size() == 1 ? "has" : "have", join({names.begin(), names.end()}, ", ")));
   return chosen;
 }
@@ -75,7 +76,8 @@ ExitCode reissue(const Certificates& chosen, const std::vector<std::string>& wor
     wanted.desired.reissued.insert(certificate.status.fingerprint);
   }
   if (nodes.empty()) {
-    screen.error("the authority issues itself: `kiln ca rotate` replaces it", "nothing was changed");
+    screen.error("the CA certificate cannot be reissued: replace it with `kiln ca rotate`",
+                 "nothing was changed");
     return ExitCode::usage;
   }
   wanted.desired.scope.renewals = true;
@@ -97,7 +99,8 @@ ExitCode run_certs(const Arguments& arguments, World& world, Screen& screen) {
   if (is_reissue) words.erase(words.begin());
   words.insert(words.end(), arguments.nodes.begin(), arguments.nodes.end());
   if (is_reissue && words.empty()) {
-    screen.error("nothing says which: nodes, names such as ovn-northd, or `all`", "nothing was changed");
+    screen.error("name the certificates to reissue: a node, a certificate such as ovn-northd, or `all`",
+                 "nothing was changed");
     return ExitCode::usage;
   }
   const survey::Trust trust = read(*wanted, arguments, world, screen);
@@ -114,19 +117,20 @@ ExitCode run_certs(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec certs_command() {
   return {.name = "certs",
-          .group = "Look",
-          .summary = "show all certificates, and what is served; `certs reissue` makes them anew",
+          .group = CommandGroup::inspect,
+          .summary = "list certificates, or reissue them",
           .detail =
-              "Of the authority and of each daemon: how long it is valid, its serial number, and whether\n"
-              "the database servers show clients the one in the file. Words name nodes or certificates;\n"
-              "FILE ends in .toml or has a slash in it. Exits with 1 if one has expired, cannot be read,\n"
-              "or is not the one that is served.\n"
-              "`kiln certs reissue WORD…` has the authority issue those that are named, or `all`, though\n"
-              "they are not due, and shows them: new keys, no restart, no lost connection. It changes\n"
-              "nothing else.",
+              "Lists the certificates of the CA and of each daemon, with expiry and serial number. Also "
+              "checks that each database server presents the certificate that is on its disk. Exits with 1 "
+              "if a certificate has expired, is unreadable or is not the one that the server presents.\n\n"
+              "Give node names or certificate names to list only those. FILE must end in .toml or contain "
+              "a slash.\n\n"
+              "`kiln certs reissue` replaces the named certificates (or `all`) and their keys, even if "
+              "they are not due for renewal. It restarts nothing, drops no connection and changes nothing "
+              "else.",
           .example = "kiln certs reissue n2 ovn-northd",
           .takes_file = true,
-          .options = {kNode, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
+          .options = {kOnlyNode, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
           .words = "reissue|NODE|NAME",
           .run = run_certs};
 }

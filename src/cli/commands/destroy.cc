@@ -17,25 +17,26 @@ ExitCode run_destroy(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec destroy_command() {
-  return {
-      .name = "destroy",
-      .group = "Change",
-      .summary = "take everything of kiln's off the hosts",
-      .detail =
-          "Plans the removal of all that kiln made on the nodes of FILE, and of nothing else, and\n"
-          "carries it out once the cluster's name is said and a backup is made. The databases'\n"
-          "files are put aside on their nodes as well (/var/lib/ovn/kiln-left-TIME); FILE and the\n"
-          "authority stay. What is protected stays, and what it needs.",
-      .example = "kiln destroy --name edge",
-      .takes_file = true,
-      .options = {{"--name", "NAME", "of the cluster: do not ask", nullptr, take_text<&Arguments::cluster>},
-                  kPurge,
-                  kFolder,
-                  kLockTimeout,
-                  kDiagnostics,
-                  kJson,
-                  kJsonInto},
-      .run = run_destroy};
+  return {.name = "destroy",
+          .group = CommandGroup::change,
+          .summary = "remove everything that kiln manages from the hosts",
+          .detail =
+              "Shows a plan that removes everything kiln created on the nodes, and nothing else. After you "
+              "confirm with the cluster name, takes a backup and runs the plan.\n\n"
+              "The database files are also archived on their nodes, in /var/lib/ovn/kiln-left-TIME. The "
+              "configuration and the CA are kept. So are protected resources and the resources that they "
+              "depend on.",
+          .example = "kiln destroy --name edge",
+          .takes_file = true,
+          .options = {{"--name", "NAME", "confirm with the cluster name instead of a prompt", nullptr,
+                       take_text<&Arguments::cluster>},
+                      kPurge,
+                      kFolder,
+                      kLockTimeout,
+                      kDiagnostics,
+                      kJson,
+                      kJsonInto},
+          .run = run_destroy};
 }
 
 }  // namespace kiln::cli

@@ -37,14 +37,14 @@ ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec doctor_command() {
   return {.name = "doctor",
-          .group = "Look",
-          .summary = "check for what breaks deployments, and say what mends it",
+          .group = CommandGroup::inspect,
+          .summary = "run health checks and suggest fixes",
           .detail =
-              "Looks at members, chassis, daemons, probes, versions, ports, MTU, certificates and disks,\n"
-              "and ends with the verdict of `kiln plan`.\n"
-              "Each check is PASS, WARN, UNKNOWN (it could not be looked at) or FAIL, with what was\n"
-              "seen and what would mend it. Changes nothing. Exits with 0 if all pass, 1 after a WARN\n"
-              "or UNKNOWN, 2 after a FAIL.",
+              "Checks cluster members, chassis, daemons, probes, versions, ports, MTU, certificates and "
+              "disks, and reports whether `kiln plan` has changes. Changes nothing.\n\n"
+              "Each check reports PASS, WARN, FAIL or UNKNOWN (the check could not run), with details and "
+              "a suggested fix. Exits with 0 if all checks pass, 1 after a WARN or UNKNOWN, and 2 after a "
+              "FAIL.",
           .example = "kiln doctor --json",
           .takes_file = true,
           .options = {kJson, kJsonInto},

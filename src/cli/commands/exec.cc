@@ -28,12 +28,13 @@ ExitCode run_exec(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec exec_command() {
   return {.name = "exec",
-          .group = "Other",
-          .summary = "run one of OVN's tools, or any command, on a node",
+          .group = CommandGroup::other,
+          .summary = "run an OVN tool or any other command on a node",
           .detail =
-              "As root, with the endpoints and certificates that the tools need; `ovn-appctl -t nb` and\n"
-              "`-t sb` are the databases' servers. It gets no input and ten minutes; what it says is shown\n"
-              "when it has ended. The exit code is its own; 255: the node did not answer.",
+              "Runs the command as root, with the endpoints and certificates that the OVN tools need. "
+              "`ovn-appctl -t nb` and `ovn-appctl -t sb` address the database servers.\n\n"
+              "The command gets no stdin and times out after ten minutes. Its output is shown when it "
+              "ends. kiln exits with the command's exit code, or with 255 if the node is unreachable.",
           .example = "kiln exec n1 -- ovn-nbctl show",
           .takes_file = true,
           .takes_command = true,

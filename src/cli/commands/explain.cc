@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "cli/commands/commands.h"
+#include "cli/explain_resource.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "config/git_revision.h"
@@ -46,21 +47,23 @@ ExitCode explain_slug(const std::string& slug, Screen& screen) {
   std::vector<std::string> slugs;
   for (const SlugPage& page : slug_pages()) slugs.emplace_back(page.slug);
   const std::vector<std::string> near = near_names(slug, slugs);
-  screen.error("there is no finding `" + slug + '`',
-               near.empty() ? "docs/reference/messages.md lists them; the name of a step has `:` or `/`"
-                            : "a finding with a similar name: `" + near.front() + '`');
+  screen.error(
+      "no error or warning is called `" + slug + '`',
+      near.empty()
+          ? "docs/reference/messages.md lists them; resource and step ids contain `/`, as in chassis/n2"
+          : "did you mean `" + near.front() + "`?");
   return ExitCode::failed;
 }
 
-/// Of the first lines that ask for the step.
-std::string blame_text(const Plan& plan, const Step& step) {
+/// Who wrote the first lines of the configuration that cause the changes of these resources.
+std::string blame_text(const Plan& plan, const std::vector<ResourceId>& of) {
   constexpr std::size_t kMostBlamed = 10;
   if (plan.revision.empty()) return "";
   std::set<std::pair<std::string, int>> lines;
   const auto add = [&](const Span& span) {
     if (span.known() && lines.size() < kMostBlamed) lines.emplace(span.file.text(), span.line);
   };
-  const std::set<ResourceId> ids(step.resources.begin(), step.resources.end());
+  const std::set<ResourceId> ids(of.begin(), of.end());
   for (const Change& change : plan.changes) {
     if (!ids.contains(change.id) || resources::is_only_commit(change)) continue;
     if (change.verb != Verb::update) add(change.span);
@@ -80,18 +83,23 @@ ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
   ExitCode code = ExitCode::done;
   const std::optional<Plan> plan = plan_of(arguments, world, screen, code);
   if (!plan) return code;
-  const std::string text = render::step_explained(*plan, arguments.step);
-  if (!text.empty()) {
-    screen.result(text + blame_text(*plan, *std::ranges::find(plan->steps, arguments.step, &Step::id)));
+  const std::string& id = arguments.step;
+  if (const auto step = std::ranges::find(plan->steps, id, &Step::id); step != plan->steps.end()) {
+    screen.result(render::step_explained(*plan, id) + blame_text(*plan, step->resources));
     return ExitCode::done;
   }
-  // What was meant may be a resource, or the beginning of an id.
-  std::vector<std::string> like;
-  for (const Step& step : plan->steps)
-    if (step.id.find(arguments.step) != std::string::npos) like.push_back(step.id);
-  if (like.size() > 10) like.resize(10);
-  screen.error("the plan has no step `" + arguments.step + '`',
-               like.empty() ? "`kiln plan --json` lists the steps" : "did you mean: " + join(like, ", "));
+  if (const std::optional<ResourceId> resource = read_resource_id(id)) {
+    if (const std::string text = resource_explained(*plan, *resource); !text.empty()) {
+      screen.result(text + blame_text(*plan, {*resource}) +
+                    steps_explained(*plan, *resource, arguments.verbose));
+      return ExitCode::done;
+    }
+  }
+  const std::vector<std::string> similar = similar_ids(*plan, id);
+  screen.error("the plan has no resource or step `" + id + '`',
+               similar.empty()
+                   ? "resources that are up to date are not in the plan; `kiln plan --json` lists all ids"
+                   : "did you mean: " + join(similar, ", "));
   return ExitCode::failed;
 }
 
@@ -99,13 +107,17 @@ ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec explain_command() {
   return {.name = "explain",
-          .group = "Look",
-          .summary = "tell everything about one step of the plan, or a finding",
+          .group = CommandGroup::inspect,
+          .summary = "explain a resource, a step or an error message",
           .detail =
-              "Why it is there, after what and before what, what it does and what it waits for.\n"
-              "FILE is kiln's file, or a saved plan. STEP may be the slug of a finding, such as\n"
-              "unknown-key: then its cause, an example and what to do; no FILE is read.",
-          .example = "kiln explain chassis/n2:run",
+              "RESOURCE is a resource id from the plan, such as chassis/n2. Shows its change and lists its "
+              "steps. With -v, shows each step in full.\n\n"
+              "STEP is a step id, such as chassis/n2:run. Shows why the step is needed, what it does, what "
+              "it waits for, and which steps come before and after it.\n\n"
+              "For both, FILE is a saved plan, or a configuration from which kiln creates a new plan.\n\n"
+              "SLUG is the name in brackets after an error or a warning, such as unknown-key. Shows the "
+              "cause, an example and the fix. Needs no FILE.",
+          .example = "kiln explain chassis/n2",
           .takes_file = true,
           .takes_step = true,
           .run = run_explain};

@@ -52,7 +52,7 @@ Outcome format_file(const std::string& file, const Arguments& arguments, World& 
   if (!arguments.check) {
     const Result<> written = world.files.write(file, *laid_out, world.mode_of(file));
     if (!written) {
-      screen.error(written.error().text(), file + " is as it was");
+      screen.error(written.error().text(), file + " was not changed");
       return Outcome::unreadable;
     }
   }
@@ -78,12 +78,13 @@ ExitCode run_fmt(const Arguments& arguments, World& world, Screen& screen) {
 CommandSpec fmt_command() {
   return {
       .name = "fmt",
-      .group = "Write",
-      .summary = "lay out files in the canonical way",
+      .group = CommandGroup::set_up,
+      .summary = "format configuration files",
       .detail =
-          "Spaces, blank lines and quotes; never what a file means, its order or its comments.\n"
-          "Prints the files that changed. A file that is not TOML is an error and stays as it\n"
-          "is. FILE - is stdin, laid out on stdout.",
+          "Normalises spaces, blank lines and quotes. Never changes the meaning, the order or the "
+          "comments. Prints the names of the files that changed. A file that is not valid TOML is "
+          "reported and left unchanged.\n\n"
+          "If FILE is `-`, reads stdin and writes to stdout.",
       .example = "kiln fmt --check kiln.toml nodes/*.toml",
       .options = {{"--check", "", "change nothing; exit with 3 if anything would change", &Arguments::check}},
       .takes_files = true,

@@ -31,15 +31,17 @@ ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec graph_command() {
   return {.name = "graph",
-          .group = "Look",
-          .summary = "draw the deployment",
+          .group = CommandGroup::inspect,
+          .summary = "draw a diagram of the deployment",
           .detail =
-              "Nodes, leaders, tunnels, switches, routers, load balancers and BGP peers; marked is what\n"
-              "differs from the file. `kiln plan --graph` draws the steps of a plan.",
+              "Draws nodes, leaders, tunnels, switches, routers, load balancers and BGP peers, and "
+              "highlights differences from the configuration. To draw the steps of a plan, use `kiln plan "
+              "--graph`.",
           .example = "kiln graph > edge.svg",
           .takes_file = true,
-          .options = {{"--format", "PICTURE", "svg (default), dot or mermaid", nullptr, take_picture},
-                      {"--local", "", "only what the file says: no host is asked", &Arguments::local},
+          .options = {{"--format", "PICTURE", "output format: svg (default), dot or mermaid", nullptr,
+                       take_picture},
+                      {"--local", "", "draw only the configuration; contact no host", &Arguments::local},
                       kRevision},
           .run = run_graph};
 }

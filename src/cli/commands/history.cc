@@ -40,8 +40,8 @@ Result<engine::PastRun> find_run(const std::vector<engine::PastRun>& runs, const
   if (found.size() == 1) return found.front();
   std::vector<std::string> ids;
   for (const engine::PastRun& run : found) ids.push_back('`' + run.run + '`');
-  return fail(ErrorCode::failed, fmt::format("`{}` begins the ids of {} runs in {}: {}", digits, found.size(),
-                                             path, join(ids, ", ")));
+  return fail(ErrorCode::failed,
+              fmt::format("`{}` matches {} runs in {}: {}", digits, found.size(), path, join(ids, ", ")));
 }
 
 std::vector<engine::PastRun> newest_first(std::vector<engine::PastRun> runs, std::size_t most) {
@@ -64,7 +64,7 @@ void add_runs_of_others(const Desired& desired, const std::vector<engine::PastRu
       engine::read_global_keys_quickly(desired, session.seams().transport,
                                        std::chrono::seconds(arguments.host_timeout_s), arguments.parallelism);
   if (!keys && keys.error().code() == ErrorCode::timed_out) {
-    history.why_not_elsewhere = keys.error().text() + "; --host-timeout 30s waits longer";
+    history.why_not_elsewhere = keys.error().text() + "; use --host-timeout 30s to wait longer";
     return;
   }
   if (!keys) {
@@ -122,17 +122,18 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec history_command() {
   return {.name = "history",
-          .group = "Look",
-          .summary = "show what runs of apply did, here and elsewhere",
+          .group = CommandGroup::inspect,
+          .summary = "list past runs from this and other machines",
           .detail =
-              "Reads the journal of FILE's deployment, newest first, and then the northbound's record\n"
-              "of the last 50 runs for those of other machines. RUN (four or\n"
-              "more digits of a run's id) shows that one, with its steps and actions.",
+              "Lists the runs in the local journal, newest first. Then lists runs from other machines: the "
+              "northbound database records the last 50 runs.\n\n"
+              "To show one run with its steps and actions, give RUN: at least the first four characters of "
+              "its id.",
           .example = "kiln history -n 1 -v",
           .takes_file = true,
-          .options = {{"-n,--newest", "N", "so many runs (20)", nullptr, take_newest},
-                      {"--local", "", "only the journal: no host is asked", &Arguments::local},
-                      {"--host-timeout", "SPAN", "how long to wait for a central node (2s)", nullptr,
+          .options = {{"-n,--newest", "N", "show the newest N runs (default: 20)", nullptr, take_newest},
+                      {"--local", "", "read only the local journal; contact no host", &Arguments::local},
+                      {"--host-timeout", "SPAN", "how long to wait for a central node (default: 2s)", nullptr,
                        take_host_timeout},
                       kJson,
                       kJsonInto},

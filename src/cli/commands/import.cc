@@ -15,7 +15,7 @@ namespace {
 
 std::string take_from(Arguments& arguments, const std::string& value) {
   arguments.from = value;
-  return value == "microovn" ? "" : "`" + value + "` is not microovn";
+  return value == "microovn" ? "" : "`" + value + "` is not supported; the only value is `microovn`";
 }
 
 std::string beside(const std::string& file, const std::string& name) {
@@ -66,8 +66,9 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   const std::string& file = arguments.file;
   const bool of_tree = !arguments.tree.empty();
   if (of_tree != !arguments.from.empty() || of_tree == !arguments.init.nodes.empty()) {
-    screen.error(of_tree || !arguments.from.empty() ? "--from and --tree go together, and without --host"
-                                                    : "--host is missing",
+    screen.error(of_tree || !arguments.from.empty()
+                     ? "--from and --tree must be used together, and without --host"
+                     : "--host is missing",
                  "nothing was written");
     return ExitCode::usage;
   }
@@ -90,52 +91,56 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     text += fmt::format("wrote {}\n", beside(file, name));
   }
   if (const ExitCode code =
-          write_checked(file, import_text(*imported, arguments.init), "the hosts", world, screen);
+          write_checked(file, import_text(*imported, arguments.init), "the imported settings", world, screen);
       code != ExitCode::done)
     return code;
   const std::string ca = beside(file, imported->desired.ca.dir + "/ca.pem");
   text += fmt::format("wrote {}\n", file);
   if (!ca_certificate.empty() && !world.files.is_there(ca)) {
     if (const Result<> written = world.files.write(ca, ca_certificate, 0644); !written) {
-      screen.error(written.error().text(), "the file is written, the CA certificate is not");
+      screen.error(written.error().text(), "the configuration was written, but the CA certificate was not");
       return ExitCode::failed;
     }
     text += fmt::format("wrote {}\n", ca);
   }
   if (!of_tree && !imported->desired.cluster.adopt) warn_if_plan_is_not_empty(arguments, world, screen);
-  screen.result(text + fmt::format("\nNext: read its comments, then\n  kiln plan {}\n", file));
+  screen.result(text + '\n' + import_next_steps(imported->desired, file, world.files));
   return ExitCode::done;
 }
 
 }  // namespace
 
 CommandSpec import_command() {
-  return {
-      .name = "import",
-      .group = "Write",
-      .summary = "write the file of what hosts run already",
-      .detail =
-          "Looks at the hosts, which know nothing of kiln or were made by it, and writes what they\n"
-          "run: services, addresses, tunnels, bridges, logical switches and ports. Changes nothing\n"
-          "on them. A comment stands wherever something was guessed, or stays outside of the file.\n"
-          "A host's name is its chassis' (system-id), or its own. With --from microovn it reads a\n"
-          "recorded host tree instead. A FILE that is there is kept.",
-      .example = "kiln import --name edge --host 192.0.2.11 --host 192.0.2.12=n2",
-      .takes_file = true,
-      .options = {{"--host", "HOST", "ADDRESS[=NAME]; repeatable", nullptr,
-                   [](Arguments& to, const std::string& value) { return take_host(to.init, value); }, true},
-                  {"--name", "NAME", "of the cluster", nullptr, take_init<&InitAnswers::cluster>},
-                  {"--from", "SOURCE", "microovn: not hosts, but what --tree holds", nullptr, take_from},
-                  {"--tree", "DIR", "a host's folder that holds data/, or a folder of such", nullptr,
-                   take_text<&Arguments::tree>},
-                  {"--ssh-user", "USER", "to log in as (root)", nullptr, take_init<&InitAnswers::user>},
-                  {"--ssh-become", "HOW", "sudo, if that is not root", nullptr,
-                   take_init<&InitAnswers::become>},
-                  {"--ssh-identity", "FILE", "private key", nullptr, take_init<&InitAnswers::identity>},
-                  {"--ssh-known-hosts", "FILE", "the hosts' keys", nullptr,
-                   take_init<&InitAnswers::known_hosts>},
-                  {"--force", "", "replace FILE", &Arguments::force}},
-      .run = run_import};
+  return {.name = "import",
+          .group = CommandGroup::set_up,
+          .summary = "write a configuration from an existing deployment",
+          .detail =
+              "Inspects the hosts and writes a configuration with their services, addresses, tunnels, "
+              "bridges, logical switches and ports. The hosts may have been set up by kiln or in another "
+              "way. Changes nothing on them.\n\n"
+              "Comments mark every guess and everything that was left out. Each node is named after its "
+              "chassis (system-id), or else after its hostname.\n\n"
+              "With --from microovn, reads a copy of MicroOVN's files instead of the hosts. An existing "
+              "FILE is overwritten only with --force.",
+          .example = "kiln import --name edge --host 192.0.2.11 --host 192.0.2.12=n2",
+          .takes_file = true,
+          .options =
+              {{"--host", "HOST", "a host to inspect, as ADDRESS[=NAME]; repeatable", nullptr,
+                [](Arguments& to, const std::string& value) { return take_host(to.init, value); }, true},
+               {"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
+               {"--from", "SOURCE", "with the value `microovn`: read --tree instead of hosts", nullptr,
+                take_from},
+               {"--tree", "DIR",
+                "a copy of one host's MicroOVN directory (it contains data/), or a directory of such copies",
+                nullptr, take_text<&Arguments::tree>},
+               {"--ssh-user", "USER", "the SSH user (default: root)", nullptr, take_init<&InitAnswers::user>},
+               {"--ssh-become", "HOW", "`sudo`, if the SSH user is not root", nullptr,
+                take_init<&InitAnswers::become>},
+               {"--ssh-identity", "FILE", "the SSH private key", nullptr, take_init<&InitAnswers::identity>},
+               {"--ssh-known-hosts", "FILE", "the SSH known_hosts file", nullptr,
+                take_init<&InitAnswers::known_hosts>},
+               {"--force", "", "overwrite FILE if it exists", &Arguments::force}},
+          .run = run_import};
 }
 
 }  // namespace kiln::cli

@@ -6,42 +6,47 @@
 #include "cli/init_questions.h"
 #include "cli/option_values.h"
 #include "cli/write_checked.h"
+#include "config/paths.h"
 
 namespace kiln::cli {
 namespace {
 
-void show_next(const InitAnswers& answers, const std::string& file, Screen& screen) {
+void show_next(const InitAnswers& answers, const std::string& file, const FileIo& files, Screen& screen) {
   std::string text = fmt::format("wrote {}\n\nNext:\n", file);
   if (answers.passphrase.first == "env" || (answers.passphrase.first.empty() && answers.ca != "provided"))
-    text += fmt::format("  export {}=…   # and keep it\n",
+    text += fmt::format("  export {}=…   # the passphrase of the CA key; keep it safe\n",
                         answers.passphrase.second.empty() ? "KILN_CA_PASSPHRASE" : answers.passphrase.second);
   text += "  kiln schema > kiln.schema.json   # for editors\n";
+  if (const std::string& keys = answers.known_hosts;
+      !keys.empty() && !files.is_there(config::absolute_path(keys, file)))
+    text += fmt::format("  kiln trust scan {} > {}   # then verify the fingerprints in it\n", file,
+                        keys.starts_with('~') ? keys : config::beside(keys, file));
   for (const char* const command : {"validate", "plan", "apply"})
     text += fmt::format("  kiln {} {}\n", command, file);
   screen.result(text);
 }
 
-constexpr const char* kAnswersKept = "nothing was written; what was answered is on stdout";
+constexpr const char* kAnswersKept = "nothing was written; your answers so far are on stdout";
 
 /// What the options do not say. Once somebody has answered, that is not lost: it is written, or on stdout.
 ExitCode ask(InitAnswers& answers, const std::string& file, World& world, Screen& screen) {
   if (!screen.can_ask()) {
-    screen.error(fmt::format("{} is missing, and nobody can be asked: this is not a terminal",
+    screen.error(fmt::format("{} is missing, and kiln cannot prompt for it without a terminal",
                              answers.cluster.empty() ? "--name" : "--node"),
                  "nothing was written");
     return ExitCode::usage;
   }
   if (const Result<> may = world.may_write(file); !may) {
-    screen.error(may.error().text(), "nothing was asked");
+    screen.error(may.error().text(), "nothing was written");
     return ExitCode::failed;
   }
   if (ask_answers(answers, file, world, screen)) return ExitCode::done;
   if (answers.cluster.empty()) {
-    screen.error("there was no answer", "nothing was written");
+    screen.error("no answer was given", "nothing was written");
     return ExitCode::failed;
   }
   screen.result(init_text(answers));
-  screen.error("stopped before everything was answered", kAnswersKept);
+  screen.error("stopped before the last question", kAnswersKept);
   return ExitCode::failed;
 }
 
@@ -55,14 +60,14 @@ ExitCode run_init(const Arguments& arguments, World& world, Screen& screen) {
   for (const InitBridge& bridge : answers.bridges)
     if (std::ranges::find(answers.nodes, bridge.node, &InitNode::name) == answers.nodes.end()) {
       if (asks) screen.result(init_text(answers));
-      screen.error(fmt::format("--bridge names the node `{}`, which is none", bridge.node),
+      screen.error(fmt::format("--bridge refers to the unknown node `{}`", bridge.node),
                    asks ? kAnswersKept : "nothing was written");
       return ExitCode::usage;
     }
   if (const ExitCode code = write_checked(file, init_text(answers), "the answers", world, screen);
       code != ExitCode::done)
     return code;
-  show_next(answers, file, screen);
+  show_next(answers, file, world.files, screen);
   return ExitCode::done;
 }
 
@@ -71,30 +76,35 @@ ExitCode run_init(const Arguments& arguments, World& world, Screen& screen) {
 CommandSpec init_command() {
   return {
       .name = "init",
-      .group = "Write",
-      .summary = "write a first file, from options or by asking",
+      .group = CommandGroup::set_up,
+      .summary = "write a new configuration",
       .detail =
-          "Asks on a terminal for what the options do not say; with --name and --node it asks\n"
-          "nothing. The file is valid and says what may be added. One that is there is kept.\n"
-          "services of a node: auto, or of central+chassis+switch.",
+          "Writes a valid configuration with explanatory comments. With --name and --node, it asks no "
+          "questions. Otherwise it prompts for the values that the options do not give. An existing "
+          "FILE is overwritten only with --force.\n\n"
+          "In --node, `services` is `auto`, or any of central, chassis and switch joined with `+`.",
       .example = "kiln init --name edge --node n1=192.0.2.11 --node n2=192.0.2.12 --node n3=192.0.2.13",
       .takes_file = true,
       .options =
-          {{"--name", "NAME", "of the cluster", nullptr, take_init<&InitAnswers::cluster>},
-           {"--node", "NODE", "NAME=ADDRESS[,services=S][,encap=IP][,zone=Z][,bgp=IF]; repeatable", nullptr,
-            [](Arguments& to, const std::string& value) { return take_node(to.init, value); }, true},
-           {"--bridge", "BRIDGE", "NODE:br-phys=eth1[,ADDRESS/LENGTH]; repeatable", nullptr,
+          {{"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
+           {"--node", "NODE", "a node, as NAME=ADDRESS[,services=S][,encap=IP][,zone=Z][,bgp=IF]; repeatable",
+            nullptr, [](Arguments& to, const std::string& value) { return take_node(to.init, value); }, true},
+           {"--bridge", "BRIDGE", "a bridge, as NODE:br-phys=eth1[,ADDRESS/LENGTH]; repeatable", nullptr,
             [](Arguments& to, const std::string& value) { return take_bridge(to.init, value); }, true},
-           {"--ca", "MODE", "self-signed or provided", nullptr,
+           {"--ca", "MODE", "the kind of CA: self-signed or provided", nullptr,
             [](Arguments& to, const std::string& value) { return take_ca(to.init, value); }},
-           {"--ca-dir", "DIR", "folder of ca.pem and ca.key (pki)", nullptr, take_init<&InitAnswers::ca_dir>},
-           {"--ca-passphrase", "REF", "env:NAME, file:PATH or command:COMMAND", nullptr,
+           {"--ca-dir", "DIR", "the directory for ca.pem and ca.key (default: pki)", nullptr,
+            take_init<&InitAnswers::ca_dir>},
+           {"--ca-passphrase", "REF",
+            "where to read the CA key passphrase: env:NAME, file:PATH or command:COMMAND", nullptr,
             [](Arguments& to, const std::string& value) { return take_passphrase(to.init, value); }},
-           {"--ssh-user", "USER", "to log in as (root)", nullptr, take_init<&InitAnswers::user>},
-           {"--ssh-become", "HOW", "sudo, if that is not root", nullptr, take_init<&InitAnswers::become>},
-           {"--ssh-identity", "FILE", "private key", nullptr, take_init<&InitAnswers::identity>},
-           {"--ssh-known-hosts", "FILE", "the hosts' keys", nullptr, take_init<&InitAnswers::known_hosts>},
-           {"--force", "", "replace FILE", &Arguments::force}},
+           {"--ssh-user", "USER", "the SSH user (default: root)", nullptr, take_init<&InitAnswers::user>},
+           {"--ssh-become", "HOW", "`sudo`, if the SSH user is not root", nullptr,
+            take_init<&InitAnswers::become>},
+           {"--ssh-identity", "FILE", "the SSH private key", nullptr, take_init<&InitAnswers::identity>},
+           {"--ssh-known-hosts", "FILE", "the SSH known_hosts file; it need not exist yet", nullptr,
+            take_init<&InitAnswers::known_hosts>},
+           {"--force", "", "overwrite FILE if it exists", &Arguments::force}},
       .run = run_init};
 }
 

@@ -27,14 +27,15 @@ std::string told(const std::string& text, const std::vector<Lease>& everywhere) 
   if (lease->format > kLeftFormat)
     return fmt::format("written by kiln {}, in format {}", lease->kiln, lease->format);
   if (lease->held && engine::has_ended(*lease, everywhere))
-    return fmt::format("left by {}, which has ended (number {})", lease->holder(), lease->fence.token);
+    return fmt::format("left behind by {}, a run that has ended (token {})", lease->holder(),
+                       lease->fence.token);
   if (lease->held)
-    return fmt::format("held by {} (number {}, renewed {} times)", lease->holder(), lease->fence.token,
+    return fmt::format("held by {} (token {}, renewed {} times)", lease->holder(), lease->fence.token,
                        lease->renewed);
   if (!lease->reason.empty())
-    return fmt::format("free (number {}, broken by {}@{}: {})", lease->fence.token, lease->user, lease->host,
+    return fmt::format("free (token {}, broken by {}@{}: {})", lease->fence.token, lease->user, lease->host,
                        lease->reason);
-  return fmt::format("free (number {}, last {})", lease->fence.token, lease->holder());
+  return fmt::format("free (token {}, last held by {})", lease->fence.token, lease->holder());
 }
 
 ExitCode show(const Desired& desired, Session& session, Screen& screen) {
@@ -59,7 +60,7 @@ ExitCode show(const Desired& desired, Session& session, Screen& screen) {
   std::string text;
   for (const Seen& place : places)
     text += fmt::format("{:<12} {}\n", place.name,
-                        place.unknown.empty() ? told(place.text, everywhere) : "not known: " + place.unknown);
+                        place.unknown.empty() ? told(place.text, everywhere) : "unknown: " + place.unknown);
   screen.result(text);
   return any ? ExitCode::done : ExitCode::failed;
 }
@@ -72,11 +73,11 @@ ExitCode break_lease(const Desired& desired, const Arguments& arguments, Session
   const auto refusal = session.take_lease(std::move(self), desired, Duration{0}, {}, true);
   if (refusal) return terminal.end(engine::refusal_of(*refusal));
   const std::vector<std::string> left = session.lease()->not_reached();
-  screen.talk("broken on " + join(session.lease()->claimed(), ", ") +
-              (session.lease()->in_northbound() ? " and in the northbound" : "") +
-              ": whoever held it changes nothing more" + (left.empty() ? "" : " there") + '\n');
+  screen.talk("lock broken on " + join(session.lease()->claimed(), ", ") +
+              (session.lease()->in_northbound() ? " and in the northbound database" : "") +
+              ": the previous holder can make no more changes" + (left.empty() ? "" : " there") + '\n');
   for (const std::string& place : left)
-    screen.talk("not broken on " + place + "; break it again when it answers\n");
+    screen.talk("lock not broken on " + place + "; run `kiln lock break` again when it is reachable\n");
   return left.empty() ? ExitCode::done : ExitCode::partly;
 }
 
@@ -88,7 +89,7 @@ ExitCode run_lock(const Arguments& arguments, World& world, Screen& screen) {
   const Desired desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
   if (arguments.word == "status") return show(desired, session, screen);
   if (arguments.reason.empty()) {
-    screen.error("--reason is missing: whoever holds the lease is told", "nothing was changed");
+    screen.error("--reason is missing: the reason is shown to the holder of the lock", "nothing was changed");
     return ExitCode::usage;
   }
   // Another deployment's turn is nobody's to end.
@@ -107,15 +108,17 @@ ExitCode run_lock(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec lock_command() {
   return {.name = "lock",
-          .group = "Change",
-          .summary = "show whose turn it is to change hosts, or end it",
+          .group = CommandGroup::change,
+          .summary = "show or break the deployment lock",
           .detail =
-              "One run at a time changes a deployment; another one exits with 6. `status` shows who holds\n"
-              "the lease, on each host and in the northbound. `break` takes it from them and gives it\n"
-              "back: what they have begun on a host is finished, and nothing new is taken from them.",
+              "Only one run at a time may change a deployment. A second run exits with 6.\n\n"
+              "`status` shows who holds the lock on each host and in the northbound database.\n\n"
+              "`break` releases the lock by force. An action that the holder has already started on a host "
+              "finishes, but the host rejects the holder's further actions.",
           .example = "kiln lock break --reason \"ann is on holiday\" kiln.toml",
           .takes_file = true,
-          .options = {{"--reason", "TEXT", "of break: why", nullptr, take_text<&Arguments::reason>},
+          .options = {{"--reason", "TEXT", "why you break the lock; required for `break`", nullptr,
+                       take_text<&Arguments::reason>},
                       kDiagnostics},
           .verbs = "status|break",
           .run = run_lock};

@@ -29,7 +29,7 @@ std::string take_since(Arguments& arguments, const std::string& value) {
   arguments.since = value;
   return log_since(value, TimePoint{}) ? ""
                                        : "`" + value +
-                                             "` is neither a span such as 15m nor a time such as "
+                                             "` is neither a duration such as 15m nor a time such as "
                                              "2026-11-21T21:10Z";
 }
 
@@ -75,9 +75,9 @@ Result<Chosen> choose(const std::vector<std::string>& words, const Desired& desi
     const std::vector<std::string> near = near_names(word, known_words(desired));
     std::vector<std::string> names;
     for (const LoggedDaemon& daemon : logged_daemons()) names.emplace_back(daemon.name);
-    return fail(ErrorCode::not_found, fmt::format("`{}` is neither a node of the file nor a daemon; {}", word,
+    return fail(ErrorCode::not_found, fmt::format("`{}` is neither a configured node nor a daemon; {}", word,
                                                   near.empty() ? "the daemons are " + join(names, ", ")
-                                                               : "a similar name: `" + near.front() + '`'));
+                                                               : "did you mean `" + near.front() + "`?"));
   }
   return chosen;
 }
@@ -113,7 +113,7 @@ class Shower {
 
   void show(const survey::LogLines& come) {
     for (const std::string& problem : told_together(come.problems)) screen_.error(problem, "");
-    for (const HostName& host : come.back) screen_.talk("kiln: " + host + " answers again\n");
+    for (const HostName& host : come.back) screen_.talk("kiln: " + host + " is reachable again\n");
     std::string text;
     for (const survey::LogLine& line : come.lines)
       text += json_ ? render::log_json(line) : render::log_text(line, columns_, screen_.out_style());
@@ -169,23 +169,24 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec logs_command() {
   return {.name = "logs",
-          .group = "Look",
-          .summary = "show what the daemons of all nodes have logged, side by side",
+          .group = CommandGroup::inspect,
+          .summary = "show the daemon logs of all nodes, merged by time",
           .detail =
-              "Of all nodes and daemons, or of those that are named, by time: the journals of their\n"
-              "units and the files that the daemons write. A DAEMON is nb, sb, ovn-northd,\n"
-              "ovn-controller, ovsdb-server or ovs-vswitchd, its systemd unit, or the service it\n"
-              "belongs to: central, chassis or switch. FILE ends in .toml or has a slash in it. Exits\n"
-              "with 1 if a host did not answer, but for -f.",
+              "Reads the systemd journals and the log files of the daemons. Give nodes or daemons to show "
+              "only those.\n\n"
+              "DAEMON is nb, sb, ovn-northd, ovn-controller, ovsdb-server or ovs-vswitchd. You can also "
+              "give a systemd unit or a service: central, chassis or switch. FILE must end in .toml or "
+              "contain a slash.\n\n"
+              "Without --follow, exits with 1 if a host is unreachable.",
           .example = "kiln logs n2 ovn-controller -f",
           .takes_file = true,
-          .options = {{"-f,--follow", "", "go on, about once a second, until it is interrupted",
-                       &Arguments::follow},
-                      {"--since", "TIME", "90s, 15m, 2h or 3d ago, or a time such as 2026-11-21T21:10Z",
+          .options = {{"-f,--follow", "", "keep printing new lines until interrupted", &Arguments::follow},
+                      {"--since", "TIME",
+                       "start this long ago (90s, 15m, 2h, 3d), or at a time such as 2026-11-21T21:10Z",
                        nullptr, take_since},
-                      {"-n,--lines", "N", "the newest so many lines (100; with --since 10000)", nullptr,
-                       take_lines},
-                      {"--json", "", "one JSON object for each line", &Arguments::json}},
+                      {"-n,--lines", "N", "show the newest N lines (default: 100, or 10000 with --since)",
+                       nullptr, take_lines},
+                      {"--json", "", "print one JSON object per log line", &Arguments::json}},
           .words = "NODE|DAEMON",
           .run = run_logs};
 }

@@ -36,11 +36,12 @@ ExitCode run_man(const Arguments& arguments, World& /*world*/, Screen& screen) {
 
 CommandSpec completion_command() {
   return {.name = "completion",
-          .group = "Other",
-          .summary = "print a script that completes commands and options",
+          .group = CommandGroup::other,
+          .summary = "print a shell completion script",
           .detail =
-              "SHELL is bash, zsh or fish. Nodes, daemons, runs, findings and the steps of saved plans\n"
-              "(*.plan) are completed too: the script asks kiln, which asks no host.",
+              "SHELL is bash, zsh or fish. The script completes commands, options, nodes, daemons, run ids "
+              "and slugs, and the resource and step ids of saved plans (`*.plan`). Completion contacts no "
+              "host.",
           .example = "source <(kiln completion bash)",
           .word = "SHELL",
           .run = run_completion};
@@ -48,9 +49,11 @@ CommandSpec completion_command() {
 
 CommandSpec man_command() {
   return {.name = "man",
-          .group = "Other",
-          .summary = "print a manual page, for man(1)",
-          .detail = "Of COMMAND, or of kiln.",
+          .group = CommandGroup::other,
+          .summary = "print a man page",
+          .detail =
+              "Prints the man page of COMMAND. Without COMMAND, prints the main page, which lists the exit "
+              "codes.",
           .example = "kiln man plan | man -l -",
           .word = "COMMAND",
           .run = run_man};

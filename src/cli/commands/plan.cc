@@ -44,8 +44,8 @@ Result<Plan> plan_since(const Desired& now, const Arguments& arguments, World& w
                   config::files_of_commit(arguments.file, arguments.since));
   std::optional<Desired> then = config::load(arguments.file, world.files, *commit.files).desired;
   if (!then)
-    return fail(ErrorCode::failed,
-                "the file is not valid there: `kiln validate --rev " + commit.commit + '`');
+    return fail(ErrorCode::failed, "the configuration is invalid at that commit: run `kiln validate --rev " +
+                                       commit.commit + '`');
   then->scope = now.scope;
   ask_the_journal(*then, world, screen);
   Session session(*then, world, arguments, screen);
@@ -97,35 +97,39 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec plan_command() {
-  return {.name = "plan",
-          .group = "Look",
-          .summary = "show what apply would do, and in which order",
-          .detail = "Looks at the hosts and prints what differs and the ordered steps. Changes nothing.",
-          .example = "kiln plan --detailed-exitcode",
-          .takes_file = true,
-          .options = {{"-o,--out", "PLAN", "save the plan, for show and apply", nullptr,
-                       take_new_file<&Arguments::out>},
-                      {"--graph", "FORMAT", "its steps as a graph: dot or mermaid", nullptr, take_graph},
-                      {"--detailed-exitcode", "",
-                       "exit with 2 if anything would change, or does not work; 10: a host is silent",
-                       &Arguments::detailed_exitcode},
-                      kFull,
-                      kNode,
-                      kExclude,
-                      kOnly,
-                      kEmptyInclude,
-                      kRevision,
-                      {"--since", "REF", "tell steps of what changed after this commit from those of drift",
-                       nullptr, take_text<&Arguments::since>},
-                      kRequireClean,
-                      kAllowedSigners,
-                      kAllowOlder,
-                      kDiagnostics,
-                      kFormat,
-                      kMostBytes,
-                      kJson,
-                      kJsonInto},
-          .run = run_plan};
+  return {
+      .name = "plan",
+      .group = CommandGroup::inspect,
+      .summary = "show the changes that apply would make",
+      .detail =
+          "Compares the hosts with the configuration and prints the changes. Changes nothing. Add -v "
+          "to see every step in order.",
+      .example = "kiln plan --detailed-exitcode",
+      .takes_file = true,
+      .options =
+          {{"-o,--out", "PLAN", "save the plan to this file, for `kiln show` and `kiln apply`", nullptr,
+            take_new_file<&Arguments::out>},
+           {"--graph", "FORMAT", "print the steps as a graph: dot or mermaid", nullptr, take_graph},
+           {"--detailed-exitcode", "",
+            "exit with 2 if there are changes or problems, or with 10 if the only issue is unreachable hosts",
+            &Arguments::detailed_exitcode},
+           kFull,
+           kNode,
+           kExclude,
+           kOnly,
+           kEmptyInclude,
+           kRevision,
+           {"--since", "REF", "show which changes come from commits after REF and which from drift", nullptr,
+            take_text<&Arguments::since>},
+           kRequireClean,
+           kAllowedSigners,
+           kAllowOlder,
+           kDiagnostics,
+           kFormat,
+           kMostBytes,
+           kJson,
+           kJsonInto},
+      .run = run_plan};
 }
 
 }  // namespace kiln::cli

@@ -43,7 +43,7 @@ ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
   }
   screen.talk(render::reboot_text(reboot, screen.err_style()) + '\n');
   const std::string question = "Reboot " + count_of(reboot.order.size(), "node", "nodes") + " of " +
-                               desired.cluster.name + ", one after the other? [y/N] ";
+                               desired.cluster.name + ", one at a time? [y/N] ";
   if (const ExitCode closed = check_approval(question, arguments, screen); closed != ExitCode::done)
     return closed;
   const engine::Policy policy = policy_of(arguments, desired, "reboot");
@@ -54,7 +54,7 @@ ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
     planned = engine::plan_for(desired, session, terminal);
     if (!planned) return terminal.end(planned.error());
     if (const planner::RollingReboot now = plan(); !(now == reboot)) {
-      screen.error(now.refusals.empty() ? "the nodes changed in the meantime: run it again"
+      screen.error(now.refusals.empty() ? "the nodes changed in the meantime: run `kiln reboot` again"
                                         : render::reboot_refusals_text(now),
                    "nothing was changed");
       return ExitCode::stale;
@@ -65,34 +65,28 @@ ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
     engine::prove(desired, session.seams(), session.limits(), report);
   const ExitCode code = terminal.end(report);
   if (const std::vector<HostName> left = not_rebooted(reboot, report); !left.empty())
-    screen.talk("to go on: kiln apply, then kiln reboot --node " + join(left, ",") + ' ' + arguments.file +
-                '\n');
+    screen.talk("to resume: run kiln apply, then kiln reboot --node " + join(left, ",") + ' ' +
+                arguments.file + '\n');
   return code;
 }
 
 }  // namespace
 
 CommandSpec reboot_command() {
-  return {
-      .name = "reboot",
-      .group = "Change",
-      .summary = "reboot nodes, one after the other, each gated",
-      .detail =
-          "Only if apply has nothing to do and all members are well: else exit code 4. Chassis go\n"
-          "first, then centrals, whoever leads a database last. Each hands over its leadership, its\n"
-          "ovn-northd and ovn-controller stop, it reboots, and the next one goes only when its\n"
-          "databases have caught up and it is registered again. The first that does not come back\n"
-          "stops the rest (exit code 7).",
-      .example = "kiln reboot --exclude n3",
-      .takes_file = true,
-      .options = {{"--node", "NODE", "only these; repeatable", nullptr, take_nodes<&Arguments::nodes>, true},
-                  kExclude,
-                  kAutoApprove,
-                  kLockTimeout,
-                  kDiagnostics,
-                  kJson,
-                  kJsonInto},
-      .run = run_reboot};
+  return {.name = "reboot",
+          .group = CommandGroup::change,
+          .summary = "reboot nodes one at a time, with health checks",
+          .detail =
+              "Starts only if the plan is empty and all cluster members are healthy. Otherwise exits with "
+              "4.\n\n"
+              "Reboots the chassis first, then the central nodes, and the database leaders last. Each node "
+              "hands over its leadership, stops ovn-northd and ovn-controller, and reboots. kiln continues "
+              "with the next node when the node's databases have caught up and its chassis is registered "
+              "again. If a node does not come back, kiln stops (exit code 7).",
+          .example = "kiln reboot --exclude n3",
+          .takes_file = true,
+          .options = {kOnlyNode, kExclude, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
+          .run = run_reboot};
 }
 
 }  // namespace kiln::cli

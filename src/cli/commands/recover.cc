@@ -20,14 +20,14 @@ std::string take_forgotten(Arguments& arguments, const std::string& value) {
   arguments.forgotten.push_back(value);
   return value.size() >= 4 && value.find_first_not_of("0123456789abcdef-") == std::string::npos
              ? ""
-             : "`" + value + "` is no id of a server, such as 1a2b";
+             : "`" + value + "` is not a server id such as 1a2b";
 }
 
 /// Who was switched off just now was heard lately: looks again once nobody can have heard them any more.
 planner::Recovery wait_for_silence(const planner::Recovery& heard,
                                    const std::function<planner::Recovery()>& plan, Screen& screen) {
   for (const std::string& refusal : heard.refusals) screen.talk(refusal + '\n');
-  screen.talk(fmt::format("looking again in {} s\n", heard.patience.count() / 1000 + 1));
+  screen.talk(fmt::format("checking again in {} s\n", heard.patience.count() / 1000 + 1));
   engine::ThreadWaiter().sleep(heard.patience);
   return plan();
 }
@@ -52,8 +52,9 @@ ExitCode make_anew(const Wanted& wanted, const Arguments& arguments, World& worl
   if (recovery.apply_only) return ExitCode::done;
   screen.talk(render::recovery_text(recovery, database, screen.err_style()) + '\n');
   // From here the person has seen what may be lost.
-  const std::string question = "Make " + std::string(schema_name(database)) + " of " + desired.cluster.name +
-                               " anew, from " + recovery.survivors.front().node + "? [y/N] ";
+  const std::string question = "Rebuild " + std::string(schema_name(database)) + " of " +
+                               desired.cluster.name + " from the copy on " + recovery.survivors.front().node +
+                               "? [y/N] ";
   if (const ExitCode closed = check_approval(question, arguments, screen); closed != ExitCode::done)
     return closed;
   const engine::Policy policy = policy_of(arguments, desired, "recover");
@@ -61,7 +62,7 @@ ExitCode make_anew(const Wanted& wanted, const Arguments& arguments, World& worl
     return terminal.end(*held);
   // While somebody was asked, or another run was at work, the members may have become others.
   if (const planner::Recovery now = plan(); !(now == recovery)) {
-    screen.error(now.refusals.empty() ? "the members changed in the meantime: run it again"
+    screen.error(now.refusals.empty() ? "the members changed in the meantime: run `kiln recover` again"
                                       : render::refusals_text(now, database),
                  "nothing was changed");
     return now.refusals.empty() ? ExitCode::stale : ExitCode::gate_closed;
@@ -78,7 +79,7 @@ ExitCode run_recover(const Arguments& arguments, World& world, Screen& screen) {
   Terminal terminal(*wanted, arguments, world, screen);
   if (const ExitCode code = make_anew(*wanted, arguments, world, screen, terminal); code != ExitCode::done)
     return code;
-  screen.talk("the new cluster runs; what follows is an apply\n\n");
+  screen.talk("the new cluster is running; continuing with an apply\n\n");
   const ExitCode code = converge(*wanted, "apply", arguments, world, screen);
   // The recovery itself was done: what is left is an apply's.
   const bool nothing_else =
@@ -91,21 +92,24 @@ ExitCode run_recover(const Arguments& arguments, World& world, Screen& screen) {
 CommandSpec recover_command() {
   return {
       .name = "recover",
-      .group = "Change",
-      .summary = "make a cluster anew that has lost its majority",
+      .group = CommandGroup::change,
+      .summary = "rebuild a database cluster that has lost its quorum",
       .detail =
-          "Only if most members of DB will never come back, and the file says so (state =\n"
-          "\"dead\"): else exit code 4, with the reason for each member. The survivor whose log goes\n"
-          "furthest becomes a new cluster with the rows that it has; the files of the others are\n"
-          "put aside, and an apply joins them anew. Nothing is deleted. Run again, it goes on.\n"
-          "Whom a survivor heard within two election timers is not dead, whatever is said.",
+          "Use this when a majority of the members of a database will never return. First set state = "
+          "\"dead\" on those nodes. Otherwise the command exits with 4 and gives the reason for each "
+          "member. A member that contacted a survivor within the last two election timeouts never "
+          "counts as dead.\n\n"
+          "The survivor with the most recent RAFT log becomes a new cluster and keeps its rows. The "
+          "database files of the other survivors are archived, and an apply joins those nodes to the "
+          "new cluster. Nothing is deleted. If the command is interrupted, run it again to resume.",
       .example = "kiln recover --db nb",
       .takes_file = true,
-      .options = {{"--db", "DB", "which database: nb or sb", nullptr, take_database},
-                  {"--forget", "ID", "this server, of no node of FILE, will never come back; repeatable",
+      .options = {{"--db", "DB", "the database to recover: nb or sb", nullptr, take_database},
+                  {"--forget", "ID", "declare a server dead that belongs to no configured node; repeatable",
                    nullptr, take_forgotten, true},
                   kAutoApprove,
-                  {"--allow-delete", "N", "of its apply: N deletions are meant", nullptr, take_allow_delete},
+                  {"--allow-delete", "N", "allow N deletions in the apply that follows", nullptr,
+                   take_allow_delete},
                   kLockTimeout,
                   kDiagnostics,
                   kJson,

@@ -20,11 +20,11 @@ ExitCode run_report(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec report_command() {
   return {.name = "report",
-          .group = "Look",
-          .summary = "print a page of HTML on how the deployment is",
+          .group = CommandGroup::inspect,
+          .summary = "print a status report as HTML",
           .detail =
-              "Its picture, nodes, databases, BGP and certificates, in one file that needs no network.\n"
-              "`kiln plan --format=html` has the steps, too.",
+              "Prints one self-contained HTML page with a diagram and the state of nodes, databases, BGP "
+              "and certificates. `kiln plan --format=html` also includes the plan.",
           .example = "kiln report > edge.html",
           .takes_file = true,
           .options = {kRevision},

@@ -36,7 +36,7 @@ std::vector<std::string> remaining(const engine::RestorePlan& left) {
   const auto northbound = left.tables.find(Database::northbound);
   if (northbound == left.tables.end()) return lines;
   for (const auto& [table, rows] : northbound->second)
-    lines.push_back(fmt::format("{}: {} differ from the backup's", table,
+    lines.push_back(fmt::format("{}: {} still different from the backup", table,
                                 count_of(rows.inserted + rows.updated + rows.deleted, "row", "rows")));
   return lines;
 }
@@ -69,10 +69,11 @@ class Restoration {
       add(whole, std::move(report));
       if (done && left.tables.contains(Database::southbound))
         terminal_.tell(
-            fmt::format("{} of OVN_Southbound differ again: ovn-northd and ovn-controller write it",
+            fmt::format("{} of OVN_Southbound changed again, as expected: ovn-northd and ovn-controller keep "
+                        "writing to it",
                         count_of(count_rows(left.tables.at(Database::southbound)), "row", "rows")));
       if (done || whole.interrupted || round == kMostRestoreRounds) return whole;
-      terminal_.tell("rows changed in the meantime; looking again");
+      terminal_.tell("rows changed in the meantime; comparing again");
     }
   }
 
@@ -82,6 +83,7 @@ class Restoration {
     round.mutations += whole.mutations;
     round.took += whole.took;
     round.waited_for_hosts += whole.waited_for_hosts;
+    round.rounds.insert(round.rounds.begin(), whole.rounds.begin(), whole.rounds.end());
     whole = std::move(round);
   }
 
@@ -131,22 +133,22 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   const Result<engine::Backup> backup = open_backup(arguments, tools, world.files);
   if (!backup) return refuse(backup.error(), screen);
   if (backup->cluster != desired.cluster.name)
-    return refuse(
-        Error(ErrorCode::precondition, '`' + arguments.backup + "` is of the cluster `" + backup->cluster +
-                                           "`, and the file is of `" + desired.cluster.name + '`'),
-        screen);
+    return refuse(Error(ErrorCode::precondition, '`' + arguments.backup + "` is a backup of cluster `" +
+                                                     backup->cluster + "`, but the configuration is for `" +
+                                                     desired.cluster.name + '`'),
+                  screen);
   Session session(desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
   Restoration restoration(desired, *backup, arguments, world, session, terminal);
   const Result<engine::RestorePlan> restore = restoration.plan();
   if (!restore) return refuse(restore.error(), screen);
   if (restore->plan.steps.empty()) {
-    screen.talk("every row is as it is in the backup\n");
+    screen.talk("every row already matches the backup\n");
     return terminal.end(Report{});
   }
   screen.talk(render::restore_text(*backup, *restore, screen.err_style()) + '\n');
   const std::string question =
-      "These rows are replaced. Type the cluster's name, " + desired.cluster.name + ", if it is meant: ";
+      "These rows will be replaced. Type the cluster name (" + desired.cluster.name + ") to confirm: ";
   if (const ExitCode closed = check_name(desired.cluster.name, question, arguments, screen);
       closed != ExitCode::done)
     return closed;
@@ -157,40 +159,43 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   const Result<engine::Backup> present =
       engine::take_backup(desired, session.seams(), session.limits(), world.files, arguments.folder);
   if (!present) return refuse(present.error(), screen);
-  screen.talk("what is there now is in " + present->folder + '\n');
+  screen.talk("backed up the current state to " + present->folder + '\n');
   const Result<Report> report = restoration.run();
   if (report) return terminal.end(*report);
-  screen.error(report.error().text(), "rows may have been put back; run it again to continue");
+  screen.error(report.error().text(), "some rows may have been restored; run `kiln restore` again to resume");
   return ExitCode::partly;
 }
 
 }  // namespace
 
 CommandSpec restore_command() {
-  return {
-      .name = "restore",
-      .group = "Change",
-      .summary = "put the rows of a backup into the databases",
-      .detail =
-          "DIR is what `kiln backup` made. Shows which rows differ, and once the cluster's name\n"
-          "is said, makes a backup of what is there and changes what differs, in one transaction\n"
-          "for each database: rows that are gone come back under their old uuids, rows that are\n"
-          "new go. Without --db both are restored, the northbound first.",
-      .example = "kiln restore --db nb backups/edge-20261121T213000Z",
-      .takes_file = true,
-      .options = {{"--db", "DB", "only this one: nb or sb", nullptr, take_database},
-                  {"--name", "NAME", "of the cluster: do not ask", nullptr, take_text<&Arguments::cluster>},
-                  {"--drill", "", "only prove it, in an ovsdb-server of this machine; no FILE is read",
-                   &Arguments::drill},
-                  {"--identity", "FILE", "the key of age(1) or SSH for an encrypted one", nullptr,
-                   take_text<&Arguments::age_file>},
-                  kFolder,
-                  kLockTimeout,
-                  kDiagnostics,
-                  kJson,
-                  kJsonInto},
-      .takes_backup = true,
-      .run = run_restore};
+  return {.name = "restore",
+          .group = CommandGroup::change,
+          .summary = "restore the databases from a backup",
+          .detail =
+              "DIR is a directory that `kiln backup` created. Shows the rows that differ from the backup "
+              "and asks you to confirm with the cluster name. Then backs up the current state and restores "
+              "each database in one transaction.\n\n"
+              "Deleted rows are recreated with their old UUIDs, changed rows are reverted, and rows added "
+              "since the backup are deleted. Without --db, restores both databases, the northbound "
+              "database first.",
+          .example = "kiln restore --db nb backups/edge-20261121T213000Z",
+          .takes_file = true,
+          .options = {{"--db", "DB", "restore only this database: nb or sb", nullptr, take_database},
+                      {"--name", "NAME", "confirm with the cluster name instead of a prompt", nullptr,
+                       take_text<&Arguments::cluster>},
+                      {"--drill", "",
+                       "only test the backup, in a temporary local ovsdb-server; needs no configuration",
+                       &Arguments::drill},
+                      {"--identity", "FILE", "the age(1) or SSH private key for an encrypted backup", nullptr,
+                       take_text<&Arguments::age_file>},
+                      kFolder,
+                      kLockTimeout,
+                      kDiagnostics,
+                      kJson,
+                      kJsonInto},
+          .takes_backup = true,
+          .run = run_restore};
 }
 
 }  // namespace kiln::cli

@@ -14,9 +14,9 @@ ExitCode run_schema(const Arguments& /*arguments*/, World& /*world*/, Screen& sc
 
 CommandSpec schema_command() {
   return {.name = "schema",
-          .group = "Other",
-          .summary = "print the JSON Schema of the file, for editors",
-          .detail = "Draft 4, as taplo reads it.",
+          .group = CommandGroup::other,
+          .summary = "print the JSON Schema of the configuration, for editors",
+          .detail = "The schema uses JSON Schema draft 4, which taplo supports.",
           .example = "kiln schema > schemas/kiln.schema.json",
           .run = run_schema};
 }

@@ -19,7 +19,7 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
   if (!saved) return ExitCode::invalid;
   const auto wanted = arguments.format == "html" ? wanted_of(*saved, world.files, screen) : std::nullopt;
   if (arguments.format == "html" && !wanted) return ExitCode::invalid;
-  if (!arguments.json) screen.talk(fmt::format("made at {} from {}\n", saved->made_at, saved->file));
+  if (!arguments.json) screen.talk(fmt::format("saved at {} from {}\n", saved->made_at, saved->file));
   screen.result(
       [&] {
         if (wanted)
@@ -32,9 +32,9 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
       [&] { return render::json_text(render::plan_json(saved->plan, saved->answers)); });
   if (!saved->earlier_format.empty())
     screen.talk("warning: this plan has the earlier format " + saved->earlier_format +
-                ": apply refuses it, so plan again\n");
+                ": `kiln apply` will refuse it, so create a new plan\n");
   else if (!planner::edited(saved->plan).empty())
-    screen.talk("warning: somebody has edited this plan since it was saved: apply refuses it\n");
+    screen.talk("warning: this plan was edited after it was saved: `kiln apply` will refuse it\n");
   return arguments.detailed_exitcode && !saved->plan.empty() ? ExitCode::pending : ExitCode::done;
 }
 
@@ -42,9 +42,9 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec show_command() {
   return {.name = "show",
-          .group = "Look",
+          .group = CommandGroup::inspect,
           .summary = "show a saved plan",
-          .detail = "FILE is what `kiln plan -o FILE` wrote. No host is asked.",
+          .detail = "FILE is a plan saved by `kiln plan -o FILE`. Contacts no host.",
           .example = "kiln show site.plan",
           .takes_file = true,
           .options = {{"--exit-code", "", "exit with 2 if the plan changes anything",

@@ -28,11 +28,11 @@ ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec status_command() {
   return {.name = "status",
-          .group = "Look",
-          .summary = "show how nodes, databases, chassis and certificates are",
+          .group = CommandGroup::inspect,
+          .summary = "show the state of nodes, databases, chassis and certificates",
           .detail =
-              "Reads the hosts as they are. Exits with 1 if not all is well: something is down, runs and\n"
-              "does not do its work, or is not as the file says.",
+              "Reads the current state from the hosts. Exits with 1 if anything is down, is running but "
+              "unhealthy, or differs from the configuration.",
           .example = "kiln status --json",
           .takes_file = true,
           .options = {kJson, kJsonInto},

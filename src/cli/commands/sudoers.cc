@@ -15,10 +15,10 @@ ExitCode run_sudoers(const Arguments& arguments, World& world, Screen& screen) {
   for (const auto& [name, node] : wanted->desired.nodes)
     if (node.ssh.become == "sudo" && wanted->desired.scope.has(name)) users.insert(node.ssh.user);
   if (users.empty()) {
-    screen.error("no node is reached with `become = \"sudo\"`", "");
+    screen.error("no node has `become = \"sudo\"`", "");
     return ExitCode::failed;
   }
-  std::string text = "# /etc/sudoers.d/kiln, mode 0440. Who may run this is root.\n";
+  std::string text = "# /etc/sudoers.d/kiln, mode 0440. This rule grants full root access.\n";
   for (const std::string& user : users) text += '"' + user + "\" ALL=(root) NOPASSWD: /bin/sh -s\n";
   screen.result(text);
   return ExitCode::done;
@@ -28,14 +28,14 @@ ExitCode run_sudoers(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec sudoers_command() {
   return {.name = "sudoers",
-          .group = "Write",
-          .summary = "print the smallest sudoers file that kiln works with",
+          .group = CommandGroup::set_up,
+          .summary = "print the sudoers rule that kiln needs",
           .detail =
-              "It allows one command, a shell: who installs packages and writes units is root, whatever\n"
-              "a longer list would say.",
+              "The rule allows one command, a root shell. A list of individual commands would be no safer: "
+              "a user who can install packages and write systemd units already has full root access.",
           .example = "kiln sudoers",
           .takes_file = true,
-          .options = {kNode},
+          .options = {kOnlyNode},
           .run = run_sudoers};
 }
 

@@ -50,10 +50,10 @@ ExitCode run_support(const Arguments& arguments, World& world, Screen& screen) {
   Result<> done = world.may_write(to);
   if (done) done = pack_support(support_texts(*wanted, session, world), to, wanted->desired, world.files);
   if (!done) {
-    screen.error(done.error().text(), "there is no archive");
+    screen.error(done.error().text(), "no archive was written");
     return ExitCode::failed;
   }
-  screen.result("wrote " + to + "\nIt has names, addresses and logs: look into it before you send it.\n");
+  screen.result("wrote " + to + "\nIt contains names, addresses and logs: review it before you send it.\n");
   return ExitCode::done;
 }
 
@@ -61,16 +61,17 @@ ExitCode run_support(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec support_command() {
   return {.name = "support",
-          .group = "Look",
-          .summary = "collect what somebody who helps will ask for",
+          .group = CommandGroup::inspect,
+          .summary = "collect a support bundle",
           .detail =
-              "One archive with status, doctor, the file and the journal, and of each node versions, state,\n"
-              "configuration and logs. Keys, passwords and the file's secrets are left out.",
+              "Writes one archive with the output of status and doctor, the configuration, the journal, "
+              "and each node's versions, state, settings and logs. Keys, passwords and configured secrets "
+              "are left out.",
           .example = "kiln support -o edge.tar.gz",
           .takes_file = true,
-          .options = {{"-o,--out", "FILE", "the archive (kiln-support-CLUSTER-TIME.tar.gz)", nullptr,
-                       take_new_file<&Arguments::out>},
-                      {"--node", "NODE", "logs and state of these only; repeatable", nullptr,
+          .options = {{"-o,--out", "FILE", "the archive to write (default: kiln-support-CLUSTER-TIME.tar.gz)",
+                       nullptr, take_new_file<&Arguments::out>},
+                      {"--node", "NODE", "collect logs and state from this node only; repeatable", nullptr,
                        take_nodes<&Arguments::nodes>, true}},
           .run = run_support};
 }

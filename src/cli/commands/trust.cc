@@ -14,7 +14,7 @@ Result<std::string> scan(const NodeSpec& node, const Desired& desired, FileIo& f
                          transport::LoginThrottle& throttle) {
   if (node.ssh.local) return "";
   const transport::PrivateDirectory directory(transport::private_places());
-  if (directory.path().empty()) return fail(ErrorCode::failed, "there is no room for a temporary folder");
+  if (directory.path().empty()) return fail(ErrorCode::failed, "cannot create a temporary directory");
   return transport::scan_host_key({.name = node.name,
                                    .address = node.ssh.host.empty() ? node.address : node.ssh.host,
                                    .ssh = node.ssh,
@@ -38,7 +38,7 @@ ExitCode run_trust(const Arguments& arguments, World& world, Screen& screen) {
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     screen.result(keys[at].value_or(""));
     if (keys[at]) continue;
-    screen.error("no key of " + nodes[at]->name + ": " + keys[at].error().text(), "");
+    screen.error("cannot read the host key of " + nodes[at]->name + ": " + keys[at].error().text(), "");
     code = ExitCode::failed;
   }
   return code;
@@ -47,19 +47,20 @@ ExitCode run_trust(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec trust_command() {
-  return {
-      .name = "trust",
-      .group = "Write",
-      .summary = "`trust scan` prints the SSH host keys that the nodes show",
-      .detail =
-          "As lines of known_hosts, each below its fingerprint. Whoever is between could have shown them:\n"
-          "compare with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` at each console, then commit\n"
-          "the file and name it in `[ssh] known-hosts`. Jump hosts have to be known already.",
-      .example = "kiln trust scan --node n4",
-      .takes_file = true,
-      .options = {kNode},
-      .verbs = "scan",
-      .run = run_trust};
+  return {.name = "trust",
+          .group = CommandGroup::set_up,
+          .summary = "print the nodes' SSH host keys in known_hosts format",
+          .detail =
+              "Prints each host key below a comment with its fingerprint. A man in the middle could have "
+              "forged these keys, so compare each fingerprint with the output of `ssh-keygen -lf "
+              "/etc/ssh/ssh_host_ed25519_key.pub` on the host's console.\n\n"
+              "Save the output to a file, commit the file, and set `[ssh] known-hosts` to its path. The "
+              "keys of jump hosts must already be known.",
+          .example = "kiln trust scan --node n4",
+          .takes_file = true,
+          .options = {kOnlyNode},
+          .verbs = "scan",
+          .run = run_trust};
 }
 
 }  // namespace kiln::cli

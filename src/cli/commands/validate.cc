@@ -27,11 +27,12 @@ ExitCode run_validate(const Arguments& arguments, World& world, Screen& screen) 
 
 CommandSpec validate_command() {
   return {.name = "validate",
-          .group = "Look",
-          .summary = "check the file; no host is asked",
+          .group = CommandGroup::inspect,
+          .summary = "check the configuration without contacting any host",
           .detail =
-              "Reads FILE and what it includes and reports what is wrong with it.\n"
-              "Exits with 3 if it is not valid. `kiln explain SLUG` tells more about a finding.",
+              "Reads FILE and the files that it includes, and reports errors and warnings. Exits with 3 if "
+              "the configuration is invalid. Each message ends with a slug in brackets; `kiln explain "
+              "SLUG` explains it.",
           .example = "kiln validate examples/three-nodes.toml",
           .takes_file = true,
           .options = {kRevision, kRequireClean, kAllowedSigners, kDiagnostics},

@@ -25,9 +25,9 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
 
 CommandSpec verify_command() {
   return {.name = "verify",
-          .group = "Look",
-          .summary = "prove the [[checks]] of the file",
-          .detail = "Exits with 1 if a check does not pass.",
+          .group = CommandGroup::inspect,
+          .summary = "run the configuration's [[checks]]",
+          .detail = "Exits with 1 if a check fails.",
           .example = "kiln verify",
           .takes_file = true,
           .options = {kJson, kJsonInto},

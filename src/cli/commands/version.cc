@@ -13,7 +13,7 @@ ExitCode run_version(const Arguments& /*arguments*/, World& /*world*/, Screen& s
 
 CommandSpec version_command() {
   return {.name = "version",
-          .group = "Other",
+          .group = CommandGroup::other,
           .summary = "print the version",
           .example = "kiln version",
           .run = run_version};

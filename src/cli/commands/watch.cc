@@ -83,7 +83,9 @@ class Pass {
   Result<> converge() {
     const Result<std::string> in_charge = elect();
     if (!in_charge)
-      return fail(in_charge.error(), "the northbound does not say what was applied, so that nothing is done");
+      return fail(
+          in_charge.error(),
+          "nothing was done, because the last applied commit cannot be read from the northbound database");
     if (*in_charge != self_) watched_.in_charge = *in_charge;
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     wanted_ = load_watched(checkout_, keys[resources::kCommitKey], keys[resources::kCommitPatchesKey],
@@ -106,7 +108,8 @@ class Pass {
     watched_.left.reset();
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     const auto planned = engine::plan_for(wanted_->desired, session, nobody);
-    if (!planned) return fail(ErrorCode::failed, "no plan: " + planned.error().text + screen_.take_error());
+    if (!planned)
+      return fail(ErrorCode::failed, "cannot plan: " + planned.error().text + screen_.take_error());
     memory_.planned_at = format_utc(world_.clock.now());
     watched_.troubles = planned->plan.troubles;
     watched_.left = engine::judge_unattended(planned->plan, wanted_->desired,
@@ -115,7 +118,7 @@ class Pass {
     if (!planned->plan.well()) return {};
     for (const StepReport& check : engine::verify(wanted_->desired, session.seams(), session.limits()))
       if (check.status == StepStatus::failed)
-        watched_.troubles.push_back({{"check", check.title}, check.host, check.text, "`kiln doctor`"});
+        watched_.troubles.push_back({{"check", check.title}, check.host, check.text, "run `kiln doctor`"});
     return {};
   }
 
@@ -124,10 +127,11 @@ class Pass {
     const bool gave_way = run.ending == engine::Ending::held || run.ending == engine::Ending::stale ||
                           (run.refusal && run.refusal->stopped) || (run.report && run.report->interrupted);
     if (gave_way)
-      watched_.notes.emplace_back("gave way to somebody else: the next pass goes on");
+      watched_.notes.emplace_back("stopped for another run or an interruption: the next pass resumes");
     else if (run.refusal)
-      watched_.errors.push_back("not applied: " +
-                                (run.refusal->text.empty() ? "the plan needs a person" : run.refusal->text));
+      watched_.errors.push_back("not applied: " + (run.refusal->text.empty()
+                                                       ? "the plan needs manual approval"
+                                                       : run.refusal->text));
     if (!run.report) return {};
     std::set<std::string> tried;
     for (const StepReport& step : run.report->steps) {
@@ -162,7 +166,7 @@ class Pass {
                                                (*keys)[kAwaitedKey] == session.lease()->fence().run &&
                                                stop_notice().empty()) {
         ask_to_stop();
-        screen_.talk("somebody waits: giving way after the steps that run\n");
+        screen_.talk("another run is waiting for the lock: stopping after the running steps\n");
       }
     });
     // Long enough to take over from a run that has died.
@@ -177,14 +181,16 @@ class Pass {
     for (engine::Judged& one : *watched_.left) {
       if (put_off_.contains(one.change.id)) one.why_not = put_off_.at(one.change.id);
       if (one.why_not.empty())
-        one.why_not = watched_.stands_by() ? "another watcher is in charge, until it has been silent for " +
-                                                 checkout_.watch.take_over_after
-                                           : "the next pass tries again";
+        one.why_not = watched_.stands_by()
+                          ? "another watcher is active; this one takes over if that one stops for " +
+                                checkout_.watch.take_over_after
+                          : "the next pass tries again";
       if (!one.is_contested || ++asked > 5) continue;
       const std::string writer = engine::last_writer(one.change, checkout_, session_.seams().transport,
                                                      session_.limits().look_timeout);
       if (!writer.empty())
-        one.why_not += "; last named by " + survey::Scrubber(checkout_, world_.files).scrubbed(writer);
+        one.why_not += "; the last command that touched it: " +
+                       survey::Scrubber(checkout_, world_.files).scrubbed(writer);
     }
   }
 
@@ -250,18 +256,19 @@ ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec watch_command() {
-  return {
-      .name = kWatchCommand,
-      .group = "Change",
-      .summary = "one pass of pull mode: fetch, mend what may be, report the rest",
-      .detail =
-          "For a timer, in a clone of its own. Holds the hosts to the commit that was applied last, as\n"
-          "far as `apply` in [watch] allows; tells [notify] of a change of state, and writes metrics. Of\n"
-          "several watchers one is in charge. Exits with 2 where something is left for a person.",
-      .example = "kiln watch /srv/ovn/kiln.toml",
-      .takes_file = true,
-      .options = {kAllowedSigners, kJson, kJsonInto},
-      .run = run_watch};
+  return {.name = kWatchCommand,
+          .group = CommandGroup::change,
+          .summary = "fetch from git, fix permitted drift and report the rest",
+          .detail =
+              "Runs one pass of pull mode. Start it from a timer, in a dedicated git clone. It compares "
+              "the hosts with the last applied commit and makes the changes that `apply` in [watch] "
+              "permits. It reports state changes to [notify] and writes metrics.\n\n"
+              "If several watchers run, only one is active and the others stand by. Exits with 2 if "
+              "changes or problems remain that need an operator.",
+          .example = "kiln watch /srv/ovn/kiln.toml",
+          .takes_file = true,
+          .options = {kAllowedSigners, kJson, kJsonInto},
+          .run = run_watch};
 }
 
 }  // namespace kiln::cli
