@@ -87,6 +87,15 @@ struct StepReport {
 
 bool all_done(const std::vector<StepReport>& steps);
 
+/// One plan that was carried out, with the figures that the journal records and `kiln history` shows.
+struct ReportedRound {
+  std::string plan_id;
+  std::size_t steps = 0;
+  std::size_t done = 0;
+  std::size_t mutations = 0;
+  Duration took{};  ///< from the first step to the last, without the verification
+};
+
 /// The end of an apply.
 struct Report {
   std::string plan_id;
@@ -104,7 +113,8 @@ struct Report {
   bool interrupted = false;
   bool wrote_northbound = false;  ///< rows that OVN is still to take up
   Duration took{};
-  Duration waited_for_hosts{};  ///< of `took`: time in looks, actions and gates
+  Duration waited_for_hosts{};             ///< of `took`: time in looks, actions and gates
+  std::vector<ReportedRound> rounds = {};  ///< `mutations` is their sum; `took` adds the verification
 
   bool succeeded() const;
   TakenBack taken_back() const;  ///< the worst of its steps
