@@ -1,5 +1,5 @@
-# .github/workflows/kiln.yml: docs/how-to/ci.md. The runners have kiln, gh and an SSH key for the hosts; whoever may push
-# a branch runs code there.
+# Copy to .github/workflows/kiln.yml; see docs/guides/ci.md. The runners need kiln, gh and an SSH key for the hosts.
+# Anyone who can push a branch can run code on the runners.
 name: kiln
 on:
   push:
@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0, ref: "${{ github.event.pull_request.head.sha }}" }
       - run: kiln plan --since "origin/$GITHUB_BASE_REF" --format=markdown > plan.md
-      - name: Edit the comment that begins as this one does
+      - name: Create or update the plan comment
         env:
           NUMBER: ${{ github.event.number }}
         run: |
@@ -60,7 +60,7 @@ jobs:
   apply:
     needs: plan
     runs-on: self-hosted
-    environment: production # its reviewers approve the saved plan
+    environment: production # the environment's reviewers approve the saved plan
     concurrency: kiln-apply
     steps:
       - uses: actions/checkout@v4
@@ -80,7 +80,7 @@ jobs:
       - run: kiln plan --detailed-exitcode --format=markdown > plan.md
       - if: failure()
         run: |
-          [ -s plan.md ] || echo "There is no plan: see run $GITHUB_RUN_ID." > plan.md
+          [ -s plan.md ] || echo "kiln could not make a plan; see run $GITHUB_RUN_ID." > plan.md
           open=$(gh issue list --search 'in:title "OVN has drifted"' --json number --jq '.[0].number // empty')
           if [ -n "$open" ]; then
             gh issue edit "$open" --body-file plan.md

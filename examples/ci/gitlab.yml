@@ -1,5 +1,6 @@
-# .gitlab-ci.yml: docs/how-to/ci.md. The runners have kiln, glab, jq and an SSH key for the hosts; whoever may push a
-# branch runs code there. Variables: GITLAB_TOKEN (scope api), and KILN_CA_PASSPHRASE for the environment `production`.
+# Copy to .gitlab-ci.yml; see docs/guides/ci.md. The runners need kiln, glab, jq and an SSH key for the hosts.
+# Anyone who can push a branch can run code on the runners.
+# Set the variables GITLAB_TOKEN (scope api) and, for the environment `production`, KILN_CA_PASSPHRASE.
 stages: [validate, plan, apply]
 default:
   tags: [ovn]
@@ -41,7 +42,7 @@ plan:
 apply:
   stage: apply
   rules: *merged
-  environment: production # its approvers approve the saved plan
+  environment: production # the environment's approvers approve the saved plan
   resource_group: production
   script:
     - kiln apply site.plan --lock-timeout 10m
