@@ -131,7 +131,7 @@ Cost plan(const std::string& text, test::FakeCluster& cluster, Wire& wire, Plan*
   std::ofstream("/proc/self/clear_refs") << 5;  // proc_pid_clear_refs(5): VmHWM begins anew
   const double before = status("VmRSS");
   if (status("VmHWM") > before * 1.1) {
-    fmt::print("this kernel does not begin VmHWM anew: nothing can be said\n");
+    fmt::print("this kernel does not reset VmHWM, so memory cannot be measured\n");
     std::exit(kSkipped);
   }
   const std::int64_t allocated = allocations();
@@ -193,7 +193,7 @@ int main(const std::vector<std::size_t>& sizes) {
       const double times = cost.kilobytes / costs.wire;
       missed = missed || (ports == sizes.back() && times > kMost[i]);
       fmt::print("{:>8} {:>10.0f} {:<14} {:>10.0f} {:>7.1f} {:>12.0f} {:>9.0f}\n", ports, costs.wire,
-                 i ? "no changes" : "all of them", cost.kilobytes, times, cost.allocations, cost.cpu_ms);
+                 i ? "no changes" : "first plan", cost.kilobytes, times, cost.allocations, cost.cpu_ms);
     }
   }
   return missed ? 1 : 0;

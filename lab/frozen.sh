@@ -21,7 +21,7 @@ images() {
 
 image_name() {
   [[ $1 =~ ^[a-z0-9][a-z0-9_-]{0,63}$ ]] ||
-    die "\`$1\` cannot name an image: lower case letters, digits, - and _, 64 at most"
+    die "\`$1\` cannot name an image: use at most 64 lower-case letters, digits, - and _"
 }
 
 require_image() {
@@ -43,7 +43,7 @@ lab_freeze() (
   chmod 700 "$new"
   trap 'go_on; rm -rf --one-file-system "$new" "$old" "$frozen/.$image.lock"' EXIT
   for n in $(nodes); do
-    node_settled "$n" || die "$n neither boots nor ends: lab/lab kill $n"
+    node_settled "$n" || die "$n is stuck while booting or shutting down: run lab/lab kill $n"
     ! node_leader "$n" > /dev/null || { paused+=("$n"); node_pause "$n" 1; }
   done
   cp -a "$dir/key" "$dir/key.pub" "$new/"
@@ -65,10 +65,10 @@ go_on() {
 
 lab_thaw() {
   local n
-  [ $# = 1 ] || misuse "thaw wants an image"
+  [ $# = 1 ] || misuse "thaw needs an image"
   require_image "$1"
   require_tools
-  [ -z "$slot" ] || die "there is a lab \`$name\` already: lab/lab down --name $name, or --name another"
+  [ -z "$slot" ] || die "there is a lab \`$name\` already: run lab/lab down --name $name, or choose another --name"
   hold "$frozen/.$1.lock" -s
   # The one who was waited for may have been `forget`.
   require_image "$1"
@@ -102,7 +102,7 @@ lab_frozen() {
 }
 
 lab_forget() (
-  [ $# -gt 0 ] || misuse "forget wants images"
+  [ $# -gt 0 ] || misuse "forget needs at least one image"
   for image; do require_image "$image"; done
   for image; do
     hold "$frozen/.$image.lock"

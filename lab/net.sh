@@ -16,7 +16,7 @@ net_is_up() { [ -n "$(ip -br link show dev "$id" up 2>/dev/null)" ]; }
 net_elsewhere() { ! net_is_up && ip -n "$id" link show machine > /dev/null 2>&1; }
 
 require_here() {
-  ! net_elsewhere || die "lab \`$name\` was made in another network namespace (lab/lab apart): this works only there"
+  ! net_elsewhere || die "lab \`$name\` was created in another network namespace (lab/lab apart): run this command there"
 }
 
 net_up() {

@@ -131,7 +131,7 @@ EOF
 )
 
 node_start() {
-  [ -e "/run/netns/$id" ] || die "the lab has no network, was the machine rebooted? lab/lab up --name $name"
+  [ -e "/run/netns/$id" ] || die "the lab has no network, perhaps after a reboot of this machine: run lab/lab up --name $name"
   require_here
   ! node_paused "$1" || node_pause "$1" 0   # by a freeze that was killed
   node_power_on "$1"
@@ -146,7 +146,7 @@ node_power_on() {
     ! node_leader "$n" > /dev/null || { exec {fd}>&-; return 0; }
     ! flock -n "$fd" || break
     # On its way up or down.
-    ((i < 2000)) || die "$n neither boots nor ends: lab/lab kill $n"
+    ((i < 2000)) || die "$n is stuck while booting or shutting down: run lab/lab kill $n"
     sleep 0.03
   done
   echo on > "$d/want"
@@ -229,7 +229,7 @@ node_wait() {
     fi
     if [ "$(<"$d/want")" = off ]; then
       tail -n 5 "$d/console.log" >&2
-      die "$n went off while it booted; see $d/console.log"
+      die "$n powered off while booting; see $d/console.log"
     fi
     sleep 0.1
   done
@@ -266,7 +266,7 @@ node_kill() (
     ! flock -n "$fd" || break
     sleep 0.02
   done
-  ((i < 600)) || die "$n does not die: see $(node_cgroup "$n")/cgroup.procs"
+  ((i < 600)) || die "$n could not be killed: see $(node_cgroup "$n")/cgroup.procs"
   # Nobody is left to clean up if the life itself was killed.
   node_clean "$n"
 )

@@ -46,11 +46,11 @@ NET
 
 lab_peer() {
   local n release=''
-  [ $# = 0 ] || misuse "peer takes nothing"
+  [ $# = 0 ] || misuse "peer takes no arguments"
   require_lab
   begin_lab
   for n in $(nodes); do ! has_kernel "$n" || release=$(<"$dir/nodes/$n/release"); done
-  [ -n "$release" ] || die "no host has a kernel of its own: lab/lab up --kernel"
+  [ -n "$release" ] || die "no host has its own kernel: run lab/lab up --kernel"
   for n in n91 n92; do [ -d "$dir/nodes/$n" ] || node_create "$n" "$(base_path "$release" '')" "$release" peer_create; done
   write_known_hosts
   boot_all n91 n92

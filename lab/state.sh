@@ -26,7 +26,7 @@ say() { printf 'lab: %s\n' "$*" >&2; }
 open_lab() {
   name=$1
   [[ $name =~ ^[a-z0-9][a-z0-9_-]{0,31}$ ]] ||
-    die "\`$name\` cannot name a lab: lower case letters, digits, - and _, 32 at most"
+    die "\`$name\` cannot name a lab: use at most 32 lower-case letters, digits, - and _"
   dir=$labs/$name
   slot='' net=''
   if [ -s "$dir/slot" ]; then set_slot "$(<"$dir/slot")"; fi
@@ -86,7 +86,7 @@ claim_slot() {
   mkdir -p "$slots" # on tmpfs, and never removed: others may be about to take one
   if [ -n "$slot" ]; then
     [ "$(cat "$slots/$slot" 2>/dev/null)" = "$dir" ] || take_slot "$slot" ||
-      die "what lab \`$name\` was known by is taken since the machine was rebooted: lab/lab down --name $name"
+      die "another lab took the slot of lab \`$name\` after this machine was rebooted: run lab/lab down --name $name"
     return
   fi
   for ((s = 0; s < 1000; s++)); do
@@ -96,7 +96,7 @@ claim_slot() {
     set_slot "$s"
     return
   done
-  die "there are 1000 labs: lab/lab down --all"
+  die "the limit of 1000 labs is reached: run lab/lab down --all"
 }
 
 take_slot() {
