@@ -83,7 +83,7 @@ std::set<std::string> all_words() {
 
 TEST(Audit, the_how_to_lists_every_event) {
   std::ostringstream page;
-  page << std::ifstream(KILN_SOURCE_DIR "/docs/how-to/audit.md").rdbuf();
+  page << std::ifstream(KILN_SOURCE_DIR "/docs/guides/hardening.md").rdbuf();
   for (const std::string& word : all_words())
     EXPECT_NE(page.str().find('`' + word + '`'), std::string::npos) << word;
 }

@@ -17,7 +17,7 @@
 namespace kiln::engine {
 namespace {
 
-constexpr const char* kWhat = "the passphrase of the authority's key";
+constexpr const char* kWhat = "the passphrase of the CA key";
 constexpr Duration kSignerAnswers{60000};
 
 std::string certificate_path(const CaSpec& spec) {
@@ -60,10 +60,10 @@ Result<std::string> AuthorityStore::ask_signer(const pki::Request& request,
   const auto ended = transport::run_process(command, request.pem, kSignerAnswers);
   if (!ended) return fail(ErrorCode::failed, signer + ": " + ended.error().text());
   if (ended->exit_code != 0)
-    return fail(ErrorCode::failed, signer + " has ended with " + std::to_string(ended->exit_code) + ": " +
+    return fail(ErrorCode::failed, signer + " exited with status " + std::to_string(ended->exit_code) + ": " +
                                        transport::last_line(ended->errors));
   auto issued = pki::check_issued(ended->output, request, shape, authority, clock_.now());
-  if (!issued) return fail(std::move(issued).error(), "what " + signer + " has printed is not used");
+  if (!issued) return fail(std::move(issued).error(), "the output of " + signer + " was rejected");
   return issued;
 }
 
@@ -93,12 +93,13 @@ Result<bool> AuthorityStore::create(const CreateAuthority& action) {
   if (certificate && key) return false;
   if (!spec_.is_kilns())
     return fail(ErrorCode::not_found, (certificate ? key_path(spec_) : certificate_path(spec_)) +
-                                          " is not there, and `[ca] mode` is " + spec_.mode +
-                                          ": kiln makes none");
+                                          " does not exist, and `[ca] mode` is " + spec_.mode +
+                                          ", so kiln does not create a CA");
   if (certificate)
-    return fail(ErrorCode::failed,
-                certificate_path(spec_) + " is there without " + key_path(spec_) +
-                    "; kiln does not replace an authority: put its key back, or move it away");
+    return fail(
+        ErrorCode::failed,
+        certificate_path(spec_) + " exists, but " + key_path(spec_) +
+            " is missing; kiln does not overwrite a CA: restore the key, or move the certificate away");
   // A key without a certificate is what a killed run leaves, and nobody trusts it yet; or somebody's.
   if (key) KILN_TRY(put_aside(key_path(spec_), *key, 0600));
   KILN_TRY_ASSIGN(const Secret secret, passphrase());
@@ -190,7 +191,7 @@ Result<const pki::Authority*> AuthorityStore::open() {
   auto authority = pki::Authority::open(certificate, key, *secret);
   if (!named && !authority && authority.error().code() == ErrorCode::denied)
     return std::unexpected(passphrase().error());
-  if (!authority) return fail(std::move(authority).error(), "while opening the authority in " + spec_.dir);
+  if (!authority) return fail(std::move(authority).error(), "while opening the CA in " + spec_.dir);
   authority_ = std::make_unique<pki::Authority>(std::move(*authority));
   return authority_.get();
 }
@@ -198,8 +199,7 @@ Result<const pki::Authority*> AuthorityStore::open() {
 Result<std::string_view> AuthorityStore::password(const std::string& reference) {
   const std::lock_guard lock(mutex_);
   if (!passwords_.contains(reference)) {
-    KILN_TRY_ASSIGN(Secret read,
-                    read_secret(SecretReference::parse(reference), "the password of BGP", files_));
+    KILN_TRY_ASSIGN(Secret read, read_secret(SecretReference::parse(reference), "the BGP password", files_));
     passwords_.emplace(reference, std::move(read));
   }
   const std::string_view text = passwords_.at(reference).reveal();
@@ -207,8 +207,9 @@ Result<std::string_view> AuthorityStore::password(const std::string& reference) 
         return c > ' ' && c <= '~' && c != '"' && c != '\\' && c != '?';
       }))
     return text;
-  return fail(ErrorCode::failed,
-              "the password of BGP has to be at most 80 characters of ASCII without space, \", \\ and ?");
+  return fail(
+      ErrorCode::failed,
+      "the BGP password must be at most 80 ASCII characters and must not contain a space, \", \\ or ?");
 }
 
 }  // namespace kiln::engine

@@ -122,15 +122,14 @@ TEST_F(AuthorityStoreTest, never_replaces_an_authority_that_has_lost_its_key) {
   create().value();
   files_.files.erase("/pki/ca.key");
   EXPECT_EQ(create().error().text(),
-            "/pki/ca.pem is there without /pki/ca.key; kiln does not replace an authority: put its key back, "
-            "or move "
-            "it away");
+            "/pki/ca.pem exists, but /pki/ca.key is missing; kiln does not overwrite a CA: restore the key, "
+            "or move the certificate away");
 }
 
 TEST_F(AuthorityStoreTest, a_provided_authority_is_never_made) {
   spec_.mode = "provided";
   EXPECT_EQ(create().error().text(),
-            "/pki/ca.pem is not there, and `[ca] mode` is provided: kiln makes none");
+            "/pki/ca.pem does not exist, and `[ca] mode` is provided, so kiln does not create a CA");
   EXPECT_FALSE(check());
   EXPECT_TRUE(files_.writes.empty());
 }
@@ -150,8 +149,7 @@ TEST_F(AuthorityStoreTest, reads_the_passphrase_from_the_environment_and_names_t
   ::unsetenv("KILN_TEST_PASSPHRASE");
   EXPECT_EQ(
       check().error().text(),
-      "the environment variable KILN_TEST_PASSPHRASE is not set; it holds the passphrase of the authority's "
-      "key: "
+      "the environment variable KILN_TEST_PASSPHRASE is not set; it must hold the passphrase of the CA key: "
       "set it before you run kiln, e.g. with `read -rs KILN_TEST_PASSPHRASE && export KILN_TEST_PASSPHRASE`");
   ::setenv("KILN_TEST_PASSPHRASE", "open sesame", 1);
   EXPECT_EQ(create(), true);
@@ -165,13 +163,12 @@ TEST_F(AuthorityStoreTest, reads_the_passphrase_from_a_command) {
   spec_.passphrase = {SecretReference::Source::command, "echo open sesame"};
   EXPECT_TRUE(check());
   spec_.passphrase.value = "echo open sesame; exit 3";
-  EXPECT_EQ(check().error().text(),
-            "the command for the passphrase of the authority's key failed with exit status 3");
+  EXPECT_EQ(check().error().text(), "the command for the passphrase of the CA key failed with exit status 3");
   spec_.passphrase.value = "true";
-  EXPECT_EQ(check().error().text(), "the passphrase of the authority's key is empty");
+  EXPECT_EQ(check().error().text(), "the passphrase of the CA key is empty");
   spec_.passphrase.value = "yes";
   EXPECT_EQ(check().error().text(),
-            "the command for the passphrase of the authority's key printed more than a passphrase");
+            "the command for the passphrase of the CA key printed too much output for a secret");
 }
 
 // With a passphrase it is told to give none, so without one it has to open.
@@ -183,16 +180,15 @@ TEST_F(AuthorityStoreTest, a_key_of_the_users_that_is_not_encrypted_needs_no_pas
   spec_.passphrase = {};
   EXPECT_TRUE(check());
   spec_.passphrase = {SecretReference::Source::file, "/pass"};
-  EXPECT_NE(check().error().text().find("encrypt it, or give none"), std::string::npos);
+  EXPECT_NE(check().error().text().find("encrypt the key, or remove the passphrase"), std::string::npos);
 }
 
 TEST_F(AuthorityStoreTest, says_what_to_set_when_nothing_is_named) {
   create().value();
   spec_.passphrase = {};
-  EXPECT_EQ(
-      check().error().text(),
-      "nothing says where the passphrase of the authority's key is: set `[ca] passphrase`, e.g. to { env = "
-      "\"KILN_CA_PASSPHRASE\" }");
+  EXPECT_EQ(check().error().text(),
+            "no source is configured for the passphrase of the CA key: set `[ca] passphrase`, e.g. to { env "
+            "= \"KILN_CA_PASSPHRASE\" }");
 }
 
 TEST_F(AuthorityStoreTest, a_rotation_changes_nothing_until_the_new_ca_is_written) {

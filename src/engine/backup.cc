@@ -129,8 +129,8 @@ Result<BackedUp> finished(BackedUp copy, const std::string& folder,
   }
   KILN_TRY_ASSIGN(copy.sha256, pki::sha256_of_file(path));
   if (copy.sha256 != done->sha256)
-    return fail(ErrorCode::failed, "the copy of " + std::string(schema_name(copy.database)) +
-                                       " that came from " + copy.member + " is not the one that was sent");
+    return fail(ErrorCode::failed, "the copy of " + std::string(schema_name(copy.database)) + " from " +
+                                       copy.member + " was damaged in transfer: the checksums differ");
   copy.schema_version = done->schema_version;
   copy.bytes = done->bytes;
   return copy;
@@ -167,10 +167,10 @@ Result<BackedUp> copy_from_file(const HostName& node, Database database, const s
   const DatabaseFileLook look{database};
   const auto* file = facts.seen<DatabaseFileSeen>(node, look);
   if (!file)
-    return fail(
-        ErrorCode::not_found,
-        node + ": " +
-            facts.unknown(node, look).value_or("it has no file of " + std::string(schema_name(database))));
+    return fail(ErrorCode::not_found,
+                node + ": " +
+                    facts.unknown(node, look)
+                        .value_or("it has no database file for " + std::string(schema_name(database))));
   copy.cluster_id = file->cluster_id;
   if (const auto* log = facts.seen<DatabaseLogSeen>(node, DatabaseLogLook{database})) {
     copy.term = log->term;
@@ -186,7 +186,7 @@ Result<BackedUp> copy_of(Database database, Cluster& cluster, const std::string&
                          const Limits& limits) {
   const Members members = cluster.find(database);
   Error last(ErrorCode::unreachable,
-             members.absent ? "there is no " + std::string(schema_name(database)) : members.why);
+             members.absent ? "no node holds " + std::string(schema_name(database)) : members.why);
   for (const HostName& member : members.usable) {
     auto copy = copy_from(member, database, folder, seams, limits);
     if (copy) return copy;
@@ -205,11 +205,12 @@ Result<BackedUp> read_copy(const json& source) {
   BackedUp copy;
   const std::string name = source.at("database");
   if (name != schema_name(Database::northbound) && name != schema_name(Database::southbound))
-    return fail(ErrorCode::malformed, "there is no database `" + name + '`');
+    return fail(ErrorCode::malformed, "unknown database `" + name + '`');
   copy.database = name == schema_name(Database::northbound) ? Database::northbound : Database::southbound;
   copy.file = source.at("file");
   if (copy.file.empty() || copy.file.find('/') != std::string::npos)
-    return fail(ErrorCode::malformed, "`" + copy.file + "` is no name of a file in the folder");
+    return fail(ErrorCode::malformed,
+                "`" + copy.file + "` is not the name of a file in the backup directory");
   copy.schema_version = source.at("schema_version");
   copy.cluster_id = source.at("cluster_id");
   copy.member = source.at("member");
@@ -223,7 +224,8 @@ Result<BackedUp> read_copy(const json& source) {
 Result<Backup> read_manifest(const std::string& text) {
   try {
     const json source = json::parse(text);
-    if (source.at("format") != kFormat) return fail(ErrorCode::malformed, "it is of another version of kiln");
+    if (source.at("format") != kFormat)
+      return fail(ErrorCode::malformed, "it was written by a different version of kiln");
     Backup backup;
     backup.cluster = source.at("cluster");
     backup.time = source.at("time");
@@ -295,15 +297,15 @@ Result<Backup> read_backup(const std::string& folder, const FileIo& files) {
   const std::string path = folder + '/' + kManifest;
   KILN_TRY_ASSIGN(const std::string text, files.read(path));
   Result<Backup> backup = read_manifest(text);
-  if (!backup) return fail(std::move(backup).error(), '`' + path + "` is no manifest of a backup");
+  if (!backup) return fail(std::move(backup).error(), '`' + path + "` is not a valid backup manifest");
   backup->folder = folder;
   for (const BackedUp& copy : backup->databases) {
     if (!files.is_there(backup->path_of(copy)) && files.is_there(backup->path_of(copy) + kEncrypted))
-      return fail(ErrorCode::denied, '`' + folder + "` is encrypted: --identity names the file with the key");
+      return fail(ErrorCode::denied, '`' + folder + "` is encrypted: pass the key file with --identity");
     KILN_TRY_ASSIGN(const std::string digest, pki::sha256_of_file(backup->path_of(copy)));
     if (digest != copy.sha256)
       return fail(ErrorCode::malformed, '`' + backup->path_of(copy) +
-                                            "` has changed since it was made: its checksum is another one");
+                                            "` was modified after the backup: its checksum does not match");
   }
   return backup;
 }

@@ -10,7 +10,7 @@
 #include "model/database.h"
 
 /// Copies of a deployment's databases in a folder of this machine: a file for each, as `ovsdb-client backup`
-/// makes it, and backup.json, which says what they are (docs/reference/backup.md).
+/// makes it, and backup.json, which says what they are (docs/reference/formats.md).
 
 namespace kiln::engine {
 

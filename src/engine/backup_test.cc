@@ -151,7 +151,7 @@ TEST_F(BackupTest, what_changed_on_its_way_is_no_copy) {
   digest_ = std::string(64, '0');
   const auto backup = take();
   ASSERT_FALSE(backup);
-  EXPECT_NE(backup.error().text().find("is not the one that was sent"), std::string::npos);
+  EXPECT_NE(backup.error().text().find("was damaged in transfer"), std::string::npos);
   EXPECT_EQ(entries(), (std::vector<std::string>{}));
 }
 
@@ -183,7 +183,7 @@ TEST_F(BackupTest, a_file_that_has_changed_since_is_told) {
   std::ofstream(backup->folder + "/OVN_Southbound.db") << "raws";
   const auto read = read_backup(backup->folder, files_);
   ASSERT_FALSE(read);
-  EXPECT_NE(read.error().text().find("OVN_Southbound.db` has changed since it was made"), std::string::npos)
+  EXPECT_NE(read.error().text().find("OVN_Southbound.db` was modified after the backup"), std::string::npos)
       << read.error().text();
 }
 
@@ -206,11 +206,11 @@ TEST(Restore, a_schema_that_is_newer_or_of_another_kind_is_refused) {
   EXPECT_EQ(why_not_convertible("7.11.0", "7.11.0"), "");
   EXPECT_EQ(why_not_convertible("7.3.0", "7.11.0"), "");
   EXPECT_EQ(why_not_convertible("7.11.0", "7.3.0"),
-            "the backup's schema 7.11.0 is newer than the running 7.3.0: upgrade OVN first, or take an older "
+            "the backup's schema 7.11.0 is newer than the running 7.3.0: upgrade OVN first, or use an older "
             "backup");
   EXPECT_EQ(why_not_convertible("6.1.0", "7.3.0"),
-            "the backup's schema is 6.1.0, the running one is 7.3.0: rows cannot be taken from one to the "
-            "other");
+            "the backup has schema 6.1.0 and the running database has schema 7.3.0: the rows cannot be "
+            "converted between them");
 }
 
 }  // namespace

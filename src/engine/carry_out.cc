@@ -11,6 +11,7 @@ namespace {
 /// The report of a run of several rounds: what remains is what the last one says.
 Report joined(Report rounds, Report last) {
   last.steps.insert(last.steps.begin(), rounds.steps.begin(), rounds.steps.end());
+  last.rounds.insert(last.rounds.begin(), rounds.rounds.begin(), rounds.rounds.end());
   last.mutations += rounds.mutations;
   last.took += rounds.took;
   last.waited_for_hosts += rounds.waited_for_hosts;
@@ -23,14 +24,14 @@ Report joined(Report rounds, Report last) {
 Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
                  Observer& observer) {
   const Result<std::unique_ptr<Journal>> journal = session.open_journal(desired);
-  if (!journal) observer.tell("warning: no journal: " + journal.error().text());
+  if (!journal) observer.tell("warning: cannot open the journal: " + journal.error().text());
   Journal* const record = journal ? journal->get() : nullptr;
   observer.begins(plan);
   const std::unique_ptr<Stop> stop = session.listen();
   Seams acting = session.under_lease();
   Report report = execute(plan, desired, acting, session.limits(), record, stop->asked(), command);
   if (const std::string trouble = record ? record->trouble() : ""; !trouble.empty())
-    observer.tell("warning: the journal, which later runs ask, lacks some of this run: " + trouble);
+    observer.tell("warning: part of this run is missing from the journal, which later runs read: " + trouble);
   return report;
 }
 

@@ -34,7 +34,7 @@ Check make_check(const Desired& desired, const CheckSpec& spec, std::size_t numb
     return check;
   }
   const std::string target = address_of(to->second);
-  if (target.empty()) check.problem = "workload `" + spec.to + "` has no ip";
+  if (target.empty()) check.problem = "workload `" + spec.to + "` has no `ip`";
   for (const HostName& node : {to->second.node, from->second.node})
     if (std::string why = why_not_looked_at(silent, node); !why.empty()) check.problem = std::move(why);
   check.gate = {from->second.node, PingAnswered{spec.from, target}, deadline};

@@ -21,7 +21,7 @@ std::string why_alone(const HostName& host, Database database, const Facts& fact
   const auto* raft = facts.seen<RaftSeen>(host, RaftLook{database});
   if (!raft || raft->role != "leader") return "";
   if (raft->heard() * 2 > raft->servers.size()) return "";
-  return "leads, and hears " + std::to_string(raft->heard()) + " of " +
+  return "it is the leader, but is in contact with only " + std::to_string(raft->heard()) + " of " +
          count_of(raft->servers.size(), "member", "members");
 }
 
@@ -38,8 +38,8 @@ std::optional<std::string> trouble(const HostName& host, Database database, cons
   if (const auto why = facts.unknown(host, DatabaseFileLook{database})) return why;
   // One that was only made holds no rows.
   const auto* file = facts.seen<DatabaseFileSeen>(host, DatabaseFileLook{database});
-  if (file && !file->refused.empty()) return "its server refuses its file: " + file->refused;
-  if (file && file->used) return "its server does not run";
+  if (file && !file->refused.empty()) return "ovsdb-server rejects the database file: " + file->refused;
+  if (file && file->used) return "the database server is not running";
   return std::nullopt;
 }
 
@@ -105,7 +105,7 @@ Members members_of(const Desired& desired, Database database, const Facts& facts
   for (const Candidate& candidate : candidates) members.usable.push_back(candidate.host);
   members.absent = candidates.empty() && problems.empty();
   if (candidates.empty())
-    members.why = "no member of " + std::string(schema_name(database)) + " can be asked" +
+    members.why = "no member of " + std::string(schema_name(database)) + " is available" +
                   (problems.empty() ? "" : ": " + join(problems, "; "));
   return members;
 }
@@ -155,7 +155,7 @@ Facts Cluster::look(Database database, const std::vector<Look>& looks) {
     if (answered(host, looks, facts)) return as_cluster(host, looks, facts);
   }
   if (members.absent) return same_answer(looks, Absent{});
-  return same_answer(looks, Unknown{members.usable.empty() ? members.why : "no member answered"});
+  return same_answer(looks, Unknown{members.usable.empty() ? members.why : "no member responded"});
 }
 
 std::vector<HostName> Cluster::in_order_of_use(Database database) {

@@ -42,7 +42,7 @@ TEST_F(ClusterTest, asks_the_last_leader_alone_and_last_once_it_leads_no_more) {
   cluster_.find(Database::northbound);
   transport_.looked.clear();
   EXPECT_EQ(cluster_.leader(Database::northbound), "n1");
-  set("n1", Unknown{"no answer in time"});
+  set("n1", Unknown{"no response in time"});
   set("n2", server(true, false));
   set("n3", server(true, true));
   EXPECT_EQ(cluster_.leader(Database::northbound), std::nullopt);
@@ -77,7 +77,7 @@ TEST_F(ClusterTest, nobody_connected_is_unknown_and_nobody_at_all_is_absent) {
   EXPECT_TRUE(look().absent(kCluster, kPorts));
   set("n2", server(false, false));
   EXPECT_EQ(look().unknown(kCluster, kPorts),
-            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound can be asked: n2: not "
+            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound is available: n2: not "
             "connected to its cluster");
 }
 
@@ -94,7 +94,7 @@ TEST_F(ClusterTest, a_standalone_database_without_rows_does_not_speak_for_one_wi
   file.used = true;
   transport_.answers[{"n2", DatabaseFileLook{Database::northbound}}] = Seen{file};
   EXPECT_EQ(cluster_.find(Database::northbound).why,
-            "no member of OVN_Northbound can be asked: n2: its server does not run");
+            "no member of OVN_Northbound is available: n2: the database server is not running");
   set("n2", Seen{standalone});
   EXPECT_EQ(cluster_.find(Database::northbound).usable, (std::vector<HostName>{"n2"}));
   set("n3", server(true, false));

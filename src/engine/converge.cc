@@ -109,8 +109,7 @@ std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& sessio
   }
   const std::size_t nodes = planned->desired.nodes.size();
   if (nodes > 0 && silent_nodes(planned->desired, planned->facts).size() == nodes)
-    return std::unexpected(
-        Refusal{Ending::failed, "no host can be looked at, so that there is nothing to plan"});
+    return std::unexpected(Refusal{Ending::failed, "all hosts are unreachable, so kiln cannot plan"});
   return std::move(*planned);
 }
 
@@ -156,13 +155,13 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
     const Plan fewer = now.satisfied.empty() ? Plan() : planner::without(plan, now.satisfied);
     const Plan& left = now.satisfied.empty() ? plan : fewer;  // of many rows a copy is large
     if (!plan.steps.empty() && left.steps.empty()) {
-      observer.tell("all of it was done in the meantime; looking again");
+      observer.tell("all planned changes were already made in the meantime; planning again");
       continue;
     }
     if (session.interrupted())
       return stop({.ending = Ending::partly,
                    .text = "stopped",
-                   .state = "nothing of this plan was begun",
+                   .state = "no step of this plan was started",
                    .stopped = true});
     // From here hosts are changed, by the steps of this plan and nothing else.
     const bool leads =
@@ -177,10 +176,11 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
       for (const Change& change : plan.changes)
         if (change.verb == Verb::defer) shown.insert(change.id);
       set_put_off(*planned, *run.report);  // should the next round not begin
-      if (run.report->remaining.empty()) run.report->remaining = {"more is to do, which a new plan shows"};
+      if (run.report->remaining.empty())
+        run.report->remaining = {"more changes remain; run `kiln plan` to see them"};
       observer.goes_on(plan.deferred() > 0 ? count_of(plan.deferred(), "change was", "changes were") +
-                                                 " put off until now; looking again"
-                                           : "more is to do now; looking again");
+                                                 " deferred until now; planning again"
+                                           : "more changes are possible now; planning again");
       await_renewed_members(*planned, session.seams(), session.limits(),
                             [&] { return session.interrupted(); });
       continue;

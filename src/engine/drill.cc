@@ -15,7 +15,8 @@ Result<std::size_t> drill(const Backup& backup, const BackedUp& copy, const Tool
       {"sh", "-ec", transport::shell::drill, "drill", folder, std::string(schema_name(copy.database))}));
   KILN_TRY_ASSIGN(const std::string answer, files.read(folder + "/served.db"));
   KILN_TRY_ASSIGN(const ovsdb::Standalone served, ovsdb::read_standalone(answer));
-  if (served.rows != kept.rows) return fail(ErrorCode::failed, "the server has other rows than the file");
+  if (served.rows != kept.rows)
+    return fail(ErrorCode::failed, "the rows in the test server differ from those in the backup file");
   std::size_t rows = 0;
   for (const auto& [name, table] : served.rows) rows += table.size();
   return rows;

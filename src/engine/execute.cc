@@ -118,6 +118,9 @@ Report execute_with(const Plan& plan, const Desired& desired, Seams& seams, cons
   report.wrote_northbound = wrote_northbound(plan, report);
   report.mutations = seams.transport.counters().mutations - mutations;
   report.took = seams.clock.monotonic() - start;
+  const auto done = std::ranges::count(report.steps, StepStatus::done, &StepReport::status);
+  report.rounds = {
+      {plan.id, plan.steps.size(), static_cast<std::size_t>(done), report.mutations, report.took}};
   if (journal) journal->end_run(report);
   return report;
 }

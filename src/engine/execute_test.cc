@@ -79,7 +79,7 @@ Report run_cut_off(Bench& bench, const Result<transport::Outcome>& back) {
 TEST(Execute, what_cuts_its_host_off_is_sent_once_and_its_guard_is_waited_for) {
   Bench bench;
   const Report report = run_cut_off(bench, transport::Outcome{});
-  EXPECT_EQ(summary(report), "a failed: remove /a: no route; n1 has taken the step back, and answers");
+  EXPECT_EQ(summary(report), "a failed: remove /a: no route; n1 rolled the step back and is reachable");
   EXPECT_EQ(ending_of(report), Ending::rolled_back);
   EXPECT_EQ(std::ranges::count(bench.transport.acted, "n1: remove /a"), 1);
 }
@@ -194,10 +194,10 @@ TEST(Execute, rows_wait_for_a_member_that_can_be_asked_and_give_up_at_the_deadli
   bench.transport.otherwise = Absent{};
   for (const char* host : {"n1", "n2", "n3"})
     bench.transport.answers[{host, DatabaseLook{Database::northbound}}] = server(false, false);
-  EXPECT_EQ(summary(run(plan_of({rows_step()}), bench)),
-            "rows/1 failed: transact 0 operations in OVN_Northbound: no member of OVN_Northbound can be "
-            "asked: n1: not "
-            "connected to its cluster; n2: not connected to its cluster; n3: not connected to its cluster");
+  EXPECT_EQ(
+      summary(run(plan_of({rows_step()}), bench)),
+      "rows/1 failed: transact 0 operations in OVN_Northbound: no member of OVN_Northbound is available: n1: "
+      "not connected to its cluster; n2: not connected to its cluster; n3: not connected to its cluster");
   EXPECT_EQ(bench.time.monotonic(), Duration{60000});
   bench.transport.on_look = [&](const HostName&, const std::vector<Look>&) {
     if (bench.time.monotonic() > Duration{65000})
@@ -237,10 +237,9 @@ TEST(Execute, rows_are_not_sent_to_a_leader_that_hears_no_majority) {
                             .match_index = {},
                             .last_message_ms = node == 2 ? 900 : 17000});
   bench.transport.answers[{"n1", RaftLook{Database::northbound}}] = Seen{raft};
-  EXPECT_EQ(
-      summary(run(plan_of({rows_step()}), bench)),
-      "rows/1 failed: transact 0 operations in OVN_Northbound: no member of OVN_Northbound can be asked: "
-      "n1: leads, and hears 2 of 5 members");
+  EXPECT_EQ(summary(run(plan_of({rows_step()}), bench)),
+            "rows/1 failed: transact 0 operations in OVN_Northbound: no member of OVN_Northbound is "
+            "available: n1: it is the leader, but is in contact with only 2 of 5 members");
   EXPECT_TRUE(bench.transport.acted.empty());
 }
 
@@ -263,7 +262,7 @@ TEST(Execute, a_guard_that_does_not_hold_keeps_the_step_from_acting) {
   step.guards = {{"n1", UnitActive{"u.service"}, Duration{1000}}};
   bench.transport.answers[{"n1", UnitLook{"u.service"}}] = unit("inactive");
   EXPECT_EQ(summary(run(plan_of({step}), bench)),
-            "a failed: not done: u.service active: not within 1 s, last seen: inactive");
+            "a failed: precondition not met: u.service active: timed out after 1 s, last seen: inactive");
   EXPECT_TRUE(bench.transport.acted.empty());
   bench.transport.answers[{"n1", UnitLook{"u.service"}}] = unit("active");
   EXPECT_EQ(summary(run(plan_of({step}), bench)), "a done");
@@ -322,7 +321,7 @@ TEST(Execute, a_gate_fails_at_its_deadline_with_what_was_seen_last) {
   Bench bench;
   bench.transport.answers[{"n1", UnitLook{"u"}}] = unit("activating");
   EXPECT_EQ(summary(run(plan_of({gated_step("u")}), bench)),
-            "a failed: while waiting on n1: u active: not within 1 s, last seen: activating");
+            "a failed: while waiting on n1: u active: timed out after 1 s, last seen: activating");
 }
 
 TEST(Execute, a_gate_that_can_never_hold_is_not_waited_for) {

@@ -119,8 +119,8 @@ struct ProbesOf {
 /// A member that is connected may still lack entries that the others have.
 Verdict judge_member(const HostName& host, Database database, const Facts& facts) {
   const auto* raft = facts.seen<RaftSeen>(host, RaftLook{database});
-  if (!raft) return not_seen(host, RaftLook{database}, facts, "it says nothing of its cluster");
-  if (!raft->is_member()) return not_yet(raft->status.empty() ? "no member yet" : raft->status);
+  if (!raft) return not_seen(host, RaftLook{database}, facts, "it reports no cluster status");
+  if (!raft->is_member()) return not_yet(raft->status.empty() ? "not a member yet" : raft->status);
   if (!raft->knows_leader()) return not_yet("no leader is known");
   if (raft->not_applied > 0)
     return not_yet(count_of(static_cast<std::size_t>(raft->not_applied), "entry", "entries") +
@@ -135,7 +135,8 @@ struct GateJudge {
   Verdict operator()(const DatabaseConnected& wait) const {
     if (auto trouble = unit_trouble(host, std::string(server_unit(wait.database)), facts)) return *trouble;
     const auto* status = facts.seen<DatabaseSeen>(host, DatabaseLook{wait.database});
-    if (!status) return not_seen(host, DatabaseLook{wait.database}, facts, "no server answers");
+    if (!status)
+      return not_seen(host, DatabaseLook{wait.database}, facts, "the database server is not responding");
     if (!status->connected) return not_yet("not connected to its cluster");
     if (status->model != "clustered" || wait.database == Database::open_vswitch) return holds("connected");
     return judge_member(host, wait.database, facts);
@@ -143,10 +144,10 @@ struct GateJudge {
 
   Verdict operator()(const MemberGone& wait) const {
     const auto* raft = facts.seen<RaftSeen>(host, RaftLook{wait.database});
-    if (!raft) return not_seen(host, RaftLook{wait.database}, facts, "it says nothing of its cluster");
+    if (!raft) return not_seen(host, RaftLook{wait.database}, facts, "it reports no cluster status");
     const bool listed =
         std::ranges::find(raft->servers, wait.address, &RaftServerSeen::address) != raft->servers.end();
-    if (listed) return not_yet("it is listed");
+    if (listed) return not_yet("it is still a member");
     return holds(count_of(raft->servers.size(), "member is", "members are") + " left");
   }
 
@@ -157,29 +158,29 @@ struct GateJudge {
       const DatabaseFileLook look{wait.database};
       if (const auto why = facts.unknown(name, look)) return not_yet(name + ": " + *why);
       const auto* file = facts.seen<DatabaseFileSeen>(name, look);
-      if (file && file->clustered) return never("there is one on " + name);
+      if (file && file->clustered) return never("the database already exists on " + name);
     }
-    return holds("there is none");
+    return holds("the database does not exist yet");
   }
 
   Verdict operator()(const MemberFollows& wait) const {
     const auto* raft = facts.seen<RaftSeen>(host, RaftLook{wait.database});
-    if (!raft) return not_seen(host, RaftLook{wait.database}, facts, "it says nothing of its cluster");
-    if (raft->role == "leader") return not_yet("it leads");
+    if (!raft) return not_seen(host, RaftLook{wait.database}, facts, "it reports no cluster status");
+    if (raft->role == "leader") return not_yet("it is still the leader");
     if (!raft->knows_leader()) return not_yet("no leader is known");
     return holds("leader " + raft->leader);
   }
 
   Verdict operator()(const ElectionTimer& wait) const {
     const auto* raft = facts.seen<RaftSeen>(host, RaftLook{wait.database});
-    if (!raft) return not_seen(host, RaftLook{wait.database}, facts, "it says nothing of its cluster");
+    if (!raft) return not_seen(host, RaftLook{wait.database}, facts, "it reports no cluster status");
     const std::string text = std::to_string(raft->election_timer_ms) + " ms";
     return raft->election_timer_ms == wait.ms ? holds(text) : not_yet(text);
   }
 
   Verdict operator()(const UnitActive& wait) const {
     const auto* unit = facts.seen<UnitSeen>(host, UnitLook{wait.unit});
-    if (!unit) return not_seen(host, UnitLook{wait.unit}, facts, "there is no such unit");
+    if (!unit) return not_seen(host, UnitLook{wait.unit}, facts, "the unit does not exist");
     if (auto trouble = unit_trouble(host, wait.unit, facts)) return *trouble;
     const std::string state =
         unit->active_state + (unit->sub_state.empty() ? "" : " (" + unit->sub_state + ')');
@@ -188,31 +189,31 @@ struct GateJudge {
 
   Verdict operator()(const LinkPresent& wait) const {
     const auto* seen = facts.seen<HostSeen>(host, HostLook{});
-    if (!seen) return not_seen(host, HostLook{}, facts, "nothing of the host");
-    if (seen->find_link(wait.link)) return holds("it is there");
+    if (!seen) return not_seen(host, HostLook{}, facts, "no data from the host");
+    if (seen->find_link(wait.link)) return holds("the link exists");
     // ovs-vswitchd.conf.db(5), Interface: error.
     if (const auto* rows = facts.seen<RowsSeen>(host, interfaces_look()))
       if (const auto named = rows->names().find(wait.link); named != rows->names().end())
         if (const auto error = column(rows->rows().at(named->second), "error").as_string().value_or("");
             !error.empty())
-          return not_yet("Open vSwitch has not made it: " + error);
-    return not_yet("there is no such link");
+          return not_yet("Open vSwitch could not create the link: " + error);
+    return not_yet("the link does not exist");
   }
 
   Verdict operator()(const LinkGone& wait) const {
     const auto* seen = facts.seen<HostSeen>(host, HostLook{});
-    if (!seen) return not_seen(host, HostLook{}, facts, "nothing of the host");
-    return seen->find_link(wait.link) ? not_yet("it is there") : holds("it is gone");
+    if (!seen) return not_seen(host, HostLook{}, facts, "no data from the host");
+    return seen->find_link(wait.link) ? not_yet("the link still exists") : holds("the link no longer exists");
   }
 
   Verdict operator()(const ChassisRegistered& wait) const {
     if (auto trouble = unit_trouble(host, kControllerUnit, facts)) return *trouble;
     const auto* chassis = facts.seen<RowsSeen>(kCluster, chassis_look());
-    if (!chassis) return not_seen(kCluster, chassis_look(), facts, "OVN_Southbound is not there");
+    if (!chassis) return not_seen(kCluster, chassis_look(), facts, "OVN_Southbound does not exist");
     const auto* encaps = facts.seen<RowsSeen>(kCluster, encaps_look());
-    if (!encaps) return not_seen(kCluster, encaps_look(), facts, "OVN_Southbound is not there");
+    if (!encaps) return not_seen(kCluster, encaps_look(), facts, "OVN_Southbound does not exist");
     const auto named = chassis->names().find(wait.chassis);
-    if (named == chassis->names().end()) return not_yet("no row of Chassis has this name");
+    if (named == chassis->names().end()) return not_yet("the Chassis table has no row with this name");
     std::vector<std::string> there;
     std::vector<std::string> missing;
     for (const std::string& type : wait.encap_types)
@@ -233,7 +234,7 @@ struct GateJudge {
   Verdict operator()(const NorthdRunning&) const {
     if (auto trouble = unit_trouble(host, kNorthdUnit, facts)) return *trouble;
     const auto* seen = facts.seen<TextSeen>(host, northd_status_look());
-    if (!seen) return not_seen(host, northd_status_look(), facts, "ovn-northd does not answer");
+    if (!seen) return not_seen(host, northd_status_look(), facts, "ovn-northd is not responding");
     const std::string word = northd_status(*seen);
     const bool runs = word == "active" || word == "standby";
     return runs ? holds(std::string(trim(seen->text))) : not_yet(std::string(trim(seen->text)));
@@ -244,8 +245,7 @@ struct GateJudge {
     for (const HostName& name : wait.hosts) {
       const auto* seen = facts.seen<TextSeen>(name, northd_status_look());
       if (!seen) {
-        others.push_back(name + ": " +
-                         not_seen(name, northd_status_look(), facts, "it does not answer").seen);
+        others.push_back(name + ": " + not_seen(name, northd_status_look(), facts, "not responding").seen);
         continue;
       }
       if (northd_status(*seen) == "active") return holds("active on " + name);
@@ -256,21 +256,21 @@ struct GateJudge {
 
   Verdict operator()(const ChassisGone& wait) const {
     const auto* chassis = facts.seen<RowsSeen>(kCluster, chassis_look());
-    if (!chassis) return not_seen(kCluster, chassis_look(), facts, "OVN_Southbound is not there");
-    return chassis->names().contains(wait.chassis) ? not_yet("its row of Chassis is there") : holds("no row");
+    if (!chassis) return not_seen(kCluster, chassis_look(), facts, "OVN_Southbound does not exist");
+    return chassis->names().contains(wait.chassis) ? not_yet("its Chassis row still exists")
+                                                   : holds("no Chassis row");
   }
 
   Verdict operator()(const Rebooted& wait) const {
     const auto* seen = facts.seen<HostSeen>(host, HostLook{});
-    if (!seen) return not_seen(host, HostLook{}, facts, "nothing of the host");
-    return seen->boot_id == wait.boot_id ? not_yet("the same boot as before")
-                                         : holds("boot " + seen->boot_id);
+    if (!seen) return not_seen(host, HostLook{}, facts, "no data from the host");
+    return seen->boot_id == wait.boot_id ? not_yet("not rebooted yet") : holds("boot " + seen->boot_id);
   }
 
   Verdict operator()(const ControllerConnected&) const {
     if (auto trouble = unit_trouble(host, kControllerUnit, facts)) return *trouble;
     const auto* seen = facts.seen<TextSeen>(host, connection_status_look());
-    if (!seen) return not_seen(host, connection_status_look(), facts, "ovn-controller does not answer");
+    if (!seen) return not_seen(host, connection_status_look(), facts, "ovn-controller is not responding");
     const std::string status(trim(seen->text));
     return status == "connected" ? holds(status) : not_yet(status);
   }
@@ -278,34 +278,36 @@ struct GateJudge {
   Verdict operator()(const CertificateServed& wait) const {
     const ServedCertificateLook look{wait.address, wait.port};
     const auto* seen = facts.seen<CertificateSeen>(host, look);
-    if (!seen) return not_seen(host, look, facts, "nobody listens there");
+    if (!seen) return not_seen(host, look, facts, "nothing listens on the port");
     const auto certificate = pki::read_certificate(seen->pem);
     if (!certificate) return not_yet(certificate.error().text());
     if (!wait.file.empty()) {
       const auto* file = facts.seen<FileSeen>(host, FileLook{wait.file});
-      if (!file) return not_seen(host, FileLook{wait.file}, facts, wait.file + " is not there");
+      if (!file) return not_seen(host, FileLook{wait.file}, facts, wait.file + " does not exist");
       if (pki::read_certificate(file->content) != *certificate)
-        return not_yet("serial " + certificate->serial + " is served, not the one in " + wait.file);
+        return not_yet("the server presents serial " + certificate->serial + ", not the certificate in " +
+                       wait.file);
     }
     const std::string& name = certificate->shape.common_name;
-    return name == wait.common_name ? holds("served") : not_yet("a certificate of " + name + " is served");
+    return name == wait.common_name ? holds("served")
+                                    : not_yet("the server presents a certificate for " + name + " instead");
   }
 
   Verdict operator()(const HandshakeSucceeds& wait) const {
     const HandshakeLook look{wait.address, wait.port, wait.holder};
     const auto* seen = facts.seen<TextSeen>(host, look);
-    if (!seen) return not_seen(host, look, facts, "nothing listens there");
+    if (!seen) return not_seen(host, look, facts, "nothing listens on the port");
     return seen->text.empty() ? holds("connected") : not_yet(seen->text);
   }
 
   Verdict operator()(const PortUp& wait) const {
     const auto* rows = facts.seen<RowsSeen>(kCluster, ports_look());
-    if (!rows) return not_seen(kCluster, ports_look(), facts, "OVN_Northbound is not there");
+    if (!rows) return not_seen(kCluster, ports_look(), facts, "OVN_Northbound does not exist");
     const auto named = rows->names().find(wait.port);
-    if (named == rows->names().end()) return not_yet("there is no such logical switch port");
+    if (named == rows->names().end()) return not_yet("the logical switch port does not exist");
     // Not set until ovn-northd has seen the port's Port_Binding (ovn-nb(5)).
     const auto up = column(rows->rows().at(named->second), "up").as_bool();
-    if (!up) return not_yet("up is not set");
+    if (!up) return not_yet("`up` is not set");
     return *up ? holds("up") : not_yet("down");
   }
 
@@ -317,7 +319,7 @@ struct GateJudge {
       if (session.is_established()) return holds("with " + session.peer);
       states.push_back(session.state + (session.error.empty() ? "" : " (" + session.error + ')'));
     }
-    return not_yet(states.empty() ? "it has none" : join(states, ", "));
+    return not_yet(states.empty() ? "no BGP session" : join(states, ", "));
   }
 
   Verdict operator()(const PackagesFree&) const {
@@ -331,24 +333,26 @@ struct GateJudge {
     const auto* seen = facts.seen<TextSeen>(host, look);
     if (!seen) return not_seen(host, look, facts, "");
     if (seen->text.empty()) return holds("open");
-    return not_yet(host + " does not reach " + wait.node + " at " + wait.address + ' ' + seen->text);
+    return not_yet(host + " cannot reach " + wait.node + " at " + wait.address + ' ' + seen->text);
   }
 
   Verdict operator()(const MayUpgrade& wait) const {
     const std::string why =
         resources::why_not_upgraded(reports_of(wait.centrals, wait.others, facts), host, wait.release);
-    return why.empty() ? holds("somebody else can write, or all are ready") : not_yet(why);
+    return why.empty() ? holds("another node can write to the databases, or all nodes are ready")
+                       : not_yet(why);
   }
 
   Verdict operator()(const MembersUnderstand& wait) const {
     const std::string why = resources::why_not_converted(reports_of(wait.centrals, wait.others, facts),
                                                          wait.database, wait.schema);
-    return why.empty() ? holds("all have reported it") : not_yet(why);
+    return why.empty() ? holds("all members support the schema") : not_yet(why);
   }
 
   Verdict operator()(const SchemaServed& wait) const {
     const auto* seen = facts.seen<DatabaseSeen>(host, DatabaseLook{wait.database});
-    if (!seen) return not_seen(host, DatabaseLook{wait.database}, facts, "no server answers");
+    if (!seen)
+      return not_seen(host, DatabaseLook{wait.database}, facts, "the database server is not responding");
     return seen->schema_version == wait.schema ? holds("schema " + wait.schema)
                                                : not_yet("schema " + seen->schema_version);
   }
@@ -356,9 +360,9 @@ struct GateJudge {
   Verdict operator()(const PingAnswered& wait) const {
     const PingLook look{wait.network_namespace, wait.target, 1};
     const auto* seen = facts.seen<PingSeen>(host, look);
-    if (!seen) return not_seen(host, look, facts, "there is no such network namespace");
+    if (!seen) return not_seen(host, look, facts, "the network namespace does not exist");
     const std::string text =
-        std::to_string(seen->received) + " of " + std::to_string(seen->sent) + " answered";
+        std::to_string(seen->received) + " of " + std::to_string(seen->sent) + " pings answered";
     return seen->sent > 0 && seen->received == seen->sent ? holds(text) : not_yet(text);
   }
 };

@@ -85,7 +85,11 @@ TEST(Gate, database_connected) {
   const Fact up = server(true, false);
   expect_all({
       {"no answer", kConnected, {}, {}, {Kind::not_yet, "server of OVN_Northbound: no answer"}},
-      {"no server", kConnected, {{kServer, Absent{}}}, {}, {Kind::not_yet, "no server answers"}},
+      {"no server",
+       kConnected,
+       {{kServer, Absent{}}},
+       {},
+       {Kind::not_yet, "the database server is not responding"}},
       {"alone",
        kConnected,
        {{kServer, server(false, false)}},
@@ -142,8 +146,8 @@ TEST(Gate, a_member_is_gone_when_another_no_longer_lists_it) {
   listing.servers[1].address = gone.address;
   RaftSeen without;
   without.servers.resize(2);
-  expect_all({{"silent", gone, {{look, Absent{}}}, {}, {Kind::not_yet, "it says nothing of its cluster"}},
-              {"listed", gone, {{look, Seen{listing}}}, {}, {Kind::not_yet, "it is listed"}},
+  expect_all({{"silent", gone, {{look, Absent{}}}, {}, {Kind::not_yet, "it reports no cluster status"}},
+              {"listed", gone, {{look, Seen{listing}}}, {}, {Kind::not_yet, "it is still a member"}},
               {"gone", gone, {{look, Seen{without}}}, {}, {Kind::holds, "2 members are left"}}});
 }
 
@@ -153,7 +157,7 @@ TEST(Gate, an_election_timer_is_what_the_member_says) {
   raft.election_timer_ms = 8000;
   const ElectionTimer eight{Database::southbound, 8000};
   const ElectionTimer sixteen{Database::southbound, 16000};
-  expect_all({{"silent", eight, {{look, Absent{}}}, {}, {Kind::not_yet, "it says nothing of its cluster"}},
+  expect_all({{"silent", eight, {{look, Absent{}}}, {}, {Kind::not_yet, "it reports no cluster status"}},
               {"not yet", sixteen, {{look, Seen{raft}}}, {}, {Kind::not_yet, "8000 ms"}},
               {"there", eight, {{look, Seen{raft}}}, {}, {Kind::holds, "8000 ms"}}});
 }
@@ -172,14 +176,18 @@ TEST(Gate, what_a_node_that_is_drained_or_rebooted_is_waited_for) {
   HostSeen host;
   host.boot_id = "2";
   expect_all({
-      {"leads", MemberFollows{}, {{nb, member_of("leader", "self")}}, {}, {Kind::not_yet, "it leads"}},
+      {"leads",
+       MemberFollows{},
+       {{nb, member_of("leader", "self")}},
+       {},
+       {Kind::not_yet, "it is still the leader"}},
       {"election",
        MemberFollows{},
        {{nb, member_of("follower", "unknown")}},
        {},
        {Kind::not_yet, "no leader is known"}},
       {"follows", MemberFollows{}, {{nb, member_of("follower", "00bb")}}, {}, {Kind::holds, "leader 00bb"}},
-      {"no server", MemberFollows{}, {{nb, Absent{}}}, {}, {Kind::not_yet, "it says nothing of its cluster"}},
+      {"no server", MemberFollows{}, {{nb, Absent{}}}, {}, {Kind::not_yet, "it reports no cluster status"}},
       {"another is active",
        NorthdActive{{"n1"}},
        {{northd, Seen{TextSeen{"Status: active\n"}}}},
@@ -194,13 +202,9 @@ TEST(Gate, what_a_node_that_is_drained_or_rebooted_is_waited_for) {
        ChassisGone{"n1"},
        {},
        {{all_chassis, chassis("n1")}},
-       {Kind::not_yet, "its row of Chassis is there"}},
+       {Kind::not_yet, "its Chassis row still exists"}},
       {"gone", ChassisGone{"n1"}, {}, {{all_chassis, chassis("n2")}}, {Kind::holds, "no row"}},
-      {"the same boot",
-       Rebooted{"2"},
-       {{HostLook{}, Seen{host}}},
-       {},
-       {Kind::not_yet, "the same boot as before"}},
+      {"the same boot", Rebooted{"2"}, {{HostLook{}, Seen{host}}}, {}, {Kind::not_yet, "not rebooted yet"}},
       {"another boot", Rebooted{"1"}, {{HostLook{}, Seen{host}}}, {}, {Kind::holds, "boot 2"}},
       {"down", Rebooted{"1"}, {}, {}, {Kind::not_yet, "host: no answer"}},
   });
@@ -223,18 +227,22 @@ TEST(Gate, unit_link_northd_and_ping) {
        {{UnitLook{"u"}, unit("activating", "start")}},
        {},
        {Kind::not_yet, "activating (start)"}},
-      {"no unit", UnitActive{"u"}, {{UnitLook{"u"}, Absent{}}}, {}, {Kind::not_yet, "there is no such unit"}},
+      {"no unit",
+       UnitActive{"u"},
+       {{UnitLook{"u"}, Absent{}}},
+       {},
+       {Kind::not_yet, "the unit does not exist"}},
       {"failed",
        UnitActive{"u"},
        {{UnitLook{"u"}, unit("failed")}},
        {},
        {Kind::never, "u has failed: see `journalctl -u u` on n1"}},
-      {"link", LinkPresent{"br-ex"}, {{HostLook{}, Seen{host}}}, {}, {Kind::holds, "it is there"}},
+      {"link", LinkPresent{"br-ex"}, {{HostLook{}, Seen{host}}}, {}, {Kind::holds, "the link exists"}},
       {"no link",
        LinkPresent{"br-in"},
        {{HostLook{}, Seen{host}}},
        {},
-       {Kind::not_yet, "there is no such link"}},
+       {Kind::not_yet, "the link does not exist"}},
       {"no link, and why",
        LinkPresent{"br-in"},
        {{HostLook{}, Seen{host}},
@@ -242,9 +250,18 @@ TEST(Gate, unit_link_northd_and_ping) {
          rows({{number(1),
                 {{"name", "br-in"}, {"error", "could not add network device br-in to ofproto"}}}})}},
        {},
-       {Kind::not_yet, "Open vSwitch has not made it: could not add network device br-in to ofproto"}},
-      {"link that stays", LinkGone{"br-ex"}, {{HostLook{}, Seen{host}}}, {}, {Kind::not_yet, "it is there"}},
-      {"link gone", LinkGone{"br-in"}, {{HostLook{}, Seen{host}}}, {}, {Kind::holds, "it is gone"}},
+       {Kind::not_yet,
+        "Open vSwitch could not create the link: could not add network device br-in to ofproto"}},
+      {"link that stays",
+       LinkGone{"br-ex"},
+       {{HostLook{}, Seen{host}}},
+       {},
+       {Kind::not_yet, "the link still exists"}},
+      {"link gone",
+       LinkGone{"br-in"},
+       {{HostLook{}, Seen{host}}},
+       {},
+       {Kind::holds, "the link no longer exists"}},
       {"leads",
        NorthdRunning{},
        {{northd, Seen{TextSeen{"Status: active\n"}}}},
@@ -260,7 +277,7 @@ TEST(Gate, unit_link_northd_and_ping) {
        {{northd, Seen{TextSeen{"Status: paused\n"}}}},
        {},
        {Kind::not_yet, "Status: paused"}},
-      {"silent", NorthdRunning{}, {{northd, Absent{}}}, {}, {Kind::not_yet, "ovn-northd does not answer"}},
+      {"silent", NorthdRunning{}, {{northd, Absent{}}}, {}, {Kind::not_yet, "ovn-northd is not responding"}},
       {"talks to the southbound",
        ControllerConnected{},
        {{controller, Seen{TextSeen{"connected\n"}}}},
@@ -312,12 +329,12 @@ TEST(Gate, chassis_registered_and_port_up) {
        kRegistered,
        {},
        {{kChassis, chassis("n2")}, {kEncap, encap("geneve", "10.0.1.11")}},
-       {Kind::not_yet, "no row of Chassis has this name"}},
+       {Kind::not_yet, "the Chassis table has no row with this name"}},
       {"no database",
        kRegistered,
        {},
        {{kChassis, Absent{}}},
-       {Kind::not_yet, "OVN_Southbound is not there"}},
+       {Kind::not_yet, "OVN_Southbound does not exist"}},
       {"failed",
        kRegistered,
        {{controller, unit("failed")}},
@@ -325,12 +342,12 @@ TEST(Gate, chassis_registered_and_port_up) {
        {Kind::never, "ovn-controller.service has failed: see `journalctl -u ovn-controller.service` on n1"}},
       {"up", PortUp{"p"}, {}, {{kPort, port({{"name", "p"}, {"up", true}})}}, {Kind::holds, "up"}},
       {"down", PortUp{"p"}, {}, {{kPort, port({{"name", "p"}, {"up", false}})}}, {Kind::not_yet, "down"}},
-      {"not set", PortUp{"p"}, {}, {{kPort, port({{"name", "p"}})}}, {Kind::not_yet, "up is not set"}},
+      {"not set", PortUp{"p"}, {}, {{kPort, port({{"name", "p"}})}}, {Kind::not_yet, "`up` is not set"}},
       {"no port",
        PortUp{"q"},
        {},
        {{kPort, port({{"name", "p"}, {"up", true}})}},
-       {Kind::not_yet, "there is no such logical switch port"}},
+       {Kind::not_yet, "the logical switch port does not exist"}},
   });
 }
 
@@ -356,7 +373,7 @@ TEST(Gate, a_closed_port_is_told_with_both_ends) {
   EXPECT_EQ(verdict(Seen{TextSeen{""}}).kind, Kind::holds);
   const Verdict closed = verdict(Seen{TextSeen{"port 6643: connection refused"}});
   EXPECT_EQ(closed.kind, Kind::not_yet);
-  EXPECT_EQ(closed.seen, "n1 does not reach n2 at 192.0.2.12 port 6643: connection refused");
+  EXPECT_EQ(closed.seen, "n1 cannot reach n2 at 192.0.2.12 port 6643: connection refused");
   EXPECT_EQ(verdict(Unknown{"no answer"}).kind, Kind::not_yet);
 }
 
@@ -370,10 +387,13 @@ TEST(Gate, certificate_served) {
   const ServedCertificateLook look{"10.0.0.1", 6641};
   const CertificateServed ours{"10.0.0.1", 6641, "kiln edge CA"};
   const CertificateServed other{"10.0.0.1", 6641, "ovn-northbound.n1"};
-  expect_all(
-      {{"served", ours, {{look, served}}, {}, {Kind::holds, "served"}},
-       {"other", other, {{look, served}}, {}, {Kind::not_yet, "a certificate of kiln edge CA is served"}},
-       {"nobody", ours, {{look, Absent{}}}, {}, {Kind::not_yet, "nobody listens there"}}});
+  expect_all({{"served", ours, {{look, served}}, {}, {Kind::holds, "served"}},
+              {"other",
+               other,
+               {{look, served}},
+               {},
+               {Kind::not_yet, "the server presents a certificate for kiln edge CA instead"}},
+              {"nobody", ours, {{look, Absent{}}}, {}, {Kind::not_yet, "nothing listens on the port"}}});
   EXPECT_EQ(judge_case({"garbage", ours, {{look, Seen{CertificateSeen{"x"}}}}, {}, {}}).kind, Kind::not_yet);
 }
 

@@ -51,7 +51,7 @@ Result<std::string> wait_for(const Gate& gate, const std::string& id, const Mean
     }
     if (waited >= gate.deadline)
       return fail(ErrorCode::timed_out,
-                  condition + ": not within " + seconds(gate.deadline) + ", last seen: " + verdict.seen);
+                  condition + ": timed out after " + seconds(gate.deadline) + ", last seen: " + verdict.seen);
     if (means.interrupted)  // and the look with it
       return fail(ErrorCode::timed_out,
                   condition + ": interrupted" + (last_seen.empty() ? "" : ", last seen: " + last_seen));

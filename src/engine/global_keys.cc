@@ -9,7 +9,7 @@ Result<TextMap> GlobalKeys::read() {
   const Facts facts = cluster_.look(Database::northbound, {look});
   if (auto why = facts.unknown(kCluster, look)) return fail(ErrorCode::unreachable, std::move(*why));
   const ovsdb::Value* ids = resources::global_ids(facts);
-  if (!ids) return fail(ErrorCode::not_found, "the deployment has no northbound of its own");
+  if (!ids) return fail(ErrorCode::not_found, "this deployment does not manage a northbound database");
   return ids->as_string_map();
 }
 

@@ -46,7 +46,7 @@ Result<TextMap> read_global_keys_quickly(const Desired& desired, transport::Tran
   for (const HostName& host : late) prompt.nodes.erase(host);
   Result<TextMap> keys = GlobalKeys(prompt, transport, kQuickReadTimeout).read();
   if (keys || late.empty()) return keys;
-  return fail(ErrorCode::timed_out, join(late, ", ") + " did not answer in time");
+  return fail(ErrorCode::timed_out, join(late, ", ") + " did not respond in time");
 }
 
 }  // namespace kiln::engine

@@ -20,7 +20,7 @@ inline constexpr std::size_t kJournalFormat = 1;
 /// An append-only record of what was attempted, one JSON object a line, written before (intent) and after
 /// (result) each action. It explains; all that it decides is that no database
 /// is made which it says is there (engine/remembered.h). No secret is in it. Several runs may write to one
-/// file at once: each line says of which run it is. Format: docs/reference/journal.md; journal_read.h reads
+/// file at once: each line says of which run it is. Format: docs/reference/formats.md; journal_read.h reads
 /// it.
 class Journal {
  public:

@@ -22,14 +22,14 @@ class LineMembers {
   std::string text(const char* key) {
     const Json* const found = find(key);
     if (found && found->is_string()) return found->get<std::string>();
-    wrong(key, "text");
+    wrong(key, "string");
     return "";
   }
   /// The texts of an object.
   std::map<std::string, std::string> texts(const char* key) {
     std::map<std::string, std::string> texts;
     const Json* const found = find(key);
-    if (!found || !found->is_object()) wrong(key, "object");
+    if (!found || !found->is_object()) wrong(key, "JSON object");
     if (found && found->is_object())
       for (const auto& [name, value] : found->items())
         if (value.is_string()) texts[name] = value.get<std::string>();
@@ -58,7 +58,7 @@ class LineMembers {
     return none;
   }
   void wrong(const char* key, const char* expected) {
-    if (problem_.empty()) problem_ = std::string("its `") + key + "` is not a " + expected;
+    if (problem_.empty()) problem_ = std::string("field `") + key + "` is not a " + expected;
   }
   /// "" if all were right.
   const std::string& problem() const { return problem_; }
@@ -102,11 +102,11 @@ class Reader {
     ++number_;
     if (trim(line).empty()) return;
     const Json parsed = Json::parse(line, nullptr, false);
-    if (!parsed.is_object()) return unread(torn ? "torn: the file ends in it" : "not a JSON object");
+    if (!parsed.is_object()) return unread(torn ? "incomplete last line" : "not a JSON object");
     LineMembers members(parsed);
     Head head{members.text("at"), members.text("run"), members.text("event")};
     if (members.problem().empty() && !is_time(head.at)) members.wrong("at", "time");
-    if (members.problem().empty() && !is_run_id(head.run)) members.wrong("run", "run's id");
+    if (members.problem().empty() && !is_run_id(head.run)) members.wrong("run", "run id");
     if (members.problem().empty()) take(head, members);
     if (!members.problem().empty()) unread(members.problem());
   }
@@ -127,10 +127,10 @@ class Reader {
   void take(const Head& head, LineMembers& members) {
     if (head.event == "begin") return begin(head, members);
     const auto found = open_.find(head.run);
-    if (found == open_.end()) return unread("of a run whose begin is not there");
-    if (!found->second.at) return unread("of a format that this kiln does not know");
+    if (found == open_.end()) return unread("its run has no `begin` line");
+    if (!found->second.at) return unread("its format is unknown to this version of kiln");
     PastRun& run = past_.runs[*found->second.at];
-    if (run.end) return unread("after the end of its run");
+    if (run.end) return unread("it follows the `end` line of its run");
     if (head.event == "intent") {
       intent(head, members, run, found->second);
     } else if (head.event == "result") {
@@ -147,7 +147,7 @@ class Reader {
     const std::size_t format = members.number("format");
     if (members.problem().empty() && format != kJournalFormat) {
       open_[head.run] = {};
-      return unread("of a format that this kiln does not know");
+      return unread("its format is unknown to this version of kiln");
     }
     PastRun run;
     run.run = head.run;

@@ -187,7 +187,7 @@ TEST_F(JournalReadTest, cut_at_any_byte_only_the_torn_line_is_lost) {
     ASSERT_TRUE(expected.unread.empty()) << size;
     if (torn)
       expected.unread = {{split(text.substr(0, end_of_lines), '\n').size() + (end_of_lines == 0 ? 1 : 0),
-                          "torn: the file ends in it"}};
+                          "incomplete last line"}};
     ASSERT_EQ(read_journal(text), expected) << size;
   }
 }
@@ -259,19 +259,19 @@ TEST(JournalRead, a_line_that_is_not_understood_says_why) {
   EXPECT_EQ(why_of("[1]\n"), "not a JSON object");
   EXPECT_EQ(why_of(std::string(200'000, '[') + '\n'), "not a JSON object");
   EXPECT_EQ(why_of(std::string(50'000, '[') + std::string(50'000, ']') + '\n'), "not a JSON object");
-  EXPECT_EQ(why_of("{\"event\":\"begin\"}\n"), "its `at` is not a text");
-  EXPECT_EQ(why_of(R"({"at":"yesterday","run":"010101010101","event":"end"})"), "its `at` is not a time");
-  EXPECT_EQ(why_of(line_of("\"event\":\"end\"", "../..")), "its `run` is not a run's id");
-  EXPECT_EQ(why_of(line_of("\"event\":\"end\"", "020202020202")), "of a run whose begin is not there");
-  EXPECT_EQ(why_of(line_of("\"event\":\"pause\"")), "its `event` is not a known event");
-  EXPECT_EQ(why_of(line_of("\"event\":\"intent\",\"step\":1")), "its `step` is not a text");
-  EXPECT_EQ(why_of(line_of("\"event\":\"end\",\"done\":-1")), "its `done` is not a number");
+  EXPECT_EQ(why_of("{\"event\":\"begin\"}\n"), "field `at` is not a string");
+  EXPECT_EQ(why_of(R"({"at":"yesterday","run":"010101010101","event":"end"})"), "field `at` is not a time");
+  EXPECT_EQ(why_of(line_of("\"event\":\"end\"", "../..")), "field `run` is not a run id");
+  EXPECT_EQ(why_of(line_of("\"event\":\"end\"", "020202020202")), "its run has no `begin` line");
+  EXPECT_EQ(why_of(line_of("\"event\":\"pause\"")), "field `event` is not a known event");
+  EXPECT_EQ(why_of(line_of("\"event\":\"intent\",\"step\":1")), "field `step` is not a string");
+  EXPECT_EQ(why_of(line_of("\"event\":\"end\",\"done\":-1")), "field `done` is not a number");
   // 2^63 failed and as many skipped would be none, and the time negative.
-  EXPECT_EQ(why_of(line_of("\"event\":\"end\",\"done\":9007199254740993")), "its `done` is not a number");
-  EXPECT_EQ(why_of(line_of("\"event\":\"end\",\"done\":9007199254740992")), "its `failed` is not a number");
+  EXPECT_EQ(why_of(line_of("\"event\":\"end\",\"done\":9007199254740993")), "field `done` is not a number");
+  EXPECT_EQ(why_of(line_of("\"event\":\"end\",\"done\":9007199254740992")), "field `failed` is not a number");
   EXPECT_EQ(why_of(line_of(R"("event":"end","done":0,"failed":1,"skipped":0,"not-started":0,"mutations":0,)"
                            R"("interrupted":false,"took-ms":1,"unfinished":[3])")),
-            "its `unfinished` is not a list of steps");
+            "field `unfinished` is not a list of steps");
 }
 
 TEST(JournalRead, keys_that_are_not_known_are_left_out) {
@@ -281,7 +281,7 @@ TEST(JournalRead, keys_that_are_not_known_are_left_out) {
 
 TEST(JournalRead, a_format_that_is_not_known_is_counted_and_not_guessed_at) {
   const std::string newer = begin_line("2") + line_of("\"event\":\"end\"");
-  const std::string why = "of a format that this kiln does not know";
+  const std::string why = "its format is unknown to this version of kiln";
   EXPECT_EQ(read_journal(newer), (PastRuns{{}, {{1, why}, {2, why}}}));
   EXPECT_EQ(read_journal(newer + begin_line()).runs.size(), 1U);
 }

@@ -19,7 +19,8 @@ Result<Dropped> dropped(const HostName& host, Database database, const Backup& b
   const FileLook look{std::string(schema_path(database))};
   const Facts facts = seams.transport.look(host, {look}, limits.look_timeout);
   const auto* schema = facts.seen<FileSeen>(host, look);
-  if (!schema) return fail(ErrorCode::failed, facts.unknown(host, look).value_or("it is not there"));
+  if (!schema)
+    return fail(ErrorCode::failed, facts.unknown(host, look).value_or("the schema file does not exist"));
   KILN_TRY_ASSIGN(const std::string copy, files.read(backup.path_of(*backup.find(database))));
   return ovsdb::without_place(copy, schema->content);
 }
@@ -36,10 +37,10 @@ std::vector<std::string> dropped_by_schemas(const Plan& plan, const Backup& back
       const std::string schema =
           "schema " + convert->schema + " of " + std::string(schema_name(convert->database));
       const auto lost = dropped(step.host, convert->database, backup, seams, limits, files);
-      if (!lost) texts.push_back("what " + schema + " drops is not known: " + lost.error().text());
+      if (!lost) texts.push_back("cannot determine what " + schema + " drops: " + lost.error().text());
       for (const auto& [what, rows] : lost.value_or(Dropped{}))
-        texts.push_back(schema + " drops " + what + ", which " + count_of(rows, "row has", "rows have") +
-                        ": only the backup keeps it");
+        texts.push_back(schema + " drops " + what + " (used by " + count_of(rows, "row", "rows") +
+                        "); only the backup keeps this data");
     }
   return texts;
 }
@@ -60,12 +61,13 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
   for (const Database database : wanted)
     if (std::ranges::find(of.databases, database) == of.databases.end())
       observer.tell("no backup of " + std::string(schema_name(database)) +
-                    ": nobody serves it; its files are put aside on their nodes");
+                    ": no server is running it; its files are archived on their nodes");
   if (of.databases.empty()) return std::nullopt;
   const Result<Backup> backup =
       take_backup(desired, session.seams(), session.limits(), session.files(), under, of);
-  if (!backup) return Refusal{Ending::failed, "no backup: " + backup.error().text()};
-  observer.tell("the rows are in " + backup->folder + ", from where `kiln restore` takes them");
+  if (!backup) return Refusal{Ending::failed, "the backup failed: " + backup.error().text()};
+  observer.tell("the databases are backed up in " + backup->folder +
+                "; `kiln restore` can restore them from there");
   for (const std::string& text :
        dropped_by_schemas(plan, *backup, session.seams(), session.limits(), session.files()))
     observer.tell(text);

@@ -49,15 +49,16 @@ class LastBackupTest : public testing::Test {
 TEST_F(LastBackupTest, names_what_the_next_schema_has_no_place_for) {
   FileSeen schema;
   schema.content = kSchema;
-  EXPECT_EQ(dropped(schema),
-            (std::vector<std::string>{
-                "schema 8.0.0 of OVN_Northbound drops A.y, which 2 rows have: only the backup keeps it",
-                "schema 8.0.0 of OVN_Northbound drops B, which 1 row has: only the backup keeps it"}));
+  EXPECT_EQ(
+      dropped(schema),
+      (std::vector<std::string>{
+          "schema 8.0.0 of OVN_Northbound drops A.y, which 2 rows have); only the backup keeps this data",
+          "schema 8.0.0 of OVN_Northbound drops B, which 1 row has); only the backup keeps this data"}));
 }
 
 TEST_F(LastBackupTest, says_that_it_does_not_know) {
   EXPECT_EQ(dropped(Unknown{"does not answer"}),
-            (std::vector<std::string>{"what schema 8.0.0 of OVN_Northbound drops is not known: file "
+            (std::vector<std::string>{"cannot determine what schema 8.0.0 of OVN_Northbound drops: file "
                                       "/usr/share/ovn/ovn-nb.ovsschema: does not answer"}));
 }
 

@@ -56,9 +56,9 @@ class InlineRunner : public Runner {
 };
 
 std::string newer_text(const std::string& where, const Lease& lease, const std::string& kiln) {
-  return where + " was last changed by kiln " + lease.kiln + ", which leaves format " +
-         std::to_string(lease.format) + "; this is kiln " + kiln + ", which knows format " +
-         std::to_string(kLeftFormat) + " and would misread it: use that kiln or a later one";
+  return where + " was last changed by kiln " + lease.kiln + ", which writes format " +
+         std::to_string(lease.format) + "; this is kiln " + kiln + ", which supports format " +
+         std::to_string(kLeftFormat) + " and would misread it: use that version of kiln or a later one";
 }
 
 }  // namespace
@@ -202,26 +202,27 @@ void HeldLease::look_at_rows(Database database) {
 
 std::string HeldLease::where(const Place& place) {
   if (place.place == LeasePlace::host) return place.host;
-  return place.place == LeasePlace::northbound ? "the northbound" : "the southbound";
+  return place.place == LeasePlace::northbound ? "the northbound database" : "the southbound database";
 }
 
 /// What is there and cannot be understood: nothing is begun over it.
 std::optional<LeaseRefusal> HeldLease::unreadable(bool force) const {
   for (const Place& place : places_) {
     if (!place.unknown.empty() && place.answers)
-      return LeaseRefusal{LeaseRefusal::Why::failed,
-                          where(place) + ": " + place.unknown + ": if no kiln runs, remove it there",
-                          {},
-                          where(place)};
+      return LeaseRefusal{
+          LeaseRefusal::Why::failed,
+          where(place) + ": " + place.unknown + ": if no kiln is running, remove the lock there",
+          {},
+          where(place)};
     if (place.text.empty()) continue;
     const auto lease = read_lease(place.text);
     if (!lease && !force)
-      return LeaseRefusal{LeaseRefusal::Why::failed,
-                          where(place) + ": " +
-                              (place.place == LeasePlace::host ? kLeasePath : kLeaseKeyText) + ": " +
-                              lease.error().text() + "; if no kiln runs, `kiln lock break` writes it anew",
-                          {},
-                          where(place)};
+      return LeaseRefusal{
+          LeaseRefusal::Why::failed,
+          where(place) + ": " + (place.place == LeasePlace::host ? kLeasePath : kLeaseKeyText) + ": " +
+              lease.error().text() + "; if no kiln is running, run `kiln lock break` to reset the lock",
+          {},
+          where(place)};
     if (lease && lease->format > kLeftFormat)
       return LeaseRefusal{LeaseRefusal::Why::newer, newer_text(where(place), *lease, self_.lease.kiln),
                           *lease, where(place)};
@@ -287,9 +288,10 @@ std::optional<LeaseRefusal> HeldLease::take(Duration patience, const std::atomic
       unclaim();
       if (claimed == Claimed::none)
         return LeaseRefusal{
-            LeaseRefusal::Why::failed, "no host can be claimed: " + join(not_reached(), "; "), {}, {}};
+            LeaseRefusal::Why::failed, "no host could be locked: " + join(not_reached(), "; "), {}, {}};
       if (++tries < kMostTries) continue;
-      return LeaseRefusal{LeaseRefusal::Why::failed, "others were quicker, again and again", {}, {}};
+      return LeaseRefusal{
+          LeaseRefusal::Why::failed, "other runs took the lock first on every attempt", {}, {}};
     }
     const auto lease = read_lease(blocking.front()->text);
     if (interrupted.load() || means_.clock.since_boot() - start >= patience)
@@ -396,7 +398,7 @@ bool HeldLease::renew_place(Place& place, const std::string& wanted) {
   for (int attempt = 0; attempt < 2; ++attempt) {
     const auto now = swap(place, wanted);
     if (!now && transport::is_fenced(now.error())) {
-      lose("somebody: " + now.error().text());
+      lose("another run: " + now.error().text());
       return false;
     }
     if (!now) return false;
@@ -411,7 +413,8 @@ bool HeldLease::renew_place(Place& place, const std::string& wanted) {
     }
     if (lease && (lease->format > kLeftFormat || lease->fence.token >= lease_.fence.token)) {
       const bool broken = lease->format == kLeftFormat && !lease->held && !lease->reason.empty();
-      lose(broken ? lease->user + '@' + lease->host + ", who broke it: " + lease->reason : lease->holder());
+      lose(broken ? lease->user + '@' + lease->host + ", who broke the lock: " + lease->reason
+                  : lease->holder());
     }
     // Else the host was restored, or made anew: it takes nothing more from this run.
     const std::lock_guard lock(mutex_);
@@ -427,7 +430,7 @@ void HeldLease::lose(const std::string& text) {
 }
 
 Result<> HeldLease::refuse_if_lost() const {
-  if (!held_) return fail(ErrorCode::denied, "no lease is held");
+  if (!held_) return fail(ErrorCode::denied, "this run does not hold the lock");
   if (!lost_.empty()) return fail(ErrorCode::denied, std::string(kLostWords) + lost_);
   return {};
 }
@@ -459,10 +462,10 @@ Result<> HeldLease::check(const HostName& host) {
   const std::lock_guard lock(mutex_);
   KILN_TRY(refuse_if_lost());
   if (!renewed)
-    return fail(ErrorCode::failed, "the lease could not be renewed for " +
+    return fail(ErrorCode::failed, "the lock could not be renewed for " +
                                        std::to_string(kGoesOn.count() / 1000) +
-                                       " s, so that nothing new is begun");
-  if (!claimed()) return fail(ErrorCode::denied, host + " could not be claimed");
+                                       " s, so no new action is started");
+  if (!claimed()) return fail(ErrorCode::denied, host + " could not be locked");
   return {};
 }
 
@@ -472,7 +475,8 @@ Result<> HeldLease::claim_late(const HostName& host) {
       places_, [&](const Place& one) { return one.host == host && one.place == LeasePlace::host; });
   if (host == kController || (place != places_.end() && place->ours)) return {};
   if (place != places_.end() && place->claimed)
-    return fail(ErrorCode::denied, host + " has lost this run's claim: it was restored, or made anew");
+    return fail(ErrorCode::denied,
+                host + " no longer has this run's lock: the host was restored or reinstalled");
   if (place == places_.end()) {  // it came with a later round of this run
     const std::lock_guard lock(mutex_);
     places_.push_back({.host = host});
@@ -488,7 +492,7 @@ Result<> HeldLease::claim_late(const HostName& host) {
                                (!there->held || there->fence == lease_.fence ||
                                 (superseded_.contains(there->fence.run) || self_.is_gone(*there))));
   if (!free || (there && there->fence.token > lease_.fence.token && there->fence.token < Fence::kMost))
-    return fail(ErrorCode::denied, host + " is held by " + there->holder());
+    return fail(ErrorCode::denied, host + " is locked by " + there->holder());
   const std::string wanted = lease_.text();
   KILN_TRY_ASSIGN(const std::string now,
                   means_.transport.swap_lease(host, LeasePlace::host, text, wanted, means_.timeout));

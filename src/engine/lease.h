@@ -15,7 +15,7 @@
 #include "model/lease.h"
 #include "transport/through.h"
 
-/// One run at a time: claims on the hosts and the northbound's lease (docs/decisions/0020-the-lease.md).
+/// One run at a time: claims on the hosts and the northbound's lease (docs/concepts/ownership.md).
 ///
 ///     free ──take──▶ held ──give_back──▶ free
 ///                     │ ▲
@@ -52,7 +52,7 @@ bool has_ended(const Lease& held, const std::vector<Lease>& everywhere);
 std::vector<Probe> lease_probes(const Desired& desired);
 
 /// How an action is refused once somebody else has the lease; their name follows.
-inline constexpr const char* kLostWords = "nothing more is done, as the lease was taken over by ";
+inline constexpr const char* kLostWords = "this run stops because the lock was taken over by ";
 
 /// Why there is no lease.
 struct LeaseRefusal {

@@ -34,7 +34,8 @@ Facts not_contacted(const NodeSpec& node, const std::vector<Look>& looks) {
   Facts facts;
   for (const Look& look : looks)
     facts.set({node.name, look},
-              Unknown{"it is not contacted: only the northbound knows its address " + node.address});
+              Unknown{"kiln does not contact it, because only the northbound database records its address " +
+                      node.address});
   return facts;
 }
 
@@ -46,7 +47,7 @@ Facts read_rows(const Desired& desired, Database database, const std::vector<Loo
     if (answered(host, looks, rows)) return as_cluster(host, looks, rows);
   }
   if (members.absent) return same_answer(looks, Absent{});
-  return same_answer(looks, Unknown{members.usable.empty() ? members.why : "no member answered"});
+  return same_answer(looks, Unknown{members.usable.empty() ? members.why : "no member responded"});
 }
 
 }  // namespace

@@ -78,10 +78,9 @@ TEST(Observe, rows_are_absent_only_if_every_central_answered_and_none_serves_the
   bench.transport.otherwise = Absent{};
   EXPECT_TRUE(see(bench, {{kCluster, kPorts}}).absent(kCluster, kPorts));
   set_server(bench, "n2", Unknown{"no route to host"});
-  EXPECT_EQ(
-      see(bench, {{kCluster, kPorts}}).unknown(kCluster, kPorts),
-      "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound can be asked: n2: server of "
-      "OVN_Northbound: no route to host");
+  EXPECT_EQ(see(bench, {{kCluster, kPorts}}).unknown(kCluster, kPorts),
+            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound is available: n2: "
+            "server of OVN_Northbound: no route to host");
 }
 
 TEST(Observe, rows_are_unknown_without_a_quorum) {
@@ -89,9 +88,8 @@ TEST(Observe, rows_are_unknown_without_a_quorum) {
   bench.transport.otherwise = Absent{};
   set_server(bench, "n1", server(false, false));
   EXPECT_EQ(see(bench, {{kCluster, kPorts}}).unknown(kCluster, kPorts),
-            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound can be asked: n1: not "
-            "connected "
-            "to its cluster");
+            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound is available: n1: not "
+            "connected to its cluster");
 }
 
 TEST(Observe, a_file_whose_server_has_run_may_hold_rows_and_one_that_was_only_made_holds_none) {
@@ -104,9 +102,8 @@ TEST(Observe, a_file_whose_server_has_run_may_hold_rows_and_one_that_was_only_ma
   file.used = true;
   bench.transport.answers[{"n1", DatabaseFileLook{Database::northbound}}] = Seen{file};
   EXPECT_EQ(see(bench, {{kCluster, kPorts}}).unknown(kCluster, kPorts),
-            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound can be asked: n1: its "
-            "server does "
-            "not run");
+            "table Logical_Switch_Port of OVN_Northbound: no member of OVN_Northbound is available: n1: the "
+            "database server is not running");
 }
 
 TEST(Plan, hosts_that_do_not_answer_lose_nothing_and_gain_nothing) {

@@ -75,7 +75,8 @@ Pending pending(const Desired& desired, const Facts& facts, Random& random) {
   }
   for (const auto& [name, node] : with_former_nodes(desired, facts).nodes)
     if (node.out_of_reach)
-      pending.unknown.push_back("node/" + name + ": only the northbound knows it, at " + node.address);
+      pending.unknown.push_back("node/" + name + ": recorded only in the northbound database, with address " +
+                                node.address);
     else if (node.former && !desired.nodes.contains(name))
       pending.changes.push_back("delete node/" + name);
   return pending;

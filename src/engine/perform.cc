@@ -41,7 +41,7 @@ Result<transport::Outcome> try_once(const Step& step, const HostName& host, cons
 Result<> wait_for_guards(const Step& step, const Means& means) {
   for (const Gate& guard : step.guards) {
     const Result<std::string> seen = wait_for(guard, step.id, means);
-    if (!seen) return fail(seen.error(), "not done");
+    if (!seen) return fail(seen.error(), "precondition not met");
   }
   return {};
 }
@@ -104,7 +104,7 @@ Result<transport::Outcome> act_on_cluster(const Step& step, const Action& action
 Result<transport::Outcome> act_armed(const Step& step, const Action& action, Duration end,
                                      const Means& means) {
   const Duration left = end - means.clock.monotonic();
-  if (left <= Duration{0}) return fail(ErrorCode::timed_out, "the guard's time is up");
+  if (left <= Duration{0}) return fail(ErrorCode::timed_out, "the rollback timer has expired");
   return try_once(step, step.host, action, left, means);
 }
 
@@ -146,8 +146,8 @@ void take_back(const Step& step, Performed& performed, const Means& means) {
   }
   if (back && !back->changed) return;  // it was not armed yet, or no longer
   performed.taken_back = back ? TakenBack::yes : TakenBack::failed;
-  performed.error += back ? "; " + step.host + " has taken the step back, and answers"
-                          : "; " + step.host + " is not known to be as before: " + back.error().text();
+  performed.error += back ? "; " + step.host + " rolled the step back and is reachable"
+                          : "; " + step.host + " did not confirm the rollback: " + back.error().text();
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ std::string raise(const Means& means) {
     if (done) return {};
     why = host + ": " + done.error().text();
   }
-  return why.empty() ? "no member answers" : why;
+  return why.empty() ? "no member is responding" : why;
 }
 
 /// How far northd is, or else the chassis; what is not known has not followed.
@@ -41,12 +41,12 @@ class Followers {
     const RowsLook global = resources::northbound_sequence_look();
     const Facts facts = means_.cluster.look(Database::northbound, {global});
     const auto* rows = facts.seen<RowsSeen>(kCluster, global);
-    if (!rows) return {facts.unknown(kCluster, global).value_or("OVN_Northbound has no row of NB_Global")};
+    if (!rows) return {facts.unknown(kCluster, global).value_or("OVN_Northbound has no NB_Global row")};
     if (asked_ == 0) asked_ = resources::sequence_of(rows, "nb_cfg");
     const std::int64_t reached = resources::sequence_of(rows, "sb_cfg");
     if (reached < asked_)
       return {
-          fmt::format("ovn-northd has not taken up what was written: it is at {} of {}", reached, asked_)};
+          fmt::format("ovn-northd has not processed the changes: it is at nb_cfg {} of {}", reached, asked_)};
     return chassis_behind();
   }
 
@@ -62,8 +62,7 @@ class Followers {
       const std::int64_t reached = resources::reached_by(*rows, name).value_or(0);
       if (reached < asked_)
         behind.push_back(
-            fmt::format("chassis {} has not taken up what was written: its ovn-controller is at "
-                        "{} of {}",
+            fmt::format("chassis {} has not processed the changes: its ovn-controller is at nb_cfg {} of {}",
                         name, reached, asked_));
     }
     return behind;
@@ -93,7 +92,7 @@ std::vector<std::string> propagate(const std::vector<HostName>& chassis, const M
   const Duration start = means.clock.monotonic();
   const auto over = [&] { return means.clock.monotonic() - start >= deadline; };
   for (std::string why; !(why = raise(means)).empty();) {
-    if (over()) return {"OVN_Northbound could not be told to be taken up: " + why};
+    if (over()) return {"cannot increment nb_cfg in OVN_Northbound: " + why};
     means.waiter.sleep(kAskAgainAfter);
   }
   Followers followers(chassis, means);

@@ -74,19 +74,19 @@ TEST_F(Propagate, raises_the_number_once_and_waits_for_nobody_who_is_not_named) 
 
 TEST_F(Propagate, names_who_has_not_followed_when_time_is_over) {
   northd_ = 4;
-  EXPECT_EQ(run(), Lines{"ovn-northd has not taken up what was written: it is at 4 of 5, after 30 s"});
+  EXPECT_EQ(run(), Lines{"ovn-northd has not processed the changes: it is at nb_cfg 4 of 5, after 30 s"});
   northd_ = 100;
   chassis_ = 3;
   EXPECT_EQ(
       run(),
-      Lines{"chassis n2 has not taken up what was written: its ovn-controller is at 3 of 6, after 30 s"});
+      Lines{"chassis n2 has not processed the changes: its ovn-controller is at nb_cfg 3 of 6, after 30 s"});
 }
 
 TEST_F(Propagate, asks_again_where_nobody_answers) {
   refused_ = 3;
   EXPECT_EQ(run(), Lines{});
   refused_ = 1000;
-  EXPECT_EQ(run(), Lines{"OVN_Northbound could not be told to be taken up: n1: no answer"});
+  EXPECT_EQ(run(), Lines{"cannot increment nb_cfg in OVN_Northbound: n1: no answer"});
 }
 
 TEST_F(Propagate, is_for_a_run_that_has_written_rows_of_the_northbound) {

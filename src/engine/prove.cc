@@ -24,8 +24,8 @@ constexpr int kElections = 2;
 constexpr Duration kLookAgainAfter{2000};
 
 std::string text_of(const AttributeChange& attribute) {
-  const std::string from = attribute.from ? kiln::to_text(*attribute.from) : "not there";
-  const std::string to = attribute.to ? kiln::to_text(*attribute.to) : "not wanted";
+  const std::string from = attribute.from ? kiln::to_text(*attribute.from) : "absent";
+  const std::string to = attribute.to ? kiln::to_text(*attribute.to) : "absent";
   return attribute.path + ": " + from + " -> " + to;
 }
 
@@ -80,7 +80,7 @@ void explain_failures(const Desired& desired, Seams& seams, const Limits& limits
     if (report.status == StepStatus::done) continue;
     const CheckSpec* check = check_of(desired, report.step);
     const auto found = check ? resources::in_the_way(context, *check) : std::vector<std::string>{};
-    if (!found.empty()) report.text += "; in its way: " + join(found, "; ");
+    if (!found.empty()) report.text += "; possible cause: " + join(found, "; ");
   }
 }
 
@@ -127,7 +127,7 @@ std::vector<std::string> remaining_of(const Plan& plan) {
   std::vector<std::string> remaining;
   for (const Change& change : plan.changes) remaining.push_back(text_of(change));
   for (const Trouble& trouble : plan.troubles)
-    remaining.push_back(to_text(trouble) + "; to mend it: " + trouble.mend);
+    remaining.push_back(to_text(trouble) + "; fix: " + trouble.mend);
   return remaining;
 }
 

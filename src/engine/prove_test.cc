@@ -25,7 +25,7 @@ TEST(Prove, names_what_remains_by_id_and_attribute) {
                    .why = "no answer",
                    .span = {}}};
   EXPECT_EQ(remaining_of(plan),
-            (std::vector<std::string>{"chassis/n2 on n2: mtu: 1400 -> 1500; mac: not there -> a",
+            (std::vector<std::string>{"chassis/n2 on n2: mtu: 1400 -> 1500; mac: absent -> a",
                                       "trust/n3 on n3: no answer"}));
   plan.troubles.push_back({{"northd", "n1"}, "n1", "it is paused", "resume it", Passing::by_hand});
   Report report;
@@ -93,8 +93,9 @@ TEST(Verify, pings_from_each_namespace_to_the_other_workload_within_the_deadline
   EXPECT_EQ(checks[0].host, "n1");
   EXPECT_EQ(checks[0].status, StepStatus::done);
   EXPECT_EQ(checks[1].status, StepStatus::failed);
-  EXPECT_EQ(checks[1].text,
-            "ping from vm2 to 172.16.255.11 answered: not within 30 s, last seen: 0 of 1 answered");
+  EXPECT_EQ(
+      checks[1].text,
+      "ping from vm2 to 172.16.255.11 answered: timed out after 30 s, last seen: 0 of 1 pings answered");
 }
 
 /// Nothing is waited for: the real clock would take 30 s.

@@ -20,14 +20,14 @@ class Quorum {
   Verdict judge() {
     find_leader();
     if (!leader_) {
-      if (wait_.mends && all_run()) return holds("nobody leads, and all run");
-      return not_yet("no member says that it leads");
+      if (wait_.mends && all_run()) return holds("there is no leader, and all members are running");
+      return not_yet("no member reports that it is the leader");
     }
     if (const std::string why = changed(); !why.empty()) return never(why);
     std::string down = not_connected();
-    if (!down.empty() && wait_.mends && serves_nobody()) return holds("it serves nobody");
+    if (!down.empty() && wait_.mends && serves_nobody()) return holds("the member serves no clients");
     if (down.empty()) down = still_there();
-    return down.empty() ? holds("led by " + leader_host_) : not_yet(down);
+    return down.empty() ? holds("the leader is on " + leader_host_) : not_yet(down);
   }
 
  private:
@@ -68,15 +68,15 @@ class Quorum {
     for (const RaftServerSeen& server : leader_->servers) {
       if (spared(server.address)) continue;
       const PlannedMember* member = at(server.address);
-      if (!member) return server.address + " is a member, and was none when the plan was made";
+      if (!member) return server.address + " became a member after the plan was made";
       if (!member->id.empty() && !member->id.starts_with(server.server_id))
-        return name_of(server.address) + " is another server than when the plan was made";
+        return name_of(server.address) + " has a different server id than when the plan was made";
     }
     for (const PlannedMember& member : wait_.members) {
       if (!member.listed || spared(member.address)) continue;
       if (std::ranges::find(leader_->servers, member.address, &RaftServerSeen::address) ==
           leader_->servers.end())
-        return name_of(member.address) + " is no member any more";
+        return name_of(member.address) + " is no longer a member";
     }
     return "";
   }
@@ -87,19 +87,19 @@ class Quorum {
       if (spared(server.address)) continue;
       const std::string name = name_of(server.address);
       if (!server.self && !server.last_message_ms)
-        return "the leader on " + leader_host_ + " does not hear " + name;
+        return "the leader on " + leader_host_ + " has no contact with " + name;
       if (!server.self && *server.last_message_ms > leader_->election_timer_ms)
-        return "the leader on " + leader_host_ + " has not heard " + name + " for " +
+        return "the leader on " + leader_host_ + " has had no message from " + name + " for " +
                ms_text(*server.last_message_ms);
       const PlannedMember& member = *at(server.address);
       if (member.host.empty()) continue;
       const RaftSeen* raft = raft_of(member);
       if (!raft)
-        return name + " does not serve it" +
+        return name + " is not serving the database" +
                (facts_.unknown(member.host, RaftLook{wait_.database})
                     ? ": " + *facts_.unknown(member.host, RaftLook{wait_.database})
                     : "");
-      if (!raft->works()) return name + (raft->is_member() ? " knows no leader" : " is " + raft->status);
+      if (!raft->works()) return name + (raft->is_member() ? " has no leader" : " is " + raft->status);
     }
     return "";
   }
@@ -121,7 +121,7 @@ class Quorum {
       // Two servers may share the four digits by which they are listed.
       const PlannedMember* member = at(server.address);
       if (!member || member->id.empty() || wait_.gone.starts_with(member->id))
-        return name_of(server.address) + " is listed";
+        return name_of(server.address) + " is still a member";
     }
     if (wait_.silent.empty()) return "";
     for (const PlannedMember& member : wait_.members) {
@@ -129,7 +129,8 @@ class Quorum {
       if (!raft || member.address == wait_.silent) continue;
       for (const RaftServerSeen& server : raft->servers)
         if (server.address == wait_.silent && server.heard_within(2 * leader_->election_timer_ms))
-          return member.host + " heard " + wait_.silent + ' ' + ms_text(*server.last_message_ms) + " ago";
+          return member.host + " received a message from " + wait_.silent + ' ' +
+                 ms_text(*server.last_message_ms) + " ago";
     }
     return "";
   }

@@ -75,7 +75,7 @@ void record_run(const Plan& plan, const Report& report, const Desired& desired, 
     if (!written[at])
       observer.tell("warning: this run is not recorded on " + hosts[at] + ": " + written[at].error().text());
   if (!noted && noted.error().code() != ErrorCode::not_found)
-    observer.tell("warning: this run is not recorded in the northbound: " + noted.error().text());
+    observer.tell("warning: this run is not recorded in the northbound database: " + noted.error().text());
 }
 
 }  // namespace kiln::engine

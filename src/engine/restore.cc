@@ -14,12 +14,12 @@ constexpr Duration kDeadline{10 * 60 * 1000};
 Result<ovsdb::Standalone> read_rows(const Backup& backup, Database database, const FileIo& files) {
   const BackedUp* const copy = backup.find(database);
   const std::string name(schema_name(database));
-  if (!copy) return fail(ErrorCode::not_found, '`' + backup.folder + "` holds no " + name);
+  if (!copy) return fail(ErrorCode::not_found, '`' + backup.folder + "` has no backup of " + name);
   KILN_TRY_ASSIGN(const std::string content, files.read(backup.path_of(*copy)));
   auto rows = ovsdb::read_standalone(content);
   if (!rows) return fail(std::move(rows).error(), '`' + backup.path_of(*copy) + '`');
   if (rows->name != name)
-    return fail(ErrorCode::malformed, '`' + backup.path_of(*copy) + "` is of " + rows->name);
+    return fail(ErrorCode::malformed, '`' + backup.path_of(*copy) + "` is a backup of " + rows->name);
   return rows;
 }
 
@@ -32,7 +32,7 @@ Result<std::string> running_version(Database database, Cluster& cluster, Seams& 
     if (status && !status->schema_version.empty()) return status->schema_version;
   }
   return fail(ErrorCode::unreachable,
-              members.why.empty() ? "no member of " + std::string(schema_name(database)) + " can be asked"
+              members.why.empty() ? "no member of " + std::string(schema_name(database)) + " is available"
                                   : members.why);
 }
 
@@ -60,8 +60,8 @@ Result<ovsdb::Tables> rows_now(Database database, const ovsdb::Standalone& backu
 
 Step rows_step(Database database, ovsdb::Transaction transaction) {
   Step step = planner::draft_step("restore/" + std::string(short_name(database)) + ":rows", kCluster,
-                                  "put the backup's rows into " + std::string(schema_name(database)),
-                                  "they differ from the backup's", Risk::data_plane);
+                                  "restore the rows of " + std::string(schema_name(database)),
+                                  "the current rows differ from the backup", Risk::data_plane);
   step.actions.push_back(Transact{database, std::move(transaction)});
   step.irreversible = true;
   step.deadline = kDeadline;
@@ -77,10 +77,10 @@ void add_recompute(const Desired& desired, const std::string& after, Seams& seam
     const Facts facts = seams.transport.look(host, {status}, limits.look_timeout);
     if (!facts.seen(host, status)) continue;
     Step step = planner::draft_step("restore/sb:recompute-" + host, host,
-                                    "let ovn-northd compute the southbound anew",
-                                    "rows of the southbound are the backup's", Risk::control_plane);
+                                    "make ovn-northd recompute the southbound database",
+                                    "the southbound rows were restored from the backup", Risk::control_plane);
     step.actions.push_back(Appctl{"ovn-northd", {"inc-engine/recompute"}});
-    step.needs.push_back({after, "the rows come first"});
+    step.needs.push_back({after, "the rows must be restored first"});
     steps.push_back(std::move(step));
   }
 }
@@ -91,11 +91,11 @@ std::string why_not_convertible(const std::string& backup_version, const std::st
   const std::vector<int> then = version_numbers(backup_version);
   const std::vector<int> now = version_numbers(running_version);
   if (then.empty() || now.empty() || then.front() != now.front())
-    return "the backup's schema is " + backup_version + ", the running one is " + running_version +
-           ": rows cannot be taken from one to the other";
+    return "the backup has schema " + backup_version + " and the running database has schema " +
+           running_version + ": the rows cannot be converted between them";
   if (then > now)
     return "the backup's schema " + backup_version + " is newer than the running " + running_version +
-           ": upgrade OVN first, or take an older backup";
+           ": upgrade OVN first, or use an older backup";
   return "";
 }
 
@@ -116,7 +116,7 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
     Step step = rows_step(database, std::move(differs.transaction));
     // What ovn-northd makes of the northbound's rows is then replaced by what it made of them at the time.
     for (const Step& before : restore.plan.steps)
-      step.needs.push_back({before.id, "the northbound is what the southbound is made from"});
+      step.needs.push_back({before.id, "the southbound database is derived from the northbound database"});
     const std::string id = step.id;
     restore.plan.steps.push_back(std::move(step));
     if (database == Database::southbound) add_recompute(desired, id, seams, limits, restore.plan.steps);

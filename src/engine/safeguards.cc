@@ -62,7 +62,7 @@ std::optional<Refusal> check_committed(const Desired& desired, const Facts& fact
   if (is_clean(desired.revision) || !is_clean(live)) return std::nullopt;
   const std::string problem = desired.revision.empty()
                                   ? "the configuration is not in a git commit"
-                                  : "the files are not as they are in the commit (" + desired.revision + ')';
+                                  : "the configuration has uncommitted changes (" + desired.revision + ')';
   return Refusal{Ending::invalid,
                  fmt::format("{}, and the last apply was from the clean commit {}: commit the files, or set "
                              "CI=false to apply them as they are",

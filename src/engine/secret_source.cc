@@ -23,8 +23,8 @@ std::string without_newline(std::string text) {
 Result<Secret> from_environment(const std::string& name, const std::string& what) {
   const char* value = std::getenv(name.c_str());
   if (!value)
-    return fail(ErrorCode::not_found, "the environment variable " + name + " is not set; it holds " + what +
-                                          ": set it before you run kiln, e.g. with `read -rs " + name +
+    return fail(ErrorCode::not_found, "the environment variable " + name + " is not set; it must hold " +
+                                          what + ": set it before you run kiln, e.g. with `read -rs " + name +
                                           " && export " + name + '`');
   return Secret(value);
 }
@@ -34,8 +34,7 @@ Result<Secret> from_file(const std::string& path, const std::string& what, const
   if (!content) return fail(std::move(content).error(), "while reading " + what);
   const bool fits = content->size() <= kLongest;
   Secret secret(without_newline(std::move(*content)));
-  if (!fits)
-    return fail(ErrorCode::failed, '`' + path + "` holds more than a passphrase: it is to be " + what);
+  if (!fits) return fail(ErrorCode::failed, '`' + path + "` is too long to be " + what);
   return secret;
 }
 
@@ -58,7 +57,7 @@ Result<Secret> from_command(const std::string& command, const std::string& what)
   Secret secret(without_newline(std::move(output)));
   const int status = ::pclose(pipe);
   if (size > kLongest)
-    return fail(ErrorCode::failed, "the command for " + what + " printed more than a passphrase");
+    return fail(ErrorCode::failed, "the command for " + what + " printed too much output for a secret");
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0)
     return fail(ErrorCode::failed,
                 "the command for " + what + " failed with " +
@@ -78,9 +77,8 @@ Result<Secret> read(const SecretReference& reference, const std::string& what, c
     case SecretReference::Source::none:
       break;
   }
-  return fail(
-      ErrorCode::not_found,
-      "nothing says where " + what + " is: set `[ca] passphrase`, e.g. to { env = \"KILN_CA_PASSPHRASE\" }");
+  return fail(ErrorCode::not_found, "no source is configured for " + what +
+                                        ": set `[ca] passphrase`, e.g. to { env = \"KILN_CA_PASSPHRASE\" }");
 }
 
 }  // namespace

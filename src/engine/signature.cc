@@ -7,11 +7,12 @@ namespace kiln::engine {
 namespace {
 
 Result<> verify_signature(const config::Commit& commit, const GitSpec& signers, const Tools& tools) {
-  if (commit.signature.empty()) return fail(ErrorCode::denied, "it has no signature: `git commit -S`");
+  if (commit.signature.empty())
+    return fail(ErrorCode::denied, "it has no signature: sign it with `git commit -S`");
   const bool by_ssh = commit.signature.starts_with("-----BEGIN SSH SIGNATURE");
   const std::string& keys = by_ssh ? signers.allowed_signers : signers.gpg_keyring;
   if (keys.empty())
-    return fail(ErrorCode::denied, std::string("its signature needs `") +
+    return fail(ErrorCode::denied, std::string("verifying its signature needs `") +
                                        (by_ssh ? "allowed-signers" : "gpg-keyring") + "` in [git]");
   KILN_TRY_ASSIGN(const std::string signature, tools.put("signature", commit.signature + '\n'));
   if (by_ssh) {
@@ -38,7 +39,8 @@ Result<> check_signature(const Desired& desired, const GitSpec& signers) {
   const auto commit = committed ? config::find_commit(desired.files.front(), desired.revision) : std::nullopt;
   if (!commit)
     return fail(ErrorCode::denied,
-                "only signed commits are applied, and the files are not as they are in one: `git commit -S`");
+                "only signed commits may be applied, and the configuration has uncommitted changes: commit "
+                "them with `git commit -S`");
   const Result<> good = verify_signature(*commit, signers, Tools(desired));
   if (!good) return fail(good.error(), "commit " + desired.revision + " is not signed by an allowed signer");
   return {};

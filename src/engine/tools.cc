@@ -10,7 +10,7 @@ Tools::Tools(const Desired& desired)
     : hidden_(transport::secret_variables(desired)), directory_(transport::private_places()) {}
 
 Result<std::string> Tools::path(const std::string& name) const {
-  if (directory_.path().empty()) return fail(ErrorCode::failed, "there is no room for a temporary folder");
+  if (directory_.path().empty()) return fail(ErrorCode::failed, "cannot create a temporary directory");
   return directory_.path() + '/' + name;
 }
 
@@ -25,8 +25,9 @@ Result<std::string> Tools::run(const std::vector<std::string>& arguments, const 
   KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(arguments, input, timeout, hidden_));
   if (ended.exit_code == 0) return std::move(ended.output);
   const std::string said = join(split(trim(ended.errors), '\n'), " ").substr(0, 1000);
-  return fail(ErrorCode::failed,
-              said.empty() ? arguments.front() + " ended with " + std::to_string(ended.exit_code) : said);
+  return fail(
+      ErrorCode::failed,
+      said.empty() ? arguments.front() + " exited with status " + std::to_string(ended.exit_code) : said);
 }
 
 }  // namespace kiln::engine

@@ -12,11 +12,11 @@ Refusal refusal_of(const LeaseRefusal& refusal) {
   switch (refusal.why) {
     case Why::held:
       return {Ending::held,
-              "another run holds the lease: " + refusal.text + " (seen on " + refusal.where + ')'};
+              "another run holds the lock: " + refusal.text + " (seen on " + refusal.where + ')'};
     case Why::newer:
       return {Ending::refused, refusal.text};
     case Why::failed:
-      return {Ending::failed, "no lease: " + refusal.text};
+      return {Ending::failed, "cannot acquire the lock: " + refusal.text};
     case Why::stopped:
       return {.ending = Ending::held, .text = "stopped while waiting", .stopped = true};
   }
@@ -38,7 +38,7 @@ std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const
     GlobalKeys keys(desired, session.seams().transport, session.limits().look_timeout);
     if (Result<TextMap> now = keys.read();
         now && keys.swap(kAwaitedKey, (*now)[kAwaitedKey], holder.fence.run))
-      observer.tell("it is asked to give way, after the steps that it has begun");
+      observer.tell("asked the watcher to release the lock after its current steps");
   };
   const auto refusal = session.take_lease(std::move(self), desired, policy.patience, waiting);
   return refusal ? std::optional(refusal_of(*refusal)) : std::nullopt;

@@ -63,8 +63,7 @@ std::set<std::string> updates_in(const Plan& plan, const PackagesSpec& packages)
 std::string why_halted(const std::vector<RunRecord>& runs, const std::string& commit) {
   for (const RunRecord& run : runs) {
     if (run.commit != commit) break;
-    if (run.result == "failed")
-      return "a step has failed (" + run.at + "), and a person is to go on: `kiln apply`";
+    if (run.result == "failed") return "a step failed (" + run.at + "); run `kiln apply` by hand to resume";
     if (run.command != kWatchCommand) break;
   }
   return "";
@@ -74,15 +73,15 @@ std::string why_not_unattended(const Judged& one, const WatchSpec& watch, const 
                                TimePoint now) {
   if (one.of == ChangeClass::unknown) return one.change.why;
   if (one.is_contested)
-    return "it differs for the third time within an hour, and is not fought: `kiln apply`, once the cause is "
-           "gone";
+    return "it drifted for the third time within an hour, so the watcher no longer reverts it: fix the "
+           "cause, then run `kiln apply`";
   if (one.of == ChangeClass::other && !watch.applies("everything"))
-    return memory.settled ? "that is for a person: `kiln apply`"
-                          : "commit " + memory.commit + " was never applied whole: `kiln apply`";
+    return memory.settled ? "it needs a manual `kiln apply`"
+                          : "commit " + memory.commit + " was never fully applied: run `kiln apply`";
   if (!watch.applies(to_string(one.of)))
-    return "`apply` in [watch] has no `" + std::string(to_string(one.of)) + '`';
+    return "`apply` in [watch] does not include `" + std::string(to_string(one.of)) + '`';
   if (one.of == ChangeClass::updates && !is_within_hours(watch.hours, now).value_or(false))
-    return "it waits for `hours` of [watch]";
+    return "it is outside the `hours` set in [watch]";
   return "";
 }
 
@@ -127,7 +126,7 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
     if (one.why_not.empty() && (one.of == ChangeClass::updates || one.of == ChangeClass::other))
       one.why_not = halted;
     if (one.why_not.empty() && one.of == ChangeClass::updates && !is_well)
-      one.why_not = "it waits until all is seen, and works";
+      one.why_not = "updates wait until all hosts are reachable and healthy";
     all.push_back(std::move(one));
   }
   memory.contested = std::move(contested);

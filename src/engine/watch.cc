@@ -12,14 +12,15 @@ namespace {
 
 Result<> post_json(std::string_view url, const std::string& json, const Tools& tools) {
   if (url.find_first_of("\"\\\n\r") != std::string_view::npos)
-    return fail(ErrorCode::malformed, "it is no URL");
+    return fail(ErrorCode::malformed, "not a valid URL");
   KILN_TRY_ASSIGN(const std::string body, tools.put("body.json", json));
   KILN_TRY_ASSIGN(const std::string code,
                   tools.run({"curl", "--disable", "--silent", "--show-error", "--globoff", "--proto",
                              "=http,https", "--max-time", "20", "--output", "/dev/null", "--write-out",
                              "%{http_code}", "--json", '@' + body, "--config", "-"},
                             "url = \"" + std::string(url) + "\"\n"));
-  return code.starts_with('2') ? Result<>() : fail(ErrorCode::failed, "it answers with HTTP status " + code);
+  return code.starts_with('2') ? Result<>()
+                               : fail(ErrorCode::failed, "the server responded with HTTP status " + code);
 }
 
 }  // namespace
@@ -76,7 +77,7 @@ std::string last_writer(const Change& change, const Desired& desired, transport:
 Result<> notify(const NotifySpec& spec, const std::string& json, const Tools& tools, const FileIo& files) {
   const Result<> open = spec.url.empty() ? Result<>() : post_json(spec.url, json, tools);
   if (spec.secret_url.value.empty()) return open;
-  KILN_TRY_ASSIGN(const Secret url, read_secret(spec.secret_url, "the URL of [notify]", files));
+  KILN_TRY_ASSIGN(const Secret url, read_secret(spec.secret_url, "the URL in [notify]", files));
   KILN_TRY(post_json(url.reveal(), json, tools));
   return open;
 }

@@ -99,7 +99,7 @@ class RpcClient : public Client {
     const auto results = run("_Server", look, Deadline(timeout));
     // Not to be mistaken for a database that is not there: this is a server from before OVS 2.9.
     if (!results && results.error().code() == ErrorCode::not_found)
-      return fail(ErrorCode::failed, "the server has no database `_Server` to tell its status");
+      return fail(ErrorCode::failed, "cannot query the status: the server has no `_Server` database");
     if (!results) return std::unexpected(results.error());
     const std::vector<Row>& rows = results->front().rows;
     if (rows.empty()) return fail(ErrorCode::not_found, "the server does not have the database " + database);

@@ -70,16 +70,16 @@ TEST_F(ScriptedClient, answer_cut_anywhere_is_unreachable) {
 
 TEST_F(ScriptedClient, late_answer_is_timed_out) {
   server_.say(R"({"id":1,"result":[)");
-  EXPECT_EQ(problem(client_->list_databases(kShort)), "timed-out: no answer within 20 ms");
+  EXPECT_EQ(problem(client_->list_databases(kShort)), "timed-out: no response within 20 ms");
 }
 
 TEST_F(ScriptedClient, is_of_no_use_after_an_error_of_the_connection) {
-  EXPECT_EQ(problem(client_->list_databases(kShort)), "timed-out: no answer within 20 ms");
-  EXPECT_EQ(problem(client_->list_databases(kLong)), "timed-out: no answer within 20 ms");
+  EXPECT_EQ(problem(client_->list_databases(kShort)), "timed-out: no response within 20 ms");
+  EXPECT_EQ(problem(client_->list_databases(kLong)), "timed-out: no response within 20 ms");
 }
 
 TEST_F(ScriptedClient, nonsense_is_malformed) {
-  const std::string prefix = "malformed: the database server's answer is not as RFC 7047 has it: expected ";
+  const std::string prefix = "malformed: the database server's response does not follow RFC 7047: expected ";
   const std::vector<std::pair<std::string, std::string>> cases{
       {"SSH-2.0-OpenSSH_9.2\r\n",
        "malformed: the server did not send JSON-RPC: a message does not begin with `{`"},
@@ -109,9 +109,9 @@ TEST_F(ScriptedClient, errors_of_the_server_leave_the_connection_usable) {
 
 TEST_F(ScriptedClient, sends_nothing_that_cannot_be_held) {
   EXPECT_EQ(problem(client_->transact("D", {Comment{"\xff"}}, kLong)),
-            "failed: a text that is to be sent to the database is not UTF-8");
+            "failed: a string for the database is not valid UTF-8");
   EXPECT_EQ(problem(client_->transact("D", {Comment{"\0"s}}, kLong)),
-            "failed: operation 0: OVSDB cannot hold text with a NUL");
+            "failed: operation 0: OVSDB cannot store a string that contains a NUL character");
   EXPECT_EQ(server_.heard(), "");
 }
 
@@ -153,7 +153,7 @@ TEST_F(ScriptedClient, a_refused_read_does_not_fall_back) {
 TEST_F(ScriptedClient, a_server_without_status_is_not_a_missing_database) {
   server_.say(R"({"id":1,"error":{"error":"unknown database","details":"no _Server"}})");
   EXPECT_EQ(problem(client_->status("D", kLong)),
-            "failed: the server has no database `_Server` to tell its status");
+            "failed: cannot query the status: the server has no `_Server` database");
 }
 
 TEST_F(ScriptedClient, counts_what_it_sends) {

@@ -17,8 +17,8 @@ Duration Deadline::left() const {
 }
 
 std::string Deadline::why_passed() const {
-  if (given_up_ && *given_up_) return "no answer yet, and the run was interrupted";
-  return "no answer within " + std::to_string(total_.count()) + " ms";
+  if (given_up_ && *given_up_) return "interrupted while waiting for a response";
+  return "no response within " + std::to_string(total_.count()) + " ms";
 }
 
 }  // namespace kiln::ovsdb

@@ -9,7 +9,7 @@ namespace kiln::ovsdb {
 Result<std::string> transact_argument(const std::string& database, const Transaction& transaction) {
   KILN_TRY(check_sendable(transaction));
   std::string argument = notation(database, transaction);
-  if (!is_utf8(argument)) return fail(ErrorCode::failed, "a text is not UTF-8");
+  if (!is_utf8(argument)) return fail(ErrorCode::failed, "a string is not valid UTF-8");
   return argument;
 }
 

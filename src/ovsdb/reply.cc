@@ -21,7 +21,7 @@ namespace {
 
 std::unexpected<Error> expected(std::string_view what) {
   return fail(ErrorCode::malformed,
-              "the database server's answer is not as RFC 7047 has it: expected " + std::string(what));
+              "the database server's response does not follow RFC 7047: expected " + std::string(what));
 }
 
 template <typename Wanted>
@@ -166,7 +166,7 @@ Result<Table> read_changed_table(Table table, dom::element updates,
     } else if (get(update.at_key("delete"), content)) {
       table.erase(*uuid);
     } else {
-      return expected("a change of a row that was there");
+      return expected("a change to an existing row");
     }
   }
   return table;

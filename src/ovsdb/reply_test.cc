@@ -14,7 +14,7 @@ const std::string kId1 = "11111111-1111-1111-1111-111111111111";
 const std::string kId2 = "22222222-2222-2222-2222-222222222222";
 const Uuid kUuid1 = *Uuid::parse(kId1);
 const Uuid kUuid2 = *Uuid::parse(kId2);
-const std::string kPrefix = "malformed: the database server's answer is not as RFC 7047 has it: expected ";
+const std::string kPrefix = "malformed: the database server's response does not follow RFC 7047: expected ";
 
 template <typename T>
 std::string problem(const Result<T>& result) {

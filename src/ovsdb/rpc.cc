@@ -5,8 +5,7 @@ namespace kiln::ovsdb {
 Result<Message> Rpc::call(const std::string& method, const std::string& parameters,
                           const Deadline& deadline) {
   if (broken_) return std::unexpected(*broken_);
-  if (!is_utf8(parameters))
-    return fail(ErrorCode::failed, "a text that is to be sent to the database is not UTF-8");
+  if (!is_utf8(parameters)) return fail(ErrorCode::failed, "a string for the database is not valid UTF-8");
   const std::string id = std::to_string(next_id_++);
   const std::string request =
       R"({"id":)" + id + R"(,"method":")" + method + R"(","params":)" + parameters + "}";

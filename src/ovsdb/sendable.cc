@@ -19,7 +19,8 @@ Names introduced_by(const Transaction& transaction) {
 }
 
 Result<> check(std::string_view text) {
-  if (text.contains('\0')) return fail(ErrorCode::failed, "OVSDB cannot hold text with a NUL");
+  if (text.contains('\0'))
+    return fail(ErrorCode::failed, "OVSDB cannot store a string that contains a NUL character");
   return {};
 }
 

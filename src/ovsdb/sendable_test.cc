@@ -32,7 +32,7 @@ TEST(Sendable, refuses_a_name_that_nothing_introduces) {
 }
 
 TEST(Sendable, refuses_a_nul_wherever_it_is) {
-  const std::string refusal = "OVSDB cannot hold text with a NUL";
+  const std::string refusal = "OVSDB cannot store a string that contains a NUL character";
   EXPECT_EQ(verdict({Comment{"a\0b"s}}), "failed: operation 0: " + refusal);
   EXPECT_EQ(verdict({Update{"Switch", {}, {{"ids", Value::string_map({{"k", "\0"s}})}}}}),
             "failed: operation 0 (Switch): column ids: " + refusal);

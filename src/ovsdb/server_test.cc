@@ -194,10 +194,9 @@ TEST_F(RealServer, keeps_hostile_text) {
 }
 
 TEST_F(RealServer, goes_on_after_text_that_cannot_be_sent) {
-  EXPECT_EQ(problem(transact({Comment{"\xff"}})),
-            "failed: a text that is to be sent to the database is not UTF-8");
+  EXPECT_EQ(problem(transact({Comment{"\xff"}})), "failed: a string for the database is not valid UTF-8");
   EXPECT_EQ(problem(transact({Comment{std::string("\0", 1)}})),
-            "failed: operation 0: OVSDB cannot hold text with a NUL");
+            "failed: operation 0: OVSDB cannot store a string that contains a NUL character");
   EXPECT_EQ(problem(transact({kInsert})), "none");
 }
 

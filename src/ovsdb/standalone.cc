@@ -14,20 +14,20 @@ namespace {
 using nlohmann::json;
 
 std::unexpected<Error> wrong(const std::string& expected) {
-  return fail(ErrorCode::malformed, "not a backup of a database: expected " + expected);
+  return fail(ErrorCode::malformed, "not a database backup: expected " + expected);
 }
 
 /// "OVSDB JSON 2279 d17102b9…\n", then so many bytes, which end with a line end.
 Result<json> take_record(std::string_view& content) {
   const std::size_t line_end = content.find('\n');
-  if (line_end == std::string_view::npos) return wrong("the head of a record");
+  if (line_end == std::string_view::npos) return wrong("a record header");
   const std::vector<std::string> words = split(content.substr(0, line_end), ' ');
   std::size_t length = 0;
   if (words.size() != 4 || words[0] != "OVSDB" || words[1] != "JSON" ||
       std::from_chars(words[2].data(), words[2].data() + words[2].size(), length).ec != std::errc())
-    return wrong("the head of a record");
+    return wrong("a record header");
   content.remove_prefix(line_end + 1);
-  if (length > content.size()) return wrong("a record of " + words[2] + " bytes, and the file ends before");
+  if (length > content.size()) return wrong("a record of " + words[2] + " bytes, but the file is truncated");
   json record = json::parse(content.substr(0, length), nullptr, false);
   content.remove_prefix(length);
   if (!record.is_object()) return wrong("a JSON object in a record");
@@ -52,7 +52,8 @@ Result<Standalone> read_schema(const json& schema) {
   Standalone file;
   file.name = schema.value("name", "");
   file.version = schema.value("version", "");
-  if (file.name.empty() || file.version.empty() || !schema.contains("tables")) return wrong("a schema first");
+  if (file.name.empty() || file.version.empty() || !schema.contains("tables"))
+    return wrong("a schema as the first record");
   for (const auto& [table, description] : schema["tables"].items()) {
     auto& columns = file.defaults[table];
     for (const auto& [name, column] : description.at("columns").items())
@@ -99,10 +100,10 @@ Result<Standalone> read_standalone(std::string_view content) {
     if (content.empty()) return file;  // of a database without a row
     KILN_TRY_ASSIGN(const json rows, take_record(content));
     KILN_TRY(read_rows(rows, file));
-    if (!content.empty()) return wrong("one record of rows, and there are more");
+    if (!content.empty()) return wrong("one record of rows, but found more");
     return file;
   } catch (const json::exception& error) {
-    return wrong(std::string("another form of JSON: ") + error.what());
+    return wrong(std::string("a different JSON structure: ") + error.what());
   }
 }
 
@@ -134,7 +135,7 @@ Result<std::map<std::string, std::size_t>> without_place(std::string_view conten
     }
     return lost;
   } catch (const json::exception& error) {
-    return wrong(std::string("another form of JSON: ") + error.what());
+    return wrong(std::string("a different JSON structure: ") + error.what());
   }
 }
 

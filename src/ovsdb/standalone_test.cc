@@ -61,14 +61,13 @@ TEST(Standalone, a_database_without_rows_is_one) {
 }
 
 TEST(Standalone, what_is_no_backup_is_told) {
-  const std::string prefix = "not a backup of a database: expected ";
-  EXPECT_EQ(refusal(""), prefix + "the head of a record");
-  EXPECT_EQ(refusal("OVSDB CLUSTER 12 00\n{}\n"), prefix + "the head of a record");
+  const std::string prefix = "not a database backup: expected ";
+  EXPECT_EQ(refusal(""), prefix + "a record header");
+  EXPECT_EQ(refusal("OVSDB CLUSTER 12 00\n{}\n"), prefix + "a record header");
   EXPECT_EQ(refusal(record("[]")), prefix + "a JSON object in a record");
-  EXPECT_EQ(refusal(record("{}")), prefix + "a schema first");
+  EXPECT_EQ(refusal(record("{}")), prefix + "a schema as the first record");
   EXPECT_EQ(refusal(record(kSchema) + record(R"({"U":{}})")), prefix + "a table of the schema, not `U`");
-  EXPECT_EQ(refusal(record(kSchema) + rows("") + rows("")),
-            prefix + "one record of rows, and there are more");
+  EXPECT_EQ(refusal(record(kSchema) + rows("") + rows("")), prefix + "one record of rows, but found more");
   const std::string whole = record(kSchema) + rows(R"("name":"ls1")");
   for (std::size_t cut = 1; cut < whole.size(); ++cut) {
     if (cut == record(kSchema).size()) continue;

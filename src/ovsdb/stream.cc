@@ -107,14 +107,14 @@ bool is_stream_socket(int descriptor) {
 Result<std::unique_ptr<AsioStream>> make_stream() try {
   return std::make_unique<AsioStream>();
 } catch (const boost::system::system_error& error) {
-  return fail(ErrorCode::failed, std::string("cannot make a connection: ") + error.what());
+  return fail(ErrorCode::failed, std::string("cannot create a connection: ") + error.what());
 }
 
 }  // namespace
 
 Result<std::unique_ptr<Stream>> Stream::connect(const std::string& unix_socket, const Deadline& deadline) {
   if (unix_socket.size() > kLongestPath)
-    return fail(ErrorCode::failed, "the path of the socket has more than 107 bytes: " + unix_socket);
+    return fail(ErrorCode::failed, "the socket path is longer than 107 bytes: " + unix_socket);
   KILN_TRY_ASSIGN(auto stream, make_stream());
   KILN_TRY(stream->open(unix_socket, deadline));
   return stream;

@@ -46,7 +46,7 @@ TEST(Stream, writing_to_a_closed_end_is_unreachable) {
 TEST(Stream, gives_up_when_the_deadline_passes) {
   ScriptedServer server;
   const auto stream = Stream::adopt(server.client_end());
-  EXPECT_EQ(problem((*stream)->read_some(Deadline(kShort))), "timed-out: no answer within 20 ms");
+  EXPECT_EQ(problem((*stream)->read_some(Deadline(kShort))), "timed-out: no response within 20 ms");
   EXPECT_EQ(problem((*stream)->read_some(Deadline(kShort))),
             "unreachable: cannot receive from the server: Bad file descriptor");
 }
@@ -59,7 +59,7 @@ TEST(Stream, gives_up_when_it_is_told_to) {
   const auto begin = std::chrono::steady_clock::now();
   const std::jthread interrupt([&] { given_up = true; });
   EXPECT_EQ(problem((*stream)->read_some(Deadline(std::chrono::hours{1}, &given_up))),
-            "timed-out: no answer yet, and the run was interrupted");
+            "timed-out: interrupted while waiting for a response");
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds{30});
 }
 
@@ -67,7 +67,7 @@ TEST(Stream, gives_up_writing_when_nobody_reads) {
   ScriptedServer server;
   const auto stream = Stream::adopt(server.client_end());
   EXPECT_EQ(problem((*stream)->write(std::string(10'000'000, 'x'), Deadline(kShort))),
-            "timed-out: no answer within 20 ms");
+            "timed-out: no response within 20 ms");
 }
 
 TEST(Stream, closes_what_it_takes_over) {
@@ -97,7 +97,7 @@ TEST(Stream, connecting_where_nobody_listens_is_unreachable) {
             "unreachable: cannot connect to /nowhere/db.sock: No such file or directory");
   const std::string path(108, 'x');
   EXPECT_EQ(problem(Stream::connect(path, Deadline(kLong))),
-            "failed: the path of the socket has more than 107 bytes: " + path);
+            "failed: the socket path is longer than 107 bytes: " + path);
 }
 
 }  // namespace

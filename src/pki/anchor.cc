@@ -34,7 +34,7 @@ Result<std::string> constrained(const std::string& pem) {
   std::string anchors;
   while (const X509Certificate anchor = next_certificate(all.get())) {
     if (X509_self_signed(anchor.get(), 0) == 1 && !exclude_chassis(anchor.get()))
-      return openssl_error(ErrorCode::failed, "cannot constrain the names under a root");
+      return openssl_error(ErrorCode::failed, "cannot add name constraints to a root CA");
     anchors += to_pem(anchor.get());
   }
   if (anchors.empty()) return fail(ErrorCode::malformed, "there is no certificate to trust");
@@ -56,9 +56,11 @@ Result<> check_names(const std::string& leaf_pem, const std::string& chain) {
   while (const X509Certificate authority = next_certificate(all.get()))
     if (const Constraints constraints = constraints_of(authority.get());
         constraints && NAME_CONSTRAINTS_check(leaf.get(), constraints.get()) != X509_V_OK)
-      return fail(ErrorCode::denied, std::string("the authority's name constraints have to allow the node's "
-                                                 "name and address, and of a chassis ") +
-                                         kChassisName);
+      return fail(
+          ErrorCode::denied,
+          std::string(
+              "the CA's name constraints must allow the node's name and address and, for a chassis, ") +
+              kChassisName);
   return {};
 }
 

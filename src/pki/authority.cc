@@ -18,14 +18,14 @@ constexpr int kLongestLifetimeDays = 36500;  ///< a century; TimePoint ends in 2
 
 Result<> check_lifetime(int days) {
   if (days >= 1 && days <= kLongestLifetimeDays) return {};
-  return fail(ErrorCode::failed, "a certificate cannot live for " + std::to_string(days) +
+  return fail(ErrorCode::failed, "a certificate cannot be valid for " + std::to_string(days) +
                                      " days, expected 1 to " + std::to_string(kLongestLifetimeDays));
 }
 
 Result<> check_valid(const Certificate& authority, TimePoint now) {
-  const std::string named = "the authority `" + shown(authority.shape.common_name) + '`';
+  const std::string named = "the CA `" + shown(authority.shape.common_name) + '`';
   if (now < authority.not_before)
-    return fail(ErrorCode::failed, named + " is valid only from " + format_utc(authority.not_before));
+    return fail(ErrorCode::failed, named + " is not valid before " + format_utc(authority.not_before));
   if (now >= authority.not_after)
     return fail(ErrorCode::failed, named + " expired at " + format_utc(authority.not_after));
   return {};
@@ -63,7 +63,7 @@ Result<Key> public_key_of(const Request& request) {
 /// `request` may have been put together by hand: what it says of itself must be so.
 Result<> check_request(const Request& request, const CertificateShape& shape) {
   KILN_TRY_ASSIGN(const Request read, read_request(request.pem));
-  if (read != request) return fail(ErrorCode::denied, "the certificate request is not what it was read as");
+  if (read != request) return fail(ErrorCode::denied, "the certificate request does not match its PEM data");
   if (request.common_name != shape.common_name)
     return fail(ErrorCode::denied, "the certificate request is for `" + shown(request.common_name) +
                                        "`, expected `" + shown(shape.common_name) + '`');
@@ -93,7 +93,7 @@ Result<NewAuthority> Authority::create(const AuthoritySettings& settings, const 
   const ErrorQueue queue;
   KILN_TRY(check_lifetime(settings.lifetime_days));
   const Key key(EVP_EC_gen("P-384"));
-  if (!key) return openssl_error(ErrorCode::failed, "cannot make a key");
+  if (!key) return openssl_error(ErrorCode::failed, "cannot generate a key");
   KILN_TRY_ASSIGN(std::string key_pem, encrypt_key(key.get(), passphrase, random));
 
   KILN_TRY_ASSIGN(const X509Certificate certificate, new_certificate(random));
@@ -101,7 +101,7 @@ Result<NewAuthority> Authority::create(const AuthoritySettings& settings, const 
   KILN_TRY(add_name(name, "CN", fit_common_name("kiln " + settings.name + " CA")));
   if (X509_set_issuer_name(certificate.get(), name) != 1 ||
       X509_set_pubkey(certificate.get(), key.get()) != 1)
-    return openssl_error(ErrorCode::failed, "cannot make the authority's certificate");
+    return openssl_error(ErrorCode::failed, "cannot create the CA certificate");
   KILN_TRY(set_dates(certificate.get(), now - kClockSkew, now + std::chrono::days(settings.lifetime_days)));
   KILN_TRY(add_authority_extensions(certificate.get()));
   KILN_TRY(sign_certificate(certificate.get(), key.get()));
@@ -125,7 +125,7 @@ Result<Authority> Authority::open(std::string_view certificate_pem, std::string_
     certificates.push_back(std::move(certificate));
   }
   if (X509_check_private_key(certificates.front().get(), open->key.get()) != 1)
-    return fail(ErrorCode::failed, "the authority's key and certificate do not belong together");
+    return fail(ErrorCode::failed, "the CA key does not match the CA certificate");
   open->intermediates_pem = intermediates_of(certificates);
   open->certificate = std::move(certificates.front());
   return Authority(std::move(open));
@@ -148,7 +148,7 @@ Result<std::string> Authority::sign(const Request& request, const CertificateSha
   if (!shape.organizational_unit.empty()) KILN_TRY(add_name(name, "OU", shape.organizational_unit));
   if (X509_set_issuer_name(leaf.get(), X509_get_subject_name(issuer)) != 1 ||
       X509_set_pubkey(leaf.get(), key.get()) != 1)
-    return openssl_error(ErrorCode::failed, "cannot make the certificate of `" + shape.common_name + '`');
+    return openssl_error(ErrorCode::failed, "cannot create the certificate for `" + shape.common_name + '`');
   const TimePoint end = now + std::chrono::days(shape.lifetime_days);
   KILN_TRY(set_dates(leaf.get(), std::max(now - kClockSkew, authority.not_before),
                      std::min(end, authority.not_after)));
@@ -169,9 +169,8 @@ Result<NewAuthority> Authority::take(const Secret& combined_pem, const Secret& p
   }
   KILN_TRY_ASSIGN(const std::size_t above, check_chain(taken.certificate_pem));
   if (above + 1 < chain.size())
-    return fail(ErrorCode::failed,
-                '`' + shown(chain[above + 1].shape.common_name) +
-                    "` is out of order: the one that issues comes first, and its root last");
+    return fail(ErrorCode::failed, '`' + shown(chain[above + 1].shape.common_name) +
+                                       "` is out of order: the issuing CA must come first and its root last");
   const Secret none("");
   KILN_TRY_ASSIGN(const Authority opened,
                   open(taken.certificate_pem, pem, pem.contains("ENCRYPTED") ? passphrase : none));
@@ -182,7 +181,7 @@ Result<NewAuthority> Authority::take(const Secret& combined_pem, const Secret& p
   const Bio bio(BIO_new(BIO_s_secmem()));
   if (PEM_write_bio_PrivateKey(bio.get(), opened.open_->key.get(), nullptr, nullptr, 0, nullptr, nullptr) !=
       1)
-    return openssl_error(ErrorCode::failed, "cannot write the authority's key");
+    return openssl_error(ErrorCode::failed, "cannot write the CA key");
   taken.key_pem = contents(bio.get());
   return taken;
 }
@@ -191,7 +190,8 @@ Result<std::string> Authority::renew(int lifetime_days, Random& random, TimePoin
   const ErrorQueue queue;
   X509* before = open_->certificate.get();
   KILN_TRY(check_lifetime(lifetime_days));
-  if (!is_self_signed(before)) return fail(ErrorCode::failed, "only who has issued the authority renews it");
+  if (!is_self_signed(before))
+    return fail(ErrorCode::failed, "this CA is not self-signed, so only its issuer can renew it");
   KILN_TRY_ASSIGN(const X509Certificate certificate, new_certificate(random));
   const X509_NAME* name = X509_get_subject_name(before);
   bool made = X509_set_subject_name(certificate.get(), name) == 1 &&
@@ -200,7 +200,7 @@ Result<std::string> Authority::renew(int lifetime_days, Random& random, TimePoin
   for (int at = 0; at < X509_get_ext_count(before); ++at)
     if (at != X509_get_ext_by_NID(before, NID_authority_key_identifier, -1))  // it may name the old serial
       made = made && X509_add_ext(certificate.get(), X509_get_ext(before, at), -1) == 1;
-  if (!made) return openssl_error(ErrorCode::failed, "cannot make the authority's certificate");
+  if (!made) return openssl_error(ErrorCode::failed, "cannot create the CA certificate");
   KILN_TRY(set_dates(certificate.get(), now - kClockSkew, now + std::chrono::days(lifetime_days)));
   KILN_TRY(sign_certificate(certificate.get(), open_->key.get()));
   return to_pem(certificate.get());

@@ -70,13 +70,13 @@ TEST(CreateAuthority, a_serial_of_zeros_is_not_written) {
 }
 
 TEST(CreateAuthority, says_what_cannot_be) {
-  EXPECT_EQ(create({.name = "edge"}, "").error(), denied("the authority's key needs a passphrase"));
+  EXPECT_EQ(create({.name = "edge"}, "").error(), denied("the CA key needs a passphrase"));
   EXPECT_EQ(create({.name = "edge"}, std::string(1025, 'x').c_str()).error(),
-            denied("the passphrase of the authority's key is longer than 1024 bytes"));
+            denied("the passphrase of the CA key is longer than 1024 bytes"));
   EXPECT_EQ(create({.name = "edge", .lifetime_days = 0}).error(),
-            failed("a certificate cannot live for 0 days, expected 1 to 36500"));
+            failed("a certificate cannot be valid for 0 days, expected 1 to 36500"));
   EXPECT_EQ(create({.name = "edge", .lifetime_days = 2147483647}).error(),
-            failed("a certificate cannot live for 2147483647 days, expected 1 to 36500"));
+            failed("a certificate cannot be valid for 2147483647 days, expected 1 to 36500"));
   for (const std::size_t length : {57U, 63U})
     EXPECT_TRUE(create({.name = std::string(length, 'e')})) << "a cluster's name may be this long";
   EXPECT_TRUE(create({.name = std::string(56, 'e'), .lifetime_days = 36500}));
@@ -90,9 +90,9 @@ TEST(OpenAuthority, a_wrong_passphrase_is_said_to_be_wrong_and_not_repeated) {
   const auto& [certificate, key] = edge_authority();
   for (const char* wrong : {"Correct horse", "correct horse ", "x"})
     EXPECT_EQ(Authority::open(certificate, key, Secret(wrong)).error(),
-              denied("the passphrase does not open the authority's key"));
+              denied("wrong passphrase for the CA key"));
   EXPECT_EQ(Authority::open(certificate, key, Secret()).error(),
-            denied("the authority's key is encrypted, and no passphrase was given"));
+            denied("the CA key is encrypted, but no passphrase was given"));
 }
 
 // One wrong passphrase in 256 decrypts to good padding; it is wrong all the same.
@@ -104,7 +104,7 @@ TEST(OpenAuthority, every_one_of_many_wrong_passphrases_is_denied) {
   EXPECT_TRUE(Authority::open(foreign.certificate_pem, locked, Secret("right")));
   for (int i = 0; i < 2000; ++i)
     ASSERT_EQ(Authority::open(foreign.certificate_pem, locked, Secret("wrong" + std::to_string(i))).error(),
-              denied("the passphrase does not open the authority's key"));
+              denied("wrong passphrase for the CA key"));
 }
 
 TEST(OpenAuthority, the_older_encrypted_header_is_opened_too) {
@@ -115,9 +115,9 @@ TEST(OpenAuthority, the_older_encrypted_header_is_opened_too) {
   EXPECT_NE(locked.find("Proc-Type: 4,ENCRYPTED"), std::string::npos);
   EXPECT_TRUE(Authority::open(certificate, locked, Secret("right")));
   EXPECT_EQ(Authority::open(certificate, locked, Secret("wrong")).error(),
-            denied("the passphrase does not open the authority's key"));
+            denied("wrong passphrase for the CA key"));
   EXPECT_EQ(Authority::open(certificate, locked, Secret()).error(),
-            denied("the authority's key is encrypted, and no passphrase was given"));
+            denied("the CA key is encrypted, but no passphrase was given"));
 }
 
 // The other way round would send the user looking for a typing error that is not there.
@@ -129,24 +129,23 @@ TEST(OpenAuthority, an_encryption_that_openssl_has_not_got_is_not_called_a_wrong
       "-passout pass:right");
   const auto opened = Authority::open(certificate, bench.read("old.key"), Secret("right"));
   ASSERT_FALSE(opened);
-  EXPECT_EQ(opened.error(), failed("cannot decrypt the authority's key: unsupported"));
+  EXPECT_EQ(opened.error(), failed("cannot decrypt the CA key: unsupported"));
 }
 
 TEST(OpenAuthority, a_plain_key_is_taken_without_a_passphrase_only) {
   const Workbench bench;
   const auto [certificate, key] = bench.foreign_authority("provided");
   EXPECT_EQ(Authority::open(certificate, key, Secret())->certificate(), read_certificate(certificate));
-  EXPECT_EQ(
-      Authority::open(certificate, key, Secret("right")).error(),
-      denied("the authority's key is not encrypted, but a passphrase was given: encrypt it, or give none and "
-             "say `mode = \"provided\"` in [ca]"));
+  EXPECT_EQ(Authority::open(certificate, key, Secret("right")).error(),
+            denied("the CA key is not encrypted, but a passphrase was given: encrypt the key, or remove the "
+                   "passphrase and set `mode = \"provided\"` in [ca]"));
 }
 
 TEST(OpenAuthority, key_and_certificate_must_belong_together) {
   const Workbench bench;
   const NewAuthority foreign = bench.foreign_authority("provided");
   EXPECT_EQ(Authority::open(edge_authority().certificate_pem, foreign.key_pem, Secret()).error(),
-            failed("the authority's key and certificate do not belong together"));
+            failed("the CA key does not match the CA certificate"));
 }
 
 TEST(OpenAuthority, a_leaf_is_none) {
@@ -163,7 +162,7 @@ TEST(OpenAuthority, cut_anywhere_is_refused_and_never_crashes) {
   for (std::size_t length = 0; length + 1 < certificate.size(); length += 16)
     EXPECT_FALSE(Authority::open(certificate.substr(0, length), key, Secret(kPassphrase))) << length;
   EXPECT_EQ(Authority::open(certificate, "no key", Secret(kPassphrase)).error(),
-            Error(ErrorCode::malformed, "expected a private key in PEM"));
+            Error(ErrorCode::malformed, "expected a private key in PEM format"));
 }
 
 TEST(Sign, an_intermediate_sends_itself_along_but_not_its_root_nor_strangers) {
@@ -252,7 +251,7 @@ TEST(Sign, never_predates_the_authority) {
 
 TEST(Sign, only_while_the_authority_is_valid) {
   EXPECT_EQ(refusal(full_shape(), kNow - days(1)),
-            failed("the authority `kiln edge CA` is valid only from 2026-01-02T02:59:05Z"));
+            failed("the authority `kiln edge CA` is not valid before 2026-01-02T02:59:05Z"));
   EXPECT_EQ(refusal(full_shape(), kNow + days(3650)),
             failed("the authority `kiln edge CA` expired at 2035-12-31T03:04:05Z"));
 }
@@ -277,7 +276,7 @@ TEST(Sign, a_request_that_was_put_together_by_hand_is_denied) {
   Request request = read_request(bench.request("n2")).value();
   request.common_name = "n1";
   EXPECT_EQ(open_edge().sign(request, full_shape(), random, kNow).error(),
-            denied("the certificate request is not what it was read as"));
+            denied("the certificate request does not match its PEM data"));
 }
 
 TEST(Sign, names_of_all_sorts_come_back_as_they_were) {
@@ -368,7 +367,7 @@ TEST(Sign, addresses_must_be_in_normal_form) {
 TEST(Sign, a_lifetime_that_cannot_be_is_refused) {
   CertificateShape shape = full_shape();
   shape.lifetime_days = -1;
-  EXPECT_EQ(refusal(shape), failed("a certificate cannot live for -1 days, expected 1 to 36500"));
+  EXPECT_EQ(refusal(shape), failed("a certificate cannot be valid for -1 days, expected 1 to 36500"));
 }
 
 }  // namespace

@@ -33,10 +33,12 @@ Result<std::vector<Certificate>> read_all(std::string_view pem) {
     certificates.push_back(describe(next.get()));
   // To OpenSSL the end of the text is an error too: no further block begins.
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
-  if (certificates.empty()) return openssl_error(ErrorCode::malformed, "expected a certificate in PEM");
+  if (certificates.empty())
+    return openssl_error(ErrorCode::malformed, "expected a certificate in PEM format");
   if (!at_end)
-    return openssl_error(ErrorCode::malformed, "cannot read certificate " +
-                                                   std::to_string(certificates.size() + 1) + " of the PEM");
+    return openssl_error(
+        ErrorCode::malformed,
+        "cannot read certificate " + std::to_string(certificates.size() + 1) + " in the PEM data");
   return certificates;
 }
 
@@ -110,7 +112,7 @@ Result<> verify_issued_by(const Certificate& leaf, const Certificate& authority,
 Result<> valid_at(const Certificate& certificate, TimePoint at) {
   if (at < certificate.not_before)
     return fail(ErrorCode::failed,
-                named(certificate) + " is valid only from " + format_utc(certificate.not_before));
+                named(certificate) + " is not valid before " + format_utc(certificate.not_before));
   // Valid until the second not_after is over (RFC 5280, 4.1.2.5); OpenSSL's own check stops when it begins.
   if (std::chrono::floor<std::chrono::seconds>(at) > certificate.not_after)
     return fail(ErrorCode::failed, named(certificate) + " expired at " + format_utc(certificate.not_after));

@@ -58,28 +58,29 @@ TEST(ReadCertificates, a_broken_one_among_others_is_not_passed_over) {
   const auto [leaf, authority] = issue();
   const std::string broken = "-----BEGIN CERTIFICATE-----\n!!!\n-----END CERTIFICATE-----\n";
   EXPECT_EQ(read_certificates(leaf.pem + broken + authority.pem).error(),
-            malformed("cannot read certificate 2 of the PEM: bad base64 decode"));
+            malformed("cannot read certificate 2 in the PEM data: bad base64 decode"));
 }
 
 TEST(ReadCertificate, what_is_none_is_malformed) {
-  EXPECT_EQ(read_certificate("").error(), malformed("expected a certificate in PEM: no start line"));
-  EXPECT_EQ(read_certificate("hello").error(), malformed("expected a certificate in PEM: no start line"));
+  EXPECT_EQ(read_certificate("").error(), malformed("expected a certificate in PEM format: no start line"));
+  EXPECT_EQ(read_certificate("hello").error(),
+            malformed("expected a certificate in PEM format: no start line"));
   EXPECT_EQ(read_certificate(edge_authority().key_pem).error(),
-            malformed("expected a certificate in PEM: no start line"));
+            malformed("expected a certificate in PEM format: no start line"));
   EXPECT_EQ(read_certificates(std::string(1000, '\0')).error(),
-            malformed("expected a certificate in PEM: no start line"));
+            malformed("expected a certificate in PEM format: no start line"));
 }
 
 TEST(ReadCertificate, an_error_of_an_earlier_call_is_not_reported_again) {
   EXPECT_FALSE(read_certificate("-----BEGIN CERTIFICATE-----\n!!!\n-----END CERTIFICATE-----\n"));
-  EXPECT_EQ(read_certificate("").error(), malformed("expected a certificate in PEM: no start line"));
+  EXPECT_EQ(read_certificate("").error(), malformed("expected a certificate in PEM format: no start line"));
 }
 
 TEST(ReadCertificate, larger_than_a_megabyte_is_refused) {
   const std::string huge = std::string(4'000'000, 'x') + edge_authority().certificate_pem;
   const auto read = read_certificate(huge);
-  EXPECT_EQ(read.error(),
-            malformed("seen " + std::to_string(huge.size()) + " bytes, expected PEM of at most a megabyte"));
+  EXPECT_EQ(read.error(), malformed("seen " + std::to_string(huge.size()) +
+                                    " bytes, expected at most a megabyte of PEM data"));
 }
 
 // OpenSSL's default is to ask on the terminal, for which a converger would wait for ever.
@@ -87,7 +88,8 @@ TEST(ReadCertificate, an_encrypted_block_asks_nobody) {
   const std::string pem = replaced(edge_authority().certificate_pem, "CERTIFICATE-----\n",
                                    "CERTIFICATE-----\nProc-Type: 4,ENCRYPTED\n"
                                    "DEK-Info: AES-256-CBC,00112233445566778899AABBCCDDEEFF\n\n");
-  EXPECT_EQ(read_certificate(pem).error(), malformed("expected a certificate in PEM: bad password read"));
+  EXPECT_EQ(read_certificate(pem).error(),
+            malformed("expected a certificate in PEM format: bad password read"));
 }
 
 TEST(ReadCertificate, cut_anywhere_never_crashes) {
@@ -150,7 +152,7 @@ TEST(VerifyIssuedBy, holds_from_the_first_second_to_the_last) {
 TEST(VerifyIssuedBy, says_when_it_is_too_early_or_too_late) {
   const auto [leaf, authority] = issue();
   EXPECT_EQ(verify_issued_by(leaf, authority, leaf.not_before - seconds(1)).error(),
-            Error(ErrorCode::failed, "`n1` is valid only from 2026-01-02T02:59:05Z"));
+            Error(ErrorCode::failed, "`n1` is not valid before 2026-01-02T02:59:05Z"));
   EXPECT_EQ(verify_issued_by(leaf, authority, leaf.not_after + seconds(1)).error(),
             Error(ErrorCode::failed, "`n1` expired at 2027-01-02T03:04:05Z"));
 }

@@ -17,15 +17,15 @@ constexpr int kLeastSecurityBits = 112;  ///< RSA 2048 (NIST SP 800-57); OpenSSL
 
 /// `below`: how many authorities stand between it and the leaves. "" if nothing.
 std::string why_no_link(X509* link, const Certificate& told, std::size_t below) {
-  if (!told.is_authority) return "is not the certificate of an authority";
+  if (!told.is_authority) return "is not a CA certificate";
   const EVP_PKEY* key = X509_get0_pubkey(link);
   if (!key || EVP_PKEY_can_sign(key) != 1) return "has a key that cannot sign";
   if (EVP_PKEY_get_security_bits(key) < kLeastSecurityBits)
-    return fmt::format("has a weak key, of {} bits", EVP_PKEY_get_bits(key));
+    return fmt::format("has a weak key ({} bits)", EVP_PKEY_get_bits(key));
   const long length = X509_get_pathlen(link);
   if (length >= 0 && static_cast<std::size_t>(length) < below)
-    return fmt::format("has the path length {}, and {} below it", length,
-                       count_of(below, "authority", "authorities"));
+    return fmt::format("has a path length limit of {}, but {} below it", length,
+                       count_of(below, "CA", "CAs"));
   return "";
 }
 
@@ -46,8 +46,9 @@ Result<std::size_t> walk(const std::string& pem) {
     if (X509_self_signed(parsed.get(), 0) == 1) return at;
     if (at + 1 < chain.size() && (!chain[at + 1].is_authority || issues(chain[at + 1], link))) continue;
     if (std::ranges::any_of(chain, [&](const Certificate& other) { return issues(other, link); }))
-      return refuse("is out of order: the one that issues comes first, and behind each its own issuer");
-    return refuse("lacks its issuer, " + shown(link.issuer_name) +
+      return refuse(
+          "is out of order: the issuing CA must come first, and each CA must be followed by its issuer");
+    return refuse("is missing its issuer, " + shown(link.issuer_name) +
                   ": Open vSwitch needs the chain up to its root");
   }
 }
@@ -109,11 +110,13 @@ Result<std::string> check_issued(std::string_view pem, const Request& request, c
                                  const Certificate& authority, TimePoint now) {
   KILN_TRY_ASSIGN(const std::vector<Certificate> chain, read_certificates(pem));
   Certificate leaf = chain.front();
-  if (leaf.public_key != request.public_key) return fail(ErrorCode::failed, "it is for another key");
-  if (leaf.is_authority) return fail(ErrorCode::failed, "it is the certificate of an authority");
+  if (leaf.public_key != request.public_key)
+    return fail(ErrorCode::failed, "the certificate is for a different key");
+  if (leaf.is_authority) return fail(ErrorCode::failed, "the certificate is a CA certificate");
   leaf.shape.lifetime_days = shape.lifetime_days;
   if (leaf.shape != shape)
-    return fail(ErrorCode::failed, "it has " + shape_text(leaf.shape) + ", expected " + shape_text(shape));
+    return fail(ErrorCode::failed,
+                "the certificate has " + shape_text(leaf.shape) + ", expected " + shape_text(shape));
   KILN_TRY(verify_issued_by(leaf, authority, now));
   std::string plain;
   for (const Certificate& link : chain) plain += link.pem;

@@ -60,17 +60,18 @@ TEST_F(Material, is_refused_with_what_is_wrong) {
   make("leaf", "root", "CA:FALSE");
   make("weak", "root", "CA:TRUE", "-algorithm RSA -pkeyopt rsa_keygen_bits:1536");
   make("mute", "root", "CA:TRUE", "-algorithm X25519");
-  EXPECT_EQ(refusal({"root.pem"}), "expected a private key in PEM");
-  EXPECT_EQ(refusal({"root.key"}), "expected a certificate in PEM");
-  EXPECT_EQ(refusal({"root.pem", "below.key"}), "the authority's key and certificate do not belong together");
+  EXPECT_EQ(refusal({"root.pem"}), "expected a private key in PEM format");
+  EXPECT_EQ(refusal({"root.key"}), "expected a certificate in PEM format");
+  EXPECT_EQ(refusal({"root.pem", "below.key"}), "the CA key does not match the CA certificate");
   EXPECT_EQ(refusal({"root.pem", "root.key"}, 31), "`root` expired at ");
-  EXPECT_EQ(refusal({"root.pem", "root.key"}, -1), "`root` is valid only from ");
-  EXPECT_EQ(refusal({"below.pem", "below.key"}), "`below` lacks its issuer, CN=root");
+  EXPECT_EQ(refusal({"root.pem", "root.key"}, -1), "`root` is not valid before ");
+  EXPECT_EQ(refusal({"below.pem", "below.key"}), "`below` is missing its issuer, CN=root");
   EXPECT_EQ(refusal({"root.pem", "below.pem", "below.key"}), "`below` is out of order");
   EXPECT_EQ(refusal({"deep.pem", "root.pem", "below.pem", "deep.key"}), "`deep` is out of order");
-  EXPECT_EQ(refusal({"deep.pem", "below.pem", "root.pem", "deep.key"}), "`root` has the path length 1, and ");
-  EXPECT_EQ(refusal({"leaf.pem", "root.pem", "leaf.key"}), "`leaf` is not the certificate of an authority");
-  EXPECT_EQ(refusal({"weak.pem", "root.pem", "weak.key"}), "`weak` has a weak key, of 1536 bits");
+  EXPECT_EQ(refusal({"deep.pem", "below.pem", "root.pem", "deep.key"}),
+            "`root` has a path length limit of 1, but ");
+  EXPECT_EQ(refusal({"leaf.pem", "root.pem", "leaf.key"}), "`leaf` is not a CA certificate");
+  EXPECT_EQ(refusal({"weak.pem", "root.pem", "weak.key"}), "`weak` has a weak key (1536 bits)");
   EXPECT_EQ(refusal({"mute.pem", "root.pem", "mute.key"}), "`mute` has a key that cannot sign");
 }
 

@@ -97,7 +97,7 @@ Result<X509Certificate> new_certificate(Random& random) {
   if (serial && BN_is_zero(serial.get())) BN_set_word(serial.get(), 1);
   if (!certificate || !serial || X509_set_version(certificate.get(), X509_VERSION_3) != 1 ||
       !BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(certificate.get())))
-    return openssl_error(ErrorCode::failed, "cannot begin a certificate");
+    return openssl_error(ErrorCode::failed, "cannot create a certificate");
   return certificate;
 }
 

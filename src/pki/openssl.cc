@@ -56,7 +56,7 @@ std::string shown(std::string_view text) {
 Result<Bio> open_pem(std::string_view pem) {
   if (pem.size() > kLargestPem)
     return fail(ErrorCode::malformed,
-                "seen " + std::to_string(pem.size()) + " bytes, expected PEM of at most a megabyte");
+                "found " + std::to_string(pem.size()) + " bytes, expected at most a megabyte of PEM data");
   Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   if (!bio) return openssl_error(ErrorCode::failed, "cannot read PEM");
   return bio;
@@ -79,7 +79,7 @@ X509Certificate next_certificate(BIO* pem) {
 Result<X509Certificate> parse_certificate(std::string_view pem) {
   KILN_TRY_ASSIGN(const Bio bio, open_pem(pem));
   X509Certificate certificate = next_certificate(bio.get());
-  if (!certificate) return openssl_error(ErrorCode::malformed, "expected a certificate in PEM");
+  if (!certificate) return openssl_error(ErrorCode::malformed, "expected a certificate in PEM format");
   return certificate;
 }
 

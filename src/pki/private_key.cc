@@ -38,9 +38,8 @@ int give_passphrase(char* buffer, int size, int, void* data) {
 }
 
 std::unexpected<Error> refuse_passphrase(const Secret& passphrase) {
-  return fail(ErrorCode::denied, passphrase.empty()
-                                     ? "the authority's key is encrypted, and no passphrase was given"
-                                     : "the passphrase does not open the authority's key");
+  return fail(ErrorCode::denied, passphrase.empty() ? "the CA key is encrypted, but no passphrase was given"
+                                                    : "wrong passphrase for the CA key");
 }
 
 Result<Key> decrypt_pkcs8(const X509_SIG* encrypted, const Secret& passphrase) {
@@ -52,11 +51,11 @@ Result<Key> decrypt_pkcs8(const X509_SIG* encrypted, const Secret& passphrase) {
     // OpenSSL has not got is another matter.
     const unsigned long first = ERR_peek_error();
     if (ERR_GET_LIB(first) == ERR_LIB_EVP)
-      return openssl_error(ErrorCode::failed, "cannot decrypt the authority's key");
+      return openssl_error(ErrorCode::failed, "cannot decrypt the CA key");
     return refuse_passphrase(passphrase);
   }
   Key key(EVP_PKCS82PKEY(plain.get()));
-  if (!key) return openssl_error(ErrorCode::malformed, "cannot read the authority's key");
+  if (!key) return openssl_error(ErrorCode::malformed, "cannot read the CA key");
   return key;
 }
 
@@ -64,23 +63,23 @@ Result<Key> decrypt_pkcs8(const X509_SIG* encrypted, const Secret& passphrase) {
 
 Result<std::string> encrypt_key(const EVP_PKEY* key, const Secret& passphrase, Random& random) {
   const std::string& text = passphrase.reveal();
-  if (text.empty()) return fail(ErrorCode::denied, "the authority's key needs a passphrase");
+  if (text.empty()) return fail(ErrorCode::denied, "the CA key needs a passphrase");
   if (text.size() > kLongestPassphrase)
-    return fail(ErrorCode::denied, "the passphrase of the authority's key is longer than 1024 bytes");
+    return fail(ErrorCode::denied, "the passphrase of the CA key is longer than 1024 bytes");
   std::string salt = random.bytes(16);
   std::string vector = random.bytes(16);
   const PlainKey plain(EVP_PKEY2PKCS8(key));
   Algorithm algorithm(PKCS5_pbe2_set_scrypt(EVP_aes_256_cbc(), octets(salt), static_cast<int>(salt.size()),
                                             octets(vector), kScryptCost, kScryptBlock, kScryptPasses));
   if (!plain || !algorithm)
-    return openssl_error(ErrorCode::failed, "cannot prepare the encryption of the authority's key");
+    return openssl_error(ErrorCode::failed, "cannot prepare the encryption of the CA key");
   const EncryptedKey encrypted(
       PKCS8_set0_pbe(text.data(), static_cast<int>(text.size()), plain.get(), algorithm.get()));
-  if (!encrypted) return openssl_error(ErrorCode::failed, "cannot encrypt the authority's key");
+  if (!encrypted) return openssl_error(ErrorCode::failed, "cannot encrypt the CA key");
   static_cast<void>(algorithm.release());  // it is part of `encrypted` now
   const Bio bio(BIO_new(BIO_s_mem()));
   if (PEM_write_bio_PKCS8(bio.get(), encrypted.get()) != 1)
-    return openssl_error(ErrorCode::failed, "cannot write the authority's key");
+    return openssl_error(ErrorCode::failed, "cannot write the CA key");
   return contents(bio.get());
 }
 
@@ -94,12 +93,11 @@ Result<Key> decrypt_key(std::string_view pem, const Secret& passphrase) {
   Answer answer{passphrase};
   Key key(PEM_read_bio_PrivateKey(any.get(), nullptr, give_passphrase, &answer));
   if (!key && answer.asked) return refuse_passphrase(passphrase);
-  if (!key) return fail(ErrorCode::malformed, "expected a private key in PEM");
+  if (!key) return fail(ErrorCode::malformed, "expected a private key in PEM format");
   if (!answer.asked && !passphrase.empty())
-    return fail(
-        ErrorCode::denied,
-        "the authority's key is not encrypted, but a passphrase was given: encrypt it, or give none and "
-        "say `mode = \"provided\"` in [ca]");
+    return fail(ErrorCode::denied,
+                "the CA key is not encrypted, but a passphrase was given: encrypt the key, or remove the "
+                "passphrase and set `mode = \"provided\"` in [ca]");
   return key;
 }
 

@@ -21,10 +21,10 @@ Result<> check_curve(const EVP_PKEY* key) {
   std::array<char, 80> name{};
   int spelled_out = 0;
   if (EVP_PKEY_get_group_name(key, name.data(), name.size(), nullptr) != 1)
-    return refuse("an EC key on a curve without a name");
+    return refuse("an EC key on an unnamed curve");
   if (EVP_PKEY_get_int_param(key, OSSL_PKEY_PARAM_EC_DECODED_FROM_EXPLICIT_PARAMS, &spelled_out) == 1 &&
       spelled_out != 0)
-    return refuse("an EC key that spells its curve out");
+    return refuse("an EC key with explicit curve parameters");
   const int curve = OBJ_txt2nid(name.data());
   if (curve == NID_X9_62_prime256v1 || curve == NID_secp384r1) return {};
   return refuse("an EC key on " + std::string(name.data()));
@@ -41,7 +41,7 @@ Result<> check_key(const EVP_PKEY* key) {
       if (bits >= kShortestRsa) return {};
       return refuse("an RSA key of " + std::to_string(bits) + " bits");
     default:
-      return refuse("a key of another kind");
+      return refuse("an unsupported key type");
   }
 }
 
@@ -51,14 +51,14 @@ Result<Request> read_request(std::string_view pem) {
   const ErrorQueue queue;
   KILN_TRY_ASSIGN(const Bio bio, open_pem(pem));
   const X509Request request(PEM_read_bio_X509_REQ(bio.get(), nullptr, no_passphrase, nullptr));
-  if (!request) return openssl_error(ErrorCode::malformed, "expected a certificate request in PEM");
+  if (!request) return openssl_error(ErrorCode::malformed, "expected a certificate request in PEM format");
   EVP_PKEY* key = X509_REQ_get0_pubkey(request.get());
   if (!key)
     return openssl_error(ErrorCode::malformed, "cannot read the public key of the certificate request");
   KILN_TRY(check_key(key));
   if (X509_REQ_verify(request.get(), key) != 1)
     return openssl_error(ErrorCode::denied,
-                         "the certificate request was not signed with the key that it is for");
+                         "the signature of the certificate request does not match its public key");
   const Bio normal(BIO_new(BIO_s_mem()));
   if (PEM_write_bio_X509_REQ(normal.get(), request.get()) != 1)
     return openssl_error(ErrorCode::failed, "cannot write the certificate request");

@@ -29,9 +29,9 @@ TEST(ReadRequest, other_keys_are_denied) {
   EXPECT_EQ(seen("-algorithm EC -pkeyopt ec_paramgen_curve:P-521"), denied("an EC key on secp521r1"));
   EXPECT_EQ(seen("-algorithm EC -pkeyopt ec_paramgen_curve:secp256k1"), denied("an EC key on secp256k1"));
   EXPECT_EQ(seen("-algorithm EC -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit"),
-            denied("an EC key that spells its curve out"));
-  EXPECT_EQ(seen("-algorithm ED448"), denied("a key of another kind"));
-  EXPECT_EQ(seen("-algorithm RSA-PSS -pkeyopt rsa_keygen_bits:2048"), denied("a key of another kind"));
+            denied("an EC key with explicit curve parameters"));
+  EXPECT_EQ(seen("-algorithm ED448"), denied("an unsupported key type"));
+  EXPECT_EQ(seen("-algorithm RSA-PSS -pkeyopt rsa_keygen_bits:2048"), denied("an unsupported key type"));
 }
 
 TEST(ReadRequest, a_request_signed_with_another_key_is_denied) {
@@ -46,18 +46,18 @@ TEST(ReadRequest, a_request_signed_with_another_key_is_denied) {
   const auto read = read_request(bench.read("broken.csr"));
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().code(), ErrorCode::denied);
-  EXPECT_TRUE(
-      read.error().text().starts_with("the certificate request was not signed with the key that it is for"))
+  EXPECT_TRUE(read.error().text().starts_with(
+      "the signature of the certificate request does not match its public key"))
       << read.error().text();
 }
 
 TEST(ReadRequest, what_is_none_is_malformed) {
-  const Error none(ErrorCode::malformed, "expected a certificate request in PEM: no start line");
+  const Error none(ErrorCode::malformed, "expected a certificate request in PEM format: no start line");
   EXPECT_EQ(read_request("").error(), none);
   EXPECT_EQ(read_request("req: not found\n").error(), none);
   EXPECT_EQ(read_request(edge_authority().certificate_pem).error(), none);
   EXPECT_EQ(read_request(std::string(2'000'000, '-')).error(),
-            Error(ErrorCode::malformed, "seen 2000000 bytes, expected PEM of at most a megabyte"));
+            Error(ErrorCode::malformed, "seen 2000000 bytes, expected at most a megabyte of PEM data"));
 }
 
 TEST(ReadRequest, an_encrypted_block_asks_nobody) {
@@ -66,7 +66,7 @@ TEST(ReadRequest, an_encrypted_block_asks_nobody) {
                                    "REQUEST-----\nProc-Type: 4,ENCRYPTED\n"
                                    "DEK-Info: AES-256-CBC,00112233445566778899AABBCCDDEEFF\n\n");
   EXPECT_EQ(read_request(pem).error(),
-            Error(ErrorCode::malformed, "expected a certificate request in PEM: bad password read"));
+            Error(ErrorCode::malformed, "expected a certificate request in PEM format: bad password read"));
 }
 
 TEST(ReadRequest, cut_or_changed_anywhere_never_crashes_and_is_never_taken) {

@@ -53,11 +53,11 @@ Deletions deletions(const Plan& plan, const Desired& desired) {
 
 std::string to_text(const Deletions& deletions) {
   if (deletions.nodes > deletions.nodes_allowed)
-    return "takes out " + std::to_string(deletions.nodes) + " nodes that the file no longer has, " +
-           std::to_string(deletions.lost.size()) + " resources with them, and one apply may take out " +
+    return "removes " + std::to_string(deletions.nodes) + " nodes that are no longer in the configuration (" +
+           std::to_string(deletions.lost.size()) + " resources), but the limit for one apply is " +
            std::to_string(deletions.nodes_allowed);
   return "deletes " + std::to_string(deletions.lost.size()) + " of " + std::to_string(deletions.owned) +
-         " resources, and one apply may delete " + std::to_string(deletions.allowed);
+         " resources, but the limit for one apply is " + std::to_string(deletions.allowed);
 }
 
 }  // namespace kiln::planner

@@ -30,7 +30,8 @@ TEST(Budget, is_the_larger_of_three_and_a_tenth_of_what_exists) {
 TEST(Budget, is_over_with_one_more) {
   EXPECT_FALSE(deletions(with(3, 10), {}).over());
   EXPECT_TRUE(deletions(with(4, 10), {}).over());
-  EXPECT_EQ(to_text(deletions(with(4, 10), {})), "deletes 4 of 14 resources, and one apply may delete 3");
+  EXPECT_EQ(to_text(deletions(with(4, 10), {})),
+            "deletes 4 of 14 resources, but the limit for one apply is 3");
 }
 
 TEST(Budget, is_what_the_file_says) {
@@ -63,9 +64,9 @@ TEST(Budget, lets_one_node_vanish_from_the_file_or_a_tenth_of_all) {
   EXPECT_TRUE(without_nodes(2, 4).over());
   EXPECT_FALSE(without_nodes(2, 20).over());
   EXPECT_TRUE(without_nodes(3, 20).over());
-  EXPECT_EQ(
-      to_text(without_nodes(2, 4)),
-      "takes out 2 nodes that the file no longer has, 2 resources with them, and one apply may take out 1");
+  EXPECT_EQ(to_text(without_nodes(2, 4)),
+            "removes 2 nodes that are no longer in the configuration (2 resources), but the limit for one "
+            "apply is 1");
 }
 
 TEST(Budget, counts_the_databases_of_nodes_that_the_file_no_longer_has) {

@@ -71,7 +71,7 @@ TEST(Compose, defers_the_changes_of_a_cycle_and_plans_the_rest) {
   EXPECT_EQ(plan.deferred(), 3U);
   EXPECT_EQ(plan.changes[1].why,
             "no safe order exists in the current state: k/a needs k/b (x), which needs k/a (y); plan again "
-            "once the hosts have settled");
+            "when the hosts are stable");
   ASSERT_EQ(plan.steps.size(), 1U);
   EXPECT_EQ(plan.steps[0].id, "k/free:do");
 }
@@ -99,7 +99,7 @@ TEST(Compose, defers_two_resources_with_one_id_even_if_the_first_is_unchanged) {
   add(resources, "k", "a");
   const Plan plan = plan_of(resources);
   ASSERT_EQ(plan.changes.size(), 1U);
-  EXPECT_EQ(plan.changes[0].why, "two resources are called k/a; neither is changed until only one is left");
+  EXPECT_EQ(plan.changes[0].why, "two resources have the id k/a; neither is changed until only one is left");
   EXPECT_TRUE(plan.steps.empty());
 }
 

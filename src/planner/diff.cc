@@ -52,7 +52,8 @@ struct Compare {
     const auto replaced = std::ranges::find_if(change.attributes, replaces);
     change.verb = replaced == change.attributes.end() ? Verb::update : Verb::replace;
     if (change.verb == Verb::replace)
-      change.why = replaced->path + " is not changed in place: the old one goes before the new one comes";
+      change.why =
+          replaced->path + " cannot be updated in place, so the resource is deleted and then recreated";
     point_at_lines(resource, change);
   }
 };
@@ -72,13 +73,13 @@ Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph
   for (std::size_t at = 0; at < size(); ++at) {
     Change change = change_of(*graph.resources[at], facts);
     if (std::ranges::binary_search(graph.duplicates, at))
-      defer(change, {Reason::not_possible, "two resources are called " + change.id.text() +
+      defer(change, {Reason::not_possible, "two resources have the id " + change.id.text() +
                                                "; neither is changed until only one is left"});
     if (change.verb == Verb::none) continue;
     if (const auto cycle = graph.cycles.find(at); cycle != graph.cycles.end() && change.verb != Verb::defer)
       defer(change,
             {Reason::not_possible, "no safe order exists in the current state: " + cycle->second.text() +
-                                       "; plan again once the hosts have settled"});
+                                       "; plan again when the hosts are stable"});
     places_[at] = static_cast<std::uint32_t>(changes_.size());
     changes_.push_back(std::move(change));
   }

@@ -32,19 +32,18 @@ std::vector<std::string> former_nodes(const Desired& desired) {
   std::vector<std::string> texts;
   for (const auto& [name, node] : desired.nodes)
     if (node.out_of_reach)
-      texts.push_back(
-          name + " is in the northbound, at " + node.address +
-          ", and in no file that this machine has applied: it is not contacted. So that it leaves, "
-          "write [nodes." +
-          name + "] with address = \"" + node.address +
-          "\", state = \"absent\" and its ssh; if there is no such node: `ovn-nbctl remove "
-          "NB_Global . external_ids kiln-node-" +
-          name + '`');
+      texts.push_back(name + " is recorded in the northbound database with address " + node.address +
+                      ", but is in no configuration that this machine has applied, so kiln does not contact "
+                      "it. To remove the node, add [nodes." +
+                      name + "] with address = \"" + node.address +
+                      "\", state = \"absent\" and its `ssh` table. If the node does not exist, run "
+                      "`ovn-nbctl remove NB_Global . external_ids kiln-node-" +
+                      name + '`');
     else if (node.former)
-      texts.push_back(name + " is no longer in the file: it leaves");
+      texts.push_back(name + " is no longer in the configuration and will be removed");
   for (const auto& [name, node] : desired.waiting)
-    texts.push_back(name + " is on the machine of " + node.after + " (" + node.address + "): all of " +
-                    node.after + " leaves it first, then " + name + " comes");
+    texts.push_back(name + " uses the same host as " + node.after + " (" + node.address + "): " + node.after +
+                    " is removed completely before " + name + " is added");
   return texts;
 }
 
@@ -103,20 +102,20 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   if (context.authority->rotates()) {
     plan.goes_on = true;
     plan.warnings.emplace_back(
-        "the authority is replaced: hosts trust the one before it, too, until no daemon has a certificate of "
-        "it; the round after that, or another apply, ends that");
+        "the CA is being replaced: hosts also trust the old CA until no daemon has a certificate from it; "
+        "the next round or the next apply then removes that trust");
     for (const HostName& node : desired.rotate_without)
       if (resources::is_left_behind(desired, facts, node))
         plan.warnings.push_back(node +
-                                " is not waited for: its daemons are refused from then on, and trust whoever "
-                                "has the old key, until an apply reaches it");
+                                " is skipped: until an apply reaches it, its daemons are refused, and they "
+                                "still trust anyone who has the old CA key");
   }
   for (std::string& problem : problems) plan.warnings.push_back(std::move(problem));
   for (std::string& unread : resources::unread_marks(desired, context.placement, facts))
     plan.warnings.push_back(std::move(unread));
   if (const Deletions lost = deletions(plan, desired); lost.over())
     plan.warnings.push_back(to_text(lost) +
-                            ": apply wants --allow-delete=" + std::to_string(lost.lost.size()));
+                            ": to allow this, apply with --allow-delete=" + std::to_string(lost.lost.size()));
 }
 
 }  // namespace
@@ -165,7 +164,7 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
     const bool is_there =
         !id || std::ranges::any_of(resources, [&](const auto& one) { return one->id() == *id; });
     plan.warnings.push_back(is_there ? pause.text()
-                                     : "there is no resource " + name + ": its pause keeps nothing");
+                                     : "there is no resource " + name + ", so its pause has no effect");
   }
   if (desired.purge) add_purge(plan, desired, facts);
   plan.id = fingerprint(plan);

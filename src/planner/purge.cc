@@ -10,11 +10,11 @@ namespace kiln::planner {
 namespace {
 
 Step wipe(const HostName& node, const std::vector<std::string>& earlier) {
-  Step step = draft_step("purge/" + node + ":wipe", node, "wipe what is left of the databases, and the logs",
-                         "--purge, and all of kiln's leaves the node");
+  Step step = draft_step("purge/" + node + ":wipe", node, "wipe the remaining database files and the logs",
+                         "--purge was given and the node is being removed");
   step.actions = {RemoveKept{}};
   step.irreversible = true;
-  wait_for(step, earlier, "it puts aside, or may fail");
+  wait_for(step, earlier, "that step archives files or may fail");
   return step;
 }
 
@@ -36,7 +36,7 @@ void add_purge(Plan& plan, const Desired& desired, const Facts& facts) {
   std::vector<Step> steps;
   for (Step& step : plan.steps) {
     if (auto found = before.extract(step.id)) {
-      wait_for(step, {found.mapped().id}, "what was put aside there is wiped before");
+      wait_for(step, {found.mapped().id}, "the archived files must be wiped first");
       steps.push_back(std::move(found.mapped()));
     }
     steps.push_back(std::move(step));

@@ -46,7 +46,7 @@ class RebootPlanning {
       const std::string what = !first                       ? ""
                                : first->verb == Verb::defer ? ": " + first->id.text() + ": " + first->why
                                                             : ", such as " + first->id.text();
-      refuse(fmt::format("the hosts are not as the file says ({}{}): `kiln apply` first",
+      refuse(fmt::format("the hosts do not match the configuration ({}{}): run `kiln apply` first",
                          count_of(open_.changes.size(), "change", "changes"), what));
     }
     if (!desired_.cluster.central_ips.empty()) return;
@@ -64,11 +64,11 @@ class RebootPlanning {
       reboot_.order.push_back(node->name);
       if (node->ssh.local)
         refuse(node->name +
-               " is the machine that kiln runs on, which cannot be rebooted under it: --exclude " +
+               " is the local machine, and kiln cannot reboot the machine it runs on: add --exclude " +
                node->name);
       if (!facts_.seen<HostSeen>(node->name, HostLook{}))
         refuse(node->name + ": " +
-               facts_.unknown(node->name, HostLook{}).value_or("it does not say its boot id"));
+               facts_.unknown(node->name, HostLook{}).value_or("it does not report its boot id"));
     }
     if (reboot_.order.empty()) refuse("no node is left to reboot");
     std::ranges::stable_sort(reboot_.order, {}, [&](const HostName& name) {
@@ -91,8 +91,9 @@ class RebootPlanning {
   void add(Step step) {
     if (!reboot_.plan.steps.empty()) {
       const Step& last = reboot_.plan.steps.back();
-      step.needs = {{last.id, last.host == step.host ? "the steps of one node run in order"
-                                                     : last.host + " works again before the next one goes"}};
+      step.needs = {{last.id, last.host == step.host
+                                  ? "the steps of one node run in order"
+                                  : last.host + " must be healthy again before the next node is rebooted"}};
     }
     reboot_.plan.steps.push_back(std::move(step));
   }
@@ -114,8 +115,8 @@ class RebootPlanning {
 
   /// Which of them leads by then is not known yet: one that follows has nothing to hand over.
   void add_hand_over(const NodeSpec& node) {
-    Step hand_over = step(node.name, "hand-over", "let other members lead the databases",
-                          "a leader that goes down costs its clients an election");
+    Step hand_over = step(node.name, "hand-over", "transfer database leadership to other members",
+                          "rebooting a leader would make its clients wait for an election");
     for (const Database database : kClustered) hand_over.actions.push_back(HandOver{database});
     for (const Database database : kClustered)
       hand_over.gates.push_back({node.name, MemberFollows{database}, resources::kAgreement});
@@ -126,7 +127,7 @@ class RebootPlanning {
 
   void add_stop(const NodeSpec& node) {
     std::vector<std::string> stopped;
-    Step stop = step(node.name, "stop", "", "others take over before it goes down");
+    Step stop = step(node.name, "stop", "", "other nodes must take over before the reboot");
     std::vector<HostName> others;
     for (const NodeSpec* central : context_.nodes_with("central"))
       if (central->name != node.name && !central->drained()) others.push_back(central->name);
@@ -149,8 +150,8 @@ class RebootPlanning {
 
   void add_reboot(const NodeSpec& node) {
     const std::string boot_id = facts_.seen<HostSeen>(node.name, HostLook{})->boot_id;
-    Step reboot = step(node.name, "reboot", "reboot, and wait until it works again",
-                       "every node that was named is rebooted");
+    Step reboot = step(node.name, "reboot", "reboot and wait until the node is healthy",
+                       "the node was selected for reboot");
     // Short, as a host that goes down may leave the connection open.
     reboot.deadline = Duration{15000};
     if (is_central(node.name)) reboot.guards = quorums_without(node);

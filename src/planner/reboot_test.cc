@@ -138,8 +138,9 @@ TEST_F(RebootTest, is_refused_while_an_apply_has_something_to_do) {
   change.id = {"chassis", "n1"};
   change.verb = Verb::update;
   open_.changes = {change};
-  EXPECT_EQ(refusals(),
-            "the hosts are not as the file says (1 change, such as chassis/n1): `kiln apply` first");
+  EXPECT_EQ(
+      refusals(),
+      "the hosts do not match the configuration (1 change, such as chassis/n1): run `kiln apply` first");
 }
 
 TEST_F(RebootTest, is_refused_while_a_member_is_not_well) {
@@ -152,7 +153,7 @@ TEST_F(RebootTest, is_refused_while_a_member_is_not_well) {
 TEST_F(RebootTest, the_machine_that_kiln_runs_on_is_refused_unless_it_is_left_out) {
   desired_.nodes["n1"].ssh.local = true;
   EXPECT_EQ(refusals(),
-            "n1 is the machine that kiln runs on, which cannot be rebooted under it: --exclude n1");
+            "n1 is the local machine, and kiln cannot reboot the machine it runs on: add --exclude n1");
   EXPECT_EQ(refusals({.only = {}, .but = {"n1"}}), "");
   EXPECT_EQ(refusals({.only = {"n1"}, .but = {"n1"}}), "no node is left to reboot");
 }

@@ -20,7 +20,7 @@ namespace {
 using Value = std::optional<AttributeValue>;
 
 std::string text_of(const Value& value) {
-  return value ? kiln::to_text(*value) : "not there";
+  return value ? kiln::to_text(*value) : "absent";
 }
 
 /// The operation, or one for each value of a Mutate: a batch has those of several resources in one.
@@ -69,17 +69,17 @@ class Judge {
   Verdict judge(const Change& planned) const {
     // As planning does: of a host that is half known what is seen as missing may be there.
     if (std::string why = why_not_looked_at(silent_, planned.host); !why.empty())
-      return {{stale(planned, "what it is", "known", std::move(why))}, false};
+      return {{stale(planned, "current state", "known", std::move(why))}, false};
     const auto found = now_.find(planned.id);
     if (found == now_.end()) {
       // What was only needed until the databases are there that this very plan has made.
       if (planned.verb == Verb::remove || before_by_id_.contains(planned.id)) return {};
       // A barrier goes once all have passed it.
       if (planned.id == resources::trust_id(kCluster)) return {};
-      return {{stale(planned, "whether it is wanted", "wanted", "no longer wanted")}, false};
+      return {{stale(planned, "presence in the configuration", "present", "no longer present")}, false};
     }
     const Change& now = found->second;
-    if (now.verb == Verb::defer) return {{stale(planned, "what it is", "known", now.why)}, false};
+    if (now.verb == Verb::defer) return {{stale(planned, "current state", "known", now.why)}, false};
     Verdict verdict = judge_attributes(planned, now);
     if (verdict.stale.empty() && !verdict.satisfied) judge_actions(planned, now, verdict);
     return verdict;
@@ -187,13 +187,13 @@ class Judge {
   void judge_actions(const Change& planned, const Change& now, Verdict& verdict) const {
     const auto steps = by_id_.at(planned.id)->steps(now, facts_, random_);
     if (!steps) {
-      verdict.stale.push_back(stale(planned, "whether it can be done", "possible", steps.error().why));
+      verdict.stale.push_back(stale(planned, "feasibility", "possible", steps.error().why));
       return;
     }
     for (const Step& fresh : *steps)
       for (const Action& action : fresh.actions)
         if (!planned_somewhere(planned.id, fresh.id, action))
-          verdict.stale.push_back(stale(planned, "what is to be done", titles_of(planned.id),
+          verdict.stale.push_back(stale(planned, "required actions", titles_of(planned.id),
                                         fresh.title + ": " + describe(action)));
   }
 
@@ -255,8 +255,8 @@ void judge_batches(const Plan& plan, const std::map<ResourceId, Verdict>& verdic
       result.satisfied.insert(step.id);
     } else if (satisfied > 0) {
       const ResourceId& done = *std::ranges::find_if(step.resources, is_satisfied);
-      result.stale.push_back({done, step.host, "whether it is to be written", "with " + step.id,
-                              "as wanted already, but not the others of its transaction",
+      result.stale.push_back({done, step.host, "pending write", "part of " + step.id,
+                              "already up to date, but the other rows of its transaction are not",
                               voided(plan, done)});
     }
   }
@@ -307,7 +307,7 @@ std::optional<std::string> said_otherwise(const Step& step, const std::vector<St
       return std::nullopt;
     otherwise =
         said +
-        (same_guards(step, fresh) ? "" : ", only if " + std::to_string(fresh.guards.size()) + " things hold");
+        (same_guards(step, fresh) ? "" : ", with " + std::to_string(fresh.guards.size()) + " preconditions");
   }
   return otherwise;
 }
@@ -331,11 +331,10 @@ void judge_content(const Plan& plan, const Desired& desired, const Judge& judge,
     };
     const std::vector<Step> made = judge.made_for(step, shown);
     if (const Action* foreign = Judge::foreign_action(step, made))
-      add("what step " + step.id + " does", describe(*foreign),
-          "nothing that the changes of the plan ask for");
+      add("actions of step " + step.id, describe(*foreign), "not needed for any change in the plan");
     else if (auto otherwise = said_otherwise(step, made, plan.changes))
-      add("what step " + step.id + " says that it does",
-          said_of(step.title, step.host, step.risk, step.irreversible), *std::move(otherwise));
+      add("description of step " + step.id, said_of(step.title, step.host, step.risk, step.irreversible),
+          *std::move(otherwise));
   }
 }
 
@@ -348,7 +347,7 @@ void judge_commit(const Plan& plan, const Facts& facts, Recheck& result) {
       std::ranges::find(plan.hindrances, Reason::older_commit, &Hindrance::reason) == plan.hindrances.end() &&
       std::ranges::find(plan.changes, id, &Change::id) == plan.changes.end();
   if (found_its_own && !plan.revision.empty() && !live.empty() && live != plan.revision)
-    result.stale.push_back({id, kCluster, "the commit that was applied last", plan.revision, live, {}});
+    result.stale.push_back({id, kCluster, "last applied commit", plan.revision, live, {}});
 }
 
 /// What planning has found and the plan rests on: the uuid that it draws for the deployment, and who stays.
@@ -388,8 +387,12 @@ std::vector<Stale> edited(const Plan& plan) {
   if (id == plan.id) return {};
   std::vector<std::string> all;
   for (const Step& step : plan.steps) all.push_back(step.id);
-  return {
-      {{"plan", plan.id}, kCluster, "its content", "plan " + plan.id, "plan " + id + ": it was edited", all}};
+  return {{{"plan", plan.id},
+           kCluster,
+           "content",
+           "plan " + plan.id,
+           "plan " + id + ": the plan file was edited",
+           all}};
 }
 
 Plan without(Plan plan, const std::set<std::string>& steps) {

@@ -72,8 +72,8 @@ class RecoveryPlanning {
       if (!file || !file->clustered || file->cluster_id.empty()) continue;
       const auto* log = facts_.seen<DatabaseLogSeen>(node->name, DatabaseLogLook{database_});
       if (!log) {
-        refuse(node->name + ": the log of its file cannot be read: " +
-               facts_.unknown(node->name, DatabaseLogLook{database_}).value_or("there is none"));
+        refuse(node->name + ": cannot read the log in its database file: " +
+               facts_.unknown(node->name, DatabaseLogLook{database_}).value_or("there is no log"));
         continue;
       }
       const auto* server = facts_.seen<DatabaseSeen>(node->name, DatabaseLook{database_});
@@ -99,7 +99,8 @@ class RecoveryPlanning {
       if (replaced.contains(holder.file.cluster_id)) {
         if (holder.connected)
           refuse(holder.node->name + ": its cluster " + holder.file.cluster_id +
-                 " was replaced by another one, and has a majority again: power its members off, or keep it");
+                 " was replaced by another cluster, but has a majority again: power off its members, or keep "
+                 "that cluster");
         old_.push_back(&holder);
         continue;
       }
@@ -119,7 +120,7 @@ class RecoveryPlanning {
     const std::size_t possible = count_possible();
     for (const std::string& id : forgotten_)
       if (!used_.contains(id))
-        refuse("--forget " + id + ": no member of " + name_ + " that is of no node of the file has this id");
+        refuse("--forget " + id + ": no member of " + name_ + " outside the configuration has this id");
     if (!recovery_.refusals.empty()) return;
     if (possible * 2 > members_.front()->log.members.size()) return finish();
     refuse_while_it_works();
@@ -134,9 +135,8 @@ class RecoveryPlanning {
     for (const Holder* holder : members_)
       if (!by_word_.empty() && holder->connected)
         refuse(holder->node->name + " is connected to a majority of " + name_ +
-               ", so that those that the file calls dead work, and only this machine does not reach them; if "
-               "they "
-               "were switched off just now, it notices within two election timers (" +
+               ", so the nodes marked as dead are running and only the local machine cannot reach them; if "
+               "you have just powered them off, wait two election timers (" +
                std::to_string(2 * desired_.central.election_timer_ms / 1000) + " s)");
   }
 
@@ -149,8 +149,8 @@ class RecoveryPlanning {
       for (const RaftServerSeen& server : holder->raft->servers) listed.insert(server.address);
       if (listed == holder->log.members) continue;
       refuse(holder->node->name + ": its server lists " + join({listed.begin(), listed.end()}, ", ") +
-             " as members, and its file " +
-             join({holder->log.members.begin(), holder->log.members.end()}, ", ") + ": look again");
+             " as members, but its database file lists " +
+             join({holder->log.members.begin(), holder->log.members.end()}, ", ") + ": try again");
     }
   }
 
@@ -162,7 +162,8 @@ class RecoveryPlanning {
       const RaftLook look{database_};
       if (!by_word_.empty() && holder->answers && !holder->raft)
         if (const auto why = facts_.unknown(holder->node->name, look)) {
-          refuse(holder->node->name + ": its server does not say whom it hears: " + *why);
+          refuse(holder->node->name +
+                 ": its server does not report which members it is in contact with: " + *why);
           recovery_.patience = {};
           return;
         }
@@ -170,11 +171,11 @@ class RecoveryPlanning {
       for (const RaftServerSeen& server : holder->raft->servers) {
         if (!by_word_.contains(server.address) || !server.heard_within(limit)) continue;
         youngest = std::min(youngest.value_or(*server.last_message_ms), *server.last_message_ms);
-        refuse(
-            holder->node->name + " heard " + server.address + ' ' + std::to_string(*server.last_message_ms) +
-            " ms ago, so that it works; if it was switched off just now, nobody hears it within two election "
-            "timers (" +
-            std::to_string(limit / 1000) + " s)");
+        refuse(holder->node->name + " received a message from " + server.address + ' ' +
+               std::to_string(*server.last_message_ms) +
+               " ms ago, so that server is running; if you have just powered it off, wait two election "
+               "timers (" +
+               std::to_string(limit / 1000) + " s)");
       }
     }
     if (youngest) recovery_.patience = Duration{limit - *youngest + 1};
@@ -184,7 +185,8 @@ class RecoveryPlanning {
     for (const NodeSpec* node : desired_.nodes_in_file_order())
       if (const auto why = facts_.unknown(node->name, DatabaseFileLook{database_}))
         refuse(node->name + ": " + *why);
-    refuse("no node that answers has a file of " + name_ + ": bring one back, or restore a backup");
+    refuse("no reachable node has a database file for " + name_ +
+           ": bring such a node back, or restore a backup");
   }
 
   const NodeSpec* node_at(const std::map<std::string, NodeSpec>& nodes, const std::string& address) const {
@@ -205,7 +207,7 @@ class RecoveryPlanning {
           ++possible;
         else if (survivor != members_.begin())
           recovery_.lost.push_back(holder.node->name + " (" + address +
-                                   "), whose server refuses its file: " + holder.file.refused);
+                                   "), whose server rejects its database file: " + holder.file.refused);
       } else if (may_come_back(address))
         ++possible;
     }
@@ -220,7 +222,8 @@ class RecoveryPlanning {
         return true;
       }
       by_word_.insert(address);
-      recovery_.lost.push_back(dead->name + " (" + address + "), which the file calls dead");
+      recovery_.lost.push_back(dead->name + " (" + address +
+                               "), which is marked as dead in the configuration");
       return false;
     }
     const NodeSpec* node = node_at(desired_.nodes, address);
@@ -229,20 +232,20 @@ class RecoveryPlanning {
       const std::string id = known == members_.front()->log.ids.end() ? "" : known->second;
       if (forgets(id)) {
         by_word_.insert(address);
-        recovery_.lost.push_back("server " + id + " (" + address + "), which --forget names");
+        recovery_.lost.push_back("server " + id + " (" + address + "), which is given with --forget");
         return false;
       }
       refuse((id.empty() ? address : "server " + id + " (" + address + ')') +
-             " is a member and of no node of the file: put its node into the file; if it is of none and will "
-             "never come back: --forget " +
+             " is a member, but matches no node in the configuration: add its node, or, if the server is "
+             "permanently lost, use --forget " +
              (id.empty() ? "ID" : id));
       return true;
     }
     if (const auto why = facts_.unknown(node->name, DatabaseFileLook{database_})) {
-      refuse(node->name + " may come back: " + *why + "; if it never will, say `state = \"dead\"`");
+      refuse(node->name + " may come back: " + *why + "; if it is permanently lost, set `state = \"dead\"`");
       return true;
     }
-    recovery_.lost.push_back(node->name + " (" + address + "), which has no file of it any more");
+    recovery_.lost.push_back(node->name + " (" + address + "), which no longer has the database file");
     return false;
   }
 
@@ -274,13 +277,13 @@ class RecoveryPlanning {
     const auto connected =
         std::ranges::count_if(members_, [](const Holder* holder) { return holder->connected; });
     if (static_cast<std::size_t>(connected) * 2 > first.log.members.size())
-      return refuse(name_ + " has its majority: nothing is lost, and there is nothing to recover" +
-                    (forgotten_.empty() ? "" : "; `kiln apply` lets servers of no node go"));
+      return refuse(name_ + " still has a majority, so there is nothing to recover" +
+                    (forgotten_.empty() ? "" : "; `kiln apply` removes members that match no node"));
     std::vector<std::string> names;
     for (const Holder* holder : members_) names.push_back(holder->node->name);
-    refuse("a majority is there, on " + join(names, ", ") +
-           ": `kiln apply` starts what is stopped; journalctl -u " + unit_of(database_) +
-           " says why one does not find the others");
+    refuse("a majority of the members still exists, on " + join(names, ", ") +
+           ": run `kiln apply` to start stopped servers; `journalctl -u " + unit_of(database_) +
+           "` shows why a server cannot find the others");
   }
 
   Step step(const std::string& what, const HostName& host, std::string title, std::string why) const {
@@ -308,40 +311,42 @@ class RecoveryPlanning {
     for (const Holder* holder : running) {
       if (!holder->runs) continue;
       Step stop = step("stop-" + holder->node->name, holder->node->name, "stop the server of " + name_,
-                       "no server of the cluster that is lost runs while another one takes its place");
+                       "no server of the lost cluster may run while the new cluster replaces it");
       stop.actions.push_back(UnitAction{unit_of(database_), UnitVerb::stop});
       stopped.push_back(stop.id);
       add(std::move(stop), {}, "");
     }
     std::vector<std::string> ready = stopped;
     if (lost) {
-      Step recreate = step("recreate", node, "make a new cluster of " + name_ + " with the rows of " + node,
-                           "a majority of " + recovery_.cluster_id + " will never come back");
+      Step recreate =
+          step("recreate", node, "create a new cluster for " + name_ + " from the data on " + node,
+               "a majority of cluster " + recovery_.cluster_id + " is permanently lost");
       recreate.actions.push_back(RecreateDatabase{database_, recovery_.cluster_id, kept.file.local_address,
                                                   desired_.central.election_timer_ms});
       recreate.irreversible = true;
       ready = {recreate.id};
-      add(std::move(recreate), stopped, "every server is stopped");
+      add(std::move(recreate), stopped, "all servers must be stopped first");
     }
     const std::vector<std::string> told = add_resets(ready);
-    Step start = step("start", node, "run the new " + name_, "the others join it");
+    Step start = step("start", node, "start the new " + name_, "the other members need a cluster to join");
     start.actions = {UnitAction{unit_of(database_), UnitVerb::reset_failed},
                      UnitAction{unit_of(database_), UnitVerb::start}};
     start.gates.push_back({node, DatabaseConnected{database_}, Duration{60000}});
     const std::string started = start.id;
     std::vector<std::string> before = ready;
     before.insert(before.end(), told.begin(), told.end());
-    add(std::move(start), before, "it is the only one, and its clients will take it");
+    add(std::move(start), before, "the old servers must be stopped and the clients reset first");
     for (const Holder* holder : others) {
-      Step retire = step("retire-" + holder->node->name, holder->node->name,
-                         "put aside the file of " + holder->node->name + ", which joins anew",
-                         "it is of the cluster that is lost");
+      Step retire =
+          step("retire-" + holder->node->name, holder->node->name,
+               "archive the database file on " + holder->node->name + " so that it can join the new cluster",
+               "the file belongs to the lost cluster");
       retire.actions.push_back(RetireDatabase{database_});
       std::vector<std::string> after{started};
       const std::string stop_id =
           "recover/" + std::string(short_name(database_)) + ":stop-" + holder->node->name;
       if (std::ranges::find(stopped, stop_id) != stopped.end()) after.push_back(stop_id);
-      add(std::move(retire), after, "the new cluster runs with the rows");
+      add(std::move(retire), after, "the new cluster must be running with the data first");
     }
   }
 
@@ -356,12 +361,12 @@ class RecoveryPlanning {
         if (client == kControllerClient && database_ == Database::northbound) continue;
         if (!facts_.seen(node->name, client)) continue;
         Step reset = step("reset-" + client.target.substr(4) + '-' + node->name, node->name,
-                          "let " + client.target + " take a cluster whose log begins anew",
-                          "it would wait for rows newer than those that it has seen");
+                          "reset the cluster state of " + client.target,
+                          "it would otherwise reject the new cluster, whose log index is lower");
         reset.actions.push_back(Appctl{client.target, {command}});
         reset.risk = Risk::control_plane;
         ids.push_back(reset.id);
-        add(std::move(reset), after, "no server runs that it could still hear of");
+        add(std::move(reset), after, "no server of the lost cluster may still be running");
       }
     return ids;
   }

@@ -11,7 +11,7 @@
 
 /// A database whose RAFT cluster has lost its majority for good: one of its survivors becomes a new cluster
 /// of one server, with the rows that it has, and the files of the others are put aside, so that an apply
-/// joins them anew. Docs: docs/how-to/recover.md.
+/// joins them anew. Docs: docs/guides/backup.md.
 
 namespace kiln::planner {
 

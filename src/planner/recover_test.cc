@@ -149,8 +149,9 @@ TEST_F(RecoverTest, the_only_survivor_becomes_a_new_cluster) {
                 " <- recreate\n");
   const Recovery recovery = plan();
   EXPECT_EQ(recovery.survivors, (std::vector<Survivor>{{"n1", 5, 120, 119}}));
-  EXPECT_EQ(recovery.lost, (std::vector<std::string>{"n2 (ssl:192.0.2.12:6643), which the file calls dead",
-                                                     "n3 (ssl:192.0.2.13:6643), which the file calls dead"}));
+  EXPECT_EQ(recovery.lost, (std::vector<std::string>{
+                               "n2 (ssl:192.0.2.12:6643), which is marked as dead in the configuration",
+                               "n3 (ssl:192.0.2.13:6643), which is marked as dead in the configuration"}));
   EXPECT_EQ(recovery.plan.steps.back().gates,
             (std::vector<Gate>{{"n1", DatabaseConnected{kNb}, Duration{60000}}}));
 }
@@ -231,7 +232,7 @@ TEST_F(RecoverOfFive, one_whose_disk_is_empty_is_lost) {
   facts_.set({"n4", DatabaseFileLook{kNb}}, Absent{});
   facts_.set({"n4", DatabaseLogLook{kNb}}, Absent{});
   EXPECT_EQ(refusals(), "");
-  EXPECT_EQ(plan().lost.at(2), "n4 (ssl:192.0.2.14:6643), which has no file of it any more");
+  EXPECT_EQ(plan().lost.at(2), "n4 (ssl:192.0.2.14:6643), which no longer has the database file");
 }
 
 TEST_F(RecoverTest, a_majority_that_answers_is_no_case) {
@@ -241,11 +242,11 @@ TEST_F(RecoverTest, a_majority_that_answers_is_no_case) {
   holds(4, 5, 120, kCluster, members);
   runs(1, true);
   runs(4, true);
-  EXPECT_EQ(refusals(), "OVN_Northbound has its majority: nothing is lost, and there is nothing to recover");
+  EXPECT_EQ(refusals(), "OVN_Northbound still has a majority, so there is nothing to recover");
   stopped(4);  // and n1 has not noticed yet
   EXPECT_EQ(refusals(),
-            "a majority is there, on n1, n4: `kiln apply` starts what is stopped; journalctl -u "
-            "ovn-ovsdb-server-nb.service says why one does not find the others");
+            "a majority of the members still exists, on n1, n4: run `kiln apply` to start stopped servers; "
+            "`journalctl -u ovn-ovsdb-server-nb.service` shows why a server cannot find the others");
 }
 
 // Two dead by the file's word, which only this machine does not reach.
@@ -253,20 +254,17 @@ TEST_F(RecoverTest, a_survivor_that_finds_a_majority_is_not_recovered_from) {
   runs(1, true);
   EXPECT_EQ(
       refusals(),
-      "n1 is connected to a majority of OVN_Northbound, so that those that the file calls dead work, and "
-      "only "
-      "this machine does not reach them; if they were switched off just now, it notices within two election "
-      "timers (8 s)");
+      "n1 is connected to a majority of OVN_Northbound, so the nodes marked as dead are running and only the "
+      "local machine cannot reach them; if you have just powered them off, wait two election timers (8 s)");
   runs(1, false);
   EXPECT_EQ(refusals(), "");
 }
 
 TEST_F(RecoverTest, who_was_heard_lately_is_not_dead) {
   hears(1, {{2, 3000}, {3, 9000}});
-  EXPECT_EQ(
-      refusals(),
-      "n1 heard ssl:192.0.2.12:6643 3000 ms ago, so that it works; if it was switched off just now, nobody "
-      "hears it within two election timers (8 s)");
+  EXPECT_EQ(refusals(),
+            "n1 heard ssl:192.0.2.12:6643 3000 ms ago, so that server is running; if you have just powered "
+            "it off, wait two election timers (8 s)");
   EXPECT_EQ(plan().patience, Duration{5001});
   hears(1, {{2, 8001}, {3, 9000}});
   EXPECT_EQ(refusals(), "");
@@ -276,8 +274,8 @@ TEST_F(RecoverTest, who_was_heard_lately_is_not_dead) {
 TEST_F(RecoverTest, a_survivor_that_does_not_say_whom_it_hears_is_asked_again) {
   facts_.set({"n1", RaftLook{kNb}}, Unknown{"expected a server of cluster/status, found:     19d8 (19"});
   EXPECT_EQ(refusals(),
-            "n1: its server does not say whom it hears: cluster/status of OVN_Northbound: expected a server "
-            "of cluster/status, found:     19d8 (19");
+            "n1: its server does not report which members it is in contact with: cluster/status of "
+            "OVN_Northbound: expected a server of cluster/status, found:     19d8 (19");
   EXPECT_EQ(plan().patience, Duration{0});
 }
 
@@ -285,8 +283,8 @@ TEST_F(RecoverTest, a_survivor_that_does_not_say_whom_it_hears_is_asked_again) {
 TEST_F(RecoverTest, members_that_a_server_and_its_file_tell_otherwise_are_asked_again) {
   hears(1, {{2, 90000}});
   EXPECT_EQ(refusals(),
-            "n1: its server lists ssl:192.0.2.11:6643, ssl:192.0.2.12:6643 as members, and its file "
-            "ssl:192.0.2.11:6643, ssl:192.0.2.12:6643, ssl:192.0.2.13:6643: look again");
+            "n1: its server lists ssl:192.0.2.11:6643, ssl:192.0.2.12:6643 as members, but its database file "
+            "lists ssl:192.0.2.11:6643, ssl:192.0.2.12:6643, ssl:192.0.2.13:6643: try again");
 }
 
 TEST_F(RecoverTest, a_server_of_no_node_is_an_applys_to_let_go_while_a_majority_is_there) {
@@ -299,8 +297,8 @@ TEST_F(RecoverTest, a_server_of_no_node_is_an_applys_to_let_go_while_a_majority_
     facts_.set({name_of(node), DatabaseLogLook{kNb}}, Seen{log});
   }
   EXPECT_EQ(join(plan_recovery(desired_, facts_, kNb, {"8888"}).refusals, "\n"),
-            "OVN_Northbound has its majority: nothing is lost, and there is nothing to recover; `kiln apply` "
-            "lets servers of no node go");
+            "OVN_Northbound still has a majority, so there is nothing to recover; `kiln apply` removes "
+            "members that match no node");
 }
 
 TEST_F(RecoverTest, a_server_of_no_node_is_lost_once_it_is_forgotten_and_nobody_hears_it) {
@@ -308,23 +306,21 @@ TEST_F(RecoverTest, a_server_of_no_node_is_lost_once_it_is_forgotten_and_nobody_
   auto log = *facts_.seen<DatabaseLogSeen>("n1", DatabaseLogLook{kNb});
   log.ids = {{address_of(1), "1234"}, {address_of(8), "8888"}, {address_of(9), "9999"}};
   facts_.set({"n1", DatabaseLogLook{kNb}}, Seen{log});
-  EXPECT_EQ(
-      refusals(),
-      "server 8888 (ssl:192.0.2.18:6643) is a member and of no node of the file: put its node into the file; "
-      "if it is of none and will never come back: --forget 8888\n"
-      "server 9999 (ssl:192.0.2.19:6643) is a member and of no node of the file: put its node into the file; "
-      "if it is of none and will never come back: --forget 9999");
+  EXPECT_EQ(refusals(),
+            "server 8888 (ssl:192.0.2.18:6643) is a member, but matches no node in the configuration: add "
+            "its node, or, if the server is permanently lost, use --forget 8888\n"
+            "server 9999 (ssl:192.0.2.19:6643) is a member, but matches no node in the configuration: add "
+            "its node, or, if the server is permanently lost, use --forget 9999");
   const auto refusals_without = [&](const std::vector<std::string>& forgotten) {
     return join(plan_recovery(desired_, facts_, kNb, forgotten).refusals, "\n");
   };
   EXPECT_EQ(refusals_without({"8888", "9999-0000", "1234"}),
-            "--forget 1234: no member of OVN_Northbound that is of no node of the file has this id");
+            "--forget 1234: no member of OVN_Northbound outside the configuration has this id");
   EXPECT_EQ(refusals_without({"8888", "9999"}), "");
   hears(1, {{8, 100}, {9, 90000}});
-  EXPECT_EQ(
-      refusals_without({"8888", "9999"}),
-      "n1 heard ssl:192.0.2.18:6643 100 ms ago, so that it works; if it was switched off just now, nobody "
-      "hears it within two election timers (8 s)");
+  EXPECT_EQ(refusals_without({"8888", "9999"}),
+            "n1 heard ssl:192.0.2.18:6643 100 ms ago, so that server is running; if you have just powered it "
+            "off, wait two election timers (8 s)");
 }
 
 // Hosts say themselves that their servers have stopped; the third has not noticed yet.
@@ -339,20 +335,21 @@ TEST_F(RecoverTest, a_member_that_only_does_not_answer_may_come_back) {
   add_node(4);
   holds(1, 5, 120, kCluster, {address_of(1), address_of(2), address_of(4)});
   EXPECT_EQ(refusals(),
-            "n4 may come back: file /var/lib/ovn/ovnnb_db.db: does not answer; if it never will, say `state "
-            "= \"dead\"`");
+            "n4 may come back: file /var/lib/ovn/ovnnb_db.db: does not answer; if it is permanently lost, "
+            "set `state = \"dead\"`");
 }
 
 // Seen in the lab: two of three did not accept what a leader sent after a reboot of all
-// (docs/how-to/recover.md).
+// (docs/guides/backup.md).
 TEST_F(RecoverOfThree, whose_servers_refuse_their_files_are_lost_though_their_logs_go_further) {
   refused(1, "record 41");
   refused(2, "record 39");
   const Recovery recovery = plan();
   EXPECT_EQ(recovery.survivors.front().node, "n3");
   EXPECT_EQ(recovery.lost,
-            (std::vector<std::string>{"n1 (ssl:192.0.2.11:6643), whose server refuses its file: record 41",
-                                      "n2 (ssl:192.0.2.12:6643), whose server refuses its file: record 39"}));
+            (std::vector<std::string>{
+                "n1 (ssl:192.0.2.11:6643), whose server rejects its database file: record 41",
+                "n2 (ssl:192.0.2.12:6643), whose server rejects its database file: record 39"}));
   EXPECT_EQ(steps(),
             "stop-n3: stop ovn-ovsdb-server-nb.service\n"
             "recreate: create OVN_Northbound at ssl:192.0.2.13:6643 anew, with the rows of cluster " +
@@ -367,8 +364,8 @@ TEST_F(RecoverOfThree, whose_servers_refuse_their_files_are_lost_though_their_lo
 TEST_F(RecoverOfThree, one_whose_server_refuses_its_file_leaves_a_majority) {
   refused(1, "record 41");
   EXPECT_EQ(refusals(),
-            "a majority is there, on n2, n3, n1: `kiln apply` starts what is stopped; journalctl -u "
-            "ovn-ovsdb-server-nb.service says why one does not find the others");
+            "a majority of the members still exists, on n2, n3, n1: run `kiln apply` to start stopped "
+            "servers; `journalctl -u ovn-ovsdb-server-nb.service` shows why a server cannot find the others");
 }
 
 TEST_F(RecoverOfThree, where_all_servers_refuse_their_files_the_longest_log_is_kept) {
@@ -381,9 +378,8 @@ TEST_F(RecoverOfThree, where_all_servers_refuse_their_files_the_longest_log_is_k
 TEST_F(RecoverTest, a_member_of_no_node_of_the_file_may_come_back) {
   holds(1, 5, 120, kCluster, {address_of(1), address_of(2), address_of(9)});
   EXPECT_EQ(refusals(),
-            "ssl:192.0.2.19:6643 is a member and of no node of the file: put its node into the file; if it "
-            "is of none and "
-            "will never come back: --forget ID");
+            "ssl:192.0.2.19:6643 is a member, but matches no node in the configuration: add its node, or, if "
+            "the server is permanently lost, use --forget ID");
 }
 
 TEST_F(RecoverTest, one_that_is_called_dead_and_answers_is_not) {
@@ -394,18 +390,20 @@ TEST_F(RecoverTest, one_that_is_called_dead_and_answers_is_not) {
 TEST_F(RecoverTest, without_a_file_there_is_nothing_to_recover_from) {
   empty_disk(1);
   EXPECT_EQ(refusals(),
-            "no node that answers has a file of OVN_Northbound: bring one back, or restore a backup");
+            "no reachable node has a database file for OVN_Northbound: bring such a node back, or restore a "
+            "backup");
   silent(1);
   EXPECT_EQ(refusals(),
             "n1: file /var/lib/ovn/ovnnb_db.db: does not answer\n"
-            "no node that answers has a file of OVN_Northbound: bring one back, or restore a backup");
+            "no reachable node has a database file for OVN_Northbound: bring such a node back, or restore a "
+            "backup");
 }
 
 TEST_F(RecoverTest, a_log_that_cannot_be_read_is_told) {
   facts_.set({"n1", DatabaseLogLook{kNb}}, Unknown{"ovsdb-tool: syntax error"});
-  EXPECT_EQ(
-      refusals(),
-      "n1: the log of its file cannot be read: log in /var/lib/ovn/ovnnb_db.db: ovsdb-tool: syntax error");
+  EXPECT_EQ(refusals(),
+            "n1: cannot read the log in its database file: log in /var/lib/ovn/ovnnb_db.db: ovsdb-tool: "
+            "syntax error");
 }
 
 TEST_F(RecoverTest, two_clusters_that_nobody_has_replaced_are_not_chosen_from) {
@@ -443,8 +441,8 @@ TEST_F(RecoverOfFive, a_replaced_cluster_that_has_its_majority_again_is_not_put_
   runs(4, true);
   runs(1, true);
   EXPECT_EQ(refusals(), "n1: its cluster " + std::string(kCluster) +
-                            " was replaced by another one, and has a majority again: power its members off, "
-                            "or keep it");
+                            " was replaced by another cluster, but has a majority again: power off its "
+                            "members, or keep that cluster");
 }
 
 TEST_F(RecoverTest, a_new_cluster_whose_server_is_still_starting_is_waited_for) {
@@ -453,7 +451,7 @@ TEST_F(RecoverTest, a_new_cluster_whose_server_is_still_starting_is_waited_for) 
   runs(1, false);
   EXPECT_EQ(steps(), "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service\n");
   runs(1, true);
-  EXPECT_EQ(refusals(), "OVN_Northbound has its majority: nothing is lost, and there is nothing to recover");
+  EXPECT_EQ(refusals(), "OVN_Northbound still has a majority, so there is nothing to recover");
 }
 
 // Killed before the others have joined.
@@ -471,7 +469,7 @@ TEST_F(RecoverOfFive, what_is_left_to_join_is_an_applys) {
   runs(1, true);
   runs(4, true);
   EXPECT_FALSE(plan().apply_only);
-  EXPECT_EQ(refusals(), "OVN_Northbound has its majority: nothing is lost, and there is nothing to recover");
+  EXPECT_EQ(refusals(), "OVN_Northbound still has a majority, so there is nothing to recover");
 }
 
 }  // namespace

@@ -68,7 +68,7 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
 }  // namespace
 
 std::string to_text(const Scope& scope) {
-  if (!scope.unattended.empty()) return "what may be done unattended";
+  if (!scope.unattended.empty()) return "changes allowed to run unattended";
   std::string text(scope.renewals ? kRenewals : "");
   if (!scope.only.empty()) text = std::string(scope.renewals ? kRenewalsOf : kOnly) + join(scope.only, ", ");
   if (scope.but.empty()) return text;
@@ -98,8 +98,8 @@ std::size_t limit(const Scope& scope, const ResourceGraph& graph, Changes& chang
     if (!stays[at] || changes[at].verb == Verb::defer) continue;
     for (const Edge& need : graph.needs[at])
       if (counts(scope, changes[at], need, changes) && !stays[need.to] && changes[need.to].verb != Verb::none)
-        defer(changes[at],
-              {Reason::left_out, "needs " + changes[need.to].id.text() + ", which is left out of this run"});
+        defer(changes[at], {Reason::left_out,
+                            "needs " + changes[need.to].id.text() + ", which is excluded from this run"});
   }
   std::size_t left_out = 0;
   for (std::size_t at = 0; at < changes.size(); ++at) {

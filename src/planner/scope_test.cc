@@ -79,7 +79,7 @@ TEST(Scope, what_moves_from_one_node_to_another_is_of_both) {
 TEST(Scope, all_but_one_puts_off_what_needs_a_change_of_it) {
   const Plan plan = plan_of(deployment(), {{}, {"n2"}});
   EXPECT_EQ(changes_of(plan), "defer k/a, defer k/c, create k/rows");
-  EXPECT_EQ(plan.changes.front().why, "needs k/b, which is left out of this run");
+  EXPECT_EQ(plan.changes.front().why, "needs k/b, which is excluded from this run");
   EXPECT_EQ(plan.left_out, 2U);
   EXPECT_EQ(plan.part, "all but n2");
 }

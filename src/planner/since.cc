@@ -24,6 +24,9 @@ Origin origin_of(const Change& now, const Change* then) {
 
 void add_origins(Plan& plan, const Plan& earlier) {
   plan.since = earlier.revision;
+  for (const Change& change : plan.changes)
+    if (change.verb != Verb::defer)
+      plan.change_origins[change.id] = origin_of(change, find_change(earlier, change.id));
   for (const Step& step : plan.steps)
     for (const ResourceId& id : step.resources) {
       const Change* change = find_change(plan, id);

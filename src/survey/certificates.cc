@@ -31,7 +31,7 @@ CertificateInUse in_use(CertificateStatus status, const Desired& desired, const 
   const HostName& host = certificate.status.node;
   const ServedCertificateLook look = served_look(desired.nodes.at(host), *database);
   const auto* seen = facts.seen<CertificateSeen>(host, look);
-  const auto served = seen ? pki::read_certificate(seen->pem) : fail(ErrorCode::not_found, "nobody answers");
+  const auto served = seen ? pki::read_certificate(seen->pem) : fail(ErrorCode::not_found, "no response");
   if (facts.unknown(host, look))
     certificate.served = CertificateInUse::Served::unknown;
   else if (!served)

@@ -39,9 +39,10 @@ bool has_lost_centrals(const Patient& patient, Examination& found) {
     lost.emplace_back(schema_name(database));
   }
   if (lost.empty()) return false;
-  found.fail(kSubject,
-             "no node of the file holds " + join(lost, " or ") + ", which the deployment has: " + first,
-             resources::kPutBack);
+  found.fail(
+      kSubject,
+      "no node in the configuration holds " + join(lost, " or ") + ", but the deployment has one: " + first,
+      resources::kPutBack);
   return true;
 }
 
@@ -50,7 +51,7 @@ void put_plan_first(std::vector<Examination>& checks) {
   for (Examination& check : checks)
     for (Finding& finding : check.findings)
       if (finding.mend.starts_with(kApply))
-        finding.mend = "first what check `plan` says, then " + finding.mend;
+        finding.mend = "first fix the findings of the `plan` check, then run " + finding.mend;
 }
 
 }  // namespace
@@ -77,7 +78,7 @@ void Examination::warn(std::string subject, std::string evidence, std::string me
 }
 void Examination::unknown(std::string subject, std::string why) {
   Finding finding{Health::unknown, std::move(subject), std::move(why),
-                  "make it answer, then ask again: until then nothing is known of it"};
+                  "make sure that it responds, then run `kiln doctor` again"};
   // Several looks at a host that does not answer are one finding.
   if (std::ranges::find(findings, finding) == findings.end()) findings.push_back(std::move(finding));
 }
@@ -183,25 +184,27 @@ Checkup examine(const Desired& desired, engine::Seams& seams, const engine::Limi
                                [&](const Finding& finding) { return finding.evidence.starts_with(error); });
   };
   if (ended || std::erase_if(rest.errors, told) > 0)
-    rest.unknown.emplace_back("nothing is planned before what `deployment` says is mended");
+    rest.unknown.emplace_back("kiln cannot plan until the findings of the `deployment` check are fixed");
   if (!rest.errors.empty()) put_plan_first(checkup.checks);
   checkup.checks.push_back(judge_plan(rest));
   return checkup;
 }
 
 Examination judge_plan(const engine::Pending& pending) {
-  Examination found{"plan", "the hosts are as the file says", {}};
-  for (const std::string& error : pending.errors) found.fail(kSubject, error, "`kiln plan` shows its place");
+  Examination found{"plan", "the hosts match the configuration", {}};
+  for (const std::string& error : pending.errors)
+    found.fail(kSubject, error, "run `kiln plan` to see where the error is");
   if (!pending.changes.empty())
-    found.warn(kSubject, changes_in_short(pending), "`kiln plan` shows them, `kiln apply` makes them");
+    found.warn(kSubject, changes_in_short(pending),
+               "run `kiln plan` to see the changes and `kiln apply` to apply them");
   if (!pending.waiting.empty()) {
     found.passed = "no change can be applied yet";
     found.notes.push_back("waiting: " + waiting_in_short(pending) +
                           "; `kiln plan` lists every waiting change");
   }
   if (!pending.unknown.empty())
-    found.findings.push_back(
-        {Health::unknown, kSubject, unknown_in_short(pending), "`kiln plan` says of each what it waits for"});
+    found.findings.push_back({Health::unknown, kSubject, unknown_in_short(pending),
+                              "run `kiln plan` to see why each change is deferred"});
   found.unseen = pending.unseen;
   return found;
 }
@@ -219,12 +222,12 @@ void judge_deployment(const Patient& patient, Examination& found) {
   }
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     note_unknown(patient, node->name, FileLook{resources::kMarkPath}, found);
-  found.passed = "every host is one of `" + patient.desired().cluster.name + "`, or of nobody";
+  found.passed = "every host belongs to `" + patient.desired().cluster.name + "` or to no deployment";
 }
 
 void judge_hosts(const Patient& patient, Examination& found) {
   for (const auto& [host, why] : silent_nodes(patient.desired(), patient.facts())) found.unknown(host, why);
-  found.passed = count_of(patient.desired().nodes.size(), "host answers", "hosts answer");
+  found.passed = count_of(patient.desired().nodes.size(), "host is reachable", "hosts are reachable");
 }
 
 void judge_works(const Patient& patient, Examination& found) {
@@ -234,7 +237,7 @@ void judge_works(const Patient& patient, Examination& found) {
     if (!resources::is_of_member(trouble) && !resources::is_of_disk(trouble))  // `quorum` and `disk` do
       found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host, trouble.seen,
                  trouble.mend);
-  found.passed = "ports and links are made, ovn-controller is connected, one ovn-northd is active";
+  found.passed = "ports and links exist, ovn-controller is connected, one ovn-northd is active";
   for (const BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {
     const NodeSpec& node = patient.desired().nodes.at(link.node);
     note_unknown(patient, link.node, VrfLook{*node.bgp.vrf}, found);
@@ -268,7 +271,7 @@ const RowsSeen* rows_on(const Patient& patient, const HostName& host, const Rows
                         Examination& found) {
   if (note_unknown(patient, host, look, found)) return nullptr;
   const auto* rows = patient.facts().seen<RowsSeen>(host, look);
-  if (!rows) found.unknown(host, "its Open vSwitch database does not run");
+  if (!rows) found.unknown(host, "its Open vSwitch database is not running");
   return rows;
 }
 

@@ -56,22 +56,23 @@ std::string in_the_way_of(const Patient& patient, const ovsdb::Row& chassis) {
 void judge_stranger(const Patient& patient, const std::string& name, const ovsdb::Row& row,
                     Examination& found) {
   if (patient.desired().nodes.contains(name) || patient.desired().dead.contains(name)) {
-    found.warn("chassis " + name, "the file no longer makes this node a chassis, and its row is still there",
+    found.warn("chassis " + name,
+               "this node is no longer a chassis in the configuration, but its Chassis row still exists",
                kApply);
     return;
   }
   if (resources::entry_for(patient.facts(), name)) {
-    found.warn("chassis " + name, "it is of a node that the file no longer has, and that has not left",
-               std::string(kApply) + " lets it leave");
+    found.warn("chassis " + name, "its node was deleted from the configuration, but has not been removed yet",
+               std::string(kApply) + " removes it");
     return;
   }
   const std::string host = text_of(row, "hostname");
-  const std::string evidence = fmt::format("its row in OVN_Southbound matches no node of the file{}",
+  const std::string evidence = fmt::format("its row in OVN_Southbound matches no node in the configuration{}",
                                            host.empty() ? "" : " (host name " + host + ")");
-  const std::string mend =
-      "if it is gone for good, on a central: `ovn-sbctl chassis-del " + name + "`; else put it into the file";
+  const std::string mend = "if the chassis is permanently gone, run `ovn-sbctl chassis-del " + name +
+                           "` on a central node; otherwise add it to the configuration";
   if (const std::string what = in_the_way_of(patient, row); !what.empty())
-    found.fail("chassis " + name, evidence + ", and it has " + what, mend);
+    found.fail("chassis " + name, evidence + ", and it uses " + what, mend);
   else
     found.warn("chassis " + name, evidence + "; every other chassis keeps a tunnel to it", mend);
 }
@@ -92,17 +93,18 @@ void judge_followers(const Patient& patient, const RowsSeen& chassis, Examinatio
       std::chrono::duration_cast<Duration>(patient.now.time_since_epoch()).count() - at_ms;
   for (const auto& [name, uuid] : rows->names()) {
     if (!chassis.names().contains(name)) {
-      found.warn("chassis " + name, "its row in Chassis_Private has no row in Chassis",
-                 "on a central: `ovn-sbctl destroy Chassis_Private " + uuid.text() + "`");
+      found.warn("chassis " + name, "its Chassis_Private row has no matching Chassis row",
+                 "on a central node, run `ovn-sbctl destroy Chassis_Private " + uuid.text() + "`");
       continue;
     }
     const std::int64_t reached = column(rows->rows().at(uuid), "nb_cfg").as_integer().value_or(0);
     if (reached < asked && at_ms > 0 && ago_ms > kFollowWithinMs)
-      found.warn("chassis " + name,
-                 fmt::format("it is at nb_cfg {} of {}, asked for {} s ago: its flows may be old", reached,
-                             asked, ago_ms / 1000),
-                 "`ovn-appctl -t ovn-controller connection-status` there; `systemctl restart "
-                 "ovn-controller` if it hangs");
+      found.warn(
+          "chassis " + name,
+          fmt::format("it is at nb_cfg {}, but {} was requested {} s ago: its flows may be out of date",
+                      reached, asked, ago_ms / 1000),
+          "run `ovn-appctl -t ovn-controller connection-status` on the host; if it hangs, run `systemctl "
+          "restart ovn-controller`");
   }
 }
 
@@ -116,22 +118,22 @@ void judge_stale_chassis(const Patient& patient, Examination& found) {
     if (!patient.placement().has(node->name, "chassis")) continue;
     const bool there = rows && rows->names().contains(node->name);
     if (there && node->drained())
-      found.warn(node->name, "it is in maintenance, and still registered as a chassis in OVN_Southbound",
+      found.warn(node->name, "it is in maintenance, but still registered as a chassis in OVN_Southbound",
                  kApply);
     else if (there)
       ++well;
     else if (!node->drained())
       found.fail(node->name, "it is not registered as a chassis in OVN_Southbound",
                  std::string(kApply) +
-                     "; `ovn-appctl -t ovn-controller connection-status` there says "
-                     "whether it reaches the southbound");
+                     "; `ovn-appctl -t ovn-controller connection-status` on the host shows whether it "
+                     "reaches the southbound database");
   }
   if (!rows) return;
   for (const auto& [name, uuid] : rows->names())
     if (!patient.placement().has(name, "chassis"))
       judge_stranger(patient, name, rows->rows().at(uuid), found);
   judge_followers(patient, *rows, found);
-  found.passed = fmt::format("{} chassis, each a node of the file", well);
+  found.passed = fmt::format("{} chassis, all in the configuration", well);
 }
 
 void judge_duplicate_chassis(const Patient& patient, Examination& found) {
@@ -146,10 +148,11 @@ void judge_duplicate_chassis(const Patient& patient, Examination& found) {
       by_host[host].insert(name);
   for (const auto& [host, names] : by_host)
     if (names.size() > 1)
-      found.warn("chassis " + fmt::format("{}", fmt::join(names, ", ")),
-                 "they have one host name, " + host +
-                     ": `requested-chassis` and other options that name it may mean either",
-                 "`ovn-sbctl chassis-del NAME` of one that is gone; else give each host its own name");
+      found.warn(
+          "chassis " + fmt::format("{}", fmt::join(names, ", ")),
+          "they share the host name " + host +
+              ", which is ambiguous in `requested-chassis` and other options",
+          "if one of them is gone, run `ovn-sbctl chassis-del NAME`; otherwise give each host a unique name");
   std::map<std::string, std::set<std::string>> by_ip;
   note_unknown(patient, kCluster, encaps_look(), found);
   if (const auto* encaps = patient.facts().seen<RowsSeen>(kCluster, encaps_look()))
@@ -158,9 +161,10 @@ void judge_duplicate_chassis(const Patient& patient, Examination& found) {
   for (const auto& [ip, names] : by_ip)
     if (names.size() > 1)
       found.fail("chassis " + fmt::format("{}", fmt::join(names, ", ")),
-                 "they have one encap address, " + ip + ": tunnels to it reach only one of them",
-                 "`ovn-sbctl chassis-del NAME` of one that is gone; else give each node its own `encap`");
-  found.passed = "no host name and no encap address twice";
+                 "they share the encap address " + ip + ": tunnels to it reach only one of them",
+                 "if one of them is gone, run `ovn-sbctl chassis-del NAME`; otherwise give each node its own "
+                 "`encap`");
+  found.passed = "all host names and encap addresses are unique";
 }
 
 std::vector<Probe> doctor_chassis_probes() {

@@ -34,14 +34,15 @@ const UnitSeen* active(const Patient& patient, const HostName& host, const std::
 void judge_wanted(const Patient& patient, const HostName& host, const std::string& unit, Examination& found) {
   if (note_unknown(patient, host, UnitLook{unit}, found) || active(patient, host, unit)) return;
   const auto* seen = patient.facts().seen<UnitSeen>(host, UnitLook{unit});
-  const std::string mend = fmt::format("{}; `journalctl -u {}` there says why it stopped", kApply, unit);
+  const std::string mend =
+      fmt::format("{}; `journalctl -u {}` on the host shows why it stopped", kApply, unit);
   const resources::Upgrade& upgrade = patient.context.upgrade();
   if (!seen)
     found.fail(host, unit + " is not installed", kApply);
   else if (unit == kNorthdUnit && resources::is_masked(seen) &&
            resources::is_northd_held(upgrade.of(host), upgrade.served))
-    found.warn(host, unit + " starts once the databases are converted; others write to them until then",
-               "`kiln plan` says what they wait for");
+    found.warn(host, unit + " starts after the databases are converted; until then other nodes write to them",
+               "run `kiln plan` to see what the conversion is waiting for");
   else if (seen->load_state == "masked" || seen->file_state == "masked")
     found.fail(host, unit + " is masked", kApply);
   else
@@ -56,7 +57,7 @@ void judge_drained(const Patient& patient, const NodeSpec& node, Examination& fo
   if (!node.drained()) return;
   for (const char* unit : {kNorthdUnit, kControllerUnit})
     if (active(patient, node.name, unit))
-      found.warn(node.name, fmt::format("{} runs, and the node is in maintenance", unit), kApply);
+      found.warn(node.name, fmt::format("{} is running, but the node is in maintenance", unit), kApply);
 }
 
 /// A daemon of OVN's on a node that the file does not give it to.
@@ -69,9 +70,11 @@ void judge_unwanted(const Patient& patient, const NodeSpec& node, Examination& f
     if (std::string(service.name) == "switch" && !ours) continue;
     for (const std::string& unit : service.units)
       if (active(patient, node.name, unit))
-        found.warn(
-            node.name, fmt::format("{} runs, and the file does not make this node a {}", unit, service.name),
-            fmt::format("{}; if kiln did not start it: `systemctl disable --now {}` there", kApply, unit));
+        found.warn(node.name,
+                   fmt::format("{} is running, but the configuration does not give this node the {} service",
+                               unit, service.name),
+                   fmt::format("{}; if kiln did not start it, run `systemctl disable --now {}` on the host",
+                               kApply, unit));
   }
 }
 
@@ -87,12 +90,11 @@ void judge_switch_options(const Patient& patient, const NodeSpec& node, Examinat
   const auto* file = patient.facts().seen<FileSeen>(node.name, switch_options_look());
   if (!file) return;
   const std::map<std::string, std::string> undoes = {
-      {"--delete-bridges", "all bridges go at each start of Open vSwitch, with ports and workloads"},
-      {"--delete-transient-ports", "workloads' ports go at each start of Open vSwitch"},
+      {"--delete-bridges", "each start of Open vSwitch deletes all bridges, with their ports and workloads"},
+      {"--delete-transient-ports", "each start of Open vSwitch deletes the workloads' ports"},
       {"--no-ovs-vswitchd", "ovs-vswitchd is not started"},
       {"--no-ovsdb-server", "ovsdb-server is not started"},
-      {"--system-id",
-       "each start of Open vSwitch writes its own system-id, and the chassis has another name"}};
+      {"--system-id", "each start of Open vSwitch overwrites the system-id, which renames the chassis"}};
   for (const std::string& line : split(file->content, '\n')) {
     if (trim(line).starts_with('#')) continue;
     for (const auto& [option, what] : undoes) {
@@ -102,7 +104,7 @@ void judge_switch_options(const Patient& patient, const NodeSpec& node, Examinat
       const std::string word = line.substr(at, end == std::string::npos ? end : end - at);
       if (word == "--system-id=" + node.name) continue;
       found.warn(node.name, switch_options_look().path + " has " + word + ": " + what,
-                 "take it out of that file there");
+                 "remove the option from that file on the host");
     }
   }
 }
@@ -156,23 +158,24 @@ void judge_rows_of_probes(const Patient& patient, Examination& found) {
     if (const auto* rows = facts.seen<RowsSeen>(kCluster, connections_look(database)))
       for (const auto& [uuid, row] : rows->rows())
         if (column(row, "inactivity_probe").as_integer() == 0)
-          found.warn(std::string(schema_name(database)),
-                     "inactivity_probe of connection " + column(row, "target").as_string().value_or("") +
-                         " is 0: a connection whose other end is gone is never closed",
-                     column(row, "external_ids").at(kOwnerKey)
-                         ? kApply
-                         : fmt::format("on a central: `ovn-{}ctl set Connection {} inactivity_probe=60000`",
-                                       short_name(database), uuid.text()));
+          found.warn(
+              std::string(schema_name(database)),
+              "inactivity_probe of connection " + column(row, "target").as_string().value_or("") +
+                  " is 0, so dead connections are never closed",
+              column(row, "external_ids").at(kOwnerKey)
+                  ? kApply
+                  : fmt::format("on a central node, run `ovn-{}ctl set Connection {} inactivity_probe=60000`",
+                                short_name(database), uuid.text()));
   }
   if (note_unknown(patient, kCluster, northbound_look(), found)) return;
   if (const auto* rows = facts.seen<RowsSeen>(kCluster, northbound_look()))
     for (const auto& [uuid, row] : rows->rows())
       if (column(row, "options").at(kNorthdKey) == "0")
-        found.warn(
-            "OVN_Northbound",
-            std::string("NB_Global options:") + kNorthdKey +
-                " is 0: an ovn-northd whose server is gone keeps its lock, and no other becomes active",
-            kApply);
+        found.warn("OVN_Northbound",
+                   std::string("NB_Global options:") + kNorthdKey +
+                       " is 0: an ovn-northd that loses its database server keeps its lock, so no standby "
+                       "becomes active",
+                   kApply);
 }
 
 /// A daemon whose version is asked for.
@@ -209,16 +212,15 @@ std::string release_in(const std::string& text) {
 std::string how_to_run_installed(const Patient& patient, const HostName& host, const Running& daemon) {
   if (daemon.unit == kNorthdUnit) {
     const bool waits = resources::is_masked(patient.facts().seen<UnitSeen>(host, UnitLook{daemon.unit}));
-    return waits
-               ? "let it go on: it writes to the databases until `kiln apply` converts them, and starts the "
-                 "other one"
-               : kApply;
+    return waits ? "leave it running: it writes to the databases until `kiln apply` converts them and starts "
+                   "the new version"
+                 : kApply;
   }
   if (std::string_view(daemon.package) == kOvsPackage)
     return patient.desired().packages.ovs.empty()
-               ? "`kiln apply` starts it anew, with the flows that it has, if [packages] says `ovs`"
+               ? "set `ovs` in [packages]; `kiln apply` then restarts it and keeps its flows"
                : kApply;
-  return fmt::format("`systemctl restart {}` there, one host at a time", daemon.unit);
+  return fmt::format("run `systemctl restart {}` on the host, one host at a time", daemon.unit);
 }
 
 void judge_running_versions(const Patient& patient, const HostName& host, Examination& found) {
@@ -229,10 +231,11 @@ void judge_running_versions(const Patient& patient, const HostName& host, Examin
     const auto* said = patient.facts().seen<TextSeen>(host, daemon.look);
     const std::string running = said ? release_in(said->text) : "";
     if (running.empty())
-      found.unknown(host, daemon.unit + " does not say its version");
+      found.unknown(host, daemon.unit + " does not report its version");
     else if (running != installed)
-      found.warn(host, fmt::format("{} runs {}, and {} is installed", daemon.unit, running, installed),
-                 how_to_run_installed(patient, host, daemon));
+      found.warn(
+          host, fmt::format("{} is running version {}, but {} is installed", daemon.unit, running, installed),
+          how_to_run_installed(patient, host, daemon));
   }
 }
 
@@ -249,7 +252,8 @@ std::string judge_package(const Patient& patient, const std::string& name, const
   for (const auto& [version, names] : nodes) texts.push_back(version + " on " + join(names, ", "));
   if (nodes.size() > 1)
     found.warn(name, join(texts, "; "),
-               "`ovn` in [packages] brings all nodes to one release, and `kiln apply` goes on where it was");
+               "set `ovn` in [packages] to bring all nodes to one release; `kiln apply` resumes an "
+               "interrupted upgrade");
   return nodes.empty() ? "" : name + ' ' + nodes.begin()->first;
 }
 
@@ -262,8 +266,9 @@ void judge_unattended(const Patient& patient, const HostName& host, Examination&
   const std::string packages(trim(seen->text));
   found.warn(
       host,
-      "unattended-upgrades may upgrade " + packages + " at any time, and packets are lost while it installs",
-      "`apt-mark hold " + packages + "` there; `kiln apply` upgrades them all the same");
+      "unattended-upgrades may upgrade " + packages +
+          " at any time, which causes packet loss during the installation",
+      "run `apt-mark hold " + packages + "` on the host; `kiln apply` can still upgrade held packages");
 }
 
 }  // namespace
@@ -285,8 +290,8 @@ void judge_units(const Patient& patient, Examination& found) {
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     if (node->drained()) drained.push_back(node->name);
   const std::string maintenance = drained.empty() ? "" : "in maintenance: " + join(drained, ", ") + "; ";
-  found.passed =
-      fmt::format("{}all {} run, and no other of OVN's", maintenance, count_of(count, "unit", "units"));
+  found.passed = fmt::format("{}all {} are running, and no other OVN unit is", maintenance,
+                             count_of(count, "unit", "units"));
 }
 
 void judge_endpoints(const Patient& patient, Examination& found) {
@@ -307,7 +312,7 @@ void judge_endpoints(const Patient& patient, Examination& found) {
         remote && active(patient, host, kControllerUnit))
       judge_list(host, "ovn-remote of ovn-controller", *remote, sb, found);
   }
-  found.passed = "what runs knows " + (sb.empty() ? std::string("no database") : sb);
+  found.passed = "the running daemons use " + (sb.empty() ? std::string("no database") : sb);
 }
 
 void judge_inactivity_probes(const Patient& patient, Examination& found) {
@@ -317,10 +322,10 @@ void judge_inactivity_probes(const Patient& patient, Examination& found) {
     if (external_id(patient, node->name, kRemoteKey, found) == "0")
       found.warn(node->name,
                  std::string("external_ids:") + kRemoteKey +
-                     " is 0: ovn-controller does not notice that its southbound server is gone",
+                     " is 0, so ovn-controller does not notice when it loses its southbound server",
                  kApply);
   }
-  found.passed = "none is 0";
+  found.passed = "no inactivity probe is disabled";
 }
 
 void judge_versions(const Patient& patient, Examination& found) {
@@ -330,7 +335,7 @@ void judge_versions(const Patient& patient, Examination& found) {
     judge_running_versions(patient, node->name, found);
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     judge_unattended(patient, node->name, found);
-  found.passed = fmt::format("{}{}{} everywhere, and that is what runs", ovn, ovn.empty() ? "" : ", ", ovs);
+  found.passed = fmt::format("{}{}{} installed and running on all nodes", ovn, ovn.empty() ? "" : ", ", ovs);
 }
 
 std::vector<Probe> doctor_daemon_probes(const Desired& desired) {

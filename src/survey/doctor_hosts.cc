@@ -35,7 +35,7 @@ void judge_leaf(const pki::Certificate& leaf, const HostName& host, const std::s
   if (leaf.not_after < now)
     found.fail(host, fmt::format("{} expired {} days ago", what, -days), kApply);
   else if (pki::due_for_renewal(leaf, now, read_time_span(patient.desired().ca.renew_before)))
-    found.warn(host, fmt::format("{} expires in {} days, and is due for renewal", what, days), kApply);
+    found.warn(host, fmt::format("{} expires in {} days and is due for renewal", what, days), kApply);
   else
     soonest.add(days);
 }
@@ -46,7 +46,7 @@ std::optional<pki::Certificate> read_file(const Patient& patient, const HostName
   if (note_unknown(patient, host, look, found)) return std::nullopt;
   const auto* file = patient.facts().seen<FileSeen>(host, look);
   if (!file) {
-    found.fail(host, look.path + " is not there", kApply);
+    found.fail(host, look.path + " does not exist", kApply);
     return std::nullopt;
   }
   auto certificate = pki::read_certificate(file->content);
@@ -64,7 +64,7 @@ void judge_served(const Patient& patient, const NodeSpec& node, Database databas
   if (note_unknown(patient, node.name, look, found)) return;
   const std::string at = resources::ssl_address(node.address, look.port);
   const auto* seen = patient.facts().seen<CertificateSeen>(node.name, look);
-  const auto served = seen ? pki::read_certificate(seen->pem) : fail(ErrorCode::not_found, "nobody answers");
+  const auto served = seen ? pki::read_certificate(seen->pem) : fail(ErrorCode::not_found, "no response");
   if (!served) {
     found.fail(node.name, at + ": " + served.error().text(), kApply);
     return;
@@ -73,10 +73,11 @@ void judge_served(const Patient& patient, const NodeSpec& node, Database databas
   if (file && file->fingerprint == served->fingerprint) return;
   judge_leaf(*served, node.name, "the certificate served at " + at, patient, found, soonest);
   if (file)
-    found.warn(node.name,
-               fmt::format("the certificate served at {} is not the one in its file (serial {}, not {})", at,
-                           served->serial, file->serial),
-               fmt::format("`systemctl restart {}` there, one host at a time", server_unit(database)));
+    found.warn(
+        node.name,
+        fmt::format("the certificate served at {} differs from the one on disk (serial {}, not {})", at,
+                    served->serial, file->serial),
+        fmt::format("run `systemctl restart {}` on the host, one host at a time", server_unit(database)));
 }
 
 void judge_authority(const Patient& patient, Examination& found) {
@@ -90,15 +91,15 @@ void judge_authority(const Patient& patient, Examination& found) {
   if (!authority) return;
   const std::int64_t days = days_until(authority->not_after, patient.now);
   const std::string mend = patient.desired().ca.is_kilns()
-                               ? "`kiln apply --only renew` renews it, with its own key"
-                               : "put its successor into [ca] dir, then `kiln apply --new-authority`";
+                               ? "run `kiln apply --only renew` to renew it with the same key"
+                               : "put the new CA into `[ca] dir`, then run `kiln apply --new-authority`";
   if (authority->not_after < patient.now)
-    found.fail(kController, fmt::format("the authority expired {} days ago", -days), mend);
+    found.fail(kController, fmt::format("the CA expired {} days ago", -days), mend);
   else if (days < patient.desired().ca.leaf_lifetime_days)
     found.warn(kController,
-               fmt::format("the authority expires in {} days; certificates that it issues now ({} days) "
-                           "would outlive it",
-                           days, patient.desired().ca.leaf_lifetime_days),
+               fmt::format(
+                   "the CA expires in {} days, which is less than the lifetime of new certificates ({} days)",
+                   days, patient.desired().ca.leaf_lifetime_days),
                mend);
 }
 
@@ -121,7 +122,8 @@ void judge_certificates(const Patient& patient, Examination& found) {
                    files[database == Database::northbound ? kNorthboundName : kSouthboundName], found,
                    soonest);
   }
-  found.passed = soonest.days ? fmt::format("the first expires in {} days", *soonest.days) : "there are none";
+  found.passed = soonest.days ? fmt::format("the first certificate expires in {} days", *soonest.days)
+                              : "there are no certificates";
 }
 
 void judge_disk(const Patient& patient, Examination& found) {
@@ -140,13 +142,13 @@ void judge_disk(const Patient& patient, Examination& found) {
     // ovsdb-server compacts a database by writing it anew beside the old one.
     const std::string evidence = fmt::format("{} MiB are free for its databases of {} MiB",
                                              seen->free_bytes / kMiB, (size + kMiB - 1) / kMiB);
-    const std::string mend = "make room below /var/lib/ovn; a server that cannot write its log stops";
+    const std::string mend = "free some space in /var/lib/ovn; a server stops if it cannot write its log";
     if (seen->free_bytes < std::max(resources::kLeastRoom, size))
       found.fail(host, evidence, mend);
     else if (seen->free_bytes < std::max(512 * kMiB, 2 * size))
       found.warn(host, evidence, mend);
   }
-  found.passed = fmt::format("at least {} MiB are free beside each database", least.value_or(0) / kMiB);
+  found.passed = fmt::format("at least {} MiB are free for each database", least.value_or(0) / kMiB);
 }
 
 /// A hole that a full disk has left is found by nobody before a server reads the file.
@@ -161,13 +163,13 @@ void judge_database_files(const Patient& patient, Examination& found) {
       const std::string said(trim(seen->text.substr(line)));
       if (said.empty()) continue;
       found.warn(host,
-                 fmt::format("`ovsdb-tool check-cluster` says of a copy of {}: {}; its server has logged: {}",
+                 fmt::format("`ovsdb-tool check-cluster` reports for a copy of {}: {}; the server logged: {}",
                              file_path(database), said, trim(seen->text.substr(0, line))),
-                 fmt::format("`ovn-appctl -t {} ovsdb-server/compact {}` there writes the file anew from "
-                             "what the server has; before that server is stopped",
+                 fmt::format("before that server stops, run `ovn-appctl -t {} ovsdb-server/compact {}` on "
+                             "the host to rewrite the file from memory",
                              control_path(database), schema_name(database)));
     }
-  found.passed = "no server has failed to write what the next one is to read";
+  found.passed = "no write error has damaged a database file";
 }
 
 std::vector<Probe> doctor_host_probes(const Desired& desired) {

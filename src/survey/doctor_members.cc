@@ -62,7 +62,7 @@ void note_silent(const Patient& patient, Database database, Examination& found) 
 /// Says it, if nobody is connected to the cluster and so can tell who its members are.
 void note_unlisted(const Membership& members, Database database, Examination& found) {
   if (members.servers.empty())
-    found.unknown(name_of(database), "no member that is connected to its cluster says who the others are");
+    found.unknown(name_of(database), "no connected member reports the list of members");
 }
 
 /// Whom the members list, or, while nobody is connected, the one with the latest term: those who went away
@@ -91,12 +91,13 @@ void judge_member(const RaftSeen& raft, const HostName& host, Database database,
   if (raft.status == "joining cluster" || raft.status == "leaving cluster") return;  // another check
   if (raft.is_member() && knows_leader(raft)) return;
   const std::string mend = fmt::format(
-      "start the members that are down (`kiln apply`) and see that port {} is open between the centrals",
+      "start the stopped members (`kiln apply`) and check that port {} is open between the central nodes",
       raft_port(database));
   if (!raft.is_member())
-    found.fail(host, fmt::format("its member of {} is: {}", schema_name(database), raft.status), mend);
+    found.fail(host, fmt::format("its member of {} has the status: {}", schema_name(database), raft.status),
+               mend);
   else
-    found.fail(host, "its member of " + name_of(database) + " knows no leader: it is cut off from a majority",
+    found.fail(host, "its member of " + name_of(database) + " has no leader: it cannot reach a majority",
                mend);
 }
 
@@ -113,15 +114,14 @@ void judge_address(const Patient& patient, Database database, const std::string&
   std::vector<std::string> kicks;
   for (const std::string& id : ids)
     if (!there.empty() && !there.starts_with(id)) kicks.push_back(kick_command(database, id));
-  found.fail(std::string(schema_name(database)),
-             fmt::format("servers {} are all listed at {}: one server can be there, and the others count for "
-                         "every majority",
-                         fmt::join(ids, ", "), address),
-             kicks.empty()
-                 ? fmt::format("`ovsdb-tool db-sid {}` on that node says which one is there; on {}, for "
-                               "each other: {}",
-                               file_path(database), leader, kick_command(database, "ID"))
-                 : "on " + leader + ": " + join(kicks, ", "));
+  found.fail(
+      std::string(schema_name(database)),
+      fmt::format("servers {} are all listed at {}: only one can run there, but all count towards the quorum",
+                  fmt::join(ids, ", "), address),
+      kicks.empty() ? fmt::format("`ovsdb-tool db-sid {}` on that node shows the current server; on {}, "
+                                  "remove each of the others with {}",
+                                  file_path(database), leader, kick_command(database, "ID"))
+                    : "on " + leader + ": " + join(kicks, ", "));
 }
 
 /// Its host answers, and it does not: one of the troubles says so.
@@ -153,9 +153,9 @@ void judge_unheard(const Patient& patient, Examination& found) {
           !heard.empty())
         left.push_back(name_of(database) + " has " + heard);
     if (!left.empty())
-      found.warn(host, "the other members do not hear it either: " + join(left, ", "),
-                 "start it before another central stops; one that will never come back: `state = \"dead\"`, "
-                 "then `kiln apply`");
+      found.warn(host, "the other members cannot reach it either; members in contact: " + join(left, ", "),
+                 "start it before another central node stops; if it is permanently lost, set `state = "
+                 "\"dead\"` and run `kiln apply`");
   }
 }
 
@@ -172,16 +172,19 @@ void judge_quorum(const Patient& patient, Examination& found) {
       found.fail(
           name_of(database),
           fmt::format("the nodes hold {} different clusters: {}", clusters.size(), fmt::join(clusters, ", ")),
-          "decide which of them holds the deployment; on the nodes of the other stop the server and "
-          "move its file away, then `kiln apply`");
+          "decide which cluster to keep; on the nodes of the other, stop the server and move its database "
+          "file away, then run `kiln apply`");
     for (const HostName& host : holders(patient, database))
       if (!hangs(patient, host, database)) note_unknown(patient, host, RaftLook{database}, found);
     for (const HostName& host : holders(patient, database))
       if (const std::string why = why_refused(patient, host, database); !why.empty())
-        found.fail(host, fmt::format("ovsdb-server refuses its file of {}: {}", schema_name(database), why),
-                   members.left.contains(host) ? kApply
-                                               : fmt::format("`kiln recover --db {}`", short_name(database)));
-    if (nobody_runs(patient, database)) found.fail(name_of(database), "no node runs a member of it", kApply);
+        found.fail(
+            host,
+            fmt::format("ovsdb-server rejects its database file for {}: {}", schema_name(database), why),
+            members.left.contains(host) ? kApply
+                                        : fmt::format("`kiln recover --db {}`", short_name(database)));
+    if (nobody_runs(patient, database))
+      found.fail(name_of(database), "no node is running a member of this database", kApply);
     for (const HostName& host : holders(patient, database))
       if (const auto* raft = patient.facts().seen<RaftSeen>(host, RaftLook{database}))
         judge_member(*raft, host, database, found);
@@ -213,20 +216,19 @@ void judge_stranger_members(const Patient& patient, Examination& found) {
     for (const std::string& address : strangers) {
       const std::string& server = servers.at(address);
       found.fail(name_of(database),
-                 fmt::format("server {} at {} is a member and is at no node of the file; it counts for every "
-                             "majority",
+                 fmt::format("server {} at {} is a member, but matches no node in the configuration; it "
+                             "counts towards the quorum",
                              server, address),
-                 "`kiln apply` lets it go while a majority is there; without one that will come back: `kiln "
-                 "recover --db " +
+                 "`kiln apply` removes it if the cluster has a majority; if the majority is permanently "
+                 "lost, run `kiln recover --db " +
                      std::string(short_name(database)) + " --forget " + server +
-                     "`. A node that the file has "
-                     "lost belongs back into it first");
+                     "`. If its node was deleted from the configuration by mistake, add it back first");
     }
     for (const auto& [name, node] : patient.desired().dead)
       if (servers.contains(resources::ssl_address(node.address, raft_port(database))))
-        found.warn(name, "is dead, and still a member of " + name_of(database), kApply);
+        found.warn(name, "it is marked as dead, but is still a member of " + name_of(database), kApply);
   }
-  found.passed = "every member is at a node of the file";
+  found.passed = "every member matches a node in the configuration";
 }
 
 void judge_joining_members(const Patient& patient, Examination& found) {
@@ -236,12 +238,13 @@ void judge_joining_members(const Patient& patient, Examination& found) {
       const auto* raft = patient.facts().seen<RaftSeen>(host, RaftLook{database});
       if (!raft || (raft->status != "joining cluster" && raft->status != "leaving cluster")) continue;
       const auto since = resources::runs_for(patient.facts(), host, std::string(server_unit(database)));
-      const std::string evidence =
-          fmt::format("its member of {} is {}{}", schema_name(database), raft->status,
-                      since ? fmt::format("; its server has run for {} s", since->count() / 1000) : "");
+      const std::string evidence = fmt::format(
+          "its member of {} is {}{}", schema_name(database), raft->status,
+          since ? fmt::format("; its server has been running for {} s", since->count() / 1000) : "");
       const std::string mend = fmt::format(
-          "if no apply is under way: `journalctl -u {0}` there says whom it asks and what they "
-          "answer; then `kiln apply`, and if it is to be no central `systemctl stop {0}` there before that",
+          "if no apply is running, check `journalctl -u {0}` on the host for the members it contacts and "
+          "their replies, then run `kiln apply`; if it should not be a central node, run `systemctl stop "
+          "{0}` on the host first",
           server_unit(database));
       if (raft->status == "joining cluster" && since && *since > kJoinWithin)
         found.fail(host, evidence, mend);
@@ -249,7 +252,7 @@ void judge_joining_members(const Patient& patient, Examination& found) {
         found.warn(host, evidence, mend);
     }
   }
-  found.passed = "nobody is joining or leaving";
+  found.passed = "no member is joining or leaving";
 }
 
 void judge_member_addresses(const Patient& patient, Examination& found) {
@@ -266,11 +269,11 @@ void judge_member_addresses(const Patient& patient, Examination& found) {
     for (const std::string& node : members.left)
       if (why_refused(patient, node, database).empty())
         found.fail(node,
-                   "its file of " + name_of(database) +
-                       " is of a server that the members have let go: no server works with it any more",
+                   "its database file for " + name_of(database) +
+                       " belongs to a server that was removed from the cluster, and can no longer be used",
                    kApply);
   }
-  found.passed = "each member has an address of its own";
+  found.passed = "each member has a unique address";
 }
 
 std::vector<Probe> doctor_member_probes(const Desired& desired) {

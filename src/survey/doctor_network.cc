@@ -58,15 +58,15 @@ void judge_iface_ids(const Patient& patient, Examination& found) {
   }
   for (const auto& [id, where] : places) {
     if (where.size() < 2) continue;
-    const std::string evidence = "is the iface-id of " + join(where, " and ");
+    const std::string evidence = "it is the iface-id of " + join(where, " and ");
     if (migrates(patient, id))
-      found.warn("port " + id, evidence + "; its requested-chassis says that it moves",
-                 "end the migration: leave it in one place, and name one chassis");
+      found.warn("port " + id, evidence + "; its requested-chassis indicates a migration",
+                 "finish the migration: keep one interface, and set requested-chassis to one chassis");
     else
-      found.fail("port " + id, evidence + ": they take the port from each other",
-                 "`ovs-vsctl remove Interface NAME external_ids iface-id` in all places but one");
+      found.fail("port " + id, evidence + ": they compete for the port",
+                 "run `ovs-vsctl remove Interface NAME external_ids iface-id` for all interfaces but one");
   }
-  found.passed = count_of(places.size(), "interface", "interfaces") + ", each with an iface-id of its own";
+  found.passed = count_of(places.size(), "interface", "interfaces") + ", each with a unique iface-id";
 }
 
 void judge_mtu(const Patient& patient, Examination& found) {
@@ -76,11 +76,11 @@ void judge_mtu(const Patient& patient, Examination& found) {
     const LinkSeen* link = resources::underlay(node, ip, host);
     if (!link) {
       found.fail(node.name, "no link has the encap address " + ip,
-                 std::string(kApply) + ", or give the host that address");
+                 std::string(kApply) + ", or add that address to the host");
       return;
     }
     if (!link->up) {
-      found.unknown(node.name, link->name + " is down: what it would carry tells nothing");
+      found.unknown(node.name, link->name + " is down, so its MTU cannot be checked");
       return;
     }
     const int overhead = resources::tunnel_overhead(node, ip);
@@ -88,11 +88,11 @@ void judge_mtu(const Patient& patient, Examination& found) {
     if (least == 0 || left < least) least = left;
     if (left < overlay.mtu && resources::has_peers(patient.context))
       found.fail(node.name,
-                 fmt::format("{} carries {} bytes and tunnels take {} of them, so {} are left; workload {} "
-                             "sends up to {}: large packets are lost",
+                 fmt::format("{} has an MTU of {} and the tunnel overhead is {} bytes, which leaves {}; "
+                             "workload {} sends up to {}, so large packets are lost",
                              link->name, link->mtu, overhead, left, overlay.workload, overlay.mtu),
-                 fmt::format("an MTU of at least {} on {} and on the network behind it; or `mtu = {}` for "
-                             "the workloads, and in guests",
+                 fmt::format("set an MTU of at least {} on {} and on the underlay network, or set `mtu = {}` "
+                             "for the workloads and in guests",
                              overlay.mtu + overhead, link->name, left));
   };
   for (const NodeSpec* node : patient.desired().nodes_in_file_order()) {

@@ -58,14 +58,14 @@ void judge_role(const Patient& patient, Examination& found) {
     for (const int port : look.ports)
       if (closed && !closed->text.contains(std::to_string(port)))
         found.warn(probe.host,
-                   fmt::format("its chassis gets around the role by {} port {}", look.address, port),
-                   "`manage` in [firewall], or a rule of your own");
+                   fmt::format("its chassis can bypass RBAC by connecting to {} port {}", look.address, port),
+                   "set `manage` in [firewall], or add your own firewall rule");
   }
   const auto is_chassis = [&](const HostName& central) {
     return patient.placement().has(central, "chassis");
   };
   if (std::ranges::any_of(patient.placement().centrals, is_chassis))
-    found.passed += "; the role does not bind a chassis on a central";
+    found.passed += "; RBAC does not restrict a chassis on a central node";
 }
 
 }  // namespace
@@ -87,8 +87,8 @@ void judge_ports(const Patient& patient, Examination& found) {
     found.warn(what.first,
                fmt::format("{} cannot connect to {} {}", hosts_in_short(hosts),
                            patient.context.node(what.first).address, what.second),
-               "let them in there: a firewall on the way, or on the node itself, keeps them out");
-  found.passed = "centrals reach each other, and every chassis reaches each of them";
+               "open these ports: a firewall in the network or on the node blocks them");
+  found.passed = "the central nodes reach each other, and every chassis reaches all of them";
   judge_role(patient, found);
 }
 

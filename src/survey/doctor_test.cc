@@ -22,12 +22,12 @@ TEST(Doctor, all_is_well) {
   EXPECT_EQ(ward.all().checks.size(), doctor_checks().size());
   EXPECT_EQ(ward.check("quorum"),
             "PASS: OVN_Northbound: 3 members, leader n1; OVN_Southbound: 3 members, leader n1");
-  EXPECT_EQ(ward.check("stale-chassis"), "PASS: 3 chassis, each a node of the file");
+  EXPECT_EQ(ward.check("stale-chassis"), "PASS: 3 chassis, all in the configuration");
   EXPECT_EQ(ward.check("versions"),
-            "PASS: OVN 25.03.0, Open vSwitch 3.5.0 everywhere, and that is what runs");
+            "PASS: OVN 25.03.0, Open vSwitch 3.5.0 installed and running on all nodes");
   EXPECT_EQ(ward.check("mtu"), "PASS: tunnels carry packets of up to 1442 bytes; workloads send up to 1400");
-  EXPECT_EQ(ward.check("certificates"), "PASS: the first expires in 365 days");
-  EXPECT_EQ(ward.check("disk"), "PASS: at least 10240 MiB are free beside each database");
+  EXPECT_EQ(ward.check("certificates"), "PASS: the first certificate expires in 365 days");
+  EXPECT_EQ(ward.check("disk"), "PASS: at least 10240 MiB are free for each database");
 }
 
 TEST(Doctor, a_host_that_does_not_answer_is_unknown_once_and_the_others_are_judged) {
@@ -57,8 +57,9 @@ TEST(DoctorMembers, one_whose_host_does_not_answer_is_what_the_leader_says_of_it
   Ward ward;
   ward.hide("n3");
   ward.edit<RaftSeen>("n1", RaftLook{kNb}, [](RaftSeen& raft) { raft.servers[2].last_message_ms = 63'388; });
-  EXPECT_EQ(ward.check("quorum"),
-            "WARN n3: the other members do not hear it either: OVN_Northbound has 2 of 3\n");
+  EXPECT_EQ(
+      ward.check("quorum"),
+      "WARN n3: the other members cannot reach it either; members in contact: OVN_Northbound has 2 of 3\n");
 }
 
 // With n3 off and the server on n2 frozen the database is lost, whatever those two do not say.
@@ -73,7 +74,7 @@ TEST(DoctorMembers, the_last_that_answers_knows_that_the_majority_is_gone) {
   });
   const std::string found = ward.check("quorum");
   EXPECT_TRUE(
-      found.starts_with("FAIL n1: its member of OVN_Northbound is: disconnected from the cluster "
+      found.starts_with("FAIL n1: its member of OVN_Northbound has the status: disconnected from the cluster "
                         "(election timeout)\n"))
       << found;
   EXPECT_NE(found.find("FAIL n2: OVN_Northbound: its server does not answer"), std::string::npos) << found;
@@ -86,9 +87,9 @@ TEST(Doctor, one_look_that_fails_is_named) {
   EXPECT_EQ(ward.check("hosts"), "UNKNOWN n3: host: ip: command not found\n");
   ward = Ward();
   const ServedCertificateLook look{"192.0.2.12", 6641};
-  ward.facts.set({"n2", look}, Unknown{"no answer in time"});
+  ward.facts.set({"n2", look}, Unknown{"no response in time"});
   EXPECT_EQ(ward.check("certificates"),
-            "UNKNOWN n2: certificate served at 192.0.2.12:6641: no answer in time\n");
+            "UNKNOWN n2: certificate served at 192.0.2.12:6641: no response in time\n");
 }
 
 TEST(Doctor, databases_that_cannot_be_read_are_named) {
@@ -105,13 +106,13 @@ TEST(Doctor, what_is_stopped_tells_nothing) {
     if (probe.host == "n2" && std::holds_alternative<RowsLook>(probe.look)) ward.lack("n2", probe.look);
   EXPECT_EQ(ward.not_passed(), (Slugs{"endpoints", "inactivity-probes", "iface-ids"}));
   for (const std::string& slug : ward.not_passed())
-    EXPECT_EQ(ward.check(slug), "UNKNOWN n2: its Open vSwitch database does not run\n") << slug;
+    EXPECT_EQ(ward.check(slug), "UNKNOWN n2: its Open vSwitch database is not running\n") << slug;
   ward = Ward();
   for (const char* node : {"n1", "n2", "n3"})
     ward.edit<RaftSeen>(node, RaftLook{kNb}, [](RaftSeen& raft) { raft.leader = "unknown"; });
   EXPECT_EQ(ward.not_passed(), (Slugs{"quorum", "stranger-members", "member-addresses"}));
   EXPECT_EQ(ward.check("stranger-members"),
-            "UNKNOWN OVN_Northbound: no member that is connected to its cluster says who the others are\n");
+            "UNKNOWN OVN_Northbound: no connected member reports the list of members\n");
 }
 
 TEST(Doctor, no_check_passes_where_nothing_is_known) {
@@ -127,8 +128,9 @@ TEST(Doctor, where_nothing_was_ever_applied_nothing_works) {
   bench.transport.otherwise = Absent{};
   const Checkup checkup = examine(engine::centrals(3), bench.seams, bench.limits);
   EXPECT_EQ(checkup.verdict(), Health::fail);
-  EXPECT_EQ(checkup.checks[2].findings.front(),
-            (Finding{Health::fail, "OVN_Northbound", "no node runs a member of it", kApply}));
+  EXPECT_EQ(
+      checkup.checks[2].findings.front(),
+      (Finding{Health::fail, "OVN_Northbound", "no node is running a member of this database", kApply}));
   EXPECT_EQ(bench.transport.acted, Slugs{});
 }
 
@@ -142,8 +144,8 @@ TEST(Doctor, where_the_file_does_not_fit_the_hosts_that_comes_before_an_apply) {
   const Checkup checkup = examine(engine::centrals(1), bench.seams, bench.limits);
   EXPECT_EQ(checkup.checks.back().verdict(), Health::fail);
   EXPECT_EQ(checkup.checks[2].findings.front(),
-            (Finding{Health::fail, "OVN_Northbound", "no node runs a member of it",
-                     "first what check `plan` says, then `kiln apply`"}));
+            (Finding{Health::fail, "OVN_Northbound", "no node is running a member of this database",
+                     "first fix the findings of the `plan` check, then run `kiln apply`"}));
 }
 
 TEST(DoctorPorts, a_central_that_others_cannot_connect_to) {
@@ -173,12 +175,13 @@ TEST(DoctorMembers, a_member_without_a_leader) {
   Ward ward;
   ward.edit<RaftSeen>("n2", RaftLook{kNb}, [](RaftSeen& raft) { raft.leader = "unknown"; });
   EXPECT_EQ(ward.check("quorum"),
-            "FAIL n2: its member of OVN_Northbound knows no leader: it is cut off from a majority\n");
+            "FAIL n2: its member of OVN_Northbound has no leader: it cannot reach a majority\n");
   ward.edit<RaftSeen>("n2", RaftLook{kNb}, [](RaftSeen& raft) {
     raft.status = "disconnected from the cluster (election timeout)";
   });
   EXPECT_EQ(ward.check("quorum"),
-            "FAIL n2: its member of OVN_Northbound is: disconnected from the cluster (election timeout)\n");
+            "FAIL n2: its member of OVN_Northbound has the status: disconnected from the cluster (election "
+            "timeout)\n");
 }
 
 TEST(DoctorMembers, a_member_that_the_leader_does_not_hear) {
@@ -236,8 +239,8 @@ TEST(Doctor, databases_on_no_node_of_the_file_are_told_first) {
              FileSeen{resources::file_header("edge", "chassis/n1"), 0644, {}, {}, 0});
   }
   const std::string told = ward.check("deployment");
-  EXPECT_EQ(told.find("FAIL deployment: no node of the file holds OVN_Northbound or OVN_Southbound, which "
-                      "the deployment has: n1 is a chassis of the databases at ssl:192.0.2.11:6642"),
+  EXPECT_EQ(told.find("FAIL deployment: no node in the configuration holds OVN_Northbound or OVN_Southbound, "
+                      "but the deployment has one: n1 is a chassis of the databases at ssl:192.0.2.11:6642"),
             0U)
       << told;
   EXPECT_EQ(ward.all().checks.size(), 1U);
@@ -252,12 +255,12 @@ TEST(DoctorMembers, a_member_at_no_node_of_the_file) {
   });
   EXPECT_EQ(ward.not_passed(), Slugs{"stranger-members"});
   EXPECT_EQ(ward.check("stranger-members"),
-            "FAIL OVN_Southbound: server dead at ssl:192.0.2.99:6644 is a member and is at no node of the "
-            "file; it counts for every majority\n");
+            "FAIL OVN_Southbound: server dead at ssl:192.0.2.99:6644 is a member, but matches no node in the "
+            "configuration; it counts towards the quorum\n");
   EXPECT_EQ(ward.all().checks[3].findings[0].mend,
-            "`kiln apply` lets it go while a majority is there; without one that will come back: `kiln "
-            "recover --db sb "
-            "--forget dead`. A node that the file has lost belongs back into it first");
+            "`kiln apply` removes it if the cluster has a majority; if the majority is permanently lost, run "
+            "`kiln recover --db sb --forget dead`. If its node was deleted from the configuration by "
+            "mistake, add it back first");
 }
 
 TEST(DoctorMembers, servers_of_no_node_that_went_away_with_the_majority) {
@@ -270,8 +273,8 @@ TEST(DoctorMembers, servers_of_no_node_that_went_away_with_the_majority) {
       raft.servers.push_back({"dead", "ssl:192.0.2.99:6644", false, {}, {}});
     });
   EXPECT_EQ(ward.check("stranger-members"),
-            "FAIL OVN_Southbound: server dead at ssl:192.0.2.99:6644 is a member and is at no node of the "
-            "file; it counts for every majority\n");
+            "FAIL OVN_Southbound: server dead at ssl:192.0.2.99:6644 is a member, but matches no node in the "
+            "configuration; it counts towards the quorum\n");
 }
 
 TEST(DoctorMembers, a_node_that_is_dead_and_still_a_member) {
@@ -281,19 +284,22 @@ TEST(DoctorMembers, a_node_that_is_dead_and_still_a_member) {
   ward.edit<RaftSeen>("n1", RaftLook{kNb}, [](RaftSeen& raft) {
     raft.servers.push_back({"dead", "ssl:192.0.2.19:6643", false, {}, {}});
   });
-  EXPECT_EQ(ward.check("stranger-members"), "WARN n9: is dead, and still a member of OVN_Northbound\n");
+  EXPECT_EQ(ward.check("stranger-members"),
+            "WARN n9: it is marked as dead, but is still a member of OVN_Northbound\n");
 }
 
 TEST(DoctorMembers, a_member_that_joins_is_stuck_after_a_minute) {
   Ward ward;
   ward.edit<RaftSeen>("n3", RaftLook{kNb}, [](RaftSeen& raft) { raft.status = "joining cluster"; });
-  EXPECT_EQ(ward.check("joining-members"),
-            "FAIL n3: its member of OVN_Northbound is joining cluster; its server has run for 900 s\n");
+  EXPECT_EQ(
+      ward.check("joining-members"),
+      "FAIL n3: its member of OVN_Northbound is joining cluster; its server has been running for 900 s\n");
   EXPECT_EQ(ward.not_passed(), Slugs{"joining-members"});
   ward.edit<UnitSeen>("n3", UnitLook{"ovn-ovsdb-server-nb.service"},
                       [](UnitSeen& unit) { unit.active_since_us = 990'000'000; });
-  EXPECT_EQ(ward.check("joining-members"),
-            "WARN n3: its member of OVN_Northbound is joining cluster; its server has run for 10 s\n");
+  EXPECT_EQ(
+      ward.check("joining-members"),
+      "WARN n3: its member of OVN_Northbound is joining cluster; its server has been running for 10 s\n");
   ward.lack("n3", FileLook{"/proc/uptime"});
   EXPECT_EQ(ward.check("joining-members"), "WARN n3: its member of OVN_Northbound is joining cluster\n");
 }
@@ -304,10 +310,9 @@ TEST(DoctorMembers, two_members_with_one_address) {
     raft.servers.push_back({"bb03", "ssl:192.0.2.13:6643", false, {}, {}});
   });
   EXPECT_EQ(ward.not_passed(), Slugs{"member-addresses"});
-  EXPECT_EQ(
-      ward.check("member-addresses"),
-      "FAIL OVN_Northbound: servers aa03, bb03 are all listed at ssl:192.0.2.13:6643: one server can be "
-      "there, and the others count for every majority\n");
+  EXPECT_EQ(ward.check("member-addresses"),
+            "FAIL OVN_Northbound: servers aa03, bb03 are all listed at ssl:192.0.2.13:6643: only one can run "
+            "there, but all count towards the quorum\n");
   EXPECT_EQ(ward.all().checks[5].findings[0].mend,
             "on n1: `ovn-appctl -t /run/ovn/ovnnb_db.ctl cluster/kick OVN_Northbound bb03`");
 }
@@ -316,8 +321,8 @@ TEST(DoctorMembers, a_file_of_a_server_that_was_let_go) {
   Ward ward;
   ward.edit<DatabaseFileSeen>("n3", DatabaseFileLook{kNb},
                               [](DatabaseFileSeen& file) { file.server_id = "ffff-0000"; });
-  EXPECT_TRUE(
-      ward.check("member-addresses").starts_with("FAIL n3: its file of OVN_Northbound is of a server"))
+  EXPECT_TRUE(ward.check("member-addresses")
+                  .starts_with("FAIL n3: its database file for OVN_Northbound belongs to a server"))
       << ward.check("member-addresses");
 }
 
@@ -326,8 +331,8 @@ TEST(DoctorMembers, a_file_that_its_server_refuses) {
   ward.lack("n3", RaftLook{kNb});
   ward.edit<DatabaseFileSeen>("n3", DatabaseFileLook{kNb},
                               [](DatabaseFileSeen& file) { file.refused = "record 41"; });
-  EXPECT_TRUE(
-      ward.check("quorum").starts_with("FAIL n3: ovsdb-server refuses its file of OVN_Northbound: record 41"))
+  EXPECT_TRUE(ward.check("quorum").starts_with(
+      "FAIL n3: ovsdb-server rejects its database file for OVN_Northbound: record 41"))
       << ward.check("quorum");
   EXPECT_EQ(ward.check("member-addresses").find("n3"), std::string::npos) << ward.check("member-addresses");
 }
@@ -346,8 +351,8 @@ TEST(DoctorChassis, one_that_matches_no_node) {
   add_chassis(ward, "old-host", "192.0.2.99");
   EXPECT_EQ(ward.not_passed(), Slugs{"stale-chassis"});
   EXPECT_EQ(ward.check("stale-chassis"),
-            "WARN chassis old: its row in OVN_Southbound matches no node of the file (host name old-host); "
-            "every other chassis keeps a tunnel to it\n");
+            "WARN chassis old: its row in OVN_Southbound matches no node in the configuration (host name "
+            "old-host); every other chassis keeps a tunnel to it\n");
 }
 
 TEST(DoctorChassis, one_of_a_node_that_has_yet_to_leave) {
@@ -359,22 +364,22 @@ TEST(DoctorChassis, one_of_a_node_that_has_yet_to_leave) {
     seen = RowsSeen(rows);
   });
   EXPECT_EQ(ward.check("stale-chassis"),
-            "WARN chassis old: it is of a node that the file no longer has, and that has not left\n");
+            "WARN chassis old: its node was deleted from the configuration, but has not been removed yet\n");
 }
 
 TEST(DoctorChassis, one_that_has_a_nodes_address_or_host_name) {
   Ward ward;
   add_chassis(ward, "n2", "192.0.2.99");
   EXPECT_EQ(ward.check("stale-chassis"),
-            "FAIL chassis old: its row in OVN_Southbound matches no node of the file (host name n2), and it "
-            "has n2's host name\n");
+            "FAIL chassis old: its row in OVN_Southbound matches no node in the configuration (host name "
+            "n2), and it uses n2's host name\n");
   EXPECT_TRUE(
-      ward.check("duplicate-chassis").starts_with("WARN chassis n2, old: they have one host name, n2"))
+      ward.check("duplicate-chassis").starts_with("WARN chassis n2, old: they share the host name n2"))
       << ward.check("duplicate-chassis");
   Ward same_address;
   add_chassis(same_address, "old-host", "192.0.2.12");
   EXPECT_EQ(same_address.check("duplicate-chassis"),
-            "FAIL chassis n2, old: they have one encap address, 192.0.2.12: tunnels to it reach only one of "
+            "FAIL chassis n2, old: they share the encap address 192.0.2.12: tunnels to it reach only one of "
             "them\n");
 }
 
@@ -383,11 +388,12 @@ TEST(DoctorChassis, one_that_is_not_registered_and_one_that_should_no_longer_be)
   ward.edit_rows(kCluster, kSb, "Chassis", [](ovsdb::Table& rows) { rows.erase(numbered(2)); });
   EXPECT_EQ(ward.check("stale-chassis"),
             "FAIL n2: it is not registered as a chassis in OVN_Southbound\n"
-            "WARN chassis n2: its row in Chassis_Private has no row in Chassis\n");
+            "WARN chassis n2: its Chassis_Private row has no matching Chassis row\n");
   Ward no_longer;
   no_longer.desired.nodes.at("n3").services = {"central", "switch"};
   EXPECT_EQ(no_longer.check("stale-chassis"),
-            "WARN chassis n3: the file no longer makes this node a chassis, and its row is still there\n");
+            "WARN chassis n3: this node is no longer a chassis in the configuration, but its Chassis row "
+            "still exists\n");
 }
 
 TEST(DoctorChassis, one_that_has_not_followed_for_a_minute) {
@@ -401,12 +407,13 @@ TEST(DoctorChassis, one_that_has_not_followed_for_a_minute) {
   ward.edit_rows(kCluster, kNb, "NB_Global", [](ovsdb::Table& rows) {
     rows[numbered(1)]["sb_cfg_timestamp"] = std::int64_t{1767323045000 - 90000};
   });
-  EXPECT_EQ(ward.check("stale-chassis"),
-            "WARN chassis n3: it is at nb_cfg 5 of 7, asked for 90 s ago: its flows may be old\n");
+  EXPECT_EQ(
+      ward.check("stale-chassis"),
+      "WARN chassis n3: it is at nb_cfg 5, but 7 was requested 90 s ago: its flows may be out of date\n");
   ward.edit_rows(kCluster, kNb, "NB_Global", [](ovsdb::Table& rows) {
     rows[numbered(1)]["sb_cfg_timestamp"] = std::int64_t{1767323045000 - 1000};
   });
-  EXPECT_EQ(ward.check("stale-chassis"), "PASS: 3 chassis, each a node of the file");
+  EXPECT_EQ(ward.check("stale-chassis"), "PASS: 3 chassis, all in the configuration");
 }
 
 TEST(DoctorUnits, stopped_failed_masked_and_gone) {
@@ -439,8 +446,8 @@ TEST(DoctorUnits, a_northd_that_waits_for_the_databases_is_no_failure) {
   release.schemas = {{Database::northbound, "7.18.0"}};
   ward.see("n1", ReleaseLook{}, release);
   EXPECT_EQ(ward.check("units"),
-            "WARN n1: ovn-northd.service starts once the databases are converted; others write to them until "
-            "then\n");
+            "WARN n1: ovn-northd.service starts after the databases are converted; until then other nodes "
+            "write to them\n");
 }
 
 TEST(DoctorUnits, options_that_undo_what_kiln_made) {
@@ -453,14 +460,12 @@ TEST(DoctorUnits, options_that_undo_what_kiln_made) {
   const std::string well = Ward().check("units");
   EXPECT_EQ(with("# OVS_CTL_OPTS=\"--delete-bridges\"\nOVS_CTL_OPTS='--ovs-user=root --system-id=n2'\n"),
             well);
-  EXPECT_EQ(
-      with("OVS_CTL_OPTS=\"--ovs-user=root --delete-bridges\"\n"),
-      "WARN n2: /etc/default/openvswitch-switch has --delete-bridges: all bridges go at each start of Open "
-      "vSwitch, with ports and workloads\n");
+  EXPECT_EQ(with("OVS_CTL_OPTS=\"--ovs-user=root --delete-bridges\"\n"),
+            "WARN n2: /etc/default/openvswitch-switch has --delete-bridges: each start of Open vSwitch "
+            "deletes all bridges, with their ports and workloads\n");
   EXPECT_EQ(with("OVS_CTL_OPTS=--system-id=random"),
             "WARN n2: /etc/default/openvswitch-switch has --system-id=random: each start of Open vSwitch "
-            "writes its "
-            "own system-id, and the chassis has another name\n");
+            "overwrites the system-id, which renames the chassis\n");
 }
 
 TEST(DoctorUnits, a_workloads_unit_counts_too) {
@@ -474,10 +479,11 @@ TEST(DoctorUnits, what_runs_and_is_not_wanted) {
   Ward ward;
   ward.desired.nodes.at("n3").services = {"central"};
   EXPECT_EQ(ward.check("units"),
-            "WARN n3: ovn-controller.service runs, and the file does not make this node a chassis\n");
+            "WARN n3: ovn-controller.service is running, but the configuration does not give this node the  "
+            "servicechassis\n");
   ward.see("n3", FileLook{resources::kSwitchMarkPath}, FileSeen{});
-  EXPECT_NE(ward.check("units").find("WARN n3: ovs-vswitchd.service runs, and the file does not make this "
-                                     "node a switch\n"),
+  EXPECT_NE(ward.check("units").find("WARN n3: ovs-vswitchd.service is running, but the configuration does "
+                                     "not give this node the  serviceswitch\n"),
             std::string::npos);
 }
 
@@ -511,10 +517,9 @@ TEST(DoctorProbes, of_zero_in_each_of_three_places) {
   Ward connection;
   connection.edit_rows(kCluster, kSb, "Connection",
                        [](ovsdb::Table& rows) { rows[numbered(1)]["inactivity_probe"] = 0; });
-  EXPECT_EQ(
-      connection.check("inactivity-probes"),
-      "WARN OVN_Southbound: inactivity_probe of connection pssl:6642:[::] is 0: a connection whose other "
-      "end is gone is never closed\n");
+  EXPECT_EQ(connection.check("inactivity-probes"),
+            "WARN OVN_Southbound: inactivity_probe of connection pssl:6642:[::] is 0, so dead connections "
+            "are never closed\n");
   Ward northd;
   northd.edit_rows(kCluster, kNb, "NB_Global", [](ovsdb::Table& rows) {
     rows[numbered(1)]["options"] = ovsdb::Value::string_map({{"northd_probe_interval", "0"}});
@@ -540,9 +545,10 @@ TEST(DoctorVersions, mixed_and_older_than_what_is_installed) {
   Ward older;
   older.see("n1", AppctlLook{"ovn-northd", "version"},
             TextSeen{"ovn-northd 24.09.1\nOpen vSwitch Library 3.5.0"});
-  EXPECT_EQ(older.check("versions"), "WARN n1: ovn-northd.service runs 24.09.1, and 25.03.0 is installed\n");
+  EXPECT_EQ(older.check("versions"),
+            "WARN n1: ovn-northd.service is running version 24.09.1, but 25.03.0 is installed\n");
   older.see("n1", AppctlLook{"ovn-northd", "version"}, TextSeen{"?"});
-  EXPECT_EQ(older.check("versions"), "UNKNOWN n1: ovn-northd.service does not say its version\n");
+  EXPECT_EQ(older.check("versions"), "UNKNOWN n1: ovn-northd.service does not report its version\n");
 }
 
 TEST(DoctorVersions, no_held_northd_is_to_be_started_anew_before_the_databases_are_converted) {
@@ -556,16 +562,15 @@ TEST(DoctorVersions, no_held_northd_is_to_be_started_anew_before_the_databases_a
   EXPECT_EQ(mend(), "`kiln apply`");
   ward.edit<UnitSeen>("n1", UnitLook{"ovn-northd.service"},
                       [](UnitSeen& unit) { unit.file_state = "masked"; });
-  EXPECT_TRUE(mend().starts_with("let it go on")) << mend();
+  EXPECT_TRUE(mend().starts_with("leave it running")) << mend();
 }
 
 TEST(DoctorVersions, tells_who_lets_apt_upgrade_by_itself) {
   Ward ward;
   ward.see("n2", UnattendedLook{}, TextSeen{"openvswitch-common ovn-common\n"});
-  EXPECT_EQ(
-      ward.check("versions"),
-      "WARN n2: unattended-upgrades may upgrade openvswitch-common ovn-common at any time, and packets are "
-      "lost while it installs\n");
+  EXPECT_EQ(ward.check("versions"),
+            "WARN n2: unattended-upgrades may upgrade openvswitch-common ovn-common at any time, which "
+            "causes packet loss during the installation\n");
 }
 
 TEST(DoctorIfaceIds, of_two_hosts_and_of_two_interfaces) {
@@ -576,9 +581,8 @@ TEST(DoctorIfaceIds, of_two_hosts_and_of_two_interfaces) {
   };
   ward.edit_rows("n2", kOvs, "Interface", take);
   EXPECT_EQ(ward.not_passed(), Slugs{"iface-ids"});
-  EXPECT_EQ(
-      ward.check("iface-ids"),
-      "FAIL port p-n1: is the iface-id of w-n1 on n1 and tap0 on n2: they take the port from each other\n");
+  EXPECT_EQ(ward.check("iface-ids"),
+            "FAIL port p-n1: it is the iface-id of w-n1 on n1 and tap0 on n2: they compete for the port\n");
   ward.edit_rows(kCluster, kNb, "Logical_Switch_Port", [](ovsdb::Table& rows) {
     rows[numbered(1)]["options"] = ovsdb::Value::string_map({{"requested-chassis", "n1,n2"}});
   });
@@ -586,7 +590,7 @@ TEST(DoctorIfaceIds, of_two_hosts_and_of_two_interfaces) {
   Ward one_host;
   one_host.edit_rows("n1", kOvs, "Interface", take);
   EXPECT_TRUE(
-      one_host.check("iface-ids").starts_with("FAIL port p-n1: is the iface-id of tap0 on n1 and w-n1"))
+      one_host.check("iface-ids").starts_with("FAIL port p-n1: it is the iface-id of tap0 on n1 and w-n1"))
       << one_host.check("iface-ids");
 }
 
@@ -607,10 +611,9 @@ TEST(DoctorMtu, of_the_underlay_below_what_tunnels_need) {
   EXPECT_EQ(ward.check("mtu"), "PASS: tunnels carry packets of up to 1400 bytes; workloads send up to 1400");
   set_mtu(1457);
   EXPECT_EQ(ward.not_passed(), (Slugs{"mtu", "works"}));
-  EXPECT_EQ(
-      ward.check("mtu"),
-      "FAIL n2: eth0 carries 1457 bytes and tunnels take 58 of them, so 1399 are left; workload vm1 sends "
-      "up to 1400: large packets are lost\n");
+  EXPECT_EQ(ward.check("mtu"),
+            "FAIL n2: eth0 has an MTU of 1457 and the tunnel overhead is 58 bytes, which leaves 1399; "
+            "workload vm1 sends up to 1400, so large packets are lost\n");
 }
 
 TEST(DoctorMtu, a_bridge_carries_no_more_than_its_port_and_ipv6_takes_more) {
@@ -624,7 +627,7 @@ TEST(DoctorMtu, a_bridge_carries_no_more_than_its_port_and_ipv6_takes_more) {
     host.links.push_back({"eth1", "", true, 1477, {}});
   });
   EXPECT_TRUE(ward.check("mtu").starts_with(
-      "FAIL n2: eth1 carries 1477 bytes and tunnels take 78 of them, so 1399 are left;"))
+      "FAIL n2: eth1 has an MTU of 1477 and the tunnel overhead is 78 bytes, which leaves 1399;"))
       << ward.check("mtu");
   ward.desired.nodes.at("n2").encap.types = {"vxlan"};
   EXPECT_TRUE(ward.check("mtu").starts_with("PASS: tunnels carry packets of up to 1407 bytes"));
@@ -640,9 +643,9 @@ TEST(DoctorMtu, of_a_link_that_is_down_tells_nothing) {
   ward.edit<HostSeen>("n2", HostLook{}, [&](HostSeen& host) {
     host.links = {{"br-phys", "", true, 1500, {node.address + "/24"}}, {"eth1", "", false, 9000, {}}};
   });
-  EXPECT_EQ(ward.check("mtu"), "UNKNOWN n2: eth1 is down: what it would carry tells nothing\n");
+  EXPECT_EQ(ward.check("mtu"), "UNKNOWN n2: eth1 is down, so its MTU cannot be checked\n");
   ward.edit<HostSeen>("n2", HostLook{}, [](HostSeen& host) { host.links[0].up = false; });
-  EXPECT_EQ(ward.check("mtu"), "UNKNOWN n2: br-phys is down: what it would carry tells nothing\n");
+  EXPECT_EQ(ward.check("mtu"), "UNKNOWN n2: br-phys is down, so its MTU cannot be checked\n");
 }
 
 TEST(DoctorMtu, what_a_namespace_has_counts_more_than_the_file) {
@@ -657,8 +660,8 @@ TEST(DoctorCertificates, due_and_expired) {
   ward.now += std::chrono::days(300);
   EXPECT_TRUE(
       ward.check("certificates")
-          .starts_with("WARN n1: the certificate of ovn-northbound expires in 65 days, and is due for "
-                       "renewal\n"))
+          .starts_with(
+              "WARN n1: the certificate of ovn-northbound expires in 65 days and is due for renewal\n"))
       << ward.check("certificates");
   EXPECT_EQ(ward.not_passed(), Slugs{"certificates"});
   ward.now += std::chrono::days(70);
@@ -674,11 +677,11 @@ TEST(DoctorCertificates, served_is_not_what_is_in_the_file) {
   const std::string found = ward.check("certificates");
   EXPECT_TRUE(found.starts_with("WARN n2: the certificate served at ssl:192.0.2.12:6642 expires in 5 days"))
       << found;
-  EXPECT_NE(found.find("WARN n2: the certificate served at ssl:192.0.2.12:6642 is not the one in its file"),
+  EXPECT_NE(found.find("WARN n2: the certificate served at ssl:192.0.2.12:6642 differs from the one on disk"),
             std::string::npos)
       << found;
   ward.lack("n2", ServedCertificateLook{"192.0.2.12", 6642});
-  EXPECT_EQ(ward.check("certificates"), "FAIL n2: ssl:192.0.2.12:6642: nobody answers\n");
+  EXPECT_EQ(ward.check("certificates"), "FAIL n2: ssl:192.0.2.12:6642: no response\n");
 }
 
 TEST(DoctorCertificates, missing_unreadable_and_an_authority_that_ends_before_its_leaves) {
@@ -687,28 +690,27 @@ TEST(DoctorCertificates, missing_unreadable_and_an_authority_that_ends_before_it
   ward.see("n2", FileLook{resources::certificate_path("ovn-northd")}, FileSeen{});
   const std::string found = ward.check("certificates");
   EXPECT_TRUE(
-      found.starts_with("FAIL n1: /etc/kiln/pki/ovn-northd/cert.pem is not there\nFAIL n2: "
-                        "/etc/kiln/pki/ovn-northd/cert.pem: "))
+      found.starts_with("FAIL n1: /etc/kiln/pki/ovn-northd/cert.pem does not exist\n"
+                        "FAIL n2: /etc/kiln/pki/ovn-northd/cert.pem: "))
       << found;
   Ward old;
   old.see(kController, resources::authority_look(old.desired.ca),
           FileSeen{.content = certificate_for("short", 100, old.now), .owner = {}, .group = {}});
   EXPECT_EQ(old.check("certificates"),
-            "WARN controller: the authority expires in 100 days; certificates that it issues now (365 days) "
-            "would outlive it\n");
+            "WARN controller: the CA expires in 100 days, which is less than the lifetime of new "
+            "certificates (365 days)\n");
 }
 
 TEST(DoctorDisk, a_file_that_its_server_could_not_write_is_checked) {
   Ward ward;
   const DatabaseCheckLook look{kSb};
   ward.see("n2", look, TextSeen{"a line of the log\n\n"});
-  EXPECT_EQ(ward.check("database-files"), "PASS: no server has failed to write what the next one is to read");
+  EXPECT_EQ(ward.check("database-files"), "PASS: no write error has damaged a database file");
   ward.see("n2", look, TextSeen{"a line of the log\nrecord 6 advances commit index to 45\n"});
   EXPECT_EQ(ward.not_passed(), Slugs{"database-files"});
-  EXPECT_EQ(
-      ward.check("database-files"),
-      "WARN n2: `ovsdb-tool check-cluster` says of a copy of /var/lib/ovn/ovnsb_db.db: record 6 advances "
-      "commit index to 45; its server has logged: a line of the log\n");
+  EXPECT_EQ(ward.check("database-files"),
+            "WARN n2: `ovsdb-tool check-cluster` reports for a copy of /var/lib/ovn/ovnsb_db.db: record 6 "
+            "advances commit index to 45; the server logged: a line of the log\n");
   ward.facts.set({"n2", look}, Unknown{"/var/tmp has no room"});
   EXPECT_EQ(ward.check("database-files"),
             "UNKNOWN n2: check of /var/lib/ovn/ovnsb_db.db: /var/tmp has no room\n");

@@ -47,12 +47,12 @@ Result<std::map<std::string, std::string>> names_of(const Desired& hosts, const 
     const auto said = given.find(host->name);
     const std::string name = said != given.end() ? said->second : name_of_node(facts, host->name);
     if (!config::is_normal(Format::label, name))
-      return fail(ErrorCode::failed, host->name + " calls itself `" + name +
-                                         "`, which cannot be a node's name: say one with --host " +
+      return fail(ErrorCode::failed, host->name + " has the name `" + name +
+                                         "`, which is not a valid node name: choose one with --host " +
                                          host->name + "=NAME");
     if (const auto [other, fresh] = taken.emplace(name, host->name); !fresh)
-      return fail(ErrorCode::failed, other->second + " and " + host->name + " both call themselves `" + name +
-                                         "`: say another with --host " + host->name + "=NAME");
+      return fail(ErrorCode::failed, other->second + " and " + host->name + " both have the name `" + name +
+                                         "`: choose another with --host " + host->name + "=NAME");
     names[host->name] = name;
   }
   return names;
@@ -66,8 +66,8 @@ Result<> all_seen(const std::vector<Probe>& probes, const Facts& facts) {
     if (const std::string all = why_silent(facts, probe.host); !all.empty() && probe.host != kCluster)
       return fail(ErrorCode::unreachable, told_together({{probe.host, all}}).front());
     if (const auto why = facts.unknown(probe.host, probe.look))
-      return fail(ErrorCode::unreachable, (probe.host == kCluster ? "the northbound" : probe.host) + ", " +
-                                              describe(probe.look) + ": " + *why);
+      return fail(ErrorCode::unreachable, (probe.host == kCluster ? "the northbound database" : probe.host) +
+                                              ", " + describe(probe.look) + ": " + *why);
   }
   return {};
 }
@@ -115,7 +115,8 @@ void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
 
 void note_guess(Imported& to) {
   to.notes["cluster"].push_back(
-      "A guess. It is in the ownership mark of every row that becomes kiln's: choose it once.");
+      "This name is a guess. It goes into the ownership mark of every managed row, so choose it before the "
+      "first apply.");
 }
 
 std::vector<Probe> import_probes(const Desired& hosts) {
@@ -190,7 +191,7 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   for (const std::string& table : other_tables()) {
     const auto* rows = source.facts.seen<RowsSeen>(kCluster, table_look(table));
     if (rows && !rows->rows().empty())
-      imported.notes[""].push_back("Stays as it is, and is not in this file: " +
+      imported.notes[""].push_back("Not imported, stays unmanaged: " +
                                    count_of(rows->rows().size(), "row", "rows") + " of " + table + ".");
   }
   return imported;

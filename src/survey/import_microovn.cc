@@ -111,7 +111,7 @@ void add_node(const Member& member, int order, Imported& to) {
     if (service == "central" || service == "chassis" || service == "switch")
       node.services.push_back(service);
     else
-      notes.push_back("TODO: kiln has no word for its service " + service + " yet.");
+      notes.push_back("TODO: kiln does not support the service " + service + " yet.");
   std::ranges::sort(node.services);
 }
 
@@ -125,14 +125,15 @@ Result<> add_authority(const std::vector<std::string>& hosts, const FileIo& file
   std::vector<std::string>& notes = to.notes["ca"];
   if (ca_certificate.empty()) {
     notes.push_back(
-        "No CA certificate was recorded (data/pki/cacert.pem): kiln makes an authority of its own.");
+        "The recording has no CA certificate (data/pki/cacert.pem), so kiln will create a new CA.");
     return {};
   }
   to.desired.ca.mode = "provided";
   notes.push_back(
-      "ca.pem is the copy of MicroOVN's CA certificate. Its key is in no file of a host: MicroOVN "
-      "keeps it in its own database, as row `ca_key` of the table config.");
-  notes.push_back("TODO: put the key beside it as ca.key, or take `mode` out: then kiln makes an authority.");
+      "ca.pem is a copy of MicroOVN's CA certificate. The CA key is not in a file: MicroOVN keeps it in its "
+      "own database, in row `ca_key` of the table `config`.");
+  notes.push_back(
+      "TODO: save the key as ca.key next to ca.pem, or remove `mode` so that kiln creates a new CA.");
   return {};
 }
 
@@ -143,7 +144,8 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
   const Tree recorded(tree, files);
   const std::vector<std::string> hosts = recorded.hosts();
   if (hosts.empty())
-    return fail(ErrorCode::not_found, "neither " + tree + " nor a folder in it holds " + kEnvironment);
+    return fail(ErrorCode::not_found,
+                "neither " + tree + " nor any directory in it contains " + kEnvironment);
   Imported to;
   to.desired.cluster.name = cluster.empty() ? "imported" : cluster;
   to.desired.cluster.adopt = true;
@@ -162,11 +164,12 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
     if (variables.empty() || variables["OVN_NB_CONNECT"].empty()) variables = of_host;
   }
   if (!told)
-    to.notes[""].push_back(std::string("There is no ") + kStatus +
-                           ": names are those of the folders, services a guess from the files there.");
+    to.notes[""].push_back(
+        std::string("There is no ") + kStatus +
+        ": node names come from the directory names, and services are guessed from the files.");
   for (const Member& member : members) {
     if (!config::is_normal(Format::label, member.name))
-      return fail(ErrorCode::failed, "`" + member.name + "` cannot be a node's name");
+      return fail(ErrorCode::failed, "`" + member.name + "` is not a valid node name");
     if (member.ip.empty()) return fail(ErrorCode::failed, member.name + " has no address in " + tree);
     add_node(member, static_cast<int>(to.desired.nodes.size()), to);
   }
@@ -178,12 +181,12 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
   };
   if (!centrals.empty() && std::ranges::none_of(centrals, ours)) {
     to.desired.cluster.central_ips = centrals;
-    to.notes["cluster"].push_back("Its ovn.central-ips: the databases are not on its members.");
+    to.notes["cluster"].push_back("From ovn.central-ips: the databases run outside this MicroOVN cluster.");
   }
   KILN_TRY(add_authority(hosts, files, to, ca_certificate));
   to.notes[""].push_back(
-      "Of a recording: what is in the databases was not read. MicroOVN's own packages have to go from a host "
-      "before kiln works there.");
+      "Imported from a recording, so the database contents were not read. Remove MicroOVN's packages from "
+      "each host before you run kiln on it.");
   return to;
 }
 

@@ -33,8 +33,8 @@ class Network {
     // ACLs of switches, for one.
     for (const RowKind* kind : catalog::row_kinds())
       if (const std::size_t others = count_others(*kind); others > 0)
-        to_.notes[""].push_back("Stays as it is, and is not in this file: " +
-                                count_of(others, "row", "rows") + " of " + kind->table + " elsewhere.");
+        to_.notes[""].push_back("Not imported, stays unmanaged: " + count_of(others, "row", "rows") + " of " +
+                                kind->table + " attached to other objects.");
   }
 
  private:
@@ -64,19 +64,17 @@ class Network {
     const auto mark = marked(kind, row);
     const bool is_kilns = mark && !mark->empty();
     const auto leave = [&](const std::string& why) {
-      to_.notes[""].push_back((is_kilns ? "Is not in this file, so that `kiln apply` would delete it: "
-                                        : "Stays as it is, and is not in this file: ") +
-                              what + " (" + why + ").");
+      to_.notes[""].push_back(
+          (is_kilns ? "Not imported, so `kiln apply` would delete it: " : "Not imported, stays unmanaged: ") +
+          what + " (" + why + ").");
     };
-    if (!mark) return leave("it is " + *column(row, "external_ids").at(kOwnerKey));
-    if (mark->empty() && kind.name_column[0] == '\0')
-      return leave("it has no name by which kiln could know it");
+    if (!mark) return leave("its ownership mark is " + *column(row, "external_ids").at(kOwnerKey));
+    if (mark->empty() && kind.name_column[0] == '\0') return leave("it has no name to identify it by");
     const std::string name = name_of(*mark, nb_name, in);
     const std::string key = in ? in->key() + '/' + name : name;
     if (!config::normal_text(kind.block.format, name) || to_.desired.find(kind, key))
-      return leave("a name that the file does not take");
-    if (!kind.unique_names && !in && rows.names().count(nb_name) > 1)
-      return leave("there is more than one of that name");
+      return leave("its name is not valid in the configuration");
+    if (!kind.unique_names && !in && rows.names().count(nb_name) > 1) return leave("its name is not unique");
     RowSpec spec(kind, key);
     if (std::string why = fill(spec, row, nb_name); !why.empty()) return leave(why);
     if (std::string why = take_addresses(spec); !why.empty()) return leave(why);
@@ -113,7 +111,7 @@ class Network {
     for (const RowKey& key : kind.keys)
       if (key.derived && resources::column_attribute(key, column(row, key.column)) !=
                              resources::column_attribute(key, resources::column_value(key, spec)))
-        return std::string("a ") + key.column + " that is not its addresses";
+        return std::string("a ") + key.column + " that differs from its addresses";
     if (&kind == &catalog::load_balancer())
       for (const auto& [vip, backends] : column(row, "vips").as_string_map())
         if (!config::is_vip(vip, backends)) return "vips:" + vip + " = " + backends;
@@ -145,7 +143,8 @@ class Network {
     RowValue& to = spec[key.field.name];
     if (key.field.name == "name") {
       if (nb_name != spec.row_name()) to = nb_name;
-      return config::normal_text(key.field.format, nb_name) ? "" : "a name that the file does not take";
+      return config::normal_text(key.field.format, nb_name) ? ""
+                                                            : "its name is not valid in the configuration";
     }
     if (key.derived) {
       to = !value.empty();
@@ -185,7 +184,7 @@ class Network {
       for (std::string& word : split(address, ' '))
         if (normal_mac(word) || IpAddress::parse(word)) words.insert(std::move(word));
     for (const std::string& word : words)
-      if (taken_.contains({spec.parent, word})) return "another port has " + word + " too";
+      if (taken_.contains({spec.parent, word})) return "another port also has " + word;
     for (const std::string& word : words) taken_.emplace(spec.parent, word);
     return "";
   }

@@ -64,7 +64,8 @@ class Host {
     read_bridges();
     read_client();
     read_logging();
-    if (node_.services.empty()) notes_.push_back("None of OVN's daemons runs here: it gets no service.");
+    if (node_.services.empty())
+      notes_.push_back("No OVN daemon runs on this host, so the node has no services.");
   }
 
  private:
@@ -96,8 +97,10 @@ class Host {
     if (!holds) return;
     if (!node_.has("central")) node_.services.push_back("central");
     if (!file->clustered) {
-      notes_.push_back(name + " here is standalone" + (file->used ? ", with rows" : ", without rows") +
-                       ": apply makes it " + (file->used ? "a cluster with those rows." : "join."));
+      notes_.push_back(
+          name + " on this host is standalone" + (file->used ? ", with rows" : ", without rows") +
+          ": apply " +
+          (file->used ? "converts it to a cluster and keeps the rows." : "makes it join the cluster."));
       return;
     }
     // "ssl:192.0.2.11:6643": what others know the member by is the node's address.
@@ -109,8 +112,9 @@ class Host {
       node_.address = ip;
     }
     if (at != resources::ssl_address(ip, raft_port(database)))
-      notes_.push_back("TODO: " + name + " here is a member at " + at + "; kiln runs members at ssl:" + ip +
-                       ':' + std::to_string(raft_port(database)) + " and refuses this one.");
+      notes_.push_back("TODO: " + name + " on this host is a member at " + at +
+                       "; kiln runs members at ssl:" + ip + ':' + std::to_string(raft_port(database)) +
+                       " and refuses this one.");
     const auto* raft = facts_.seen<RaftSeen>(host_, RaftLook{database});
     if (raft && raft->election_timer_ms > 0)
       to_.desired.central.election_timer_ms = static_cast<int>(raft->election_timer_ms);
@@ -127,23 +131,24 @@ class Host {
 
   void read_external_ids(const ovsdb::Value& ids) {
     if (const auto id = ids.at("system-id"); id && *id != node_.name)
-      notes_.push_back("Its system-id is `" + *id + "`; apply makes that " + node_.name +
-                       ", and it registers as another chassis.");
+      notes_.push_back("The host's system-id is `" + *id + "`; apply changes it to " + node_.name +
+                       ", so the host registers as a new chassis.");
     if (const auto probe = ids.at("ovn-remote-probe-interval"))
       take_probe(number_in<int>(*probe).value_or(0), to_);
     if (const auto bridge = ids.at("ovn-bridge"); bridge && *bridge != kIntegrationBridge)
-      notes_.push_back("TODO: its integration bridge is " + *bridge + "; kiln works with br-int.");
+      notes_.push_back("TODO: the host's integration bridge is " + *bridge + "; kiln supports only br-int.");
     if (const auto mappings = ids.at("ovn-bridge-mappings"))
-      notes_.push_back("Stays as it is: ovn-bridge-mappings = " + *mappings + '.');
+      notes_.push_back("Not imported, stays unmanaged: ovn-bridge-mappings = " + *mappings + '.');
     if (const auto remote = ids.at("ovn-remote"); remote && !remote->starts_with("ssl:"))
-      notes_.push_back("It reaches the southbound by " + *remote + "; apply makes that TLS.");
+      notes_.push_back("The host connects to the southbound database at " + *remote +
+                       "; apply switches it to TLS.");
     if (const auto types = ids.at("ovn-encap-type"); types && !types->empty()) {
       node_.encap.types.clear();
       for (const std::string& type : split(*types, ','))
         if (type == "geneve" || type == "vxlan")
           node_.encap.types.push_back(type);
         else
-          notes_.push_back("TODO: tunnels of type " + type + " are not kiln's.");
+          notes_.push_back("TODO: kiln does not support tunnels of type " + type + ".");
       if (node_.encap.types.empty()) node_.encap.types = {"geneve"};
     }
     std::vector<std::string> ips;
@@ -170,19 +175,20 @@ class Host {
       }
       if (!config::is_normal(Format::bridge_name, name) ||
           (!datapath.empty() && datapath != "system" && datapath != "netdev")) {
-        notes_.push_back("Stays as it is: bridge " + name + '.');
+        notes_.push_back("Not imported, stays unmanaged: bridge " + name + '.');
         continue;
       }
       const std::string mark = column(row, "external_ids").at(kOwnerKey).value_or("");
       if (!mark.empty() && !mark.starts_with(cluster_ + ':')) {
-        notes_.push_back("Stays as it is: bridge " + name + ", which is " + mark + '.');
+        notes_.push_back("Not imported, stays unmanaged: bridge " + name + ", which has the ownership mark " +
+                         mark + '.');
         continue;
       }
       BridgeSpec& bridge = node_.bridges[name];
       bridge.name = name;
       if (datapath == "netdev") bridge.datapath = datapath;
       if (mark.empty())
-        notes_.push_back("Ports and addresses of bridge " + name + " stay what they are: others set them.");
+        notes_.push_back("The ports and addresses of bridge " + name + " stay unmanaged.");
       else
         read_own_bridge(row, bridge);
     }
@@ -268,7 +274,8 @@ void import_nodes(const ImportSource& source, Imported& to) {
     if (const auto probe = column(row, "inactivity_probe").as_integer()) take_probe(*probe, to);
   if (centrals || remotes.empty()) return;
   to.desired.cluster.central_ips = addresses_in(remotes);
-  to.notes["cluster"].push_back("None of these hosts holds a database: they are chassis of " + remotes + '.');
+  to.notes["cluster"].push_back("None of these hosts holds a database: they are chassis that connect to " +
+                                remotes + '.');
 }
 
 std::vector<Probe> import_unit_probes(const ImportSource& source) {
@@ -302,14 +309,15 @@ void import_workloads(const ImportSource& source, Imported& to) {
               ? ""
               : column(interfaces->rows().at(link->second), "external_ids").at("iface-id").value_or("");
       const auto port = keys.find(iface_id);
-      const std::string why = !unit                ? "its unit " + resources::workload_unit(name) + " is gone"
-                              : iface_id.empty()   ? "its interface has no iface-id"
-                              : port == keys.end() ? "its port `" + iface_id + "` is not in this file"
-                                                   : "";
+      const std::string why = !unit ? "its unit " + resources::workload_unit(name) + " does not exist"
+                              : iface_id.empty() ? "its interface has no iface-id"
+                              : port == keys.end()
+                                  ? "its port `" + iface_id + "` is not in this configuration"
+                                  : "";
       if (!why.empty()) {
         // It is kiln's: what the file does not have goes.
         to.notes["nodes." + source.names.at(host->name)].push_back(
-            "TODO: its workload " + name + " is not in this file, and apply takes it away: " + why + '.');
+            "TODO: workload " + name + " was not imported, so apply would delete it: " + why + '.');
         continue;
       }
       WorkloadSpec& workload = to.desired.workloads[name];

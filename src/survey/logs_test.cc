@@ -88,9 +88,10 @@ TEST(HostLog, tells_once_that_the_host_is_silent_and_that_it_is_back) {
 TEST(HostLog, tells_that_there_is_more_than_could_be_read) {
   engine::Bench bench;
   bench.transport.answers[{"n1", look_of("nb")}] =
-      Seen{LogSeen{{{kSecond, "info", "1|a|INFO|x"}}, "j1", "f1", "`journalctl` there says: ?"}};
+      Seen{LogSeen{{{kSecond, "info", "1|a|INFO|x"}}, "j1", "f1", "unexpected output from `journalctl`: ?"}};
   EXPECT_EQ(text_of(log_of("n1").read(bench.transport, Duration{1})),
-            "1 n1 nb 1|a|INFO|x\nn1: `journalctl` there says: ?\n");
+            "1 n1 nb 1|a|INFO|x\n"
+            "n1: unexpected output from `journalctl`: ?\n");
 }
 
 TEST(Logs, are_of_all_hosts_by_time_whoever_answers_first) {

@@ -29,7 +29,7 @@ CertificateStatus read(const HostName& host, const std::string& name, const File
   const auto* file = facts.seen<FileSeen>(host, look);
   if (!file) {
     const auto* unknown = std::get_if<Unknown>(&facts.at({host, look}));
-    status.problem = unknown ? "could not be read: " + unknown->why : look.path + " is not there";
+    status.problem = unknown ? "could not be read: " + unknown->why : look.path + " does not exist";
     return status;
   }
   const auto certificate = pki::read_certificate(file->content);

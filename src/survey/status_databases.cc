@@ -34,7 +34,7 @@ std::string what_of_next_schema(const Desired& desired, const resources::Placeme
   for (const resources::Report& report : reports)
     if (!report.is_at(desired.packages.ovn)) behind.push_back(report.node);
   if (desired.packages.ovn.empty() || desired.packages.source == "none" || behind.empty()) return why;
-  return fmt::format("{}; `kiln apply` brings OVN {} to {}", why, desired.packages.ovn, join(behind, ", "));
+  return fmt::format("{}; `kiln apply` installs OVN {} on {}", why, desired.packages.ovn, join(behind, ", "));
 }
 
 MemberStatus member_of(const HostName& host, Database database, const Facts& facts) {
@@ -58,7 +58,7 @@ MemberStatus member_of(const HostName& host, Database database, const Facts& fac
   member.role = none ? "not a member" : "unknown";
   const auto* file = facts.seen<DatabaseFileSeen>(host, DatabaseFileLook{database});
   if (!none && facts.absent(host, RaftLook{database}))
-    member.status = file && !file->refused.empty() ? "server refuses its file" : "server stopped";
+    member.status = file && !file->refused.empty() ? "database file rejected" : "server stopped";
   return member;
 }
 
@@ -81,8 +81,8 @@ std::string why_split(const std::vector<HostName>& hosts, Database database, con
   if (clusters.size() < 2) return "";
   std::vector<std::string> texts;
   for (const auto& [id, members] : clusters) texts.push_back(id + " on " + join(members, ", "));
-  return "the members are of " + std::to_string(clusters.size()) +
-         " different clusters, which know nothing of each other: " + join(texts, "; ");
+  return "the members belong to " + std::to_string(clusters.size()) +
+         " separate clusters: " + join(texts, "; ");
 }
 
 /// Members that no row shows, or "".
@@ -90,8 +90,8 @@ std::string strangers_text(const Desired& desired, Database database, const Fact
   const resources::Servers servers = resources::listed_servers(desired, facts, database);
   const std::set<std::string> strangers = resources::strangers(desired, facts, database, servers);
   if (strangers.empty()) return "";
-  return count_of(strangers.size(), "more member is", "more members are") +
-         " at no node of the file: " + join({strangers.begin(), strangers.end()}, ", ");
+  return count_of(strangers.size(), "other member matches", "other members match") +
+         " no node in the configuration: " + join({strangers.begin(), strangers.end()}, ", ");
 }
 
 DatabaseClusterStatus database_of(const Desired& desired, const resources::Placement& placement,
@@ -116,7 +116,7 @@ DatabaseClusterStatus database_of(const Desired& desired, const resources::Place
   }
   status.next_schema = what_of_next_schema(desired, placement, database, status.schema_version, facts);
   status.problem = why_split(hosts, database, facts);
-  if (!leader && status.problem.empty()) status.problem = "no member says that it is the leader";
+  if (!leader && status.problem.empty()) status.problem = "no member reports that it is the leader";
   if (status.problem.empty()) status.problem = strangers_text(desired, database, facts);
   return status;
 }

@@ -36,7 +36,7 @@ std::string state_of(const Service& service, const NodeSpec& node, const Facts& 
     const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit});
     if (node.drained() && is_drained(unit)) {
       drained = true;
-      if (seen && seen->active_state == "active") troubles.push_back(short_unit(unit) + " runs");
+      if (seen && seen->active_state == "active") troubles.push_back(short_unit(unit) + " running");
       continue;
     }
     if (seen && seen->active_state == "active")

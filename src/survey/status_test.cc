@@ -58,7 +58,7 @@ TEST(Status, shows_services_members_and_lag) {
   EXPECT_EQ(status.databases[0].members[0].lag, 20);
   EXPECT_EQ(status.databases[0].members[0].expected_schema_version, "7.11.0");
   EXPECT_EQ(status.certificates[0].name, "authority");
-  EXPECT_EQ(status.certificates[1].problem, "/etc/kiln/pki/ovn-northbound/cert.pem is not there");
+  EXPECT_EQ(status.certificates[1].problem, "/etc/kiln/pki/ovn-northbound/cert.pem does not exist");
   EXPECT_FALSE(status.healthy());
 }
 
@@ -80,7 +80,7 @@ TEST(Status, says_what_a_conversion_waits_for_and_what_to_do) {
   const std::string why = "not every member has reported schema 7.18.0: n2 expects 7.11.0";
   EXPECT_EQ(next(), why);
   desired.packages.ovn = "26.03";
-  EXPECT_EQ(next(), why + "; `kiln apply` brings OVN 26.03 to n2");
+  EXPECT_EQ(next(), why + "; `kiln apply` installs OVN 26.03 on n2");
 }
 
 TEST(Status, a_member_that_the_leader_does_not_hear_is_told_though_its_row_is_well) {
@@ -131,9 +131,7 @@ TEST(Status, of_files_of_two_clusters_says_so) {
     bench.transport.answers[{host, DatabaseFileLook{Database::northbound}}] = Seen{file};
   }
   const Status status = read_status(engine::centrals(2), bench.seams, bench.limits);
-  EXPECT_EQ(
-      status.databases[0].problem,
-      "the members are of 2 different clusters, which know nothing of each other: 1111 on n1; 2222 on n2");
+  EXPECT_EQ(status.databases[0].problem, "the members belong to 2 separate clusters: 1111 on n1; 2222 on n2");
   EXPECT_FALSE(status.healthy());
 }
 
@@ -194,7 +192,8 @@ TEST(Status, a_member_at_no_node_is_told_of_its_database) {
                     {"ffff", "ssl:192.0.2.99:6643", false, 7, 100}};
   bench.transport.answers[{"n1", RaftLook{Database::northbound}}] = Seen{leader};
   const Status status = read_status(engine::centrals(1), bench.seams, bench.limits);
-  EXPECT_EQ(status.databases[0].problem, "1 more member is at no node of the file: ssl:192.0.2.99:6643");
+  EXPECT_EQ(status.databases[0].problem,
+            "1 other member matches no node in the configuration: ssl:192.0.2.99:6643");
   EXPECT_EQ(status.databases[1].problem, "");
 }
 
@@ -204,7 +203,7 @@ TEST(Status, a_node_that_does_not_answer_is_said_to_be_unknown) {
   EXPECT_FALSE(status.nodes[0].reachable);
   EXPECT_EQ(status.nodes[0].problem, "does not answer");
   EXPECT_EQ(status.databases[0].members[0].role, "unknown");
-  EXPECT_EQ(status.databases[0].problem, "no member says that it is the leader");
+  EXPECT_EQ(status.databases[0].problem, "no member reports that it is the leader");
   EXPECT_EQ(status.certificates[1].problem, "could not be read: does not answer");
   EXPECT_FALSE(status.healthy());
 }
@@ -216,7 +215,7 @@ TEST(Pending, is_the_last_word_of_doctor) {
   const Examination found = judge_plan({.changes = {"a"}, .unknown = {"b: why"}, .errors = {"no"}});
   EXPECT_EQ(found.verdict(), Health::fail);
   EXPECT_EQ(found.findings.size(), 3U);
-  EXPECT_EQ(found.findings.back().mend, "`kiln plan` says of each what it waits for");
+  EXPECT_EQ(found.findings.back().mend, "run `kiln plan` to see why each change is deferred");
   engine::Bench bench;
   bench.transport.otherwise = Absent{};
   EXPECT_EQ(examine(engine::centrals(1), bench.seams, bench.limits).checks.back().check, "plan");

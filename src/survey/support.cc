@@ -11,7 +11,7 @@
 namespace kiln::survey {
 namespace {
 
-constexpr std::string_view kTakenOut = "[taken out]";
+constexpr std::string_view kTakenOut = "[redacted]";
 
 /// Where what may be a secret begins, or npos.
 std::size_t secret_in(std::string line) {

@@ -418,7 +418,7 @@ esac)");
       convert("less", R"({"data":[{"tables":{}},{"SSL":{"b7ddd0d5-38b4-4539-b06f-f2416da51216":{}}}]})");
   EXPECT_EQ(lost.exit_code, 1);
   EXPECT_NE(
-      lost.errors.find("rows that nobody has changed are others or gone: Open_vSwitch "
+      lost.errors.find("the conversion changed or lost these rows: Open_vSwitch "
                        "a7ddd0d5-38b4-4539-b06f-f2416da51216, SSL b7ddd0d5-38b4-4539-b06f-f2416da51216\n"),
       std::string::npos)
       << lost.errors;
@@ -459,7 +459,7 @@ TEST_F(ActionScript, says_that_another_copy_is_being_made) {
   stand_in("flock", "exit 1");
   const Ended ended = run(here(copy_script(Database::northbound, 60)));
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_EQ(ended.errors, "another copy of a database is being made there: try again\n");
+  EXPECT_EQ(ended.errors, "another database copy is in progress on the host: try again\n");
 }
 
 TEST_F(ActionScript, copies_what_the_server_serves_once_it_has_been_opened) {
@@ -647,7 +647,7 @@ TEST_F(ActionScript, says_why_a_unit_does_not_start) {
   stand_in("systemctl", "case $1 in show) printf '%s\\n' ActiveState=inactive ConditionResult=no ;; esac");
   const Ended skipped = run(Action(UnitAction{"a.service", UnitVerb::start}));
   EXPECT_EQ(skipped.exit_code, 1);
-  EXPECT_EQ(skipped.errors, "a condition of the unit does not hold, so that it was not started\n");
+  EXPECT_EQ(skipped.errors, "the unit was not started because one of its conditions is not met\n");
 }
 
 // unattended-upgrades, say, which holds one lock or another at any moment.
@@ -746,7 +746,7 @@ TEST_F(ActionScript, installs_nothing_whose_sshd_would_let_nobody_in) {
                            "chmod 700 usr/sbin/sshd");
   const Ended refused = install({"a"});
   EXPECT_EQ(refused.exit_code, 1);
-  EXPECT_TRUE(refused.errors.ends_with("refuses the host's configuration: Bad key types\n"))
+  EXPECT_TRUE(refused.errors.ends_with("rejects the host's configuration: Bad key types\n"))
       << refused.errors;
   EXPECT_FALSE(fs::exists(path("installed")));
   std::ofstream(takes).close();

@@ -8,15 +8,15 @@
 namespace kiln::transport {
 namespace {
 
-constexpr const char* kSupported = "kiln works on Debian and Ubuntu with systemd and dpkg";
+constexpr const char* kSupported = "kiln supports only Debian and Ubuntu with systemd and dpkg";
 
 std::string why_not_root(const SshSpec& ssh) {
-  if (!ssh.become.empty()) return ssh.become + " does not make " + ssh.user + " root there";
+  if (!ssh.become.empty()) return ssh.become + " does not give " + ssh.user + " root privileges on the host";
   const Span& place = ssh.places.at("become");
   const std::string where =
       place.known() ? " (" + place.file.text() + ':' + std::to_string(place.line) + ')' : "";
-  return (ssh.local ? "kiln is not run as root" : ssh.user + " is not root there") +
-         ": write `become = \"sudo\"` into " + "its `ssh`" + where;
+  return (ssh.local ? "kiln is not running as root" : ssh.user + " is not root on the host") +
+         ": set `become = \"sudo\"` in " + "the node's `ssh` table" + where;
 }
 
 }  // namespace
@@ -32,7 +32,8 @@ std::string why_unfit(const std::string& output, const std::string& nonce, const
   const std::size_t after = at + begin.size();
   const std::vector<std::string> words = split(output.substr(after, output.find('\n', after) - after), ' ');
   if (words.size() < 2) return "";
-  if (words[1] != "debian" && words[1] != "ubuntu") return "its system is " + words[1] + "; " + kSupported;
+  if (words[1] != "debian" && words[1] != "ubuntu")
+    return "its operating system is " + words[1] + "; " + kSupported;
   if (words.size() > 2)
     return "it has no " + join({words.begin() + 2, words.end()}, " and no ") + "; " + kSupported;
   return words[0] == "0" ? "" : why_not_root(ssh);

@@ -27,23 +27,24 @@ TEST(Greeting, of_root_on_a_host_that_kiln_knows_is_fine) {
 
 TEST(Greeting, of_a_user_who_is_not_root_names_the_key_and_its_place) {
   EXPECT_EQ(judged("1000 debian", as("admin")),
-            "admin is not root there: write `become = \"sudo\"` into its `ssh`");
+            "admin is not root on the host: set `become = \"sudo\"` in its `ssh`");
   SshSpec ssh = as("admin");
   ssh.places.self = {.file = "kiln.toml", .line = 4};
   EXPECT_EQ(judged("1000 debian", ssh),
-            "admin is not root there: write `become = \"sudo\"` into its `ssh` (kiln.toml:4)");
+            "admin is not root on the host: set `become = \"sudo\"` in its `ssh` (kiln.toml:4)");
   ssh.places.keys["become"] = {.file = "kiln.toml", .line = 6};
   ssh.local = true;
   EXPECT_EQ(judged("1000 debian", ssh),
-            "kiln is not run as root: write `become = \"sudo\"` into its `ssh` (kiln.toml:6)");
-  EXPECT_EQ(judged("1000 debian", as("admin", "sudo")), "sudo does not make admin root there");
+            "kiln is not running as root: set `become = \"sudo\"` in its `ssh` (kiln.toml:6)");
+  EXPECT_EQ(judged("1000 debian", as("admin", "sudo")),
+            "sudo does not give admin root privileges on the host");
 }
 
 TEST(Greeting, of_another_system_says_what_is_supported) {
   EXPECT_EQ(judged("0 fedora dpkg"),
-            "its system is fedora; kiln works on Debian and Ubuntu with systemd and dpkg");
+            "its operating system is fedora; kiln supports only Debian and Ubuntu with systemd and dpkg");
   EXPECT_EQ(judged("1000 debian systemd dpkg", as("admin")),
-            "it has no systemd and no dpkg; kiln works on Debian and Ubuntu with systemd and dpkg");
+            "it has no systemd and no dpkg; kiln supports only Debian and Ubuntu with systemd and dpkg");
 }
 
 /// Whatever the shell has set up, and with nothing said beside it.

@@ -12,7 +12,8 @@ Result<Outcome> Guard::act(const HostName& host, const Action& action, Duration 
            std::ranges::find(step.actions, action) != step.actions.end();
   });
   if (!planned)
-    return fail(ErrorCode::denied, "refused, as it is not in the plan: " + describe(action) + " on " + host);
+    return fail(ErrorCode::denied,
+                "refused an action that is not in the plan: " + describe(action) + " on " + host);
   return Through::act(host, action, timeout);
 }
 

@@ -66,7 +66,7 @@ TEST(Guard, refuses_everything_else_and_sends_nothing) {
     EXPECT_EQ(outcome.error().code(), ErrorCode::denied);
   }
   EXPECT_EQ(guard.act("n2", kPlanned, Duration{1}).error().text(),
-            "refused, as it is not in the plan: write /etc/kiln/a on n2");
+            "refused an action that is not in the plan: write /etc/kiln/a on n2");
   EXPECT_EQ(inner.acts, 0U);
 }
 

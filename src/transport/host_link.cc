@@ -17,7 +17,7 @@
 namespace kiln::transport {
 namespace {
 
-constexpr const char* kNoRelay = "none of socat, python3 and nc -U is there to reach its databases";
+constexpr const char* kNoRelay = "kiln needs socat, python3 or nc -U on the host to reach its databases";
 constexpr const char* kInstall = ": install socat";
 
 /// As Shell::hand_over wants it; `cure` is told where the host has nothing.
@@ -122,7 +122,7 @@ class SshLink : public HostLink {
 
   /// What this reads does not change once the first connection was made.
   Result<Ended> run_beside(const std::string& script, Duration timeout) override {
-    if (!known_hosts_) return fail(ErrorCode::unreachable, "it was never reached");
+    if (!known_hosts_) return fail(ErrorCode::unreachable, "the host has not been reached yet");
     KILN_TRY_ASSIGN(const auto shell, start_beside());
     return told(shell->run(script, timeout));
   }
@@ -140,7 +140,7 @@ class SshLink : public HostLink {
       if (forwarded || !forwarding_refused_) return forwarded;
     }
     const std::string cure =
-        sudo() ? kInstall : std::string(kInstall) + ", or allow AllowStreamLocalForwarding in sshd_config";
+        sudo() ? kInstall : std::string(kInstall) + ", or enable AllowStreamLocalForwarding in sshd_config";
     KILN_TRY_ASSIGN(auto shell, start_beside());
     KILN_TRY_ASSIGN(auto client, told(connect_by(*shell, database, cure, timeout)));
     relays_.push_back(std::move(shell));
@@ -196,10 +196,9 @@ class SshLink : public HostLink {
   /// output elsewhere; or sshd closes the connection, as for an account that may not log in.
   Error why_no_greeting(const Error& error) const {
     if (error.code() == ErrorCode::timed_out && !(given_up_ && *given_up_))
-      return {error.code(),
-              "the login of " + target_.ssh.user +
-                  " takes more than 20 s there: see the start-up files of its shell, such as ~/.bashrc, and "
-                  "whether a key's agent waits for somebody"};
+      return {error.code(), "logging in as " + target_.ssh.user +
+                                " takes more than 20 s: check the shell's start-up files, such as ~/.bashrc, "
+                                "and whether an SSH agent is waiting for confirmation"};
     const bool half_heard = error.text() == kHalfHeard;
     if (error.code() != ErrorCode::unreachable && !half_heard) return error;
     std::vector<std::string> said = split(error.text(), '\n');
@@ -207,9 +206,9 @@ class SshLink : public HostLink {
     const std::string words = join(said, "\n");
     if (!trim(words).empty() && !half_heard) return {error.code(), words};
     return {ErrorCode::unreachable, "a start-up file of " + target_.ssh.user +
-                                        "'s login shell there, such as ~/.bashrc, ends or redirects it" +
+                                        "'s login shell, such as ~/.bashrc, exits or redirects the shell" +
                                         (half_heard ? "" : ", or sshd closes the connection") +
-                                        ": let the file `return` first where the shell is not interactive"};
+                                        ": make the file `return` early in a non-interactive shell"};
   }
 
   std::string forwarded_socket(Database database) const {

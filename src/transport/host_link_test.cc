@@ -96,7 +96,7 @@ TEST_F(SshLinkToHere, is_one_session_for_all_scripts) {
 
 /// A lease is renewed beside what takes minutes, also where ssh knows the hosts by itself.
 TEST_F(SshLinkToHere, runs_a_script_beside_once_it_was_reached) {
-  EXPECT_EQ(run_beside("true").error().message(), "it was never reached");
+  EXPECT_EQ(run_beside("true").error().message(), "the host has not been reached yet");
   ASSERT_TRUE(run("true"));
   put_ssh("exec sh -s here");
   const auto beside = run_beside("echo beside");
@@ -173,7 +173,7 @@ TEST_F(SshLinkToHere, without_anything_to_reach_databases_by_says_what_to_instal
   ASSERT_FALSE(client);
   EXPECT_EQ(client.error().code(), ErrorCode::failed);
   EXPECT_EQ(client.error().text(),
-            "n2 (kiln@192.0.2.12:22): none of socat, python3 and nc -U is there to reach its databases: "
+            "n2 (kiln@192.0.2.12:22): kiln needs socat, python3 or nc -U on the host to reach its databases: "
             "install socat");
 }
 
@@ -223,8 +223,8 @@ TEST_F(SshLinkToHere, that_sudo_refuses_is_denied_though_a_banner_comes_first) {
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code(), ErrorCode::denied);
   EXPECT_EQ(ended.error().text(),
-            "n2 (kiln@192.0.2.12:22): sudo: a password is required (wanted: NOPASSWD for kiln, at "
-            "least of `/bin/sh -s`)");
+            "n2 (kiln@192.0.2.12:22): sudo: a password is required (kiln needs NOPASSWD for kiln, at least "
+            "for `/bin/sh -s`)");
 }
 
 TEST_F(SshLinkToHere, of_a_user_who_may_not_log_in_says_so) {
@@ -245,9 +245,9 @@ TEST_F(SshLinkToHere, whose_start_up_file_is_in_the_way_says_so) {
     const auto link = make_ssh_link({"n1", "192.0.2.11", {}}, directory(), files, counters);
     const auto ended = link->run("true", Duration{60000});
     ASSERT_FALSE(ended) << does;
-    EXPECT_TRUE(ended.error().text().starts_with(
-        "n1 (root@192.0.2.11:22): a start-up file of root's login shell there, such as ~/.bashrc, ends or "
-        "redirects it"))
+    EXPECT_TRUE(
+        ended.error().text().starts_with("n1 (root@192.0.2.11:22): a start-up file of root's login shell, "
+                                         "such as ~/.bashrc, exits or redirects the shell"))
         << ended.error().text();
   }
 }

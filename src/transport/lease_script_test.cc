@@ -66,7 +66,7 @@ TEST_F(LeaseScript, swaps_what_was_expected_and_else_tells_what_is_there) {
 
 TEST_F(LeaseScript, acts_under_the_fence_of_the_claim_and_no_other) {
   const std::string touch = "touch " + path("acted") + "\nexit 10\n";
-  EXPECT_EQ(act({1, "a"}, touch).exit_code, kFenced) << "no claim";
+  EXPECT_EQ(act({1, "a"}, touch).exit_code, kFenced) << "no lock file";
   swap("", lease_of(2, "b").text());
   const Ended refused = act({1, "a"}, touch);
   EXPECT_EQ(refused.exit_code, kFenced);

@@ -12,7 +12,7 @@
 namespace kiln::transport {
 namespace {
 
-constexpr const char* kCut = "the host's answer was cut";
+constexpr const char* kCut = "the host's response was truncated";
 
 /// A function of src/transport/shell, the files that it needs, and its words as quote_words() has them.
 struct Call {
@@ -34,7 +34,7 @@ class Builder {
         "look " + std::to_string(script_.sections.size()) + ' ' + call.function + call.words + '\n';
     script_.sections.push_back([read, most](const std::string& output, int code, Facts& facts) {
       if (output.size() <= most << 20) return read(output, code, facts);
-      read("the answer is larger than " + std::to_string(most) + " MiB", 1, facts);
+      read("the response is larger than " + std::to_string(most) + " MiB", 1, facts);
     });
   }
 

@@ -205,7 +205,7 @@ TEST_F(LookScriptRun, asks_again_for_units_whose_process_ended_meanwhile) {
   ASSERT_TRUE(facts.seen<UnitSeen>(kHost, unit)) << facts.unknown(kHost, unit).value_or("absent");
   EXPECT_FALSE(facts.seen<UnitSeen>(kHost, unit)->command_line.empty());
   stand_in("systemctl", "printf 'Names=a.service\\nLoadState=loaded\\nMainPID=999999999\\n'");
-  EXPECT_EQ(look_at(unit), Fact(Unknown{"its process 999999999 does not tell its command line"}));
+  EXPECT_EQ(look_at(unit), Fact(Unknown{"its process 999999999 cannot be read"}));
 }
 
 TEST_F(LookScriptRun, takes_a_kernel_without_devlink_for_no_card_and_nothing_else) {
@@ -263,7 +263,8 @@ TEST_F(LookScriptRun, takes_half_of_a_package_for_none_unless_dpkg_is_at_work) {
   };
   EXPECT_EQ(seen_while("dpkg-logger"), Fact(Absent{}));
   for (const char* program : {"dpkg", "apt-get"})
-    EXPECT_EQ(seen_while(program), Fact(Unknown{"dpkg is at work there, and says install ok unpacked"}));
+    EXPECT_EQ(seen_while(program),
+              Fact(Unknown{"dpkg is running on the host; the package status is install ok unpacked"}));
 }
 
 TEST_F(LookScriptRun, does_not_know_packages_when_dpkg_fails) {
@@ -504,7 +505,7 @@ TEST_F(LookScriptRun, waits_once_for_daemons_that_hang) {
   EXPECT_EQ(asked, "-T 5 -t ovs-vswitchd version\n-T 1 -t ovs-vswitchd list-commands\n");
   const Facts facts = read_look_output(kHost, script, kNonce, output);
   EXPECT_EQ(facts.unknown(kHost, AppctlLook{"ovs-vswitchd", "version"}),
-            "ovs-vswitchd version: no answer in time");
+            "ovs-vswitchd version: no response in time");
 }
 
 TEST_F(LookScriptRun, answers_every_look_though_one_fails) {
@@ -539,7 +540,7 @@ TEST(LookOutput, that_is_missing_leaves_looks_unknown) {
                                     section(0, "", "44x"), kNonce + " 0\n" + kNonce + " 1 ends 44\n",
                                     kNonce + " 0 ends 44\n", kNonce + " x\n\n" + kNonce + " x ends 44\n"})
     EXPECT_EQ(read_look_output(kHost, script, kNonce, output).at({kHost, look}),
-              Fact(Unknown{"the host's answer was cut"}))
+              Fact(Unknown{"the host's response was truncated"}))
         << output;
   EXPECT_TRUE(read_look_output(kHost, script, kNonce, "motd\n" + section(0, "", "44")).absent(kHost, look));
 }
@@ -551,8 +552,8 @@ TEST(LookOutput, that_is_too_large_leaves_its_look_unknown_and_no_other) {
   const std::string much(std::size_t{5} << 20, '\n');
   const Facts facts = read_look_output(
       kHost, script, kNonce, section(0, much, "0") + section(1, much, "0") + section(2, "-\n", "0"));
-  EXPECT_EQ(facts.at({kHost, endless}), Fact(Unknown{"the answer is larger than 4 MiB"}));
-  EXPECT_EQ(facts.at({kHost, HostLook{}}), Fact(Unknown{"the answer is larger than 4 MiB"}));
+  EXPECT_EQ(facts.at({kHost, endless}), Fact(Unknown{"the response is larger than 4 MiB"}));
+  EXPECT_EQ(facts.at({kHost, HostLook{}}), Fact(Unknown{"the response is larger than 4 MiB"}));
   EXPECT_TRUE(facts.absent(kHost, file));
 }
 

@@ -118,7 +118,7 @@ std::string last_words(const std::string& text) {
 }
 
 Fact unknown(const std::string& output, int code) {
-  if (code == kTimedOut || code == kAlarmed) return Unknown{"no answer in time"};
+  if (code == kTimedOut || code == kAlarmed) return Unknown{"no response in time"};
   const std::string said = last_words(output);
   return Unknown{said.empty() ? "exit code " + std::to_string(code) : said};
 }
@@ -138,7 +138,7 @@ Fact read_host(const std::string& output, int code) {
   if (code != 0) return unknown(output, code);
   if (!links) return Unknown{links.error().text()};
   const auto time_ms = number_in<std::int64_t>(pairs["time_ms"]);
-  if (!time_ms) return Unknown{"`date` there tells no time"};
+  if (!time_ms) return Unknown{"`date` on the host printed no valid time"};
   HostSeen seen;
   seen.hostname = pairs["hostname"];
   seen.os_id = pairs["os_id"];
@@ -187,7 +187,7 @@ Fact read_database_file(const std::string& output, int code) {
       if (const auto id = Uuid::parse(line.substr(kReplaced.size(), line.rfind('"') - kReplaced.size())))
         seen.replaced.insert(id->text());
   if (!Uuid::parse(seen.server_id) || seen.local_address.empty())
-    return Unknown{"its header does not say whose it is"};
+    return Unknown{"the database file's header has no valid server id or address"};
   return seen;
 }
 
@@ -306,10 +306,10 @@ Fact read_listeners(const std::string& output, int code) {
       if (!read_socket(words[2], occupant.address, occupant.port)) return Unknown{"no port in " + words[2]};
     } else if (words[0] == "other" && words.size() == 4) {
       auto other = read_other_server(words);
-      if (!other) return Unknown{"it says: " + last_words(line)};
+      if (!other) return Unknown{"unexpected output: " + last_words(line)};
       seen.others.push_back(*std::move(other));
     } else {
-      return Unknown{"it says: " + last_words(line)};
+      return Unknown{"unexpected output: " + last_words(line)};
     }
   }
   return seen;
@@ -351,7 +351,8 @@ Fact read_release(const std::string& output, int code) {
     if (words.size() != 2) return unknown(output, code);
     const std::string& value = words[1];
     if (value == "unknown")
-      return Unknown{"ovn-" + words[0] + ".ovsschema is damaged: `apt-get reinstall ovn-central` there"};
+      return Unknown{"ovn-" + words[0] +
+                     ".ovsschema is damaged: run `apt-get reinstall ovn-central` on that node"};
     const bool is_version = value.find_first_not_of("0123456789.") == std::string::npos;
     if (words[0] == "northd" && program(value))
       seen.northd = *program(value);
@@ -434,7 +435,7 @@ void read_units(const HostName& host, const std::vector<UnitLook>& looks, const 
     const Probe probe{host, look};
     const auto found = named.find(look.unit);
     if (code != 0 || found == named.end() || !found->second->contains("LoadState")) {
-      facts.set(probe, code != 0 ? unknown(output, code) : Unknown{"systemctl does not tell of it"});
+      facts.set(probe, code != 0 ? unknown(output, code) : Unknown{"systemctl did not report the unit"});
       continue;
     }
     auto& block = *found->second;
@@ -452,7 +453,7 @@ void read_units(const HostName& host, const std::vector<UnitLook>& looks, const 
     if (const std::string& process = block["MainPID"]; !process.empty() && process != "0") {
       const auto words = command_lines.find(process);
       if (words == command_lines.end()) {
-        facts.set(probe, Unknown{"its process " + process + " does not tell its command line"});
+        facts.set(probe, Unknown{"the command line of its process " + process + " cannot be read"});
         continue;
       }
       for (const std::string& argument : words->second)
@@ -486,13 +487,13 @@ void read_packages(const HostName& host, const std::vector<PackageLook>& looks, 
     } else if (found != lines.end() && found->second[1].ends_with(" ok installed")) {
       facts.set(probe, PackageSeen{found->second[2]});
     } else if (found == lines.end()) {
-      facts.set(probe,
-                none.contains(look.package) ? Fact(Absent{}) : Unknown{"dpkg-query does not tell of it"});
+      facts.set(probe, none.contains(look.package) ? Fact(Absent{})
+                                                   : Unknown{"dpkg-query did not report the package"});
     } else if (idle || found->second[1].ends_with("not-installed") ||
                found->second[1].ends_with("config-files")) {
       facts.set(probe, Absent{});  // or half of it was left, when the power went: it is installed again
     } else {
-      facts.set(probe, Unknown{"dpkg is at work there, and says " + found->second[1]});
+      facts.set(probe, Unknown{"dpkg is running on the host; the package status is " + found->second[1]});
     }
   }
 }
@@ -506,7 +507,7 @@ Result<DatabaseCopy> read_copied(const std::string& line) {
     copy.sha256 = words[2];
     if (error == std::errc() && end == words[3].data() + words[3].size()) return copy;
   }
-  return fail(ErrorCode::malformed, "expected what the copy is, found: " + line);
+  return fail(ErrorCode::malformed, "expected the version, checksum and size of the copy, found: " + line);
 }
 
 Result<std::vector<LinkSeen>> parse_links(const std::string& json) {

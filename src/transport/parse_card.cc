@@ -46,9 +46,9 @@ Fact read_card(const std::string& output, int code) {
   std::string number = serial_number(lines);
   if (!number.empty()) return CardSeen{address, std::move(number)};
   const std::string_view said = trim(lines);
-  return Unknown{"the host is a DPU, and its card at " + address +
-                 " tells no serial number (lspci, of the package pciutils): " +
-                 (said.empty() ? "no word of it" : last_words(std::string(said)))};
+  return Unknown{"the host is a DPU, but its card at " + address +
+                 " reports no serial number (read with lspci, from the package pciutils): " +
+                 (said.empty() ? "no output" : last_words(std::string(said)))};
 }
 
 }  // namespace kiln::transport

@@ -75,8 +75,8 @@ TEST(Card, without_devlink_is_absent) {
 TEST(Card, without_lspci_or_a_serial_number_is_unknown_and_says_what_to_do) {
   const std::string missing = why_unknown(read_card(output(kPorts, "sh: 12: lspci: not found\n"), 0));
   EXPECT_EQ(missing,
-            "the host is a DPU, and its card at 0000:03:00.0 tells no serial number (lspci, of the package "
-            "pciutils): sh: 12: lspci: not found");
+            "the host is a DPU, but its card at 0000:03:00.0 reports no serial number (read with lspci, from "
+            "the package pciutils): sh: 12: lspci: not found");
   const std::string bare = "03:00.0 Ethernet controller: Mellanox Technologies MT42822\n";
   EXPECT_NE(why_unknown(read_card(output(kPorts, bare), 0)), "");
   EXPECT_NE(why_unknown(read_card(output(kPorts), 0)), "");

@@ -89,10 +89,11 @@ void read_files(const HostName& host, const std::vector<FileLook>& looks, const 
   std::set<FileLook> there;
   for (std::size_t i = 0; i < looks.size(); ++i) {
     if (output[i] == 'f') there.insert(looks[i]);
-    facts.set({host, looks[i]}, output[i] == '-' ? Fact(Absent{})
-                                : output[i] == 'f'
-                                    ? Unknown{"it could not be read, or files changed meanwhile"}
-                                    : Unknown{"not a regular file"});
+    facts.set({host, looks[i]},
+              output[i] == '-' ? Fact(Absent{})
+              : output[i] == 'f'
+                  ? Unknown{"the file could not be read, or files changed while they were read"}
+                  : Unknown{"not a regular file"});
   }
   std::string_view said = std::string_view(output).substr(letters + 1);
   std::optional<Told> told = take_stats(looks, there, said);

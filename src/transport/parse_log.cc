@@ -75,10 +75,10 @@ class Reader {
 
   void read_journal(const std::string& line) {
     const auto json = nlohmann::json::parse(line, nullptr, false);
-    if (!json.is_object()) return miss("`journalctl` there says: " + last_words(line));
+    if (!json.is_object()) return miss("unexpected output from `journalctl`: " + last_words(line));
     if (const std::string cursor = text_of(json, "__CURSOR"); !cursor.empty()) seen_.journal_cursor = cursor;
     const auto time = number_in<std::int64_t>(text_of(json, "__REALTIME_TIMESTAMP"));
-    if (!time) return miss("`journalctl` there tells no time of an entry");
+    if (!time) return miss("`journalctl` printed an entry without a timestamp");
     LogEntry entry{.time_us = *time,
                    .level = level_of_priority(text_of(json, "PRIORITY")),
                    .text = text_of(json, "MESSAGE")};
@@ -98,10 +98,11 @@ class Reader {
     const bool whole_line = words.size() == 5;
     const auto size = whole_line ? number_in<std::int64_t>(words[2]) : std::nullopt;
     const auto offset = whole_line ? number_in<std::int64_t>(words[3]) : std::nullopt;
-    if (!size || !offset) return miss("of " + file() + " it says: " + last_words(join(words, " ")));
+    if (!size || !offset)
+      return miss("unexpected output while reading " + file() + ": " + last_words(join(words, " ")));
     const std::string content = decode_base64(words[4]);
     if (std::ssize(content) < std::min(*size - *offset, kMostOfFile))
-      miss("only part of " + file() + " has come: see whether `base64` works there");
+      miss("only part of " + file() + " was received: check that `base64` works on the host");
     const std::size_t end = content.rfind('\n');
     // A line that is still being written is read whole the next time.
     const std::size_t whole = end == std::string::npos ? 0 : end + 1;

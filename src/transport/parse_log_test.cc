@@ -100,7 +100,7 @@ TEST(Log, octets_that_are_no_text_come_through) {
 
 TEST(Log, what_cannot_be_read_is_unknown) {
   EXPECT_EQ(read_log(kLook, "journalctl: not found", 1), Fact(Unknown{"journalctl: not found"}));
-  EXPECT_EQ(read_log(kLook, "", 124), Fact(Unknown{"no answer in time"}));
+  EXPECT_EQ(read_log(kLook, "", 124), Fact(Unknown{"no response in time"}));
 }
 
 TEST(Log, says_what_is_missing_beside_what_could_be_read) {
@@ -108,15 +108,17 @@ TEST(Log, says_what_is_missing_beside_what_could_be_read) {
   const std::string line = "2026-11-21T21:10:08.908Z|00036|main|INFO|one\n";
   EXPECT_EQ(read(entry + file(0, line)).unread, "");
   EXPECT_EQ(read("").unread, "");
-  EXPECT_EQ(read(entry + "\xff\xfe garbage\n").unread, "`journalctl` there says: \xff\xfe garbage");
-  EXPECT_EQ(read(entry + "{\"MESSAGE\":\"cu\n").unread, "`journalctl` there says: {\"MESSAGE\":\"cu");
-  EXPECT_EQ(read("{}\n" + entry).unread, "`journalctl` there tells no time of an entry");
+  EXPECT_EQ(read(entry + "\xff\xfe garbage\n").unread,
+            "unexpected output from `journalctl`: \xff\xfe garbage");
+  EXPECT_EQ(read(entry + "{\"MESSAGE\":\"cu\n").unread,
+            "unexpected output from `journalctl`: {\"MESSAGE\":\"cu");
+  EXPECT_EQ(read("{}\n" + entry).unread, "`journalctl` printed an entry without a timestamp");
   EXPECT_EQ(read("{}\n" + entry).entries.size(), 1U);
   const std::string path = "/var/log/ovn/ovn-controller.log";
   for (const std::string& come : {std::string(), base64_of(line.substr(0, 30))})
     EXPECT_EQ(read("file 7 " + std::to_string(line.size()) + " 0 " + come + '\n').unread,
-              "only part of " + path + " has come: see whether `base64` works there");
-  EXPECT_EQ(read("file 7 base64: not found\n").unread, "of " + path + " it says: file 7 base64: not found");
+              "only part of " + path + " was received: check that `base64` works on the host");
+  EXPECT_EQ(read("file 7 base64: not found\n").unread, "of " + path + ": file 7 base64: not found");
 }
 
 }  // namespace

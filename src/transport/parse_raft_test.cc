@@ -215,7 +215,7 @@ TEST(RaftFact, is_absent_only_for_the_code_that_says_so) {
   EXPECT_EQ(read_raft("", kNotThere), Fact(Absent{}));
   for (const int code : {1, 2, 43, 45, 126, 127, 137})
     EXPECT_EQ(read_raft(kLeader + "ovn-appctl: gone\n", code), Fact(Unknown{"ovn-appctl: gone"})) << code;
-  EXPECT_EQ(read_raft("Alarm clock\n", 142), Fact(Unknown{"no answer in time"}));
+  EXPECT_EQ(read_raft("Alarm clock\n", 142), Fact(Unknown{"no response in time"}));
 }
 
 // A cut text is not known, or what was read of it is what the whole text says.

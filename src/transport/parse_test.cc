@@ -115,8 +115,7 @@ TEST(UnitFacts, are_unknown_where_a_process_does_not_tell_its_command_line) {
   for (const int code : {0, kOutdated})
     for (const std::string& said : {cut, cut + "CommandLines ", cut + "CommandLines ####"}) {
       const Facts facts = units(said, code);
-      EXPECT_EQ(facts.at({kHost, kUnitLooks[0]}),
-                Fact(Unknown{"its process 58 does not tell its command line"}));
+      EXPECT_EQ(facts.at({kHost, kUnitLooks[0]}), Fact(Unknown{"its process 58 cannot be read"}));
       EXPECT_TRUE(facts.seen<UnitSeen>(kHost, kUnitLooks[2]));
     }
 }
@@ -131,7 +130,7 @@ TEST(UnitFacts, are_unknown_when_systemctl_fails) {
 
 TEST(UnitFacts, are_unknown_where_systemctl_leaves_them_out) {
   EXPECT_EQ(units("CommandLines " + std::string(5000, 'A') + '\n', 0).at({kHost, kUnitLooks[1]}),
-            Fact(Unknown{"systemctl does not tell of it"}));
+            Fact(Unknown{"systemctl did not report the unit"}));
 }
 
 TEST(UnitFacts, are_absent_only_for_what_is_not_found_when_cut) {
@@ -156,7 +155,7 @@ TEST(PackageFacts, are_unknown_where_dpkg_says_nothing_of_them) {
   for (const char* said : {"", "libc6|install ok installed|2.41\n",
                            "dpkg-query: no packages found matching ovn\n", "nope\n", "dpkg=idle\n"})
     EXPECT_EQ(packages({"nope"}, said, 0).at({kHost, PackageLook{"nope"}}),
-              Fact(Unknown{"dpkg-query does not tell of it"}))
+              Fact(Unknown{"dpkg-query did not report the package"}))
         << said;
 }
 
@@ -233,7 +232,7 @@ TEST(HostFact, holds_what_the_host_says) {
 TEST(HostFact, is_unknown_where_the_time_is_missing) {
   for (const char* time : {"", "%s%3N", "12 x"})
     EXPECT_EQ(read_host("time_ms=" + std::string(time) + "\nfree=1\nlinks=[]\n", 0),
-              Fact(Unknown{"`date` there tells no time"}));
+              Fact(Unknown{"`date` on the host printed no valid time"}));
 }
 
 TEST(HostFact, is_unknown_when_cut) {
@@ -252,7 +251,8 @@ TEST(FileFacts, are_absent_only_for_the_letter_that_says_so) {
   const Facts facts = read(std::string("-?f\n\0", 5), 0);
   EXPECT_EQ(facts.at({kHost, looks[0]}), Fact(Absent{}));
   EXPECT_EQ(facts.at({kHost, looks[1]}), Fact(Unknown{"not a regular file"}));
-  EXPECT_EQ(facts.at({kHost, looks[2]}), Fact(Unknown{"it could not be read, or files changed meanwhile"}));
+  EXPECT_EQ(facts.at({kHost, looks[2]}),
+            Fact(Unknown{"the file could not be read, or files changed while they were read"}));
   for (const std::string text : {"", "-", "---", "--\n", "----\n", "sh: no\n"})
     for (const FileLook& look : looks) EXPECT_TRUE(read(text, 0).unknown(kHost, look)) << text;
   for (const FileLook& look : looks) EXPECT_EQ(read("---\n", 1).at({kHost, look}), Fact(Unknown{"---"}));
@@ -267,7 +267,7 @@ TEST(DatabaseFileFact, tells_cluster_and_member) {
                                0),
             Fact(DatabaseFileSeen{true, "", "f8b351ff-83ba-41c5-8cea-916ab395f248", "a", false}));
   EXPECT_EQ(read_database_file("clustered\n\"local_address\":\"a\"\nused=yes", 0),
-            Fact(Unknown{"its header does not say whose it is"}));
+            Fact(Unknown{"the database file's header has no valid server id or address"}));
   EXPECT_EQ(read_database_file("clustered\n\"local_address\":\"a\"\n"
                                "\"server_id\":\"f8b351ff-83ba-41c5-8cea-916ab395f248\"\nused=yes\n"
                                "refused=record 41 attempts to truncate log (a=b)",
@@ -320,7 +320,7 @@ TEST(CertificateFact, is_the_first_that_is_served) {
   EXPECT_EQ(read_served(
                 "40D7:error:8000006F:system library:BIO_connect:Connection refused\nconnect:errno=111\n", 1),
             Fact(Absent{}));
-  EXPECT_EQ(read_served("", 124), Fact(Unknown{"no answer in time"}));
+  EXPECT_EQ(read_served("", 124), Fact(Unknown{"no response in time"}));
   for (std::size_t at = 0; at < kServed.find("-----END CERTIFICATE-----") + 25; ++at)
     ASSERT_TRUE(std::holds_alternative<Unknown>(read_served(kServed.substr(0, at), 0))) << at;
 }

@@ -105,8 +105,8 @@ Result<> PinnedHostKey::connect(const std::function<Result<>()>& attempt) {
   mismatch_ =
       !target_.ssh.jump.empty()
           ? rejection
-          : Error(ErrorCode::denied, target_.address + " shows the host key " + join(wrong_keys, ", ") +
-                                         ", the file pins " + target_.ssh.host_key);
+          : Error(ErrorCode::denied, target_.address + " presents the host key " + join(wrong_keys, ", ") +
+                                         ", but the configuration pins " + target_.ssh.host_key);
   return std::unexpected(mismatch_.value());
 }
 

@@ -128,7 +128,8 @@ TEST_F(PinnedHostKeyTest, denies_a_host_without_the_key_and_does_not_search_twic
   target().ssh.host_key = "SHA256:pinned";
   PinnedHostKey pin(target(), directory(), files());
   const std::string error =
-      "10.0.0.1 shows the host key SHA256:ed, SHA256:ec/+, SHA256:rsa, the file pins SHA256:pinned";
+      "10.0.0.1 presents the host key SHA256:ed, SHA256:ec/+, SHA256:rsa, but the configuration pins "
+      "SHA256:pinned";
   EXPECT_EQ(connect(pin), error + ", 4 failed");
   EXPECT_EQ(connect(pin), error + ", 1 failed");
 }
@@ -137,7 +138,7 @@ TEST_F(PinnedHostKeyTest, denies_another_key_of_the_cached_type) {
   EXPECT_EQ(run("SHA256:rsa"), "logged in, 2 failed");
   keys() = {{"ssh-rsa", "SHA256:other"}};
   EXPECT_EQ(run("SHA256:rsa"),
-            "10.0.0.1 shows the host key SHA256:other, the file pins SHA256:rsa, 2 failed");
+            "10.0.0.1 presents the host key SHA256:other, but the configuration pins SHA256:rsa, 2 failed");
 }
 
 TEST_F(PinnedHostKeyTest, passes_on_the_error_of_a_host_that_presents_no_key) {

@@ -63,7 +63,7 @@ Result<std::string> program_path(const std::string& name) {
     std::string candidate = (folder.empty() ? "." : folder) + '/' + name;
     if (::access(candidate.c_str(), X_OK) == 0) return candidate;
   }
-  return fail(ErrorCode::not_found, "there is no program `" + name + "` on this machine");
+  return fail(ErrorCode::not_found, "the program `" + name + "` was not found on the local machine");
 }
 
 std::unexpected<Error> cannot_start(const std::string& name, const std::exception& error) {
@@ -82,7 +82,7 @@ constexpr std::size_t kMostOutput = std::size_t{128} << 20;
 constexpr std::size_t kMostErrors = std::size_t{4} << 20;
 
 Error too_much(std::size_t most) {
-  return {ErrorCode::failed, "the answer is larger than " + std::to_string(most >> 20) + " MiB"};
+  return {ErrorCode::failed, "the response is larger than " + std::to_string(most >> 20) + " MiB"};
 }
 
 /// Boost's launchers fork: all of a large process, or by vfork(2) in a way that other threads do not live
@@ -110,12 +110,12 @@ bool open_pipe(Pipe& pipe) {
 }
 
 std::unexpected<Error> no_pipe() {
-  return fail(ErrorCode::failed, "cannot make a pipe: " + std::generic_category().message(errno));
+  return fail(ErrorCode::failed, "cannot create a pipe: " + std::generic_category().message(errno));
 }
 
 Error late(const std::string& name, Duration timeout) {
   return {ErrorCode::timed_out,
-          '`' + name + "` did not end within " + std::to_string(timeout.count()) + " ms"};
+          '`' + name + "` did not finish within " + std::to_string(timeout.count()) + " ms"};
 }
 
 /// Waits for a child's end, and for the end of what it says, until the time is up.
@@ -215,10 +215,10 @@ class Pour {
     const bool ends = last != std::string::npos;
     const std::size_t ours = ends ? held_.rfind('\n', last) : held_.size() - std::min(held_.size(), tail());
     if (ours == std::string::npos || ours > *left_)
-      return fail(ErrorCode::failed, "it says more than it had announced");
+      return fail(ErrorCode::failed, "the host sent more data than it announced");
     if (!write_all(descriptor_, std::string_view(held_).substr(0, ours)))
-      return fail(ErrorCode::failed,
-                  "what it says cannot be written here: " + std::generic_category().message(errno));
+      return fail(ErrorCode::failed, "cannot write the received data on the local machine: " +
+                                         std::generic_category().message(errno));
     *left_ -= ours;
     held_.erase(0, ours);
     if (ends) text_ = std::move(held_);
@@ -309,7 +309,7 @@ class RunningShell : public Shell {
     boost::system::error_code error;
     socket_.native_non_blocking(false, error);
     const int descriptor = error ? -1 : socket_.release(error);
-    if (error) return fail(ErrorCode::failed, "cannot hand a connection over: " + error.message());
+    if (error) return fail(ErrorCode::failed, "cannot hand over a connection: " + error.message());
     return descriptor;
   }
 
@@ -415,7 +415,7 @@ class RunningShell : public Shell {
     const char* const end = output.data() + output.size();
     if (line == std::string::npos ||
         std::from_chars(output.data() + line + 1, end, ended.exit_code).ptr != end)
-      return fail(ErrorCode::failed, '`' + name_ + "` did not say how the script ended");
+      return fail(ErrorCode::failed, '`' + name_ + "` did not report the script's exit status");
     output.resize(line);
     return ended;
   }

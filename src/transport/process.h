@@ -25,7 +25,7 @@ Result<Ended> run_process(const std::vector<std::string>& arguments, const std::
                           Duration timeout, const Hidden& hidden = {});
 
 /// Why a shell that has just been started has failed: one of its outputs leads elsewhere.
-inline constexpr const char* kHalfHeard = "only one of its shell's outputs comes here";
+inline constexpr const char* kHalfHeard = "only one of the shell's stdout and stderr reaches kiln";
 
 /// A program that leads to a shell on its stdin (sh -s, here or at the other end of ssh) and runs one script
 /// after the other. What was said before the first, as by a login's start-up files, is no script's answer.

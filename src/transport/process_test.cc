@@ -139,7 +139,7 @@ TEST_F(Process, survives_a_child_that_does_not_read_its_input) {
 TEST_F(Process, kills_what_is_late_and_says_so) {
   const auto ended = shell("trap '' TERM; echo $$ >" + path("pid") + "; exec sleep 600", "", Duration{300});
   ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error(), Error(ErrorCode::timed_out, "`sh` did not end within 300 ms"));
+  EXPECT_EQ(ended.error(), Error(ErrorCode::timed_out, "`sh` did not finish within 300 ms"));
   std::string pid = file_text(path("pid"));
   ASSERT_FALSE(pid.empty());
   pid.pop_back();
@@ -167,7 +167,7 @@ TEST_F(Process, ends_what_says_something_for_ever) {
     const auto ended = shell(script);
     ASSERT_FALSE(ended);
     EXPECT_EQ(ended.error().code(), ErrorCode::failed);
-    EXPECT_TRUE(ended.error().text().starts_with("the answer is larger than ")) << ended.error().text();
+    EXPECT_TRUE(ended.error().text().starts_with("the response is larger than ")) << ended.error().text();
   }
 }
 
@@ -205,7 +205,8 @@ TEST_F(Process, finds_no_program_of_that_name) {
   const auto ended = run_process({"kiln-has-no-such-program"}, "", kLong);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error(),
-            Error(ErrorCode::not_found, "there is no program `kiln-has-no-such-program` on this machine"));
+            Error(ErrorCode::not_found,
+                  "the program `kiln-has-no-such-program` was not found on the local machine"));
 }
 
 TEST_F(Process, finds_no_program_at_that_path) {
@@ -345,7 +346,7 @@ TEST_F(Process, a_shell_that_says_something_for_ever_is_killed) {
     const auto ended = shell->run(script, kLong);
     ASSERT_FALSE(ended);
     EXPECT_EQ(ended.error().code(), ErrorCode::failed);
-    EXPECT_TRUE(ended.error().text().starts_with("the answer is larger than ")) << ended.error().text();
+    EXPECT_TRUE(ended.error().text().starts_with("the response is larger than ")) << ended.error().text();
     EXPECT_FALSE(shell->alive());
   }
 }
@@ -394,7 +395,7 @@ TEST_F(Poured, output_without_end_stops_at_what_was_announced) {
   for (const char* script : {"echo 1000; yes", "yes", "yes | tr -d '\\n'"}) {
     const auto ended = pour(script);
     ASSERT_FALSE(ended) << script;
-    EXPECT_EQ(ended.error(), Error(ErrorCode::failed, "it says more than it had announced"));
+    EXPECT_EQ(ended.error(), Error(ErrorCode::failed, "the host sent more data than it announced"));
     EXPECT_LE(copy().size(), 1000U);
   }
 }
@@ -405,14 +406,15 @@ TEST_F(Poured, output_for_a_full_disk_says_so) {
   ::close(full);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error(),
-            Error(ErrorCode::failed, "what it says cannot be written here: No space left on device"));
+            Error(ErrorCode::failed,
+                  "cannot write the received data on the local machine: No space left on device"));
 }
 
 TEST_F(Process, a_shell_whose_script_is_late_is_killed) {
   const auto shell = a_shell();
   const auto ended = shell->run("echo out; exec sleep 5", Duration{100});
   ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error(), Error(ErrorCode::timed_out, "`sh` did not end within 100 ms"));
+  EXPECT_EQ(ended.error(), Error(ErrorCode::timed_out, "`sh` did not finish within 100 ms"));
   EXPECT_FALSE(shell->alive());
   EXPECT_EQ(shell->run("true", kLong).error().code(), ErrorCode::unreachable);
 }
@@ -487,7 +489,7 @@ TEST_F(Process, a_shell_whose_end_is_garbled_is_no_success) {
                               "echo \"$mark\" >&2; exec sleep 600"});
   const auto ended = shell->run("true", kLong);
   ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error(), Error(ErrorCode::failed, "`sh` did not say how the script ended"));
+  EXPECT_EQ(ended.error(), Error(ErrorCode::failed, "`sh` did not report the script's exit status"));
 }
 
 TEST_F(Process, a_shell_makes_way_for_a_relay_which_ends_with_it) {

@@ -63,9 +63,9 @@ Error refusal(const std::string& said, const std::string& user) {
   for (const std::string& text : split(said, '\n')) {
     const std::string line(trim(text));
     if (line.contains("must have a tty"))
-      return {ErrorCode::denied, line + " (wanted: `Defaults !requiretty`)"};
+      return {ErrorCode::denied, line + " (kiln needs `Defaults !requiretty` in sudoers)"};
     if (sudo_refuses(line))
-      return {ErrorCode::denied, line + " (wanted: NOPASSWD for " + user + ", at least of `/bin/sh -s`)"};
+      return {ErrorCode::denied, line + " (kiln needs NOPASSWD for " + user + ", at least for `/bin/sh -s`)"};
     if (tells_no_cause(line)) continue;
     std::vector<std::string>& lines = tells_the_end(line) ? ends : causes;
     if (lines.empty() || lines.back() != line) lines.push_back(line);

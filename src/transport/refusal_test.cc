@@ -25,9 +25,10 @@ TEST(Refusal, tells_every_cause_and_not_that_the_connection_is_gone) {
 }
 
 TEST(Refusal, of_sudo_that_wants_a_terminal_says_which_line_of_sudoers_is_wrong) {
-  EXPECT_EQ(refusal("sudo: sorry, you must have a tty to run sudo\n", "kiln"),
-            Error(ErrorCode::denied,
-                  "sudo: sorry, you must have a tty to run sudo (wanted: `Defaults !requiretty`)"));
+  EXPECT_EQ(
+      refusal("sudo: sorry, you must have a tty to run sudo\n", "kiln"),
+      Error(ErrorCode::denied,
+            "sudo: sorry, you must have a tty to run sudo (kiln needs `Defaults !requiretty` in sudoers)"));
 }
 
 TEST(Refusal, tells_the_end_where_that_is_all_there_is) {
@@ -57,7 +58,7 @@ TEST(Refusal, of_a_host_key_that_has_changed_says_which_line_has_the_old_one) {
 
 TEST(Refusal, of_sudo_is_only_what_refuses) {
   const std::string warning = "sudo: unable to resolve host n1: Name or service not known\n";
-  const std::string wanted = " (wanted: NOPASSWD for kiln, at least of `/bin/sh -s`)";
+  const std::string wanted = " (kiln needs NOPASSWD for kiln, at least for `/bin/sh -s`)";
   for (const std::string line : {"sudo: a password is required", "kiln is not in the sudoers file.",
                                  "Sorry, user kiln is not allowed to execute '/usr/bin/sh -s' as root on n1.",
                                  "sudo: interactive authentication is required"})

@@ -26,7 +26,7 @@ Result<std::string> plain_name(const std::string& path, const std::string& link)
     ::unlink(name.c_str());
     if (::symlink((path + end).c_str(), name.c_str()) != 0)
       return fail(ErrorCode::failed,
-                  "cannot make the link " + name + ": " + std::generic_category().message(errno));
+                  "cannot create the link " + name + ": " + std::generic_category().message(errno));
   }
   return link;
 }

@@ -154,7 +154,7 @@ class RealTransport : public Transport {
       // Never behind an action that takes minutes: the hosts are told beside it. Before there is a fence
       // nothing acts yet, and only the same claim's other parts are waited for.
       if (!lock.try_lock_for(fence_ ? Duration{2000} : timeout))
-        return fail(ErrorCode::timed_out, "an action is under way there");
+        return fail(ErrorCode::timed_out, "an action is running on the host");
       host.link->give_up_on(nullptr);
       return swap_rows(host, place, expected, wanted, timeout);
     }
@@ -165,7 +165,7 @@ class RealTransport : public Transport {
     KILN_TRY_ASSIGN(const Ended ended,
                     idle ? host.link->run(script, timeout) : host.link->run_beside(script, timeout));
     if (ended.exit_code != 0)
-      return fail(ErrorCode::failed, "the host's shell says: " + last_line(ended.errors));
+      return fail(ErrorCode::failed, "the host's shell reported: " + last_line(ended.errors));
     return ended.output.substr(0, ended.output.find('\n'));
   }
 
@@ -181,7 +181,8 @@ class RealTransport : public Transport {
   }
 
   std::string no_folder() const {
-    return "there is no room for its sockets in " + join(places_, ", ") + ": make some in one of them";
+    return "cannot create a directory for SSH sockets in " + join(places_, ", ") +
+           ": free some space in one of them";
   }
 
   /// Null if there is no such node. A lease is renewed while nodes are added.
@@ -212,7 +213,7 @@ class RealTransport : public Transport {
   Facts look_here(const std::vector<Look>& looks) {
     Facts facts;
     for (const Look& look : looks) {
-      Fact fact = Unknown{"this machine is not looked at for that"};
+      Fact fact = Unknown{"this query is not supported on the local machine"};
       if (const auto* file = std::get_if<FileLook>(&look)) fact = read_here(*file);
       if (const auto* secret = std::get_if<SecretLook>(&look)) {
         const auto text = signer_.password(secret->reference);
@@ -234,7 +235,7 @@ class RealTransport : public Transport {
     struct stat status{};
     if (::stat(look.path.c_str(), &status) != 0) {
       if (errno == ENOENT || errno == ENOTDIR) return Absent{};
-      return Unknown{std::string("cannot look at it: ") + std::generic_category().message(errno)};
+      return Unknown{std::string("cannot inspect the file: ") + std::generic_category().message(errno)};
     }
     FileSeen seen{
         .content = {}, .mode = status.st_mode & 07777U, .owner = {}, .group = {}, .size = status.st_size};
@@ -247,7 +248,7 @@ class RealTransport : public Transport {
 
   Facts look_at(Host& host, const HostName& name, const std::vector<Look>& looks, Duration timeout) {
     std::map<Database, bool> running;
-    Facts facts = all_unknown(name, looks, "not looked at");
+    Facts facts = all_unknown(name, looks, "not inspected");
     const std::string nonce = "k" + hexadecimal(random_bytes(12));
     LookScript script = make_look_script(name, looks, nonce);
     const std::string servers = servers_script(host, looks, nonce);
@@ -263,7 +264,8 @@ class RealTransport : public Transport {
       // The script ends by itself, and well: what comes from one that did not is half an answer.
       if (ended->exit_code != 0)
         return all_unknown(
-            name, looks, "its shell ended early: " + why_failed(last_words(ended->errors), ended->exit_code));
+            name, looks,
+            "the host's shell exited early: " + why_failed(last_words(ended->errors), ended->exit_code));
       facts.merge(read_look_output(name, script, nonce, ended->output));
       for (const Database database : {Database::northbound, Database::southbound, Database::open_vswitch})
         running[database] =
@@ -378,7 +380,7 @@ class RealTransport : public Transport {
     if (const auto* copy = std::get_if<CopyFile>(&action)) {
       KILN_TRY_ASSIGN(const std::string content, files_.read(copy->from));
       if (pki::sha256(content) != copy->sha256)
-        return fail(ErrorCode::precondition, copy->from + " is another file than when the plan was made");
+        return fail(ErrorCode::precondition, copy->from + " has changed since the plan was made");
       return run_script(host, write_script(copy->path, content, 0644), timeout);
     }
     if (std::holds_alternative<DisarmGuard>(action)) host.begin_anew();
@@ -393,8 +395,9 @@ class RealTransport : public Transport {
     host.begin_anew();
     const auto ended = host.link->run("exit 0\n", timeout);
     if (ended) return {};
-    return fail(ErrorCode::failed,
-                "it takes no new connection once they are installed: " + ended.error().text());
+    return fail(
+        ErrorCode::failed,
+        "the host accepts no new SSH connection after the packages were installed: " + ended.error().text());
   }
 
   Result<Ended> run_to_success(Host& host, const std::string& script, Duration timeout) {
@@ -429,7 +432,7 @@ class RealTransport : public Transport {
     if (!ended) return std::unexpected(ended.error());
     if (ended->exit_code != kChanged)
       return fail(ErrorCode::failed, why_failed(ended->errors, ended->exit_code));
-    if (!stored) return fail(ErrorCode::failed, "cannot write `" + path + "` to the disk");
+    if (!stored) return fail(ErrorCode::failed, "cannot write `" + path + "` to disk");
     return read_copied(last_line(ended->errors));
   }
 
@@ -438,7 +441,8 @@ class RealTransport : public Transport {
                                                                    : transact_fenced(host, action, timeout);
     if (results) {
       const std::string missed = ovsdb::missed_row(action.transaction, *results);
-      if (!missed.empty()) return fail(ErrorCode::failed, missed + ": its row is gone since it was planned");
+      if (!missed.empty())
+        return fail(ErrorCode::failed, missed + ": the row was deleted after the plan was made");
       return Outcome{.changed = true, .detail = {}};
     }
     if (results.error().code() != ErrorCode::precondition) return std::unexpected(results.error());
@@ -446,7 +450,7 @@ class RealTransport : public Transport {
     KILN_TRY_ASSIGN(const auto rows, transact(host, action.database, ovsdb::questions(action.transaction),
                                               timeout, interrupted_));
     if (!ovsdb::is_in_place(action.transaction, rows))
-      return fail(ErrorCode::failed, "rows have changed since it was planned: " + results.error().text());
+      return fail(ErrorCode::failed, "rows have changed since the plan was made: " + results.error().text());
     return Outcome{.changed = false, .detail = results.error().text()};
   }
 

@@ -69,8 +69,8 @@ TEST_F(RealTransportTest, without_a_private_folder_asks_nobody) {
   const auto one = make({directory() + "/full", "/proc"});
   const auto other = make({directory() + "/full", "/proc"});
   for (Transport* const transport : {one.get(), other.get()}) {
-    EXPECT_EQ(seen(*transport), "file /etc/hostname: there is no room for its sockets in " + directory() +
-                                    "/full, /proc: make some in one of them");
+    EXPECT_EQ(seen(*transport), "file /etc/hostname: cannot create a directory for SSH sockets in " +
+                                    directory() + "/full, /proc: free some space in one of them");
     EXPECT_FALSE(transport->act("n1", DaemonReload{}, Duration{1000}));
   }
   EXPECT_FALSE(std::filesystem::exists(started()));
@@ -80,7 +80,8 @@ TEST_F(RealTransportTest, does_nothing_on_a_host_of_another_kind) {
   put_host("ID=plan9");
   const auto transport = make();
   EXPECT_EQ(seen(*transport),
-            "file /etc/hostname: its system is plan9; kiln works on Debian and Ubuntu with systemd and dpkg");
+            "file /etc/hostname: its operating system is plan9; kiln supports only Debian and Ubuntu with "
+            "systemd and dpkg");
   const auto acted = transport->act("n1", DaemonReload{}, Duration{20000});
   ASSERT_FALSE(acted);
   EXPECT_EQ(acted.error().code(), ErrorCode::denied);
@@ -102,8 +103,9 @@ TEST_F(RealTransportTest, notices_a_host_that_lets_nobody_in_once_packages_are_i
                          ") = 1 ] || { echo 'Connection refused' >&2; exit 255; }\n" + installs);
   const auto locked = install();
   ASSERT_FALSE(locked);
-  EXPECT_NE(locked.error().text().find("it takes no new connection once they are installed"),
-            std::string::npos)
+  EXPECT_NE(
+      locked.error().text().find("the host accepts no new SSH connection after the packages were installed"),
+      std::string::npos)
       << locked.error().text();
 }
 
@@ -113,7 +115,7 @@ TEST_F(RealTransportTest, gives_ssh_no_passphrase_whatever_its_variable_is_calle
   desired_.ca.passphrase = {SecretReference::Source::environment, "OUR_VAULT"};
   const Fact fact = host();
   ::unsetenv("OUR_VAULT");
-  EXPECT_EQ(fact, Fact(Unknown{"nobody listens at port 22: start sshd there, or put `port` right"}));
+  EXPECT_EQ(fact, Fact(Unknown{"connection refused on port 22: start sshd on the host, or correct `port`"}));
   std::ifstream file(directory() + "/environment");
   const std::string environment(std::istreambuf_iterator<char>(file), {});
   EXPECT_NE(environment.find("PATH="), std::string::npos);
@@ -122,7 +124,7 @@ TEST_F(RealTransportTest, gives_ssh_no_passphrase_whatever_its_variable_is_calle
 
 TEST_F(RealTransportTest, knows_nothing_of_a_host_that_answers_without_end) {
   put_program("ssh", "exec yes");
-  EXPECT_EQ(host(), Fact(Unknown{"the answer is larger than 128 MiB"}));
+  EXPECT_EQ(host(), Fact(Unknown{"the response is larger than 128 MiB"}));
 }
 
 }  // namespace

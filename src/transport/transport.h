@@ -45,7 +45,7 @@ struct DatabaseCopy {
 enum class LeasePlace { host, northbound, southbound };
 
 /// What a host says to an action under a fence that is not its claim's.
-inline constexpr const char* kFencedWords = "the lease is another's";
+inline constexpr const char* kFencedWords = "the lock has a different holder";
 inline bool is_fenced(const Error& error) {
   return error.code() == ErrorCode::denied && error.message().find(kFencedWords) != std::string::npos;
 }
@@ -74,12 +74,12 @@ class Transport {
   /// majority ever had it, and whether or not its server runs.
   virtual Result<DatabaseCopy> copy_file(const HostName& /*host*/, Database /*database*/,
                                          const std::string& /*path*/, Duration /*timeout*/) {
-    return fail(ErrorCode::failed, "its files cannot be copied");
+    return fail(ErrorCode::failed, "this transport cannot copy database files");
   }
 
   /// Runs a script as root, outside of any plan and fence: what a person has typed, or what only reads.
   virtual Result<Ended> run(const HostName& /*host*/, const std::string& /*script*/, Duration /*timeout*/) {
-    return fail(ErrorCode::denied, "no script is run there");
+    return fail(ErrorCode::denied, "this transport cannot run scripts");
   }
 
   /// Looks, and transactions (which a database without a majority does not answer), end with timed_out soon
@@ -99,7 +99,7 @@ class Transport {
   virtual Result<std::string> swap_lease(const HostName& /*host*/, LeasePlace /*place*/,
                                          const std::string& /*expected*/, const std::string& /*wanted*/,
                                          Duration /*timeout*/) {
-    return fail(ErrorCode::failed, "no lease can be kept there");
+    return fail(ErrorCode::failed, "this transport cannot store a lock");
   }
 
   /// A node that was not among those of the file: from now on it is reached too. Also while other calls run.
@@ -119,11 +119,11 @@ class Signer {
   virtual Result<bool> create(const CreateAuthority& action) = 0;
   /// That of BGP which this refers to (SecretReference::text()); it lives as long as this does.
   virtual Result<std::string_view> password(const std::string& /*reference*/) {
-    return fail(ErrorCode::failed, "no secret can be read here");
+    return fail(ErrorCode::failed, "this signer cannot read secrets");
   }
   /// False if it had been renewed.
   virtual Result<bool> renew(const RenewAuthority& /*action*/) {
-    return fail(ErrorCode::failed, "it cannot be renewed here");
+    return fail(ErrorCode::failed, "this signer cannot renew the CA");
   }
 };
 

@@ -17,26 +17,27 @@ struct Cause {
   std::string_view why;
 };
 constexpr Cause kCauses[] = {
-    {"Connection refused", "nobody listens at port PORT: start sshd there, or put `port` right"},
-    {"timed out", "nothing comes back from port PORT: see whether it is on, its `address`, and the firewall"},
-    {"No route to host", "no route leads to it: see whether it is on, and its `address`"},
+    {"Connection refused", "connection refused on port PORT: start sshd on the host, or correct `port`"},
+    {"timed out", "no response on port PORT: check that the host is on, its `address` and the firewall"},
+    {"No route to host", "no route to the host: check that it is on, and check its `address`"},
     {"Network is unreachable",
-     "this machine has no route to its network: put the route or its `address` right"},
+     "the local machine has no route to the host's network: add a route, or correct `address`"},
     // sshd_config(5), PerSourcePenalties and MaxStartups. Where the network cuts, it says "reset".
     {"Connection closed by remote host",
-     "sshd hangs up before it asks who you are: it does for minutes where logins have failed often; wait, or "
-     "see its log"},
-    {"Could not resolve hostname", "its name cannot be resolved: put it right, or write an address"},
+     "sshd closed the connection before authentication, as it does for some minutes after repeated failed "
+     "logins: wait, or check its log"},
+    {"Could not resolve hostname", "the host name cannot be resolved: correct it, or use an IP address"},
 };
 
 std::string why_denied(const SshSpec& ssh, bool locked) {
   const std::string& key = ssh.identity_file;
-  if (locked) return "the key " + key + " has a passphrase, and no agent holds it: `ssh-add " + key + '`';
+  if (locked)
+    return "the key " + key + " has a passphrase and is not in an SSH agent: run `ssh-add " + key + '`';
   if (key.empty())
-    return "sshd takes no key of yours for " + ssh.user +
-           ": put `user` right, name the key with `identity-file`, or `ssh-add` it";
-  return "sshd does not take the key " + key + " for " + ssh.user +
-         ": put `user` right, or let the key in: `ssh-copy-id -i " + key + " " + ssh.user + "@HOST`";
+    return "sshd accepts none of your keys for " + ssh.user +
+           ": correct `user`, set `identity-file`, or load the key with `ssh-add`";
+  return "sshd rejects the key " + key + " for " + ssh.user +
+         ": correct `user`, or authorise the key with `ssh-copy-id -i " + key + " " + ssh.user + "@HOST`";
 }
 
 std::string known_hosts_of(const SshSpec& ssh) {
@@ -45,12 +46,12 @@ std::string known_hosts_of(const SshSpec& ssh) {
 
 std::string why_not_known(const SshSpec& ssh, bool changed) {
   const std::string file = known_hosts_of(ssh);
-  if (!ssh.host_key.empty()) return "its host key is not the one that `host-key` pins: compare it there";
+  if (!ssh.host_key.empty()) return "its host key does not match `host-key`: verify the key on the host";
   if (changed)
-    return "its host key is not the one in " + file + ": if it was installed anew, `ssh-keygen -R HOST -f " +
-           file + "` and add the new one";
-  return "its host key is not in " + file + ": `ssh-keyscan -p " + std::to_string(ssh.port) + " HOST >> " +
-         file + "`, and compare it with the host's own";
+    return "its host key does not match the one in " + file +
+           ": if the host was reinstalled, run `ssh-keygen -R HOST -f " + file + "` and add the new key";
+  return "its host key is not in " + file + ": run `ssh-keyscan -p " + std::to_string(ssh.port) +
+         " HOST >> " + file + "`, then compare the key with the one on the host";
 }
 
 /// "root@192.0.2.11:" and "[192.0.2.11]:2222" name 192.0.2.11.
@@ -71,7 +72,7 @@ bool is_on_the_way(const std::string& said, const SshSpec& ssh) {
 
 std::string why_no_way(std::string_view said, const SshSpec& ssh, const std::string& cure) {
   while (said.ends_with('.')) said.remove_suffix(1);
-  return "the way through " + ssh.jump + ": " + std::string(said) + ": " + cure;
+  return "jump host " + ssh.jump + ": " + std::string(said) + ": " + cure;
 }
 
 }  // namespace
@@ -88,16 +89,17 @@ std::string why_unreached(const Error& error, const SshSpec& ssh, bool locked) {
   const bool on_the_way = is_on_the_way(said, ssh);
   if (may_be_locked(error))
     return on_the_way && !locked
-               ? why_no_way(said, ssh, "put the user in `jump` right, or let your key in there")
+               ? why_no_way(said, ssh, "correct the user in `jump`, or authorise your key on the jump host")
                : why_denied(ssh, locked);
   const bool changed = has("has changed") || has("IDENTIFICATION HAS CHANGED");
   if (changed || has("Host key verification failed") || has("host key is known"))
     return on_the_way ? why_no_way(said, ssh,
-                                   "put its host key into " + known_hosts_of(ssh) + ", and compare it there")
+                                   "add its host key to " + known_hosts_of(ssh) +
+                                       ", and verify the key on the jump host")
                       : why_not_known(ssh, changed);
   for (const Cause& cause : kCauses) {
     if (!has(cause.said)) continue;
-    if (on_the_way) return why_no_way(said, ssh, "see whether it is on, and put `jump` right");
+    if (on_the_way) return why_no_way(said, ssh, "check that the jump host is on and that `jump` is correct");
     std::string why(cause.why);
     if (const std::size_t port = why.find("PORT"); port != std::string::npos)
       why.replace(port, 4, std::to_string(ssh.port));

@@ -24,58 +24,56 @@ TEST(WhyUnreached, is_the_same_for_every_host_with_the_same_cause) {
   EXPECT_EQ(why("ssh: connect to host 192.0.2.11 port 22: Connection refused"),
             why("ssh: connect to host 192.0.2.12 port 22: Connection refused"));
   EXPECT_EQ(why("ssh: connect to host 192.0.2.11 port 2222: Connection refused", with_files()),
-            "nobody listens at port 2222: start sshd there, or put `port` right");
+            "connection refused on port 2222: start sshd on the host, or correct `port`");
   EXPECT_EQ(why("ssh: connect to host 192.0.2.11 port 22: Connection timed out"),
-            "nothing comes back from port 22: see whether it is on, its `address`, and the firewall");
+            "no response on port 22: check that the host is on, its `address` and the firewall");
   EXPECT_EQ(why("ssh: connect to host 192.0.2.11 port 22: No route to host"),
-            "no route leads to it: see whether it is on, and its `address`");
+            "no route to the host: check that it is on, and check its `address`");
   EXPECT_EQ(why("ssh: Could not resolve hostname n1: Name or service not known"),
-            "its name cannot be resolved: put it right, or write an address");
+            "the host name cannot be resolved: correct it, or use an IP address");
 }
 
 TEST(WhyUnreached, of_a_login_names_user_and_key) {
   const std::string denied = "root@192.0.2.11: Permission denied (publickey).";
   EXPECT_EQ(why(denied),
-            "sshd takes no key of yours for root: put `user` right, name the key with "
-            "`identity-file`, or `ssh-add` it");
+            "sshd accepts none of your keys for root: correct `user`, set `identity-file`, or load the key "
+            "with `ssh-add`");
   EXPECT_EQ(why(denied, with_files()),
-            "sshd does not take the key /k/id for root: put `user` right, or let the "
-            "key in: `ssh-copy-id -i /k/id root@HOST`");
+            "sshd rejects the key /k/id for root: correct `user`, or authorise the key with `ssh-copy-id -i "
+            "/k/id root@HOST`");
   EXPECT_EQ(why(denied, with_files(), true),
-            "the key /k/id has a passphrase, and no agent holds it: `ssh-add /k/id`");
+            "the key /k/id has a passphrase and is not in an SSH agent: run `ssh-add /k/id`");
 }
 
 TEST(WhyUnreached, of_a_host_key_names_the_file_that_is_read) {
-  EXPECT_EQ(
-      why("Host key verification failed.", with_files()),
-      "its host key is not in /k/known_hosts: `ssh-keyscan -p 2222 HOST >> /k/known_hosts`, and compare it "
-      "with the host's own");
+  EXPECT_EQ(why("Host key verification failed.", with_files()),
+            "its host key is not in /k/known_hosts: `ssh-keyscan -p 2222 HOST >> /k/known_hosts`, then "
+            "compare the key with the one on the host");
   EXPECT_EQ(why("No ED25519 host key is known for 192.0.2.11 and you have requested strict checking.")
                 .find("its host key is not in ~/.ssh/known_hosts: "),
             0U);
   EXPECT_EQ(why("Host key for 192.0.2.11 has changed and you have requested strict checking.", with_files()),
-            "its host key is not the one in /k/known_hosts: if it was installed anew, `ssh-keygen -R HOST -f "
-            "/k/known_hosts` and add the new one");
+            "its host key does not match the one in /k/known_hosts: if the host was reinstalled, run "
+            "`ssh-keygen -R HOST -f /k/known_hosts` and add the new key");
 }
 
 TEST(WhyUnreached, behind_a_jump_host_tells_whose_it_is) {
   SshSpec ssh = with_files();
   ssh.host = "192.0.2.1";
   ssh.jump = "admin@192.0.2.10";
-  const std::string way = "the way through admin@192.0.2.10: ";
+  const std::string way = "jump host admin@192.0.2.10: ";
   EXPECT_EQ(why("ssh: connect to host 192.0.2.10 port 22: Connection refused", ssh),
             way +
-                "ssh: connect to host 192.0.2.10 port 22: Connection refused: see whether it is on, and put "
-                "`jump` right");
-  EXPECT_EQ(
-      why("admin@192.0.2.10: Permission denied (publickey).", ssh),
-      way +
-          "admin@192.0.2.10: Permission denied (publickey): put the user in `jump` right, or let your key "
-          "in there");
+                "ssh: connect to host 192.0.2.10 port 22: Connection refused: check that the jump host is on "
+                "and that `jump` is correct");
+  EXPECT_EQ(why("admin@192.0.2.10: Permission denied (publickey).", ssh),
+            way +
+                "admin@192.0.2.10: Permission denied (publickey): correct the user in `jump`, or authorise "
+                "your key on the jump host");
   EXPECT_EQ(why("No ED25519 host key is known for 192.0.2.10 and you have requested strict checking.", ssh),
             way +
-                "No ED25519 host key is known for 192.0.2.10 and you have requested strict checking: put its "
-                "host key into /k/known_hosts, and compare it there");
+                "No ED25519 host key is known for 192.0.2.10 and you have requested strict checking: add its "
+                "host key to /k/known_hosts, and verify the key on the jump host");
   const SshSpec direct = with_files();
   for (const char* const of_the_node :
        {"channel 0: open failed: connect failed: Connection refused; stdio forwarding failed",
@@ -83,12 +81,12 @@ TEST(WhyUnreached, behind_a_jump_host_tells_whose_it_is) {
         "No ED25519 host key is known for [192.0.2.1]:2222 and you have requested strict checking."})
     EXPECT_EQ(why(of_the_node, ssh), why(of_the_node, direct));
   EXPECT_EQ(why("admin@192.0.2.10: Permission denied (publickey).", ssh, true),
-            "the key /k/id has a passphrase, and no agent holds it: `ssh-add /k/id`");
+            "the key /k/id has a passphrase and is not in an SSH agent: run `ssh-add /k/id`");
 }
 
 TEST(WhyUnreached, of_an_sshd_that_hangs_up_says_that_it_may_pass) {
   EXPECT_TRUE(why("kex_exchange_identification: Connection closed by remote host")
-                  .starts_with("sshd hangs up before"));
+                  .starts_with("sshd closed the connection before"));
 }
 
 TEST(WhyUnreached, hands_on_what_it_does_not_know) {

@@ -65,12 +65,12 @@ Result<Outcome> FakeCluster::transact(const HostName& name, const Transact& acti
   if (done) {
     const std::string missed = ovsdb::missed_row(action.transaction, *done);
     return missed.empty() ? Result<Outcome>(Outcome{})
-                          : fail(ErrorCode::failed, missed + ": its row is gone");
+                          : fail(ErrorCode::failed, missed + ": the row was deleted after the plan was made");
   }
   if (done.error().code() != ErrorCode::precondition) return std::unexpected(done.error());
   KILN_TRY_ASSIGN(const auto rows, data->transact(ovsdb::questions(action.transaction), random_));
   if (!ovsdb::is_in_place(action.transaction, rows))
-    return fail(ErrorCode::failed, "rows have changed since it was planned: " + done.error().text());
+    return fail(ErrorCode::failed, "rows have changed since the plan was made: " + done.error().text());
   return Outcome{.changed = false, .detail = done.error().text()};
 }
 

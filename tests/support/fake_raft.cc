@@ -50,7 +50,7 @@ Result<transport::Outcome> FakeRaft::adopt(FakeHost& host, const AdoptDatabase& 
   const auto file = host.databases.find(database_);
   if (file == host.databases.end()) return fail(ErrorCode::failed, "ovsdb-tool: no such file");
   if (file->second.clustered) return transport::Outcome{.changed = false, .detail = {}};
-  if (server_runs(host.name)) return fail(ErrorCode::failed, "its server runs");
+  if (server_runs(host.name)) return fail(ErrorCode::failed, "the database server is still running");
   host.databases.erase(file);
   return create(host, {action.database, action.local_address, action.election_timer_ms}, random);
 }
@@ -83,7 +83,7 @@ Result<transport::Outcome> FakeRaft::leave(FakeHost& host) {
 
 Result<transport::Outcome> FakeRaft::retire(FakeHost& host) {
   if (!host.databases.contains(database_)) return transport::Outcome{.changed = false, .detail = {}};
-  if (server_runs(host.name)) return fail(ErrorCode::failed, "its server runs");
+  if (server_runs(host.name)) return fail(ErrorCode::failed, "the database server is still running");
   host.databases.erase(database_);
   host.files["/var/lib/ovn/kiln-left/" + std::string(short_name(database_))].content = "database";
   return transport::Outcome{};
@@ -94,7 +94,7 @@ Result<transport::Outcome> FakeRaft::recreate(FakeHost& host, const RecreateData
   const auto file = host.databases.find(database_);
   if (file == host.databases.end()) return fail(ErrorCode::failed, "ovsdb-tool: no such file");
   if (file->second.cluster_id != action.cluster_id) return transport::Outcome{.changed = false, .detail = {}};
-  if (server_runs(host.name)) return fail(ErrorCode::failed, "its server runs");
+  if (server_runs(host.name)) return fail(ErrorCode::failed, "the database server is still running");
   FakeDatabaseFile fresh = new_file(action.local_address, random);
   fresh.cluster_id = random.uuid().text();
   fresh.replaced = file->second.replaced;
@@ -189,7 +189,7 @@ Result<transport::Outcome> FakeRaft::hand_over(const HostName& host) {
     return member.host != host && server_runs(member.host);
   });
   if (other == cluster->members.end() || !has_quorum(*cluster))
-    return fail(ErrorCode::failed, "no other member takes the leadership");
+    return fail(ErrorCode::failed, "no other member took over as leader");
   cluster->leader = other->host;
   return transport::Outcome{};
 }
@@ -240,7 +240,8 @@ Result<transport::Outcome> FakeRaft::convert(const FakeHost& host, const Convert
   if (schema == action.schema) return transport::Outcome{.changed = false, .detail = {}};
   const std::string brings = schema_of(database_, host.packages.at("ovn-central"));
   if (brings != action.schema)
-    return fail(ErrorCode::failed, "the packages bring schema " + brings + " by now");
+    return fail(ErrorCode::failed,
+                "the installed packages now provide schema " + brings + ", not the planned one");
   schema = brings;
   return transport::Outcome{};
 }

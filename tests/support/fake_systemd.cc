@@ -72,7 +72,7 @@ Result<> start_known(FakeHost& host, const std::string& name, bool asked_for, Ra
   const std::string condition = line_of(unit.loaded, "ConditionPathExists=");
   if (!condition.empty() && !host.exists(condition)) {
     if (!asked_for) return {};
-    return fail(ErrorCode::failed, "a condition of the unit does not hold, so that it was not started");
+    return fail(ErrorCode::failed, "the unit was not started because one of its conditions is not met");
   }
   return launch(host, name, random);
 }

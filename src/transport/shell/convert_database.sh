@@ -14,7 +14,7 @@ convert_database() {
   now=$(ovsdb-client -t "$limit" get-schema-version "$socket" "$database")
   [ "$now" != "$5" ] || exit 10
   brings=$(ovsdb-tool schema-version "$schema")
-  [ "$brings" = "$5" ] || { echo "the packages bring schema $brings by now" >&2; exit 1; }
+  [ "$brings" = "$5" ] || { echo "the installed packages now provide schema $brings, not the planned one" >&2; exit 1; }
   make_copy_folder /var/lib/ovn/.kiln-copy-
   brings=$(ovsdb-tool schema-version "$8")
   [ "$brings" = "$(ovsdb-client -t "$limit" get-schema-version "unix:$7" "$6")" ] || converted_copy "$6" "unix:$7" "$8"
@@ -29,7 +29,7 @@ convert_database() {
   lost=$(awk '
     FILENAME ~ /changed$/ { changed[$1] = 1; next }
     !($2 in changed) && n++ < 5 { printf("%s%s %s", (n > 1 ? ", " : ""), $1, $2) }' "$d/changed" "$d/others")
-  [ -z "$lost" ] || { echo "$database has schema $5 now, and rows that nobody has changed are others or gone: $lost" >&2; exit 1; }
+  [ -z "$lost" ] || { echo "$database was converted to schema $5, but the conversion changed or lost these rows: $lost" >&2; exit 1; }
 }
 
 # converted_copy DATABASE SERVER SCHEMA-FILE   into $d/copy

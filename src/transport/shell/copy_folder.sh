@@ -7,7 +7,7 @@
 # make_copy_folder PREFIX   makes the folder $d, and removes it when the script ends
 make_copy_folder() {
   open_copies_lock || exit 1
-  flock -w 10 7 || { echo 'another copy of a database is being made there: try again' >&2; exit 1; }
+  flock -w 10 7 || { echo 'another database copy is in progress on the host: try again' >&2; exit 1; }
   remove_unlocked_copies
   d=$(umask 077; mktemp -d "$1XXXXXX") || exit 1
   trap 'rm -rf -- "$d"' EXIT

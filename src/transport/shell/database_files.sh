@@ -35,7 +35,7 @@ end_file() {
 # not_served SOCKET PID-FILE
 not_served() {
   if server_runs "$1" "$2"; then
-    echo 'its server runs' >&2
+    echo 'the database server is still running' >&2
     exit 1
   fi
 }
@@ -68,7 +68,7 @@ recreate_database() {
 # adopt_database FILE SOCKET PID-FILE ELECTION-TIMER-MS ADDRESS   a standalone one
 adopt_database() {
   f=$1
-  [ -e "$f" ] || { echo "$f is not there" >&2; exit 1; }
+  [ -e "$f" ] || { echo "$f does not exist" >&2; exit 1; }
   ! ovsdb-tool db-is-clustered "$f" 2>/dev/null || exit 10
   not_served "$2" "$3"
   rm -f -- "$f.kiln-new" "$(dirname "$f")/.$(basename "$f")".kiln-*

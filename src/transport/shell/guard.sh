@@ -11,7 +11,7 @@ guard_unit=/etc/systemd/system/kiln-guard.service
 # arm_guard THIS-FILE SECONDS UNIT FILE… -- LINK…
 arm_guard() {
   lock_guard
-  [ -z "$state" ] || { echo "the guard of another step is $state here" >&2; exit 1; }
+  [ -z "$state" ] || { echo "the rollback guard of another step is still on this host (state: $state)" >&2; exit 1; }
   umask 022
   rm -rf "$guard"
   mkdir -p "$guard/files" "$guard/links"
@@ -37,7 +37,7 @@ arm_guard() {
 disarm_guard() {
   lock_guard
   [ -n "$state" ] || exit 10
-  [ "$state" = armed ] || { echo 'its time was up' >&2; exit 1; }
+  [ "$state" = armed ] || { echo 'the rollback timer has already expired' >&2; exit 1; }
   remove_guard
 }
 
@@ -109,7 +109,7 @@ put_addresses_back() {
     grep -qxF -- "$address" "$guard/links/$1" || ip address delete "$address" dev "$1" || true
   done
   while read -r address; do ip address replace "$address" dev "$1" || true; done <"$guard/links/$1"
-  addresses_of "$1" | cmp -s - "$guard/links/$1" || { echo "$1 has other addresses than before"; return 1; }
+  addresses_of "$1" | cmp -s - "$guard/links/$1" || { echo "the addresses of $1 could not be restored"; return 1; }
 }
 
 addresses_of() { ip -o address show dev "$1" scope global permanent 2>/dev/null | awk '{ print $4 }' | LC_ALL=C sort; }

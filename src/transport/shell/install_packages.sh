@@ -70,7 +70,7 @@ try_sshd() (
   new_sshd() { LD_LIBRARY_PATH=$libraries $loader "$PWD/usr/sbin/sshd" -t "$@" 2>&1; }
   new_sshd -f /dev/null >/dev/null || exit 0
   why=$(new_sshd) && exit 0
-  echo "nobody could log in afterwards: the sshd that comes with it refuses the host's configuration: $why" >&2
+  echo "the installation would break SSH logins: the new sshd rejects the host's configuration: $why" >&2
   exit 1
 )
 

@@ -11,7 +11,7 @@ check_fence() {
   case $claim in
     *" fence=$2 state=held "*) ;;
     *)
-      printf '%s\n' "${claim:-no claim is there}" >&2
+      printf '%s\n' "${claim:-none, the host has no lock file}" >&2
       exit 76
       ;;
   esac
@@ -21,7 +21,7 @@ check_fence() {
 take_lock() {
   [ -d /run/kiln ] || mkdir -p -m 0755 /run/kiln
   exec 9>>"/run/kiln/$1"
-  flock -w "$2" 9 || { echo 'what another run has begun still runs on this host' >&2; exit 75; }
+  flock -w "$2" 9 || { echo 'an action of another run is still running on this host' >&2; exit 75; }
 }
 
 # read_claim CLAIM-FILE   by the shell itself: this is part of every action

@@ -19,16 +19,16 @@ find_damage() {
   [ -n "$why" ] || exit 44
   command -v ovsdb-tool >/dev/null || { echo 'ovsdb-tool is missing'; exit 1; }
   size=$(stat -c %s "$f")
-  [ "$size" -le 268435456 ] || { echo "$f is too large to be copied: $size bytes"; exit 1; }
+  [ "$size" -le 268435456 ] || { echo "$f is too large to copy: $size bytes"; exit 1; }
   # Room is left to others, as this one may be what the disk is full of.
   # shellcheck disable=SC2046  # two numbers
   set -- $(stat -f -c '%a %S' /var/tmp)
-  [ $((${1:-0} * ${2:-0})) -ge $((size + 268435456)) ] || { echo "/var/tmp has no room for a copy of $f"; exit 1; }
+  [ $((${1:-0} * ${2:-0})) -ge $((size + 268435456)) ] || { echo "/var/tmp has too little free space for a copy of $f"; exit 1; }
   make_copy_folder /var/tmp/kiln-check.
   said=$(check_copy) || { echo "a copy of $f could not be checked"; exit 1; }
   if [ -n "$said" ]; then
     sleep 1
-    [ "$(check_copy)" = "$said" ] || { echo "$f changes while it is copied"; exit 1; }
+    [ "$(check_copy)" = "$said" ] || { echo "$f changed while it was being copied"; exit 1; }
   fi
   printf '%s\n%s\n' "$why" "$said"
 }

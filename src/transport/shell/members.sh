@@ -15,7 +15,7 @@ leave_database() {
   fi
   if ! printf '%s\n' "$status" | grep -q '^Status: leaving'; then
     [ "$(printf '%s\n' "$status" | sed '1,/^Servers:/d' | grep -c ' at ')" -gt 1 ] ||
-      { echo 'it is the only member, and would never finish to leave' >&2; exit 1; }
+      { echo 'it is the only member, so it cannot leave the cluster' >&2; exit 1; }
     # A leader that leaves asks itself, steps down, and asks again one election timer later. First it hands over.
     if printf '%s\n' "$status" | grep -q '^Role: leader'; then
       ask cluster/failure-test transfer-leadership >/dev/null 2>&1 || true
@@ -39,7 +39,7 @@ hand_over() {
   leads "$2" || exit 10
   i=0
   while leads "$2"; do
-    [ $i -lt 50 ] || { echo 'no other member takes the leadership' >&2; exit 1; }
+    [ $i -lt 50 ] || { echo 'no other member took over as leader' >&2; exit 1; }
     ask cluster/failure-test transfer-leadership >/dev/null || true
     i=$((i + 1))
     sleep 0.2

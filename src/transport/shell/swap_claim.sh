@@ -27,7 +27,7 @@ swap_claim() {
     rm -f -- "$f.kiln-new" 2>/dev/null || true
     # shellcheck disable=SC2046  # two numbers
     set -- $(stat -f -c '%a %S' -- "${f%/*}" 2>/dev/null)
-    printf '%s could not be written (%s MiB are free there): %s\n' "$f" $((${1:-0} * ${2:-0} / 1048576)) \
+    printf '%s could not be written (%s MiB are free): %s\n' "$f" $((${1:-0} * ${2:-0} / 1048576)) \
       "$(printf %s "$why" | tail -n 1)" >&2
     exit 1
   }

@@ -10,7 +10,7 @@ run_tool() {
         "--private-key=$own/key.pem" "--certificate=$own/cert.pem" --ca-cert=/etc/kiln/pki/ca.pem "$@"
       ;;
     ovn-nbctl)
-      echo "this node may not use the northbound: name a central, or give the node a client" >&2
+      echo "this node has no access to the northbound database: choose a central node, or give this node a client certificate" >&2
       return 1
       ;;
   esac

@@ -26,7 +26,7 @@ start_unit() {
   # A condition that does not hold makes `start` succeed without starting anything: say so.
   case $(systemctl show -p ActiveState -p ConditionResult -- "$2") in
     *ActiveState=inactive*ConditionResult=no* | *ConditionResult=no*ActiveState=inactive*)
-      echo 'a condition of the unit does not hold, so that it was not started' >&2
+      echo 'the unit was not started because one of its conditions is not met' >&2
       exit 1
       ;;
   esac
