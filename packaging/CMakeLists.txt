@@ -1,8 +1,12 @@
 # What `cmake --install` puts in place, and the Debian package of it: packaging/deb.
 install(TARGETS kiln DESTINATION bin)
-install(DIRECTORY ../schemas DESTINATION share/kiln)
-install(DIRECTORY ../docs ../examples DESTINATION share/doc/kiln)
-install(FILES ../README.md ../CHANGELOG.md ../SECURITY.md copyright DESTINATION share/doc/kiln)
+# The component `docs` needs no binary, so a test can install it alone.
+install(DIRECTORY ../schemas DESTINATION share/kiln COMPONENT docs)
+install(DIRECTORY ../docs ../examples DESTINATION share/doc/kiln COMPONENT docs)
+install(FILES ../README.md ../CHANGELOG.md ../SECURITY.md copyright DESTINATION share/doc/kiln COMPONENT docs)
+install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
+  COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/relink.py\" \"${PROJECT_SOURCE_DIR}\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")"
+  COMPONENT docs)
 install(DIRECTORY systemd/ DESTINATION lib/systemd/system)
 install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
   COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/finish.py\" \"$<TARGET_FILE:kiln>\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
@@ -10,8 +14,8 @@ install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_VERSION "${KILN_VERSION}")
 set(CPACK_PACKAGE_CONTACT "kiln's maintainers <kiln@localhost>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "declarative converger for OVN")
-set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "Compares a deployment of OVN with a file of TOML, shows a plan, and carries\nit out over SSH.")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "declarative deployment and management of OVN")
+set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "Compares an OVN deployment with its TOML configuration, shows a plan, and\napplies it over SSH.")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 # As Debian 12 has them, where it is built; the other libraries come with it (finish.py).

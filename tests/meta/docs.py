@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""docs.py ROOT KILN: what the docs show is so.
+"""docs.py ROOT KILN: checks that the docs match the program.
 
-Every example validates; every `toml` block that is a whole file (it has [cluster]) validates; every `json` block is
-JSON, line by line if it is a log; every relative link leads somewhere; every `kiln WORD --OPTION` is a command of the binary with that option;
-README names the commands that have --json.
+Every example validates, and so does every `toml` block that has [cluster]. Every `json` block is JSON, line by line if it is
+a log. Every relative link and anchor has a target, and the index lists every page. Every `kiln WORD --OPTION` is a command
+with that option. The command reference names the commands that have --json. Every page that the sources mention exists.
 """
 
 import fnmatch
@@ -16,6 +16,8 @@ import sys
 import tempfile
 import textwrap
 import tomllib
+
+from links import broken_links, links
 
 root, kiln = pathlib.Path(sys.argv[1]), sys.argv[2]
 wrong = []
@@ -40,7 +42,8 @@ def is_json(text):
         return False
 
 
-pages = [root / "README.md", root / "CONTRIBUTING.md", root / "lab/README.md", *sorted((root / "docs").rglob("*.md"))]
+manual = sorted((root / "docs").rglob("*.md"))
+pages = [*sorted(root.glob("*.md")), root / "lab/README.md", root / "tests/compat/README.md", *manual]
 examples = sorted((root / "examples").glob("*.toml"))
 commands = set(re.findall(r"^  (\w+) ", subprocess.run([kiln, "--help"], capture_output=True, text=True).stdout, re.M))
 if not examples or not commands:
@@ -48,12 +51,23 @@ if not examples or not commands:
 for example in examples:
     validate(example.relative_to(root), example)
 
-# README names the commands that have --json.
-named = re.search(r"`--json` is for programs: (.*?) have it", " ".join((root / "README.md").read_text().split()))
+index = root / "docs/README.md"
+listed = {target for _, target, _ in links(index)}
+wrong += [f"docs/README.md: {page.relative_to(root)} is not listed" for page in manual if page != index and page.resolve() not in listed]
+
+# Messages and comments refer to pages by their path.
+for where in ("src", "examples", "schemas", "bench", "tests/fault", "tests/golden", "tests/lab", "tests/property", "tests/support"):
+    for path in sorted(path for path in (root / where).rglob("*") if path.is_file()):
+        for page in sorted(set(re.findall(r"\bdocs/[\w/-]+(?:\.md)?", path.read_text(errors="replace")))):
+            if not (root / page).exists():
+                wrong.append(f"{path.relative_to(root)}: there is no page {page}")
+
+reference = " ".join((root / "docs/reference/commands.md").read_text().split())
+named = re.search(r"These commands accept `--json`: (.*?)\.", reference)
 said = set(re.findall(r"`(\w+)`", named[1])) if named else set()
 have = {command for command in commands if "--json" in help_of(command)}
 if said != have:
-    wrong.append(f"README.md: --json is said of {sorted(said - have)} and not of {sorted(have - said)}")
+    wrong.append(f"docs/reference/commands.md: the list for --json wrongly has {sorted(said - have)} and lacks {sorted(have - said)}")
 
 written = [path.read_text() for where in ("src", "tests") for path in (root / where).rglob("*_test.cc")]
 tests = {".".join(named) for text in written for named in re.findall(r"^TEST(?:_[PF])?\((\w+),\s*(\w+)\)", text, re.M)}
@@ -81,7 +95,7 @@ for path in keys_of(json.loads((root / "schemas/kiln.schema.json").read_text()))
     elsewhere = elsewhere or path == ("packages", "files")  # wants a folder with packages
     elsewhere = elsewhere or path[0] == "git"  # wants signed commits
     elsewhere = elsewhere or path[:2] == ("ca", "sign")  # of another mode
-    elsewhere = elsewhere or {"bgp", "uplink"} & set(path) and path[-1] in (root / "docs/how-to/bgp.md").read_text()
+    elsewhere = elsewhere or {"bgp", "uplink"} & set(path) and path[-1] in (root / "docs/guides/bgp.md").read_text()
     if path[0] != "include" and path[-1] not in ("file", "command") and not elsewhere and not has(everything, path):
         wrong.append(f"examples/everything.toml: {'.'.join(path)} is missing")
 
@@ -100,9 +114,7 @@ with tempfile.TemporaryDirectory() as folder:
                 validate(name, file)
             if language == "json" and not is_json(block) and not all(is_json(line) for line in block.splitlines()):
                 wrong.append(f"{name}: not JSON: {block}")
-        for target in re.findall(r"\]\(([^)#]+)[^)]*\)", text):
-            if "://" not in target and not (page.parent / target).exists():
-                wrong.append(f"{name}: the link {target} leads nowhere")
+        wrong += [f"{name}: {problem}" for problem in broken_links(page)]
         for test in re.findall(r"`([A-Z]\w+\.(?:\w+\*?|\*))`", text) if name.name == "reliability.md" else []:
             if not fnmatch.filter(tests, test):
                 wrong.append(f"{name}: there is no test {test}")
