@@ -19,7 +19,7 @@ void read_anchors(CaSpec& ca, const FileIo& files, Diags& diags) {
     }
     if (const auto chain = pki::check_chain(*pem); !chain) {
       diags.error("bad-value", ca.places.at("trust"), '`' + path + "`: " + chain.error().text()).help =
-          "name the file with the certificate of the other authority's root";
+          "use a PEM file that contains the root certificate of the other CA";
       continue;
     }
     const auto anchors = pki::read_certificates(*pem);  // and no key that is beside them

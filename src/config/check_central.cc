@@ -39,7 +39,7 @@ const Span& place_of_count(const Desired& desired) {
 std::string who_is_central(const Desired& desired, const Counts& counts) {
   const std::string total = std::to_string(counts.total);
   if (counts.total > counts.named && counts.total == desired.central.count)
-    return "`count` asks for " + total + (counts.total == 1 ? " central" : " centrals");
+    return "`count` asks for " + total + (counts.total == 1 ? " central node" : " central nodes");
   return total + (counts.total == 1 ? " node runs `central`" : " nodes run `central`");
 }
 
@@ -47,43 +47,45 @@ void warn_about_count(const Desired& desired, const Counts& counts, Diags& diags
   const int total = counts.total;
   const int tolerated = (total - 1) / 2;
   const std::string failures =
-      tolerated == 0 ? "no failure" : count_of(static_cast<std::size_t>(tolerated), "failure", "failures");
-  Diag& diag =
-      diags.warning("central-count", place_of_count(desired),
-                    fmt::format("{}: a cluster of {} tolerates {}{}", who_is_central(desired, counts), total,
-                                failures, total == 1 ? "" : fmt::format(", the same as {}", total - 1)));
+      tolerated == 0 ? "no failures" : count_of(static_cast<std::size_t>(tolerated), "failure", "failures");
+  Diag& diag = diags.warning(
+      "central-count", place_of_count(desired),
+      fmt::format("{}: a cluster of {} tolerates {}{}", who_is_central(desired, counts), total, failures,
+                  total == 1 ? "" : fmt::format(", the same as a cluster of {}", total - 1)));
   if (total > 2)
     diag.notes.push_back(
         {.text = fmt::format("OVN_Northbound and OVN_Southbound each need a majority ({} of {})",
                              total / 2 + 1, total),
          .span = {}});
-  diag.help = total < 3 ? "three centrals tolerate one failure"
-                        : fmt::format("{} or {} centrals", total - 1, total + 1);
+  diag.help = total < 3 ? "use three central nodes to tolerate one failure"
+                        : fmt::format("use {} or {} central nodes", total - 1, total + 1);
 }
 
 /// With [cluster] central-ips the databases are somebody else's: nothing here may need one of our own.
 void check_foreign_centrals(const Desired& desired, Diags& diags) {
   const Span& written = desired.cluster.places.at("central-ips");
   const auto refuse = [&](const Span& span, const std::string& what) {
-    Diag& diag = diags.error("foreign-central", span, what + " with [cluster] `central-ips`");
-    diag.notes.push_back({.text = "the databases are run by somebody else", .span = written});
-    diag.help = "take it out, or `central-ips`";
+    Diag& diag = diags.error("foreign-central", span, what + " when [cluster] sets `central-ips`");
+    diag.notes.push_back({.text = "this setting means that the databases are external", .span = written});
+    diag.help = "remove it, or remove `central-ips`";
   };
   for (const NodeSpec* node : desired.nodes_in_file_order())
     if (node->has("central")) refuse(node->places.at("services"), "`central` cannot run on " + node->name);
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)
       for (const auto& [name, row] : desired.rows_of(*kind))
-        refuse(row.places.self, std::string(kind->called) + " `" + name + "` is not made");
+        refuse(row.places.self, "kiln cannot create " + std::string(kind->called) + " `" + name + '`');
   for (const auto& [name, workload] : desired.workloads)
-    refuse(workload.places.self, "workloads such as `" + name + "` are not made");
+    refuse(workload.places.self, "kiln cannot create workload `" + name + '`');
 }
 
 }  // namespace
 
 void check_central(const Desired& desired, Diags& diags) {
   if (desired.nodes.empty()) {
-    diags.error("no-nodes", desired.cluster.places.self, "the file has no node; at least one is expected")
+    diags
+        .error("no-nodes", desired.cluster.places.self,
+               "the configuration has no nodes; at least one is required")
         .help = "add [nodes.n1] with address = \"192.0.2.11\"";
     return;
   }
@@ -97,15 +99,16 @@ void check_central(const Desired& desired, Diags& diags) {
   if (written && desired.central.count > able)
     diags
         .error("too-few-nodes", desired.central.places.at("count"),
-               fmt::format("{} are wanted; {} can be central",
-                           count_of(static_cast<std::size_t>(desired.central.count), "central", "centrals"),
-                           count_of(static_cast<std::size_t>(able), "node", "nodes")))
-        .help = fmt::format(
-        "count = {}; nodes with `services = \"auto\"` and nodes that list `central` can be central", able);
+               fmt::format(
+                   "`count` asks for {}, but {} can run `central`",
+                   count_of(static_cast<std::size_t>(desired.central.count), "central node", "central nodes"),
+                   count_of(static_cast<std::size_t>(able), "node", "nodes")))
+        .help = (able == 0 ? "" : fmt::format("set count = {}, or ", able)) +
+                "add nodes whose `services` is \"auto\" or lists `central`";
   else if (counts.total == 0)
     diags
         .warning("no-central", desired.nodes_in_file_order().front()->places.at("services"),
-                 "no node runs `central`: there are no databases, and no chassis is made")
+                 "no node runs `central`, so there are no databases and kiln configures no chassis")
         .help = "add `central` to the services of one or three nodes";
   else if (desired.nodes.size() > 1 && (counts.total < 3 || counts.total % 2 == 0))
     warn_about_count(desired, counts, diags);

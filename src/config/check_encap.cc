@@ -74,7 +74,7 @@ void check_vxlan_limits(const Desired& desired, const NodeSpec& cause, Diags& di
           fmt::format("before OVN 26.03 the `vrf` of node `{}` is a tunnel key; with VXLAN it can "
                       "be at most {}",
                       name, kMostVxlanDatapaths),
-          "leave `vrf` out", diags);
+          "remove `vrf`", diags);
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ namespace {
 constexpr const char* kMadeOfGroups[] = {"_ip4", "_ip6"};
 
 std::string type_of(const std::string& address) {
-  if (normal_mac(address)) return "MACs";
+  if (normal_mac(address)) return "MAC";
   return address.find(':') == std::string::npos ? "IPv4" : "IPv6";
 }
 
@@ -31,9 +31,9 @@ void check_types(const RowSpec& set, Diags& diags) {
   if (types.size() < 2) return;
   diags
       .error("bad-address", set.places.at("addresses"),
-             fmt::format("address set `{}` has {}; a match takes one of them at a time", set.name,
-                         join({types.begin(), types.end()}, " and ")))
-      .help = "make a set of each";
+             fmt::format("address set `{}` mixes {} addresses; all addresses in a set must be of one type",
+                         set.name, join({types.begin(), types.end()}, " and ")))
+      .help = "define one address set for each type";
 }
 
 void check_name(const RowSpec& set, const Rows& groups, Diags& diags) {
@@ -43,9 +43,10 @@ void check_name(const RowSpec& set, const Rows& groups, Diags& diags) {
     if (group == groups.end()) continue;
     Diag& diag = diags.error(
         "bad-name", set.places.self,
-        fmt::format("address set `{}` is what OVN itself makes of port group `{}`", set.name, group->first));
-    diag.notes.push_back({.text = "the port group is here", .span = group->second.places.self});
-    diag.help = "give the set another name";
+        fmt::format("address set `{}` has the name of a set that OVN generates for port group `{}`", set.name,
+                    group->first));
+    diag.notes.push_back({.text = "the port group is defined here", .span = group->second.places.self});
+    diag.help = "rename the address set";
   }
 }
 
@@ -91,13 +92,13 @@ void check_filters(const Desired& desired, Diags& diags) {
       const bool is_group = name.front() == '@';
       const char* kind = is_group ? "port group" : "address set";
       Diag& diag = diags.warning("unknown-in-match", acl->places.at("match"),
-                                 fmt::format("the match of ACL `{}` has {} `{}`, which this file does not; "
-                                             "where OVN has none either, the ACL does nothing",
+                                 fmt::format("the match of ACL `{}` uses {} `{}`, which is not in the "
+                                             "configuration; unless it exists in OVN, the ACL has no effect",
                                              acl->key(), kind, name));
       const auto near = ++searches <= most_searches ? near_names(name, known) : std::vector<std::string>();
-      diag.help = near.empty() ? fmt::format("begin one with [{}.{}]",
+      diag.help = near.empty() ? fmt::format("define it as [{}.{}]",
                                              is_group ? "port-groups" : "address-sets", name.substr(1))
-                               : fmt::format("write `{}`", near.front());
+                               : fmt::format("did you mean `{}`?", near.front());
     }
 }
 

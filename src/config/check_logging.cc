@@ -26,8 +26,8 @@ void check_server(const std::string& daemon, const std::vector<std::string>& lev
   if (!loses_errors(levels)) return;
   diags
       .warning("errors-not-logged", place.places.at("levels"),
-               "the errors of `" + daemon + "` are in neither its own log nor the journal")
-      .help = "leave one of them at `err` or more: `file:err`";
+               "`" + daemon + "` would log errors neither to its log file nor to the journal")
+      .help = "keep `file` or `syslog` at `err` or a more verbose level, for example `file:err`";
 }
 
 }  // namespace

@@ -37,24 +37,28 @@ void check_centrals(const Desired& desired, Diags& diags) {
   const Span& first = drained.front()->places.at("state");
   Diag& diag =
       all ? diags.error("no-central-at-work", first,
-                        "every node that can be central is in maintenance: nobody would lead the databases "
-                        "and run ovn-northd")
+                        "all possible central nodes are in maintenance, so no node would lead the databases "
+                        "or run ovn-northd")
           : diags.warning("centrals-in-maintenance", first,
-                          fmt::format("{} of {} nodes that can be central are in maintenance: without them "
-                                      "the databases may have no majority",
+                          fmt::format("{} of {} possible central nodes are in maintenance; the databases may "
+                                      "lose their majority if these nodes are shut down",
                                       drained.size(), centrals.size()));
   for (const NodeSpec* node : std::vector(drained.begin() + 1, drained.end()))
-    diag.notes.push_back({.text = fmt::format("`{}` too", node->name), .span = node->places.at("state")});
-  diag.help = all ? "leave one of them `present`" : "drain one central after the other";
+    diag.notes.push_back(
+        {.text = fmt::format("`{}` is also in maintenance", node->name), .span = node->places.at("state")});
+  diag.help = all ? "set state = \"present\" on at least one of them"
+                  : "put one central node into maintenance at a time";
 }
 
 void check_workloads_of(const NodeSpec& node, const std::vector<std::string>& names, Diags& diags) {
   if (names.empty()) return;
   diags
       .warning("workload-in-maintenance", node.places.at("state"),
-               fmt::format("node `{}` is in maintenance: {} {} no network there", node.name,
+               fmt::format("node `{}` is in maintenance, so {} {} no network connectivity", node.name,
                            join(names, ", "), names.size() == 1 ? "has" : "have"))
-      .help = "move what has to go on to another node first; checks with it are left out";
+      .help =
+      "first move workloads that must stay reachable to another node; checks that use this node's workloads "
+      "are skipped";
 }
 
 }  // namespace

@@ -36,13 +36,16 @@ void check_moved(const RowSpec& thing, const std::string& name, const Span* stil
   if (still_there) {
     Diag& diag = diags.error(
         "moved-and-there", place,
-        fmt::format("`{}` was `{}` before, and the file still has `{}`", name, thing.moved, thing.moved));
-    diag.notes.push_back({.text = "it is here", .span = *still_there});
-    diag.help = "take `moved` out; once it was applied it is not needed any more";
+        fmt::format("`{}` is marked as renamed from `{}`, but the configuration still defines `{}`", name,
+                    thing.moved, thing.moved));
+    diag.notes.push_back({.text = "the old name is defined here", .span = *still_there});
+    diag.help = "remove `moved`; it is not needed after the rename has been applied";
   } else if (const auto* first = used.claim(thing.moved, name, place)) {
-    report_twice(diags, "moved-twice", place,
-                 fmt::format("`{}` and `{}` were both `{}` before", first->by, name, thing.moved), *first)
-        .help = "take one `moved` out: that one is made anew";
+    report_twice(
+        diags, "moved-twice", place,
+        fmt::format("`{}` and `{}` are both marked as renamed from `{}`", first->by, name, thing.moved),
+        *first)
+        .help = "remove `moved` from one of them; kiln then creates that one as a new object";
   }
 }
 
@@ -54,7 +57,7 @@ void check_moves(const RowKind& kind, const Desired& desired, Diags& diags) {
     if (kind.parent && !row->moved.empty() && row->moved.find('/') == std::string::npos) {
       diags
           .error("bad-value", row->places.at("moved"),
-                 fmt::format("`moved` of {} `{}` is `{}`; `<{}>/<{}>` is expected", kind.one, row->key(),
+                 fmt::format("`moved` of {} `{}` is `{}`; expected `<{}>/<{}>`", kind.one, row->key(),
                              row->moved, kind.on, kind.one))
           .help = fmt::format("write moved = \"{}/{}\"", row->parent, row->moved);
       continue;
@@ -77,13 +80,12 @@ void check_network(const Desired& desired, Diags& diags) {
     const Span& place = port->places.at("name");
     const auto* first = northbound_names.claim(port->row_name(), port->key(), place);
     if (!first) continue;
-    report_twice(
-        diags, "duplicate-port-name", place,
-        fmt::format("ports `{}` and `{}` would both be `{}` in OVN_Northbound; names of ports are unique "
-                    "there",
-                    first->by, port->key(), port->row_name()),
-        *first)
-        .help = "give one of them a `name` of its own";
+    report_twice(diags, "duplicate-port-name", place,
+                 fmt::format("ports `{}` and `{}` would both be named `{}` in the northbound database, where "
+                             "port names must be unique",
+                             first->by, port->key(), port->row_name()),
+                 *first)
+        .help = "set a different `name` on one of them";
   }
 }
 

@@ -17,7 +17,7 @@ void check_services(const NodeSpec& node, Diags& diags) {
   if (node.auto_services || !node.has("chassis") || node.has("switch")) return;
   diags
       .error("chassis-without-switch", node.places.at("services"),
-             fmt::format("node `{}` runs `chassis` without `switch`; ovn-controller works on Open vSwitch",
+             fmt::format("node `{}` runs `chassis` without `switch`; ovn-controller needs Open vSwitch",
                          node.name))
       .help = "add \"switch\" to its services";
 }
@@ -28,24 +28,24 @@ void check_use_of_bridges(const NodeSpec& node, Diags& diags) {
   const BridgeSpec& bridge = node.bridges.begin()->second;
   Diag& diag = diags.warning(
       "bridges-without-switch", bridge.places.self,
-      fmt::format("node `{}` does not run `switch`: {} not made", node.name,
+      fmt::format("node `{}` does not run `switch`, so {} not created", node.name,
                   node.bridges.size() == 1 ? fmt::format("bridge `{}` is", bridge.name) : "its bridges are"));
-  diag.notes.push_back({.text = "its services are here", .span = node.places.at("services")});
-  diag.help = "add \"switch\" to its services, or take its bridges out";
+  diag.notes.push_back({.text = "its services are set here", .span = node.places.at("services")});
+  diag.help = "add \"switch\" to its services, or remove its bridges";
 }
 
 void check_ssh(const NodeSpec& node, FirstUse& targets, Diags& diags) {
   const SshSpec& ssh = node.ssh;
   const std::string& host = ssh.host.empty() ? node.address : ssh.host;
   if (host.empty() && !ssh.local) return;
-  const std::string target = ssh.local ? "this machine" : fmt::format("{} port {}", host, ssh.port);
+  const std::string target = ssh.local ? "the local machine" : fmt::format("{} port {}", host, ssh.port);
   const bool is_own = ssh.local || !ssh.host.empty();
   const Span& place = is_own ? ssh.places.at(ssh.local ? "local" : "host") : node.places.at("address");
   const auto* first = targets.claim(ssh.jump + ' ' + target, node.name, place);
   // Two nodes with one address are reported as that.
   if (first && is_own)
     report_twice(diags, "duplicate-ssh-target", place,
-                 fmt::format("nodes `{}` and `{}` are both reached as {}; each is a machine of its own",
+                 fmt::format("nodes `{}` and `{}` both connect to {}; each node must be a separate host",
                              first->by, node.name, target),
                  *first);
 }
@@ -61,18 +61,24 @@ void check_encap(const NodeSpec& node, const Desired& desired, FirstUse& endpoin
         diags, "duplicate-encap-ip", place,
         fmt::format("nodes `{}` and `{}` have the same tunnel endpoint {}", first->by, node.name, ip),
         *first);
-    diag.notes.push_back({.text = "the southbound Encap table has one row for each type and ip: the second "
-                                  "chassis could not register",
+    diag.notes.push_back({.text = "the southbound database allows one Encap row for each type and IP "
+                                  "address, so the second chassis could not register",
                           .span = {}});
   }
   if (node.encap.ip.empty() || node.encap.ips.empty() ||
       std::ranges::find(node.encap.ips, node.encap.ip) != node.encap.ips.end())
     return;
   Diag& diag = diags.error("encap-ip-not-listed", node.places.at("encap.ip"),
-                           fmt::format("`encap.ip` of node `{}` is {}, which is none of its `encap.ips`",
+                           fmt::format("`encap.ip` of node `{}` is {}, which is not in its `encap.ips`",
                                        node.name, node.encap.ip));
-  diag.notes.push_back({.text = "the list", .span = node.places.at("encap.ips")});
-  diag.help = "`encap.ip` is the one of them that others prefer; leave it out, or list it";
+  diag.notes.push_back({.text = "`encap.ips` is set here", .span = node.places.at("encap.ips")});
+  diag.help = "`encap.ip` selects the default among `encap.ips`; add it to the list, or remove it";
+}
+
+std::string help_for_endpoint(const NodeSpec& node, const std::string& wrong, const std::string& right) {
+  if (node.encap.ips.empty()) return fmt::format("write encap = {{ ip = \"{}\" }}", right);
+  if (std::ranges::count(node.encap.ips, right) > 0) return fmt::format("remove {} from `encap.ips`", wrong);
+  return fmt::format("replace {} with {} in `encap.ips`", wrong, right);
 }
 
 void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
@@ -86,10 +92,11 @@ void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
     const std::string whole_name = node.name + "/" + bridge.name;
     if (!bridge.port.empty())
       if (const auto* first = ports.claim(bridge.port, whole_name, bridge.places.at("port")))
-        report_twice(diags, "duplicate-bridge-port", bridge.places.at("port"),
-                     fmt::format("`{}` is a port of two bridges of node `{}`; an interface has one place",
-                                 bridge.port, node.name),
-                     *first);
+        report_twice(
+            diags, "duplicate-bridge-port", bridge.places.at("port"),
+            fmt::format("`{}` is a port of two bridges of node `{}`; an interface can be in only one bridge",
+                        bridge.port, node.name),
+            *first);
     const auto address = IpInterface::parse(bridge.address);
     if (!address) continue;
     const Span& place = bridge.places.at("address");
@@ -106,8 +113,8 @@ void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
           "encap-not-on-bridge", node.places.at(node.encap_key()),
           fmt::format("the tunnel endpoint of node `{}` is {}, but its bridge `{}` has {} in that network",
                       node.name, endpoint.text, bridge.name, address->text()));
-      diag.notes.push_back({.text = "the bridge's address", .span = place});
-      diag.help = fmt::format("encap = {{ ip = \"{}\" }}", address->address.text);
+      diag.notes.push_back({.text = "the bridge's address is set here", .span = place});
+      diag.help = help_for_endpoint(node, endpoint.text, address->address.text);
       break;
     }
   }

@@ -78,28 +78,27 @@ void check_references(const Decoded& decoded, Diags& diags) {
     const auto& [kind, defined] = table->second;
     if (defined.contains(reference.name)) continue;
     Diag& diag = diags.error("unknown-reference", reference.span,
-                             fmt::format("`{}` in {} names the {} {}, which is not defined", reference.key,
+                             fmt::format("`{}` in {} refers to {} {}, which is not defined", reference.key,
                                          reference.where, kind, in_backticks(reference.name)));
     if (defined.empty()) {
       diag.help = fmt::format(
-          "no {} is defined; begin one with [{}]", kind,
+          "no {} is defined; define one as [{}]", kind,
           kind == "port" ? "switches.<switch>.ports.<port>" : fmt::format("{}.<name>", reference.table));
       continue;
     }
     if (diags.size() > kSearches) continue;
     const std::vector<std::string> names = names_in(defined);
-    diag.notes.push_back({.text = fmt::format("defined here are: {}", some_of(names)), .span = {}});
+    diag.notes.push_back({.text = fmt::format("defined names: {}", some_of(names)), .span = {}});
     if (kind == "port" && reference.name.find('/') == std::string::npos) {
       const std::string meant = port_meant(reference.name, decoded.desired);
-      diag.help =
-          meant.empty() ? "write the switch too: <switch>/<port>" : fmt::format("write \"{}\"", meant);
+      diag.help = meant.empty() ? "include the switch: <switch>/<port>" : fmt::format("write \"{}\"", meant);
       continue;
     }
     const auto near = near_names(reference.name, names);
     if (near.empty()) continue;
-    diag.notes.push_back({.text = fmt::format("a {} with a similar name is defined here", kind),
+    diag.notes.push_back({.text = fmt::format("{} `{}` is defined here", kind, near.front()),
                           .span = defined.at(near.front())});
-    diag.help = fmt::format("a {} with a similar name exists: `{}`", kind, near.front());
+    diag.help = fmt::format("did you mean `{}`?", near.front());
   }
 }
 

@@ -17,7 +17,9 @@ void check_vips(const RowSpec& balancer, Diags& diags) {
     if (!is_vip(text, backends))
       diags
           .error("bad-address", balancer.places.at("vips." + text),
-                 '`' + text + "` and its backends are not addresses of one family, all with a port or none")
+                 '`' + text +
+                     "` and its backends must be IP addresses of one family, either all with a port or all "
+                     "without")
           .help = "write \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\"";
   }
 }
@@ -28,8 +30,8 @@ void check_nat(const RowSpec& rule, Diags& diags) {
       (inside.contains('/') && rule.text("type") != "snat"))
     diags
         .error("bad-address", rule.places.at("logical-ip"),
-               "`logical-ip` is no address of the family of `external-ip`")
-        .help = "write one; only snat takes a network";
+               "`logical-ip` must be an address of the same IP family as `external-ip`")
+        .help = "use one address of that family; a network is allowed only with type = \"snat\"";
 }
 
 void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
@@ -38,29 +40,36 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
   const auto refuse = [&](const char* key, const std::string& why, const std::string& help) {
     diags.error("bad-value", uplink.places.at(key), why).help = help;
   };
-  if (router.uplinks.size() > 1 || uplink.bgp.size() > kMostNodes)
-    refuse("bgp", "a router has one uplink, of at most 200 nodes", "name all in one");
+  if (router.uplinks.size() > 1)
+    refuse("bgp", "a router can have only one uplink", "list all the nodes in one uplink");
+  if (uplink.bgp.size() > kMostNodes)
+    refuse("bgp", "an uplink can have at most 200 nodes", "list fewer nodes");
   if (std::get<TextMap>(router.at("options")).contains("chassis"))
-    refuse("bgp", "a router with an uplink is on no single chassis", "take `chassis` out of its `options`");
+    refuse("bgp", "a router with an uplink cannot be bound to one chassis",
+           "remove `chassis` from its `options`");
   if (router.name.find_first_of("\"\\") != std::string::npos)
-    refuse("bgp", "a match cannot name router `" + router.name + '`', "rename it");
+    refuse("bgp",
+           "router `" + router.name + "` has an uplink, so its name cannot contain quotes or backslashes",
+           "rename the router");
   if ((uplink.snat == "auto") == uplink.address.empty())
-    refuse("snat", "`snat` and `address` come together",
-           "write snat = \"auto\" and address = \"203.0.113.1\"");
+    refuse("snat", "`snat = \"auto\"` and `address` must be set together",
+           uplink.snat == "auto" ? "set `address` to the external IP address"
+                                 : "set snat = \"auto\", or remove `address`");
   bool is_translated = uplink.address.empty();
   for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
     for (const std::string& network : port->texts("networks")) {
       is_translated = is_translated || network.contains(':') == uplink.address.contains(':');
       if (network.starts_with("169.254.0."))
-        refuse("bgp", "an uplink needs 169.254.0.0/24, and port `" + port->name + "` has " + network,
+        refuse("bgp", "an uplink reserves 169.254.0.0/24, but port `" + port->name + "` has " + network,
                "give the port another network");
     }
   if (!is_translated)
-    refuse("address", "no port of the router has a network of the family of " + uplink.address,
-           "write an address of the family of its networks");
+    refuse("address", "no port of the router has a network of the same IP family as " + uplink.address,
+           "use an address of the same IP family as the router's networks");
   for (const std::string& name : uplink.bgp)
     if (const NodeSpec& node = desired.nodes.at(name); node.stays() && !node.bgp.is_on())
-      refuse("bgp", name + " speaks no BGP", "add bgp = { interfaces = [\"eth2\"] } to [nodes." + name + ']');
+      refuse("bgp", "node " + name + " has no BGP interfaces",
+             "set bgp.interfaces = [\"eth2\"] in [nodes." + name + ']');
 }
 
 /// ovn-northd leaves a route out, with a line in its log, whose next hop is on no port.
@@ -69,8 +78,8 @@ void check_next_hop(const RowSpec& route, const NetworkIndex& networks, Diags& d
   if (!hop || !route.text("output-port").empty() || networks.first_containing(*hop)) return;
   diags
       .error("bad-address", route.places.at("nexthop"),
-             hop->text + " is in no network of router `" + route.parent + '`')
-      .help = "write one that is, or name an `output-port`";
+             "next hop " + hop->text + " is not in any network of router `" + route.parent + '`')
+      .help = "use a next hop in one of the router's networks, or set `output-port`";
 }
 
 }  // namespace
@@ -106,10 +115,10 @@ void check_port_names(const Desired& desired, Diags& diags) {
     for (const auto& [key, port] : desired.rows_of(*kind))
       if (const auto* first = names.claim(port.row_name(), key, port.places.at("name")))
         report_twice(diags, "duplicate-port-name", port.places.at("name"),
-                     "ports `" + first->by + "` and `" + key + "` would both be `" + port.row_name() +
-                         "`; those of switches and routers share their names",
+                     "ports `" + first->by + "` and `" + key + "` would both be named `" + port.row_name() +
+                         "`; switch ports and router ports cannot have the same name",
                      *first)
-            .help = "give one of them a `name` of its own";
+            .help = "set a different `name` on one of them";
 }
 
 }  // namespace kiln::config

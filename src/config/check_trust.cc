@@ -15,26 +15,28 @@ namespace {
 void check_client(const ClientSpec& client, const Desired& desired, Diags& diags) {
   constexpr std::size_t kLongestName = 57;  // with "client-" before it: RFC 5280, A.1
   if (client.name.size() > kLongestName)
-    diags.error("bad-name", client.places.self, "the name of a client has at most 57 characters").help =
-        "shorten it";
+    diags.error("bad-name", client.places.self, "a client name can have at most 57 characters").help =
+        "use a shorter name";
   if (desired.nodes.contains(client.common_name))
     diags
-        .error("bad-value", client.places.at("common-name"),
-               '`' + client.common_name + "` is a node: the southbound would take the client for its chassis")
-        .help = "leave `common-name` out";
+        .error(
+            "bad-value", client.places.at("common-name"),
+            '`' + client.common_name +
+                "` is the name of a node, so the southbound database would treat this client as that chassis")
+        .help = "remove `common-name`, or choose another name";
 }
 
 void check_own_certificate(const std::string& daemon, const OwnCertificateSpec& own, Diags& diags) {
   if (const std::vector<std::string> known = daemons_with_certificate();
       std::ranges::find(known, daemon) == known.end())
-    diags.error("unknown-key", own.places.self, "no daemon `" + daemon + "` has a certificate").help =
-        "write one of " + join(known, ", ");
+    diags.error("unknown-key", own.places.self, '`' + daemon + "` is not a daemon that uses a certificate")
+        .help = "use one of " + join(known, ", ");
   for (const auto& [key, path] : {std::pair("key", own.key), std::pair("certificate", own.certificate)})
     if (!path.empty() && (!path.starts_with('/') || path.starts_with("/etc/kiln/") || path.contains("/tmp/")))
       diags
           .error("bad-value", own.places.at(key),
-                 '`' + path + "` is no absolute path outside /etc/kiln and /tmp")
-          .help = "name where it stays on the node, such as /etc/ssl/ovn.pem";
+                 '`' + path + "` must be an absolute path outside /etc/kiln and /tmp")
+          .help = "use a permanent location on the host, such as /etc/ssl/ovn.pem";
 }
 
 }  // namespace
@@ -47,33 +49,34 @@ void check_trust(const Desired& desired, Diags& diags) {
   const Span& place = ca.places.self.known() ? ca.places.self : desired.cluster.places.self;
   if (ca.is_kilns() && !ca.places.has("passphrase")) {
     const bool has_table = ca.places.self.known();
-    Diag& diag = diags.error(
-        "missing-passphrase", place,
-        std::string(has_table ? "[ca] has no `passphrase`" : "the file has no [ca] with a `passphrase`") +
-            "; a self-signed authority's key is encrypted with one");
-    if (ca.places.has("mode")) diag.notes.push_back({.text = "its mode", .span = ca.places.at("mode")});
-    diag.help =
-        std::string(has_table ? "add" : "add [ca] with") +
-        " passphrase = { env = \"KILN_CA_PASSPHRASE\" }; or mode = \"provided\" for a key of your own "
-        "that is not encrypted";
+    Diag& diag =
+        diags.error("missing-passphrase", place,
+                    std::string(has_table ? "[ca] has no `passphrase`"
+                                          : "the configuration has no [ca] table with a `passphrase`") +
+                        "; kiln needs one to encrypt the key of a self-signed CA");
+    if (ca.places.has("mode"))
+      diag.notes.push_back({.text = "the mode is set here", .span = ca.places.at("mode")});
+    diag.help = std::string(has_table ? "add" : "add [ca] with") +
+                " passphrase = { env = \"KILN_CA_PASSPHRASE\" }, or set mode = \"provided\" to use your own "
+                "unencrypted key";
   }
   if (ca.is_external() && !ca.places.has("sign.command"))
     diags
         .error("missing-key", ca.places.at("mode"),
-               "[ca] has no `sign`; an external authority is asked by a command")
+               "[ca] has no `sign.command`; kiln needs it to request certificates from an external CA")
         .help = "add sign = { command = [\"./sign\"] }";
   if (!ca.is_external() && !ca.sign.command.empty())
-    diags.error("bad-value", ca.places.at("sign"), "[ca] has `sign`, and kiln signs by itself in its mode")
-        .help = "write mode = \"external\"";
+    diags
+        .error("bad-value", ca.places.at("sign"),
+               "[ca] has `sign`, which is used only with mode = \"external\"")
+        .help = "set mode = \"external\", or remove `sign`";
   if (ca.is_kilns() && ca.leaf_lifetime_days > ca.lifetime_days) {
     const bool leaf = ca.places.has("leaf-lifetime-days");
     diags
         .error("leaf-outlives-ca", ca.places.at(leaf ? "leaf-lifetime-days" : "lifetime-days"),
-               fmt::format(
-                   "certificates are valid for {} days, their authority for {} days; the authority has to "
-                   "be valid for longer",
-                   ca.leaf_lifetime_days, ca.lifetime_days))
-        .help = fmt::format("add leaf-lifetime-days = {}", ca.lifetime_days);
+               fmt::format("certificates would be valid for {} days, but their CA for only {} days",
+                           ca.leaf_lifetime_days, ca.lifetime_days))
+        .help = fmt::format("set leaf-lifetime-days = {} or less", ca.lifetime_days);
   }
 }
 

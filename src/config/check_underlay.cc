@@ -30,7 +30,7 @@ std::string unreachable(const std::string& text, bool alone) {
   const std::string_view start = std::string_view(address->text).substr(0, 3);
   const bool link_local = address->v6 && address->text.find(':') == 4 &&
                           (start == "fe8" || start == "fe9" || start == "fea" || start == "feb");
-  return link_local ? "a link-local address, which leads nowhere without an interface" : "";
+  return link_local ? "a link-local address, which cannot be used without an interface name" : "";
 }
 
 void check_reachable(const NodeSpec& node, bool alone, Diags& diags) {
@@ -42,7 +42,7 @@ void check_reachable(const NodeSpec& node, bool alone, Diags& diags) {
       diags
           .error("unreachable-address", node.places.at(key),
                  fmt::format("`{}` of node `{}` is {}, {}", key, node.name, address, why))
-          .help = "write an address that the other nodes reach";
+          .help = "use an address that the other nodes can reach";
 }
 
 /// What a chassis offers for tunnels.
@@ -87,9 +87,10 @@ void check_tunnels(const Desired& desired, Diags& diags) {
       if (fit(tunnels, others)) continue;
       diags
           .error("encap-mismatch", place(*node),
-                 fmt::format("no tunnel can be between node `{}` ({}) and node `{}` ({})", node->name,
+                 fmt::format("no tunnel is possible between node `{}` ({}) and node `{}` ({})", node->name,
                              text_of(tunnels), other->name, text_of(others)))
-          .notes.push_back({.text = fmt::format("node `{}`", other->name), .span = place(*other)});
+          .notes.push_back(
+              {.text = fmt::format("node `{}` is configured here", other->name), .span = place(*other)});
       break;
     }
   }
@@ -115,16 +116,17 @@ void check_networks(const NodeSpec& node, Diags& diags) {
     if (const IpInterface& other = networks.at(first); other.address != address->address)
       diags
           .error("bridge-networks-overlap", place,
-                 fmt::format("bridges `{}` ({}) and `{}` ({}) of node `{}` are in one network",
+                 fmt::format("bridges `{}` ({}) and `{}` ({}) of node `{}` have overlapping networks",
                              bridges[first]->name, other.text(), bridge->name, address->text(), node.name))
-          .notes.push_back({.text = "the other bridge", .span = bridges[first]->places.at("address")});
+          .notes.push_back({.text = "the other bridge's address is set here",
+                            .span = bridges[first]->places.at("address")});
     if (!own || !address->contains(*own) || address->address == *own) continue;
     Diag& diag =
         diags.warning("address-in-bridge-network", place,
-                      fmt::format("bridge `{}` of node `{}` is in the network of the node's address {}",
+                      fmt::format("bridge `{}` of node `{}` is in the same network as the node's address {}",
                                   bridge->name, node.name, node.address));
-    diag.notes.push_back({.text = "the node's address", .span = node.places.at("address")});
-    diag.help = "give the bridge an address of another network";
+    diag.notes.push_back({.text = "the node's address is set here", .span = node.places.at("address")});
+    diag.help = "give the bridge an address in a different network";
   }
 }
 
@@ -159,7 +161,7 @@ void check_link_names(const Desired& desired, Diags& diags) {
     Diag& diag = diags.error("duplicate-link-name", use.span,
                              fmt::format("{} and {} would both be the interface `{}` of node `{}`",
                                          first->second.what, use.what, link, node));
-    diag.notes.push_back({.text = first->second.what, .span = first->second.span});
+    diag.notes.push_back({.text = first->second.what + " is defined here", .span = first->second.span});
   };
   for (const auto& [node_name, node] : desired.nodes) {
     for (const auto& [name, bridge] : node.bridges)

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "base/address.h"
 #include "base/text.h"
@@ -29,12 +31,13 @@ void check_node(const WorkloadSpec& workload, const Desired& desired, Diags& dia
                            fmt::format("workload `{}` is on node `{}`, which does not run `chassis`",
                                        workload.name, workload.node));
   if (!node->second.stays()) {
-    diag.notes.push_back({.text = "nothing stays there", .span = node->second.places.at("state")});
+    diag.notes.push_back({.text = "the node is being removed", .span = node->second.places.at("state")});
     diag.help = "choose another node";
     return;
   }
-  diag.notes.push_back({.text = "its services", .span = node->second.places.at("services")});
-  diag.help = "add \"chassis\" and \"switch\" to them, or choose another node";
+  diag.notes.push_back({.text = "its services are set here", .span = node->second.places.at("services")});
+  diag.help = fmt::format("add \"chassis\"{} to its services, or choose another node",
+                          node->second.has("switch") ? "" : " and \"switch\"");
 }
 
 void check_ip(const WorkloadSpec& workload, const RowSpec& port, FirstUse& used, Diags& diags) {
@@ -52,10 +55,10 @@ void check_ip(const WorkloadSpec& workload, const RowSpec& port, FirstUse& used,
   }
   if (std::ranges::find(listed, ip->address.text) != listed.end()) return;
   Diag& diag = diags.error("ip-not-on-port", place,
-                           fmt::format("workload `{}` has {}; its port `{}` has {}", workload.name,
-                                       ip->address.text, port.key(), join(listed, ", ")));
-  diag.notes.push_back({.text = "the port's addresses", .span = port.places.at("addresses")});
-  diag.help = fmt::format("ip = \"{}/{}\"", listed.front(), ip->prefix_length);
+                           fmt::format("workload `{}` has the address {}, but its port `{}` lists {}",
+                                       workload.name, ip->address.text, port.key(), join(listed, ", ")));
+  diag.notes.push_back({.text = "the port's addresses are set here", .span = port.places.at("addresses")});
+  diag.help = fmt::format("write ip = \"{}/{}\"", listed.front(), ip->prefix_length);
 }
 
 /// RFC 8200: Linux takes no IPv6 address on a link of less.
@@ -65,9 +68,9 @@ void check_mtu(const WorkloadSpec& workload, Diags& diags) {
   if (!ip || !ip->address.v6 || workload.mtu >= kLeastForIpv6) return;
   diags
       .error("out-of-range", workload.places.at("mtu"),
-             fmt::format("`mtu` in [workloads.{}] is {}; with an IPv6 address at least {} are expected",
-                         workload.name, workload.mtu, kLeastForIpv6))
-      .notes.push_back({.text = "its address", .span = workload.places.at("ip")});
+             fmt::format("`mtu` in [workloads.{}] is {}; IPv6 needs at least {}", workload.name, workload.mtu,
+                         kLeastForIpv6))
+      .notes.push_back({.text = "its address is set here", .span = workload.places.at("ip")});
 }
 
 void check_port(const WorkloadSpec& workload, const Desired& desired, FirstUse& ports, FirstUse& ips,
@@ -80,22 +83,48 @@ void check_port(const WorkloadSpec& workload, const Desired& desired, FirstUse& 
                              workload.port),
                  *first)
         .notes.push_back(
-            {.text = "two interfaces with one iface-id take the port from each other", .span = {}});
+            {.text = "two interfaces with the same iface-id would compete for the port", .span = {}});
     return;
   }
   if (mac_of(*port).empty()) {
     Diag& diag = diags.error("port-without-mac", workload.places.at("port"),
                              fmt::format("port `{}` of workload `{}` has no MAC address in its `addresses`",
                                          workload.port, workload.name));
-    diag.notes.push_back({.text = "the port", .span = port->places.at("addresses")});
-    diag.help = "addresses = [\"02:00:00:00:00:01\"], or with IP addresses after the MAC";
+    diag.notes.push_back({.text = "the port is defined here", .span = port->places.at("addresses")});
+    diag.help = "write addresses = [\"02:00:00:00:00:01\"]; IP addresses may follow the MAC address";
   }
   check_ip(workload, *port, ips, diags);
 }
 
-/// kiln makes no routers; somebody else may have.
+/// The routers that each switch is attached to.
+using AttachedRouters = std::map<std::string, std::set<std::string>>;
+
+AttachedRouters attached_routers(const Desired& desired) {
+  AttachedRouters attached;
+  std::map<std::string, std::string> routers;  // by the name of a router port
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port())) {
+    attached[port.text("switch")].insert(port.parent);
+    routers[port.row_name()] = port.parent;
+  }
+  if (routers.empty()) return attached;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    const auto& options = std::get<TextMap>(port.at("options"));
+    if (const auto peer = options.find("router-port");
+        peer != options.end() && routers.contains(peer->second))
+      attached[port.parent].insert(routers.at(peer->second));
+  }
+  return attached;
+}
+
+bool share_a_router(const AttachedRouters& attached, const std::string& one, const std::string& other) {
+  if (!attached.contains(one) || !attached.contains(other)) return false;
+  return std::ranges::any_of(attached.at(one),
+                             [&](const std::string& router) { return attached.at(other).contains(router); });
+}
+
+/// Only a warning: an unmanaged router, or several routers in a row, may connect the two.
 void check_network_of_ping(const CheckSpec& check, const WorkloadSpec& from, const WorkloadSpec& to,
-                           const Desired& desired, Diags& diags) {
+                           const Desired& desired, const AttachedRouters& attached, Diags& diags) {
   const RowSpec* const source = desired.find(catalog::logical_switch_port(), from.port);
   const RowSpec* const target = desired.find(catalog::logical_switch_port(), to.port);
   const auto one = IpInterface::parse(from.ip);
@@ -106,19 +135,20 @@ void check_network_of_ping(const CheckSpec& check, const WorkloadSpec& from, con
     why = fmt::format("`{}` is on switch `{}` and `{}` on `{}`", from.name, source->parent, to.name,
                       target->parent);
   else if (!one->contains(other->address) || !other->contains(one->address))
-    why = fmt::format("`{}` has {} and `{}` {}, which is another network", from.name, one->text(), to.name,
+    why = fmt::format("`{}` ({}) and `{}` ({}) are in different networks", from.name, one->text(), to.name,
                       other->text());
-  if (why.empty()) return;
+  if (why.empty() || share_a_router(attached, source->parent, target->parent)) return;
   Diag& diag = diags.warning("ping-between-networks", check.places.at("ping.to"),
-                             why + "; kiln makes no router between them");
-  diag.notes.push_back({.text = fmt::format("`{}`", from.name), .span = from.places.at("ip")});
-  diag.notes.push_back({.text = fmt::format("`{}`", to.name), .span = to.places.at("ip")});
+                             why + "; no router in the configuration connects them directly");
+  diag.notes.push_back({.text = fmt::format("the address of `{}`", from.name), .span = from.places.at("ip")});
+  diag.notes.push_back({.text = fmt::format("the address of `{}`", to.name), .span = to.places.at("ip")});
 }
 
-void check_ping(const CheckSpec& check, const Desired& desired, Diags& diags) {
+void check_ping(const CheckSpec& check, const Desired& desired, const AttachedRouters& attached,
+                Diags& diags) {
   if (check.from == check.to && !check.from.empty()) {
     diags.error("ping-to-itself", check.places.at("ping.to"),
-                fmt::format("`{}` pings itself; another workload is expected", check.to));
+                fmt::format("`{}` pings itself; `to` must be a different workload", check.to));
     return;
   }
   const auto from = desired.workloads.find(check.from);
@@ -128,10 +158,10 @@ void check_ping(const CheckSpec& check, const Desired& desired, Diags& diags) {
     Diag& diag =
         diags.error("ping-without-ip", check.places.at(key),
                     fmt::format("workload `{}` has no `ip`; a ping needs one on both ends", end->first));
-    diag.notes.push_back({.text = "the workload", .span = end->second.places.self});
+    diag.notes.push_back({.text = "the workload is defined here", .span = end->second.places.self});
   }
   if (from != desired.workloads.end() && to != desired.workloads.end())
-    check_network_of_ping(check, from->second, to->second, desired, diags);
+    check_network_of_ping(check, from->second, to->second, desired, attached, diags);
 }
 
 }  // namespace
@@ -144,7 +174,9 @@ void check_workloads(const Desired& desired, Diags& diags) {
     check_port(*workload, desired, ports, ips, diags);
     check_mtu(*workload, diags);
   }
-  for (const CheckSpec& check : desired.checks) check_ping(check, desired, diags);
+  if (desired.checks.empty()) return;
+  const AttachedRouters attached = attached_routers(desired);
+  for (const CheckSpec& check : desired.checks) check_ping(check, desired, attached, diags);
 }
 
 }  // namespace kiln::config

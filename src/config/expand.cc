@@ -68,7 +68,7 @@ void check_advertised(const Desired& desired, Diags& diags) {
       if (const auto* first = prefixes.claim(route->text("ip-prefix"), route->name, route->places.self))
         report_twice(diags, "bad-address", route->places.self,
                      "two routers would advertise " + route->text("ip-prefix") + " through " + name, *first)
-            .help = "give each its own addresses";
+            .help = "give each router its own addresses";
   }
 }
 
@@ -101,9 +101,10 @@ void Expansion::add_bridge(NodeSpec& node, BridgeSpec bridge) {
 }
 
 void Expansion::report_taken(const std::string& what, const Span& other) {
-  Diag& diag = diags_.error("bad-name", other, "the " + what + " has a name that kiln needs");
-  diag.notes.push_back({.text = "it makes one for this", .span = span_});
-  diag.help = "give yours another name";
+  Diag& diag =
+      diags_.error("bad-name", other, "the " + what + " has the same name as one that kiln generates");
+  diag.notes.push_back({.text = "kiln generates it for this setting", .span = span_});
+  diag.help = "rename the one that you defined";
 }
 
 }  // namespace kiln::config

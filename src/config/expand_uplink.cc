@@ -225,7 +225,7 @@ class Uplink {
 
 /// Lets packets without a route reach the policies of the node's gateway router, where those of an uplink
 /// with a fallback are rerouted and all others are dropped. A static default route would override a learned
-/// one; a route by source address is the only kind that ranks lower (docs/decisions/0032-bgp.md).
+/// one; a route by source address is the only kind that ranks lower (docs/concepts/bgp.md).
 void catch_unrouted(Expansion& to, const std::string& node) {
   const std::string gateway = bgp_router(node);
   const std::string key = gateway + '/' + kNoRoute;

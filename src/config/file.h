@@ -18,16 +18,15 @@ struct Defaults {
 
 template <typename Visitor>
 void describe(Visitor& visit, Defaults& defaults) {
-  visit.defaults(
-      {.name = "node",
-       .doc = "What every node starts as: keys of [nodes.NAME], but none that only one node can have. A "
-              "node's own key wins.",
-       .example = "{ client = \"admin\" }"},
-      defaults.node);
+  visit.defaults({.name = "node",
+                  .doc = "Default values for every node. Accepts the keys of [nodes.NAME], except those that "
+                         "must be unique, such as `address`. A key set on a node overrides the default.",
+                  .example = "{ client = \"admin\" }"},
+                 defaults.node);
   visit.defaults(
       {.name = "port",
-       .doc = "What every port starts as: keys of [switches.NAME.ports.NAME], but not `name`. A port's "
-              "own key wins.",
+       .doc = "Default values for every switch port. Accepts the keys of [switches.NAME.ports.NAME], except "
+              "those that must be unique, such as `name`. A key set on a port overrides the default.",
        .example = "{ port-security = true }"},
       defaults.port);
 }
@@ -37,68 +36,72 @@ template <typename Visitor>
 void describe(Visitor& visit, Desired& desired) {
   std::vector<std::string> include;
   visit({.name = "include",
-         .doc =
-             "More files, as paths or patterns such as `nodes/*.toml`, beside the one that includes them. It "
-             "stands before the first table: below one it would be a key of that.",
+         .doc = "Other configuration files to read, as paths or patterns such as `nodes/*.toml`, relative to "
+                "the including file. Put `include` before the first table; otherwise TOML treats it as a key "
+                "of that table.",
          .example = "[\"nodes/*.toml\"]"},
         include);
   visit.table({.name = "cluster",
-               .doc = "The deployment as a whole.",
+               .doc = "Settings of the whole deployment.",
                .example = "name = \"edge\"",
                .required = true},
               desired.cluster);
-  visit.table({.name = "ssh", .doc = "How kiln reaches the nodes; a node's own `ssh` comes over it."},
+  visit.table({.name = "ssh", .doc = "SSH settings for all nodes. A node's `ssh` table overrides them."},
               SshDefaults{desired.ssh, desired.ssh.places});
-  visit.table({.name = "packages", .doc = "Where OVN and Open vSwitch come from."}, desired.packages);
-  visit.table({.name = "rollout", .doc = "How nodes come to another release of OVN."}, desired.rollout);
-  visit.table({.name = "central", .doc = "The databases and ovn-northd."}, desired.central);
-  visit.table({.name = "safety", .doc = "What one apply may not do unasked."}, desired.safety);
-  visit.table({.name = "firewall", .doc = "Who reaches the databases."}, desired.firewall);
-  visit.table({.name = "audit", .doc = "What is told to whoever watches over security."}, desired.audit);
-  visit.table({.name = "git", .doc = "Whose commits are applied."}, desired.git);
-  visit.table({.name = "watch", .doc = "What `kiln watch` does by itself."}, desired.watch);
-  visit.table({.name = "notify", .doc = "Whom `kiln watch` tells."}, desired.notify);
-  visit.table({.name = "logging", .doc = "What the daemons log; `kiln logs` shows it."}, desired.logging);
-  visit.table({.name = "ca", .doc = "The certificate authority of the deployment."}, desired.ca);
+  visit.table({.name = "packages", .doc = "The package source and the releases of OVN and Open vSwitch."},
+              desired.packages);
+  visit.table({.name = "rollout", .doc = "How an OVN upgrade is rolled out to the nodes."}, desired.rollout);
   visit.table(
-      {.name = "bgp", .doc = "What nodes that speak BGP have in common; a node's own `bgp` comes over it."},
+      {.name = "central", .doc = "Settings of the central nodes, which run the databases and ovn-northd."},
+      desired.central);
+  visit.table({.name = "safety", .doc = "Limits on destructive changes in one apply."}, desired.safety);
+  visit.table({.name = "firewall", .doc = "Firewall rules for the database and tunnel ports."},
+              desired.firewall);
+  visit.table({.name = "audit", .doc = "Logging of security events."}, desired.audit);
+  visit.table({.name = "git", .doc = "Which git commits kiln accepts."}, desired.git);
+  visit.table({.name = "watch", .doc = "Which changes `kiln watch` applies automatically."}, desired.watch);
+  visit.table({.name = "notify", .doc = "Where `kiln watch` sends notifications."}, desired.notify);
+  visit.table({.name = "logging", .doc = "Log settings of the daemons. `kiln logs` shows the logs."},
+              desired.logging);
+  visit.table({.name = "ca", .doc = "The certificate authority (CA) of the deployment."}, desired.ca);
+  visit.table(
+      {.name = "bgp", .doc = "BGP settings for all nodes that use BGP. A node's `bgp` table overrides them."},
       BgpDefaults{desired.bgp, desired.bgp.places});
   NodeSpec node;
   node.bgp = desired.bgp;
   node.ssh = desired.ssh;
   std::vector<RowSpec> rows = catalog::fresh_rows();
-  visit.table({.name = "defaults", .doc = "What nodes and ports have in common."},
+  visit.table({.name = "defaults", .doc = "Default values for nodes and switch ports."},
               Defaults{.node = node, .port = catalog::fresh_in(rows, catalog::logical_switch_port())});
-  visit.map(
-      {.name = "nodes",
-       .doc =
-           "The hosts, by name. `n[1-3]` is a range: three nodes, in whose texts `{n}` is the number, `{x}` "
-           "the number as two hexadecimal digits and `{name}` the name; `{n+10}` and `{x-1}` shift it.",
-       .format = Format::label,
-       .example = "n1"},
-      desired.nodes, node);
+  visit.map({.name = "nodes",
+             .doc = "The nodes, by name. A name can be a range: `n[1-3]` defines three nodes. In the strings "
+                    "of a range, `{n}` is the number, `{x}` is the number as two hexadecimal digits and "
+                    "`{name}` is the name. `{n+10}` and `{x-1}` add an offset.",
+             .format = Format::label,
+             .example = "n1"},
+            desired.nodes, node);
   visit.map({.name = "clients",
-             .doc = "Programs that use the databases with a certificate of their own, by name: a cloud "
-                    "management system, a monitor.",
+             .doc = "External programs that connect to the databases with their own certificate, by name, "
+                    "such as a cloud management system or a monitoring tool.",
              .format = Format::label,
              .example = "neutron"},
             desired.clients, ClientSpec{});
   for (const RowSpec& fresh : rows)
     visit.map(fresh.kind->block, desired.rows[fresh.kind->name].change(), fresh);
-  visit.map(
-      {.name = "workloads",
-       .doc =
-           "Network namespaces wired to logical switch ports, by name; `vm[1-20]` is a range, as of nodes.",
-       .format = Format::workload_name,
-       .example = "vm1"},
-      desired.workloads, WorkloadSpec{});
+  visit.map({.name = "workloads",
+             .doc = "Network namespaces attached to logical switch ports, by name. As with nodes, a name can "
+                    "be a range, such as `vm[1-20]`.",
+             .format = Format::workload_name,
+             .example = "vm1"},
+            desired.workloads, WorkloadSpec{});
   visit.map({.name = "pause",
-             .doc = "What is left as it is for a while: a node, or a resource by its id in plans, such as "
-                    "`logical-switch/ls1`.",
+             .doc = "Nodes or resources that kiln temporarily does not change. Use a node name, or a "
+                    "resource id from a plan, such as `logical-switch/ls1`.",
              .format = Format::northbound_name,
              .example = "n1"},
             desired.pauses, PauseSpec{});
-  visit.array({.name = "checks", .doc = "What must hold after every apply; `kiln verify` proves it too."},
+  visit.array({.name = "checks",
+               .doc = "Connectivity checks that must pass after every apply. `kiln verify` also runs them."},
               desired.checks);
 }
 

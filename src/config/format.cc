@@ -87,8 +87,8 @@ Normal label(std::string_view text) {
   }
   if (text == kController || text == kCluster)
     return refuse(Format::label, "reserved-name",
-                  fmt::format("`{}` is what kiln calls {} in its plans", text,
-                              text == kController ? "the machine that it runs on" : "the databases' leader"));
+                  fmt::format("`{}` is reserved: plans use this name for {}", text,
+                              text == kController ? "the local machine" : "the leader of the databases"));
   return std::string(text);
 }
 
@@ -106,9 +106,9 @@ bool is_link_name(std::string_view text, std::size_t longest) {
 
 Normal workload_name(std::string_view text) {
   if (is_link_name(text, 13)) return std::string(text);
-  return refuse(
-      Format::workload_name, "bad-name",
-      "it names a network namespace and the link `w-<name>`, and Linux takes 15 characters for that");
+  return refuse(Format::workload_name, "bad-name",
+                "the name is used for a network namespace and for the interface `w-<name>`, and Linux limits "
+                "interface names to 15 characters");
 }
 
 Normal link_name(Format format, std::string_view text) {
@@ -117,7 +117,7 @@ Normal link_name(Format format, std::string_view text) {
   if (std::ranges::find(kTaken, text) != kTaken.end())
     return refuse(
         format, "reserved-name",
-        text == "br-int" ? "br-int is OVN's integration bridge; kiln makes it on every chassis" : "");
+        text == "br-int" ? "br-int is OVN's integration bridge; kiln creates it on every chassis" : "");
   if (format == Format::bridge_name && (text == "all" || text == "default"))
     return refuse(format, "reserved-name", "Linux does not allow an interface with this name",
                   "choose another name");
@@ -148,25 +148,24 @@ std::string without_leading_zeros(std::string_view text) {
 
 /// What to write instead of what is no address.
 std::string help_for_ip(std::string_view text) {
-  if (IpInterface::parse(text)) return "leave out the length of the network";
+  if (IpInterface::parse(text)) return "remove the prefix length";
   if (text.starts_with('[') && text.ends_with(']') && IpAddress::parse(text.substr(1, text.size() - 2)))
-    return "leave out the brackets";
+    return "remove the brackets";
   if (text.empty()) return "";
   if (only(text, {kDigits, "."}) && text.find("..") == std::string_view::npos && text.back() != '.' &&
       IpAddress::parse(without_leading_zeros(text)))
-    return fmt::format("write {}: its numbers have no zeros in front (in a range, `{{n}}` and not `{{x}}`)",
+    return fmt::format("write {}, without leading zeros (in a range, use `{{n}}`, not `{{x}}`)",
                        without_leading_zeros(text));
   if (text.find_first_of("[$*") != std::string_view::npos && text.find(' ') == std::string_view::npos &&
       only(text.substr(0, 1), {kDigits}))
-    return "in a range such as [nodes.\"n[1-3]\"] `{n}` stands for the number of each name";
+    return "in a range such as [nodes.\"n[1-3]\"], use `{n}` for the number";
   return "";
 }
 
 Normal ip(std::string_view text) {
   const auto address = IpAddress::parse(text);
   if (!address) return refuse(Format::ip, "bad-address", {}, help_for_ip(text));
-  if (!is_host_address(*address))
-    return refuse(Format::ip, "bad-address", "it is not the address of one host");
+  if (!is_host_address(*address)) return refuse(Format::ip, "bad-address", "it is not a unicast address");
   return address->text;
 }
 
@@ -174,18 +173,18 @@ Normal interface(std::string_view text) {
   const auto parsed = IpInterface::parse(text);
   if (!parsed) {
     const auto address = IpAddress::parse(text);
-    return refuse(
-        Format::interface, "bad-address", {},
-        address ? fmt::format("add the length of its network: `{}/{}`", text, address->v6 ? 64 : 24) : "");
+    return refuse(Format::interface, "bad-address", {},
+                  address ? fmt::format("add the prefix length: `{}/{}`", text, address->v6 ? 64 : 24) : "");
   }
   if (!is_host_address(parsed->address))
-    return refuse(Format::interface, "bad-address", "it is not the address of one host");
+    return refuse(Format::interface, "bad-address", "it is not a unicast address");
   if (!parsed->address.v6 && parsed->prefix_length < 31) {
     const std::uint32_t host_bits = ~std::uint32_t{0} >> parsed->prefix_length;
     const std::uint32_t host = number_of(parsed->address) & host_bits;
     if (host == 0 || host == host_bits)
       return refuse(Format::interface, "bad-address",
-                    host == 0 ? "it is the network itself" : "it is the broadcast address of its network");
+                    host == 0 ? "it is the address of the network, not of a host"
+                              : "it is the broadcast address of its network");
   }
   return parsed->text();
 }
@@ -208,7 +207,7 @@ std::string with_mac(const std::vector<std::string>& words) {
   if (IpAddress::parse(words[0]) && words.size() > 1 && normal_mac(words[1]))
     std::swap(better[0], better[1]);
   else if (IpAddress::parse(words[0]))
-    return fmt::format("put the port's MAC address before it, in the same text: \"02:ac:10:ff:00:11 {}\"",
+    return fmt::format("put the port's MAC address first, in the same string: \"02:ac:10:ff:00:11 {}\"",
                        join(words, " "));
   else if (mac)
     better[0] = *mac;
@@ -232,7 +231,7 @@ Normal port_address(std::string_view text) {
     if (std::stoul(mac->substr(0, 2), nullptr, 16) % 2 == 1 || *mac == "00:00:00:00:00:00")
       return refuse(
           Format::port_address, "bad-address",
-          fmt::format("`{}` is not the address of one interface: {}", *mac,
+          fmt::format("`{}` is not a unicast MAC address: {}", *mac,
                       *mac == "00:00:00:00:00:00" ? "it is zero" : "its first octet is odd (multicast)"));
     words[0] = *mac;
     if (words.size() == 2 && words[1] == "dynamic") return join(words, " ");
@@ -245,7 +244,7 @@ Normal port_address(std::string_view text) {
                     fmt::format("{} is not the IP address of a host", in_backticks(words[i])),
                     address.error().help);
     if (!listed.insert(*address).second)
-      return refuse(Format::port_address, "bad-address", fmt::format("`{}` is there twice", *address));
+      return refuse(Format::port_address, "bad-address", fmt::format("`{}` is listed twice", *address));
     words[i] = *address;
   }
   return join(words, " ");
@@ -270,7 +269,8 @@ Normal network(Format format, std::string_view text) {
   std::string help = fmt::format("write {}/{}", network->network().text, network->prefix_length);
   if (format == Format::set_address)
     help += fmt::format(" for the network, or {} for the address", network->address.text);
-  return refuse(format, "bad-address", "it is an address in a network, and not the network", std::move(help));
+  return refuse(format, "bad-address", "it has host bits set, so it is not a network address",
+                std::move(help));
 }
 
 /// ovn-nb(5), Address_Set: OVN takes no network there that has bits which its length leaves out.
@@ -295,7 +295,8 @@ Normal host_key(std::string_view text) {
   if (text.starts_with(kPrefix) && text.size() == kPrefix.size() + 43 &&
       only(text.substr(kPrefix.size()), {kLower, kUpper, kDigits, "+/"}))
     return std::string(text);
-  return refuse(Format::host_key, "bad-value", {}, "`ssh-keygen -l -f` on the host's public key shows it");
+  return refuse(Format::host_key, "bad-value", {},
+                "run `ssh-keygen -l -f` on the host's public key file to get the fingerprint");
 }
 
 Normal port_key(Format format, std::string_view text) {
@@ -309,9 +310,9 @@ Normal port_key(Format format, std::string_view text) {
 /// The word that was meant by one that is not in the list.
 Normal no_log_word(const std::string& word, const std::string& what, const std::vector<std::string>& list) {
   const std::vector<std::string> near = near_names(word, list);
-  return refuse(Format::log_level, "bad-value", fmt::format("`{}` is no {} of vlog", word, what),
-                near.empty() ? fmt::format("a {} is one of {}", what, join(list, ", "))
-                             : fmt::format("a {} with a similar name: `{}`", what, near.front()));
+  return refuse(Format::log_level, "bad-value", fmt::format("`{}` is not a log {}", word, what),
+                near.empty() ? fmt::format("the {} must be one of {}", what, join(list, ", "))
+                             : fmt::format("did you mean `{}`?", near.front()));
 }
 
 /// ovs-appctl(8) takes the words in any order; here it is one, so that a wrong one can be told.
@@ -330,8 +331,9 @@ Normal log_level(std::string_view text) {
   if (words.size() == 2) words.insert(words.begin() + (is_destination(words[0]) ? 0 : 1), "any");
   if (words.size() == 1) words.insert(words.begin(), 2, "any");
   if (words[0].empty() || words[0].size() > 63 || !only(words[0], {kLower, kDigits, "_"}))
-    return refuse(Format::log_level, "bad-value",
-                  "a module is a word such as `pinctrl`; `ovn-appctl vlog/list` shows a daemon's");
+    return refuse(
+        Format::log_level, "bad-value",
+        "a module is a name such as `pinctrl`; `ovn-appctl vlog/list` lists the modules of a daemon");
   return join(words, ":");
 }
 
@@ -435,13 +437,13 @@ std::string once_in_a_list(Format format, const std::string& text) {
 std::string wanted(Format format) {
   switch (format) {
     case Format::text:
-      return "a printable text";
+      return "a non-empty string of printable characters";
     case Format::label:
-      return "a name of at most 63 lower-case letters, digits and inner hyphens";
+      return "a name of at most 63 lower-case letters, digits and hyphens, with no hyphen at either end";
     case Format::network_name:
-      return "a printable name of at most 63 octets without white space, `/` and a leading hyphen";
+      return "a printable name of at most 63 bytes, with no spaces, no `/` and no leading hyphen";
     case Format::northbound_name:
-      return "a printable name of at most 127 octets without white space and a leading hyphen";
+      return "a printable name of at most 127 bytes, with no spaces and no leading hyphen";
     case Format::workload_name:
       return "a name of at most 13 letters, digits, `_`, `.` and `-` that starts with a letter, digit or `_`";
     case Format::link_name:
@@ -451,27 +453,27 @@ std::string wanted(Format format) {
     case Format::ip:
       return "the IP address of a host";
     case Format::interface:
-      return "an address with the length of its network, such as `10.0.1.11/24`,";
+      return "an IP address with a prefix length, such as `10.0.1.11/24`";
     case Format::port_address:
       return "\"MAC [IP…]\", \"MAC dynamic\", \"dynamic\", \"unknown\" or \"router\"";
     case Format::host:
       return "a host name or an IP address";
     case Format::jump:
-      return "a list of hosts to jump through, such as `admin@bastion:2222`,";
+      return "a comma-separated list of jump hosts, such as `admin@bastion:2222`";
     case Format::user:
-      return "a login name of letters, digits, `.`, `_` and `-`";
+      return "a name made of letters, digits, `.`, `_` and `-`";
     case Format::path:
-      return "a path, absolute, beside this file or below `~/`,";
+      return "a path (absolute, relative to this file, or starting with `~/`)";
     case Format::host_key:
       return "a fingerprint such as `SHA256:…` with 43 characters of base64";
     case Format::release:
-      return "a release of OVN such as `25.03`";
+      return "an OVN release such as `25.03`";
     case Format::time_span:
-      return "a time such as `90s`, `10m`, `2h` or `1d`";
+      return "a duration such as `90s`, `10m`, `2h` or `1d`";
     case Format::ovs_release:
-      return "a release of Open vSwitch such as `3.5`";
+      return "an Open vSwitch release such as `3.5`";
     case Format::log_level:
-      return "`module:destination:level`, such as `pinctrl:file:dbg`,";
+      return "`module:destination:level`, such as `pinctrl:file:dbg`";
     case Format::port_key:
       return "`<switch>/<port>`";
     case Format::rule_key:
@@ -483,11 +485,11 @@ std::string wanted(Format format) {
     case Format::network:
       return "a network such as `198.51.100.0/24`";
     case Format::mac:
-      return "the MAC address of one interface, such as `02:ac:10:ff:00:01`,";
+      return "a unicast MAC address such as `02:ac:10:ff:00:01`";
     case Format::ip_or_network:
-      return "an IP address, or a network such as `198.51.100.0/24`,";
+      return "an IP address, or a network such as `198.51.100.0/24`";
     case Format::next_hop:
-      return "an IP address, or `discard`,";
+      return "an IP address or `discard`";
   }
   return "";
 }

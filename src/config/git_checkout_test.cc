@@ -142,6 +142,12 @@ TEST_F(GitCheckout, reads_submodules_at_their_recorded_commit) {
   write("repo/c/c.toml", "[switches.edited]\n");
   EXPECT_EQ(state(), "dirty");
   EXPECT_EQ(included_in_head(), "[switches.a]\n[switches.b]\n[switches.c]\n");
+  const std::string setting = "config --file repo/.git/modules/c/config ";
+  git(setting + "core.repositoryformatversion 1");
+  git(setting + "extensions.future true");
+  expect_error("kiln cannot read the format of the git repository");
+  EXPECT_FALSE(state().contains("git submodule update")) << "the submodule is already checked out";
+  git(setting + "--unset extensions.future");
   git("-C repo submodule deinit --force c");
   expect_error("git submodule update --init");
   EXPECT_TRUE(included_in_head().contains("git submodule update --init"));
@@ -190,10 +196,15 @@ TEST_F(GitCheckout, refuses_a_repository_format_that_it_cannot_read) {
   git("-C repo config core.repositoryformatversion 1");
   git("-C repo config extensions.future true");
   expect_error("extensions.future");
+  expect_error("kiln cannot read the format of the git repository");
+  git("config --file repo/.git/config --unset extensions.future");
+  git("config --file repo/.git/config extensions.refStorage reftable");
+  expect_error("it uses the reftable format. Convert it with `git refs migrate --ref-format=files`");
   fs::remove_all(folder_ / "repo/.git");
   git("init --object-format=sha256 repo");
   commit_repo();
-  expect_error("cannot open the git repository");
+  expect_error("kiln cannot read the format of the git repository");
+  expect_error("it uses the SHA-256 object format. Keep the configuration in a SHA-1 repository");
 }
 
 TEST_F(GitCheckout, refuses_a_damaged_git_directory) {

@@ -22,7 +22,7 @@ class CommitFiles : public FileIo {
     return fail(ErrorCode::not_found, text.error().text());
   }
   Result<> write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) override {
-    return fail(ErrorCode::denied, '`' + path + "`: a commit is not written to");
+    return fail(ErrorCode::denied, "cannot write `" + path + "`: the files of a commit are read-only");
   }
 
   /// A pattern that cannot be evaluated matches itself, and reading that path reports the error.
@@ -52,7 +52,8 @@ Result<FilesOfCommit> files_of_commit(const std::string& file, const std::string
   if (!repository) return fail(ErrorCode::not_found, '`' + file + "` is not in a git repository");
   const GitCommit commit = commit_called(repository.get(), revision);
   if (!commit) {
-    const Error error = git_failure("there is no commit `" + revision + "` around `" + file + '`');
+    const Error error =
+        git_failure("there is no commit `" + revision + "` in the git repository of `" + file + '`');
     const bool damaged = revision == "HEAD" && git_repository_head_unborn(repository.get()) != 1;
     return fail(damaged ? ErrorCode::failed : ErrorCode::not_found, error.text());
   }

@@ -95,6 +95,19 @@ bool is_declared_safe(const fs::path& directory) {
   return safe;
 }
 
+/// Names the repository format that libgit2's error is about, with one thing to do. Empty for other errors.
+std::string unsupported_format(const std::string& reason) {
+  if (reason.contains("extensions.objectformat") || reason.contains("unknown object format"))
+    return "it uses the SHA-256 object format. Keep the configuration in a SHA-1 repository, created with "
+           "`git init --object-format=sha1`";
+  if (reason.contains("extensions.refstorage"))
+    return "it uses the reftable format. Convert it with `git refs migrate --ref-format=files`, or clone it "
+           "with `git clone --ref-format=files`";
+  if (reason.contains("unsupported extension") || reason.contains("unsupported repository version"))
+    return reason + ". Keep the configuration in a repository of git's default format";
+  return "";
+}
+
 Result<GitRepository> open_exactly(const fs::path& path, unsigned flags, bool any_owner) {
   // These extensions do not change how objects and references are read (gitrepository-layout(5)).
   std::array<const char*, 4> harmless{"partialclone", "preciousobjects", "relativeworktrees",
@@ -105,6 +118,11 @@ Result<GitRepository> open_exactly(const fs::path& path, unsigned flags, bool an
   const int code =
       git_repository_open_ext(&opened, path.c_str(), flags | GIT_REPOSITORY_OPEN_NO_SEARCH, nullptr);
   if (code == 0) return GitRepository(opened);
+  const git_error* last = git_error_last();
+  if (const std::string format = unsupported_format(last && last->message ? last->message : "");
+      !format.empty())
+    return fail(ErrorCode::failed, "kiln cannot read the format of the git repository " +
+                                       in_backticks(path.string()) + ": " + format);
   std::string text = git_failure("cannot open the git repository " + in_backticks(path.string())).message();
   // libgit2 1.5 reports only the missing key if safe.directory is not set at all.
   if (code == GIT_EOWNER || text.contains(kSafeDirectory))

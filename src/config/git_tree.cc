@@ -106,7 +106,8 @@ Result<CommitTree::Trail> CommitTree::descend(Trail trail, const fs::path& relat
       continue;
     }
     if (++links > kMostSymbolicLinks)
-      return fail(ErrorCode::failed, in_backticks(entry.name) + " is a loop of links in commit " + commit_);
+      return fail(ErrorCode::failed,
+                  in_backticks(entry.name) + " is a symbolic link loop in commit " + commit_);
     KILN_TRY_ASSIGN(const fs::path target, read_blob(entry));
     KILN_TRY_ASSIGN(trail, target.is_absolute() ? resolve(target, links) : descend(trail, target, links));
   }
@@ -120,6 +121,8 @@ Result<CommitTree::Entry> CommitTree::enter_submodule(const Entry& link) {
   GitRepository& submodule = submodules_[directory];
   if (!submodule) {
     Result<GitRepository> opened = open_work_tree(directory);
+    std::error_code error;
+    if (!opened && fs::exists(directory + "/.git", error)) return std::unexpected(opened.error());
     if (!opened) return fail(ErrorCode::failed, opened.error().text() + "; " + advice);
     submodule = std::move(*opened);
   }

@@ -12,8 +12,12 @@ void check_identities(const Desired& desired, const FileIo& files, Diags& diags)
     if (key.empty() || node->ssh.local || !known.insert(key).second) continue;
     // Where an agent has the private half, ssh takes the public one alone.
     if (files.is_there(key + ".pub") || files.is_there(key)) continue;
-    diags.error("missing-identity", node->ssh.places.at("identity-file"), "there is no key `" + key + '`')
-        .help = "name the key that the hosts know; `ssh-keygen -t ed25519 -f " + key + "` makes a new one";
+    diags
+        .error("missing-identity", node->ssh.places.at("identity-file"),
+               "the SSH key `" + key + "` does not exist")
+        .help =
+        "set `identity-file` to a key that the hosts accept, or create one with `ssh-keygen -t ed25519 -f " +
+        key + '`';
   }
 }
 

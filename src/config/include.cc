@@ -58,9 +58,11 @@ class Includer {
     if (!text) {
       Diag& diag = diags_.error("file-unreadable", from, text.error().text());
       const bool missing = text.error().code() == ErrorCode::not_found;
-      if (chain_.empty() && missing) diag.help = "`kiln init` writes a file to begin with";
+      if (chain_.empty() && missing) diag.help = "run `kiln init` to create a configuration";
       if (!chain_.empty() && !missing)
-        diag.help = "include files, or a pattern that matches files: include = [\"nodes/*.toml\"]";
+        diag.help =
+            "each included path must be a readable regular file; for a directory, use a pattern such as "
+            "\"nodes/*.toml\"";
       return std::nullopt;
     }
     *text = std::string(without_bom(*text));
@@ -86,8 +88,8 @@ class Includer {
     if (value.is(Value::Type::unreadable)) return {};
     diags_
         .error("wrong-type", value.span,
-               fmt::format("`include` is {}; an array of paths is expected",
-                           value.is(Value::Type::array) ? "an array with other things than paths"
+               fmt::format("`include` is {}; expected an array of paths",
+                           value.is(Value::Type::array) ? "an array with an element that is not a path"
                                                         : name_of(value.type)))
         .help = "for example: include = [\"nodes/*.toml\"]";
     return {};

@@ -101,7 +101,7 @@ TEST(LargeConfig, unknown_names_in_a_match) {
       load_tables(kNode + sets + "[port-groups.g.acls.a]\ndirection = \"to-lport\"\npriority = 1\n" +
                   "action = \"drop\"\nmatch = \"ip4.src == {" + names + "}\"\n");
   ASSERT_EQ(loaded.diags.size(), kCount);
-  EXPECT_EQ(loaded.diags.all()[0].help, "write `$a00000`");
+  EXPECT_EQ(loaded.diags.all()[0].help, "did you mean `$a00000`?");
 }
 
 TEST(LargeConfig, log_levels_of_one_daemon) {

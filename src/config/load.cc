@@ -10,6 +10,7 @@
 #include "config/decode.h"
 #include "config/expand.h"
 #include "config/include.h"
+#include "config/invisible.h"
 #include "config/package_files.h"
 #include "config/paths.h"
 #include "config/range.h"
@@ -66,6 +67,7 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
   say_once(document.ranges, loaded.diags);
   loaded.sources = std::move(document.sources);
   loaded.diags.sort();
+  name_invisible_characters(loaded.sources, loaded.diags);
   return loaded;
 }
 

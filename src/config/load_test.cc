@@ -214,8 +214,8 @@ TEST(Identities, that_are_not_there_are_told_at_their_line) {
       text += diag.slug + ' ' + std::to_string(diag.span.line) + ' ' + diag.message + '\n';
     return text;
   };
-  const std::string all = "missing-identity 6 there is no key `/k/id`\n";
-  const std::string own = "missing-identity 13 there is no key `/k/own`\n";
+  const std::string all = "missing-identity 6 the SSH key `/k/id` does not exist\n";
+  const std::string own = "missing-identity 13 the SSH key `/k/own` does not exist\n";
   EXPECT_EQ(found("/nothing"), all + own);
   EXPECT_EQ(found("/k/own"), all);
   EXPECT_EQ(found("/k/id.pub"), own) << "an agent may have the other half";

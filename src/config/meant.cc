@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "base/text.h"
-#include "config/format.h"
 #include "config/quotes.h"
 #include "config/statement.h"
 
@@ -42,7 +41,7 @@ std::vector<std::string> words_of(std::string_view text) {
 Guess comment(std::string_view line) {
   for (const std::string_view mark : {";", "//", "/*"})
     if (line.starts_with(mark))
-      return Meant{fmt::format("`{}` begins no comment", mark), "begin comments with `#`"};
+      return Meant{fmt::format("`{}` does not start a comment in TOML", mark), "start comments with `#`"};
   return std::nullopt;
 }
 
@@ -57,23 +56,24 @@ Guess header(std::string_view line) {
     return brackets == 2 ? "write [[" + better + "]]" : "write [" + better + ']';
   };
   if (name.ends_with(":vars") || name.ends_with(":children"))
-    return Meant{fmt::format("[{}] is a group of an Ansible inventory", name),
-                 "what nodes have in common is in [defaults.node] and [ssh]"};
+    return Meant{"this is an Ansible inventory group; expected a TOML table",
+                 "put settings that all nodes share in [defaults.node] and [ssh]"};
   if (std::ranges::count(name, '"') % 2 == 1 && !name.ends_with('"')) {
     // Of a range its own bracket went with the header's.
     const bool open = std::ranges::count(name, '[') > std::ranges::count(name, ']');
-    return Meant{"the quotes are not closed", write(fmt::format("{}{}\"", name, open ? "]" : ""))};
+    return Meant{"the closing quote is missing", write(fmt::format("{}{}\"", name, open ? "]" : ""))};
   }
   if (std::ranges::count(name, '"') == 1)
-    return Meant{"the quotes are closed, and were not opened",
-                 write(std::string(name.substr(0, name.size() - 1)))};
+    return Meant{"the opening quote is missing", write(std::string(name.substr(0, name.size() - 1)))};
+  if (name.contains('"'))
+    return !closed && name.ends_with('"') ? Guess(Meant{"", write(std::string(name))}) : std::nullopt;
   if (const std::size_t range = name.find('['); range != std::string_view::npos) {
     const std::size_t dot = name.rfind('.', range);
     const std::size_t start = dot == std::string_view::npos ? 0 : dot + 1;
     const bool open = name.find(']', range) == std::string_view::npos;
     const std::string quoted =
         fmt::format("{}\"{}{}\"", name.substr(0, start), name.substr(start), open ? "]" : "");
-    return Meant{"a name with brackets stands without quotes", write(quoted)};
+    return Meant{"a name with brackets needs quotes", write(quoted)};
   }
   const std::vector<std::string> words = words_of(name);
   const bool plain = !words.empty() && std::ranges::all_of(words, is_word);
@@ -84,7 +84,7 @@ Guess header(std::string_view line) {
 /// `node "n1" {`, and the brace with which a file of JSON begins.
 Guess block(std::string_view line) {
   if (line.starts_with('{'))
-    return Meant{"this is JSON, and TOML is expected", "write [cluster], and below it name = \"edge\""};
+    return Meant{"this looks like JSON; expected TOML", "write [cluster], and below it name = \"edge\""};
   if (!line.ends_with('{') || line.find_first_of("=:") != std::string_view::npos) return std::nullopt;
   std::vector<std::string> words = words_of(line.substr(0, line.size() - 1));
   const bool named = words.size() < 3 && !words.empty() && is_word(words.front());
@@ -95,24 +95,25 @@ Guess block(std::string_view line) {
     if (words.front() == "switch") words.front() += "es";
     table = join(words, ".");
   }
-  return Meant{"a block in braces is HCL, as Terraform reads it, and TOML is expected",
+  return Meant{"this looks like a Terraform (HCL) block; expected TOML",
                fmt::format("write [{}], and its keys below it without braces", table)};
 }
 
 /// What somebody wrote who knows other words for yes, no and nothing.
 Guess other_constant(std::string_view key, std::string_view value) {
-  const std::string message = fmt::format("{} is no value of TOML", in_backticks(value));
+  const std::string message = "this is not a valid TOML value";
   if (is_one_of(value, {"yes", "Yes", "YES", "on", "On", "True", "TRUE"}))
     return Meant{message, fmt::format("write {} = true", key)};
   if (is_one_of(value, {"no", "No", "NO", "off", "Off", "False", "FALSE"}))
     return Meant{message, fmt::format("write {} = false", key)};
   if (is_one_of(value, {"null", "Null", "NULL", "nil", "none", "None", "~"}))
-    return Meant{message, "leave the line out: what is not written is not set"};
+    return Meant{message, "TOML has no null value; remove the line to leave the key unset"};
   const std::size_t unit = value.find_first_not_of("0123456789");
-  if (unit != 0 && unit != std::string_view::npos &&
+  const bool has_unit = key.ends_with("-ms") || key.ends_with("-s") || key.ends_with("-days");
+  if (has_unit && unit != 0 && unit != std::string_view::npos &&
       is_one_of(trim(value.substr(unit)),
                 {"s", "ms", "m", "h", "d", "sec", "seconds", "min", "days", "years"}))
-    return Meant{message, fmt::format("write a number alone; the unit of `{}` is in its name", key)};
+    return Meant{message, fmt::format("write only the number; the name `{}` includes the unit", key)};
   return std::nullopt;
 }
 
@@ -121,15 +122,14 @@ Guess string_value(std::string_view key, std::string_view value) {
   const char quote = value.front();
   const std::size_t end = value.find(quote, 1);
   if (end == std::string_view::npos)
-    return Meant{"the quotes are not closed on their line",
-                 fmt::format("write {} = {}{}", key, value, quote)};
+    return Meant{"the closing quote is missing", fmt::format("write {} = {}{}", key, value, quote)};
   if (quote == '"' && value.find('\\') != std::string_view::npos &&
       value.find('\'') == std::string_view::npos)
-    return Meant{"", fmt::format("in single quotes a `\\` is itself: {} = '{}'", key,
+    return Meant{"", fmt::format("use single quotes to keep `\\` as it is: {} = '{}'", key,
                                  value.substr(1, value.rfind('"') - 1))};
   const std::string_view rest = trim(value.substr(end + 1));
   if (rest == "," || rest == ";")
-    return Meant{fmt::format("`{}` stands behind the value", rest),
+    return Meant{fmt::format("unexpected `{}` after the value", rest),
                  fmt::format("write {} = {}", key, value.substr(0, end + 1))};
   return std::nullopt;
 }
@@ -139,33 +139,39 @@ Guess assignment(std::string_view line) {
   if (equals == std::string_view::npos) return std::nullopt;
   const std::string_view key = trim(line.substr(0, equals));
   std::string_view value = without_comment(line.substr(equals + 1));
-  if (value.empty()) return Meant{"", "write a value behind the `=`, or leave the line out"};
+  if (value.empty()) return Meant{"", "add a value after `=`, or remove the line"};
   if (value.front() == '[' && value.find(']') == std::string_view::npos) {
     while (value.ends_with(',') || value.ends_with(' ')) value.remove_suffix(1);
-    return Meant{"this list is not closed", fmt::format("write {} = {}]", key, with_quotes(value))};
+    return Meant{"the array has no closing `]`", fmt::format("write {} = {}]", key, with_quotes(value))};
   }
   if (value.front() == '"' || value.front() == '\'') return string_value(key, value);
   if (value.front() == '{' && value.find('}') == std::string_view::npos)
-    return Meant{"a table in braces is not closed on its line",
-                 "write all of it on one line, or as a table such as [nodes.n1.encap] with its keys below"};
+    return Meant{"the inline table has no closing `}` on this line",
+                 "write the inline table on one line, or use a header such as [nodes.n1.encap] with the keys "
+                 "below it"};
   if (auto constant = other_constant(key, value)) return constant;
   const bool ended = value.ends_with(';') || (value.ends_with(',') && value.find(',') + 1 == value.size());
   if (ended) value.remove_suffix(1);
   if (value.ends_with('"') && std::ranges::count(value, '"') == 1)
-    return Meant{"the quotes are closed, and were not opened", fmt::format("write {} = \"{}", key, value)};
+    return Meant{"the opening quote is missing", fmt::format("write {} = \"{}", key, value)};
+  // The parser reports text after an inline table well.
+  if (value.starts_with('{') && !value.ends_with('}')) return std::nullopt;
   const std::string better = with_quotes(value);
-  if (better != value)
-    return Meant{"a text stands without quotes", fmt::format("put it in quotes: {} = {}", key, better)};
+  if (better != value && std::ranges::count(better, '"') == std::ranges::count(value, '"') &&
+      std::ranges::count(better, '=') > std::ranges::count(value, '='))
+    return Meant{"TOML uses `=` after a key, not `:`", fmt::format("write {} = {}", key, better)};
+  if (std::ranges::count(better, '"') > std::ranges::count(value, '"'))
+    return Meant{"a string needs quotes", fmt::format("put it in quotes: {} = {}", key, better)};
   if (value.ends_with('}') && trim(value.substr(0, value.size() - 1)).ends_with(','))
-    return Meant{"a `,` stands in front of the `}`", "leave it out"};
+    return Meant{"an inline table cannot end with `,`", "remove the last comma"};
   if (!ended) return std::nullopt;
-  return Meant{"a line ends with its value", fmt::format("write {} = {}", key, value)};
+  return Meant{"unexpected `,` or `;` after the value", fmt::format("write {} = {}", key, value)};
 }
 
 /// `key: value`, `key:`, `- element` and `---`.
 Guess yaml(std::string_view line) {
   if (line.starts_with("---"))
-    return Meant{"this is YAML, and TOML is expected", "write [cluster], and below it name = \"edge\""};
+    return Meant{"this looks like YAML; expected TOML", "write [cluster], and below it name = \"edge\""};
   const bool element = line.starts_with("- ");
   if (element) line = trim(line.substr(2));
   const std::size_t colon = line.find(':');
@@ -174,12 +180,12 @@ Guess yaml(std::string_view line) {
                        (colon + 1 == line.size() || line[colon + 1] == ' ');
   if (!has_key && !element) return std::nullopt;
   if (!has_key)
-    return Meant{"a list with `-` is YAML, and TOML is expected",
+    return Meant{"this looks like a YAML list; expected TOML",
                  "write a list as services = [\"central\", \"chassis\", \"switch\"]"};
   const std::string_view key = without_quotes(trim(line.substr(0, colon)));
   std::string_view value = without_comment(line.substr(colon + 1));
   while (value.ends_with(',')) value.remove_suffix(1);
-  const std::string message = fmt::format("`{}:` is YAML or JSON, and TOML is expected", key);
+  const std::string message = "`key: value` is YAML or JSON syntax; expected TOML";
   if (value.empty() || value == "{" || value == "[")
     return Meant{message, fmt::format("write [{}], and its keys below it as key = \"value\"", key)};
   const std::string line_of_toml = fmt::format("{} = {}", key, value);
@@ -199,7 +205,7 @@ Guess inventory(std::string_view line) {
   std::string_view address = "192.0.2.11";
   for (const std::string& word : words)
     if (word.starts_with(kHost)) address = without_quotes(std::string_view(word).substr(kHost.size()));
-  return Meant{"this is a line of an inventory, and TOML is expected",
+  return Meant{"this looks like a line of an Ansible inventory; expected TOML",
                fmt::format("write [nodes.{}], and below it address = \"{}\"", words.front(), address)};
 }
 
@@ -207,7 +213,7 @@ Guess inventory(std::string_view line) {
 Guess no_key(std::string_view line) {
   const std::size_t equals = line.find('=');
   const std::vector<std::string> words = words_of(line.substr(0, equals));
-  const std::string generic = "write key = \"value\", or [table] to begin a table";
+  const std::string generic = "write key = \"value\", or [table] to start a table";
   if (const std::string opened = fmt::format("[{}", without_comment(line)); begins_table(opened))
     return Meant{"", "write " + opened};
   if (words.size() < 2 || !is_word(words.front())) return Meant{"", generic};
@@ -224,7 +230,7 @@ Guess element(std::string_view line) {
   const std::string list = fmt::format("[{}]", without_comment(line));
   const std::string better = with_quotes(list);
   if (better == list) return std::nullopt;
-  return Meant{"a text stands without quotes", "put it in quotes: " + better.substr(1, better.size() - 2)};
+  return Meant{"a string needs quotes", "put it in quotes: " + better.substr(1, better.size() - 2)};
 }
 
 }  // namespace

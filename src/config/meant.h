@@ -8,7 +8,7 @@ namespace kiln::config {
 
 /// What the looks of a line tell that is not TOML.
 struct Meant {
-  std::string message;  ///< what is wrong with it; "" where the parser's words say it
+  std::string message;  ///< The cause, or "" to keep the parser's. It never quotes a word of the line.
   std::string help;     ///< what to write instead
 };
 

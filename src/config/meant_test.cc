@@ -48,8 +48,9 @@ TEST(Meant, words_for_yes_no_nothing_and_seconds) {
   const std::vector<Case> cases = {
       {"port-security = yes", "write port-security = true"},
       {"adopt = False", "write adopt = false"},
-      {"client = null", "leave the line out: what is not written is not set"},
-      {"election-timer-ms = 16s", "write a number alone; the unit of `election-timer-ms` is in its name"},
+      {"client = null", "TOML has no null value; remove the line to leave the key unset"},
+      {"election-timer-ms = 16s", "write only the number; the name `election-timer-ms` includes the unit"},
+      {"renew-before = 30d", "put it in quotes: renew-before = \"30d\""},
   };
   for (const Case& one : cases) EXPECT_EQ(help_of(one.line), one.help) << one.line;
 }
@@ -75,14 +76,14 @@ TEST(Meant, headers) {
       {"[[checks]", "write [[checks]]"},
       {"[nodes.n[1-3]]", "write [nodes.\"n[1-3]\"]"},
       {"[switches.ls1.ports.vm[1-20]", "write [switches.ls1.ports.\"vm[1-20]\"]"},
-      {"[nodes:vars]", "what nodes have in common is in [defaults.node] and [ssh]"},
+      {"[nodes:vars]", "put settings that all nodes share in [defaults.node] and [ssh]"},
   };
   for (const Case& one : cases) EXPECT_EQ(help_of(one.line), one.help) << one.line;
 }
 
 TEST(Meant, lines_of_other_languages) {
   const std::vector<Case> cases = {
-      {"; the first", "begin comments with `#`"},
+      {"; the first", "start comments with `#`"},
       {"---", "write [cluster], and below it name = \"edge\""},
       {"cluster:", "write [cluster], and its keys below it as key = \"value\""},
       {"name: edge", "put it in quotes: name = \"edge\""},
@@ -95,9 +96,16 @@ TEST(Meant, lines_of_other_languages) {
        "write [nodes.n1], and below it address = \"192.0.2.7\""},
       {"address 192.0.2.11", "write address = \"192.0.2.11\""},
       {"port security = true", "write port-security = true"},
-      {"n1", "write key = \"value\", or [table] to begin a table"},
+      {"n1", "write key = \"value\", or [table] to start a table"},
   };
   for (const Case& one : cases) EXPECT_EQ(help_of(one.line), one.help) << one.line;
+}
+
+TEST(Meant, does_not_ask_for_quotes_that_are_there) {
+  EXPECT_EQ(help_of("encap = { ip: \"10.0.1.11\" }"), "write encap = { ip = \"10.0.1.11\" }");
+  EXPECT_EQ(help_of("encap = { ip = \"10.0.1.11\" } x"), "");
+  EXPECT_EQ(help_of("[nodes.\"n[1-3]\""), "write [nodes.\"n[1-3]\"]");
+  EXPECT_EQ(help_of("[nodes.\"n[1-3]\"] x"), "");
 }
 
 TEST(Meant, what_it_writes_is_toml) {

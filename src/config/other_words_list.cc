@@ -9,22 +9,23 @@ constexpr std::string_view kPort =
 constexpr std::string_view kWorkload = "[workloads.vm1]\nnode = \"n1\"\nport = \"ls1/vm1\"";
 constexpr std::string_view kBridge = "[nodes.n1.bridges.br-phys]\nport = \"eth1\"";
 constexpr std::string_view kRelease = "[packages]\novn = \"25.03\"";
-constexpr std::string_view kLeftAlone = "; what `ovn-nbctl` makes beside kiln's rows is left alone";
+constexpr std::string_view kLeftAlone = "; it keeps the rules that you create with `ovn-nbctl`";
 
 /// Things that are elsewhere, or that kiln does not do yet, wherever they are written.
 void add_what_is_not_there(std::vector<OtherWords>& list) {
   static const std::string kRouters =
-      "a router is [routers.r1], with `ports`, `routes` and an `uplink` in it";
-  static const std::string kAcls = "ACLs are of a port group: [port-groups.web.acls.http]";
-  static const std::string kNat = "NAT is of a router: [routers.r1.nat.NAME]";
+      "define a router as [routers.r1], with its `ports`, `routes` and `uplink`";
+  static const std::string kAcls = "ACLs belong to a port group: [port-groups.web.acls.http]";
+  static const std::string kNat = "NAT rules belong to a router: [routers.r1.nat.NAME]";
   static const std::string kBalancers =
-      "a load balancer is [load-balancers.web], which routers and switches name in `load-balancers`";
+      "define a load balancer as [load-balancers.web], and list it in the `load-balancers` of a router or "
+      "switch";
   static const std::string kDhcp =
-      "OVN answers the DHCPv4 requests of a port that names a set: [dhcp-options.office], and in the port "
-      "dhcpv4-options = \"office\"";
+      "for DHCPv4, define [dhcp-options.office] and set dhcpv4-options = \"office\" on the port";
   static const std::string kNoDns =
-      "kiln sets up no DNS yet; `options` of [dhcp-options.NAME] tell a port's `dns_server`";
-  static const std::string kNoQos = "kiln sets no QoS yet" + std::string(kLeftAlone);
+      "kiln does not manage DNS records; to announce a DNS server, set `dns_server` in the `options` of "
+      "[dhcp-options.NAME]";
+  static const std::string kNoQos = "kiln does not manage QoS" + std::string(kLeftAlone);
   const std::vector<OtherWords> things = {
       {.table = "*",
        .words =
@@ -42,17 +43,18 @@ void add_what_is_not_there(std::vector<OtherWords>& list) {
       {.table = "*", .words = "qos bandwidth rate-limit meter meters", .why = kNoQos},
       {.table = "*",
        .words = "bgp ext-connection asn-range asn vrf frr",
-       .why = "BGP is of a node, bgp = { interfaces = [\"eth2\"] }, over what [bgp] says for all"},
+       .why = "BGP settings belong in a node's `bgp` table, such as bgp = { interfaces = [\"eth2\"] }, or in "
+              "[bgp] for all nodes"},
       {.table = "*",
        .words = "tls ssl https certificates",
-       .why = "TLS is always on, with a certificate for each daemon; whose authority signs them is in [ca]"},
+       .why = "TLS is always on, with a certificate for each daemon; [ca] configures the CA that signs them"},
       {.table = "*",
        .words = "upgrade upgrades auto-upgrade refresh channel",
        .write = kRelease,
-       .why = "kiln changes no release that is installed yet; for a new host"},
+       .why = "kiln installs or upgrades to the release in [packages]"},
       {.table = "*",
        .words = "ipsec encryption",
-       .why = "kiln does not encrypt tunnels yet; what connects the daemons is TLS"},
+       .why = "kiln does not encrypt tunnels; connections between the daemons always use TLS"},
   };
   list.insert(list.end(), things.begin(), things.end());
 }
@@ -62,22 +64,23 @@ void add_ways_of_others(std::vector<OtherWords>& list) {
   const std::vector<OtherWords> ways = {
       {.table = "*",
        .words = "depends-on requires after before order",
-       .why = "leave it out: kiln finds the order itself, and `kiln plan` shows it"},
+       .why = "remove it: kiln determines the order of the steps itself"},
       {.table = "*",
        .words = "for-each foreach loop with-items",
        .write = "[nodes.\"n[1-3]\"]\naddress = \"192.0.2.{n}\"",
-       .why = "a name can be a range"},
+       .why = "use a range instead of a loop"},
       {.table = "*",
        .words = "vars variables variable locals var group-vars host-vars",
        .write = "[defaults.node]\nclient = \"admin\"",
-       .why = "what nodes or ports have in common is in [defaults]"},
+       .why = "kiln has no variables; shared settings belong in [defaults]"},
       {.table = "*",
        .words = "external-ids other-config",
-       .why = "kiln sets what its keys say; other columns and keys are yours to set, and are left alone"},
+       .why = "kiln manages only its documented keys; set other columns and keys with the OVN tools, and "
+              "kiln keeps them"},
       {.table = "",
        .words = "terraform provider providers resource resources module modules data output backend",
        .write = kNode,
-       .why = "this file is all there is, without providers and state"},
+       .why = "kiln has no providers, modules or state file; define nodes directly"},
       {.table = "", .words = "includes import imports source", .write = "include = [\"nodes/*.toml\"]"},
   };
   list.insert(list.end(), ways.begin(), ways.end());
@@ -101,24 +104,24 @@ void add_words_of_the_top(std::vector<OtherWords>& list) {
            "workload vm vms virtual-machine virtual-machines instance instances container containers guest "
            "guests",
        .write = kWorkload,
-       .why = "kiln makes network namespaces, and no virtual machines"},
+       .why = "kiln creates network namespaces (workloads), not virtual machines"},
       {.table = "", .words = "bridge bridges ovs openvswitch ethernets bonds vlans", .write = kBridge},
       {.table = "", .words = "deployment project", .write = "[cluster]\nname = \"edge\""},
       {.table = "", .words = "version release ovn-version", .write = kRelease},
       {.table = "",
        .words = "ovn",
-       .why = "its release is `ovn` in [packages]; where somebody else runs the centrals, `central-ips` in "
+       .why = "set the OVN release as `ovn` in [packages], and external central nodes as `central-ips` in "
               "[cluster]"},
       {.table = "",
        .words = "ovn.central-ips central-ips ovn-central-ips ovn-remote",
        .write = "[cluster]\ncentral-ips = [\"192.0.2.101\"]",
-       .why = "where somebody else runs the centrals"},
+       .why = "to use external central nodes"},
       {.table = "",
        .words = "ovn-central ovn-northd northd",
        .write = "[nodes.n1]\nservices = [\"central\", \"chassis\", \"switch\"]"},
       {.table = "",
        .words = "vlan localnet physical-network provider-network",
-       .why = "kiln makes no localnet ports yet; what you make with `ovn-nbctl` stays as it is"},
+       .why = "a physical network is attached through a switch port with type = \"localnet\""},
       {.table = "", .words = "user username login ansible-user", .write = "[ssh]\nuser = \"root\""},
       {.table = "", .words = "centrals database databases raft", .write = "[central]\ncount = 3"},
       {.table = "",
@@ -132,20 +135,20 @@ void add_words_of_the_top(std::vector<OtherWords>& list) {
       {.table = "cluster",
        .words = "ovn ovn.central-ips central-ip centrals ovn-central-ips remote ovn-remote",
        .write = "central-ips = [\"192.0.2.101\"]",
-       .why = "where somebody else runs the centrals"},
+       .why = "to use external central nodes"},
       {.table = "cluster", .words = "nodes members hosts servers", .write = kNode},
       {.table = "cluster", .words = "count size replicas", .write = "[central]\ncount = 3"},
       {.table = "cluster", .words = "version release ovn-version", .write = kRelease},
-      {.table = "cluster", .words = "id uuid", .why = "leave it out: kiln makes the deployment's uuid"},
+      {.table = "cluster", .words = "id uuid", .why = "remove it: kiln generates the UUID of the deployment"},
       {.table = "central", .words = "replicas size nodes members number instances", .write = "count = 3"},
       {.table = "packages", .words = "version release ovn-version", .write = "ovn = \"25.03\""},
       {.table = "packages",
        .words = "repository repositories repo repos ppa mirror url uca",
-       .why = "leave it out: packages come from the apt sources that a host has"},
+       .why = "remove it: kiln uses the apt sources that are configured on each host"},
       {.table = "ca",
        .words = "cert certificate ca-cert cacert key ca-key pem",
        .write = "mode = \"provided\"",
-       .why = "ca.pem and ca.key are files in `dir`"},
+       .why = "to use your own CA, put ca.pem and ca.key in `dir`"},
       {.table = "ca",
        .words = "password pass secret",
        .write = "passphrase = { env = \"KILN_CA_PASSPHRASE\" }"},
@@ -153,11 +156,11 @@ void add_words_of_the_top(std::vector<OtherWords>& list) {
       {.table = "ca", .words = "days validity validity-days expiry", .write = "lifetime-days = 3650"},
       {.table = "safety",
        .words = "prevent-destroy protect lifecycle",
-       .why = "write protect = true in the table of each switch, port or workload that is to stay"},
+       .why = "write protect = true on each switch, port or workload that must not be deleted"},
       {.table = "checks",
        .words = "http https tcp udp url command",
        .write = "ping = { from = \"vm1\", to = \"vm2\" }",
-       .why = "there are no other checks than pings yet"},
+       .why = "ping is the only kind of check"},
   };
   list.insert(list.end(), words.begin(), words.end());
 }
@@ -175,7 +178,7 @@ void add_words_of_ssh(std::vector<OtherWords>& list) {
         {.table = table,
          .words = "password pass passwd ansible-password ansible-ssh-pass",
          .write = "identity-file = \"~/.ssh/id_ed25519\"",
-         .why = "kiln takes no passwords, but a key or an agent"},
+         .why = "kiln logs in with an SSH key or agent, never a password"},
         {.table = table,
          .words = "sudo become-method ansible-become ansible-become-method",
          .write = "become = \"sudo\""},
@@ -201,7 +204,7 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes",
        .words = "ansible-host",
        .write = "address = \"192.0.2.11\"\nssh = { host = \"n1.example.net\" }",
-       .why = "an IP address, and where kiln logs in by name that too"},
+       .why = "`address` is the IP address, and `ssh.host` is an optional host name for SSH"},
       {.table = "nodes",
        .words =
            "ip ips ip-address ipaddress ip-addresses addresses addr host-ip management-ip mgmt-ip public-ip "
@@ -210,7 +213,8 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes",
        .words = "hostname host-name host fqdn name node-name system-id",
        .write = "ssh = { host = \"n1.example.net\" }",
-       .why = "the node's name is in its header, such as [nodes.n1]; where kiln logs in by another one"},
+       .why = "the node name is in the table header, such as [nodes.n1], and `ssh.host` is the host name for "
+              "SSH"},
       {.table = "nodes",
        .words = "role roles group groups type central ovn-central",
        .write = "services = [\"central\", \"chassis\", \"switch\"]"},
@@ -218,7 +222,7 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes", .words = "switch", .write = "services = [\"switch\"]"},
       {.table = "nodes",
        .words = "tags labels",
-       .why = "of a node the file says what it runs (`services`) and where it stands (`zone`)"},
+       .why = "nodes have no tags or labels; use `services` for the role and `zone` for the location"},
       {.table = "nodes",
        .words = "user username login remote-user ansible-user ansible-ssh-user",
        .write = "ssh = { user = \"root\" }"},
@@ -230,7 +234,7 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes",
        .words = "password pass ansible-password ansible-ssh-pass ansible-become-pass ansible-become-password",
        .write = "ssh = { identity-file = \"~/.ssh/id_ed25519\" }",
-       .why = "kiln takes no passwords, but a key or an agent"},
+       .why = "kiln logs in with an SSH key or agent, never a password"},
       {.table = "nodes",
        .words = "become sudo ansible-become ansible-become-method",
        .write = "ssh = { become = \"sudo\" }"},
@@ -249,17 +253,17 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes",
        .words = "ovn-remote remote",
        .write = "[cluster]\ncentral-ips = [\"192.0.2.101\"]",
-       .why = "kiln tells every chassis where the databases are; where somebody else runs them"},
+       .why = "kiln sets ovn-remote on every chassis; to use external central nodes"},
       {.table = "nodes",
        .words = "ovn-bridge-mappings bridge-mappings physnet physnets physical-network provider-network",
        .write = kBridge,
-       .why = "kiln sets no bridge mappings yet, and those of the host stay; a bridge for them"},
+       .why = "kiln keeps the host's bridge mappings and has no key for them; to create the bridge"},
       {.table = "nodes",
        .words =
            "interface interfaces nic nics ethernets bonds vlans bridge uplink network networks mtu gateway "
            "gateway4 gateway6 netmask prefix subnet",
        .write = kBridge,
-       .why = "the host's own network stays what others make it; kiln adds bridges"},
+       .why = "kiln does not configure the host's own network; to add a bridge"},
       {.table = "nodes",
        .words = "rack room az availability-zone failure-domain region datacenter location",
        .write = "zone = \"rack1\""},
@@ -271,7 +275,7 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes",
        .words = "protect prevent-destroy lifecycle",
        .write = "[safety]\nmax-delete = 0",
-       .why = "nodes are not protected one by one; for an apply that deletes nothing unasked"},
+       .why = "nodes cannot be protected individually; to require confirmation of every deletion"},
       {.table = "nodes.encap", .words = "address addresses local-ip", .write = "ip = \"10.0.1.11\""},
       {.table = "nodes.encap", .words = "type protocol protocols", .write = "types = [\"geneve\"]"},
       {.table = "nodes.bridges",
@@ -283,7 +287,7 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes.bridges", .words = "type datapath-type", .write = "datapath = \"system\""},
       {.table = "nodes.bridges",
        .words = "mtu vlan vlan-id tag gateway gateway4 stp fail-mode",
-       .why = "leave it out: of a bridge kiln sets `port`, `address` and `datapath`"},
+       .why = "remove it: kiln manages only the `port`, `address` and `datapath` of a bridge"},
   };
   list.insert(list.end(), words.begin(), words.end());
 }
@@ -294,14 +298,14 @@ void add_words_of_networks(std::vector<OtherWords>& list) {
        .words =
            "subnet subnets cidr network prefix gateway gateway-ip allocation-pool allocation-pools ip-range",
        .write = kPort,
-       .why = "a switch has no subnet here; addresses are those of its ports"},
+       .why = "a switch has no subnet; set the addresses on its ports"},
       {.table = "switches",
        .words = "vlan vlan-id tag localnet physical-network provider-network network-type",
-       .why = "kiln connects no switch to a physical network yet; a localnet port that `ovn-nbctl` makes is "
-              "left alone"},
+       .why = "a physical network is attached through a port with type = \"localnet\", whose `tag-request` "
+              "is the VLAN"},
       {.table = "switches",
        .words = "name",
-       .why = "leave it out: the name is in the header, [switches.ls1]"},
+       .why = "remove it: the name is in the table header, such as [switches.ls1]"},
       {.table = "switches", .words = "mtu", .write = "[workloads.vm1]\nmtu = 1400"},
       {.table = "switches.ports",
        .words = "ip ips ip-address fixed-ip fixed-ips mac mac-address macs address",
@@ -312,38 +316,41 @@ void add_words_of_networks(std::vector<OtherWords>& list) {
       {.table = "switches.ports", .words = "up admin-state-up enable", .write = "enabled = true"},
       {.table = "switches.ports",
        .words = "admin-state status down disabled disable",
-       .why = "a port is enabled unless the file says enabled = false"},
+       .why = "a port is enabled unless it has enabled = false"},
       {.table = "switches.ports",
        .words = "state ensure absent",
-       .why = "what the file has is there: a port that is to go leaves the file with its table"},
+       .why = "ports have no state; to delete a port, remove its table from the configuration"},
       {.table = "switches.ports", .words = "id iface-id interface-id", .write = "name = \"ls1-vm1\""},
       {.table = "switches.ports",
        .words = "tag vlan vlan-id",
-       .why = "a port has `type`, `tag-request` and `options`; that of a router names its `switch`"},
+       .why = "the VLAN of a localnet port is set with `tag-request`"},
       {.table = "switches.ports",
        .words = "node host chassis requested-chassis binding-host-id",
        .write = kWorkload,
-       .why = "where a port is bound follows from its workload"},
+       .why = "a port is bound to the node of its workload"},
       {.table = "workloads", .words = "host hypervisor chassis server machine", .write = "node = \"n1\""},
       {.table = "workloads",
        .words = "address addresses ips ip-address fixed-ip",
        .write = "ip = \"172.16.255.11/24\""},
-      {.table = "workloads", .words = "mac mac-address", .write = kPort, .why = "its port has it"},
+      {.table = "workloads",
+       .words = "mac mac-address",
+       .write = kPort,
+       .why = "the MAC address belongs to the port"},
       {.table = "workloads",
        .words = "nic nics interface interfaces iface-id",
        .write = "port = \"ls1/vm1\""},
       {.table = "workloads",
        .words = "switch network networks subnet",
-       .why = "leave it out: `port` names the switch too, as in port = \"ls1/vm1\""},
+       .why = "remove it: `port` includes the switch, as in port = \"ls1/vm1\""},
       {.table = "workloads",
        .words = "image cpu cpus vcpus memory ram disk disks flavor command",
-       .why = "leave it out: a workload is a network namespace, and no machine"},
+       .why = "remove it: a workload is a network namespace, not a virtual machine"},
       {.table = "workloads",
        .words = "moved",
-       .why = "leave it out: a workload with a new name is made anew, with a short interruption"},
+       .why = "remove it: a renamed workload is recreated, with a short interruption"},
       {.table = "workloads",
        .words = "gateway gateway-ip",
-       .why = "leave it out: its gateway is the router port that names its `switch`"},
+       .why = "remove it: the gateway is the router port that is attached to the workload's switch"},
   };
   list.insert(list.end(), words.begin(), words.end());
   for (const std::string_view table : {"switches", "switches.ports", "workloads"})
@@ -367,14 +374,14 @@ void add_values(std::vector<OtherWords>& list) {
        .write = "services = [\"switch\"]"},
       {.table = "nodes.services",
        .words = "bgp gateway frr",
-       .why = "BGP is a key of the node: bgp = { interfaces = [\"eth2\"] }"},
+       .why = "BGP is not a service; configure it on the node: bgp = { interfaces = [\"eth2\"] }"},
       {.table = "nodes.state",
        .words = "drain drained cordoned disabled stopped offline",
        .write = "state = \"maintenance\""},
       {.table = "nodes.state", .words = "removed deleted destroyed gone", .write = "state = \"absent\""},
       {.table = "nodes.state",
        .words = "lost failed broken down",
-       .why = "write \"maintenance\" if it comes back; \"dead\" only of a machine that never will"},
+       .why = "write \"maintenance\" if the host will return, and \"dead\" only if it never will"},
       {.table = "nodes.state", .words = "active enabled up started running", .write = "state = \"present\""},
       {.table = "nodes.encap.types", .words = "gre stt ipsec gretap", .write = "types = [\"geneve\"]"},
       {.table = "nodes.datapath", .words = "dpdk userspace", .write = "datapath = \"netdev\""},
@@ -383,7 +390,7 @@ void add_values(std::vector<OtherWords>& list) {
       {.table = "packages.source",
        .words = "snap microovn",
        .write = "source = \"apt\"",
-       .why = "kiln works with the packages of Debian and Ubuntu, and not with a snap"},
+       .why = "kiln uses Debian and Ubuntu packages, not snaps"},
       {.table = "ca.mode",
        .words = "auto automatic internal generated selfsigned",
        .write = "mode = \"self-signed\""},

@@ -122,12 +122,10 @@ TEST(OtherWords, keep_the_value_that_somebody_wrote) {
 
 TEST(OtherWords, an_address_that_holds_the_way_in) {
   EXPECT_EQ(help_for_address("root@192.0.2.11"),
-            "write the address alone, and beside it ssh = { user = \"root\" }");
-  EXPECT_EQ(help_for_address("192.0.2.11:2222"),
-            "write the address alone, and beside it ssh = { port = 2222 }");
-  EXPECT_EQ(
-      help_for_address("n1.example.net"),
-      "write its IP address; if kiln is to reach it by name, beside it ssh = { host = \"n1.example.net\" }");
+            "write only the IP address, and add ssh = { user = \"root\" }");
+  EXPECT_EQ(help_for_address("192.0.2.11:2222"), "write only the IP address, and add ssh = { port = 2222 }");
+  EXPECT_EQ(help_for_address("n1.example.net"),
+            "write the IP address; to connect by host name, add ssh = { host = \"n1.example.net\" }");
   EXPECT_EQ(help_for_address("192.0.2.l1"), "");
 }
 

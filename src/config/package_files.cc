@@ -27,16 +27,16 @@ void find_package_files(PackagesSpec& packages, const FileIo& files, Diags& diag
     const std::string name = path.substr(path.rfind('/') + 1);
     const std::vector<std::string> parts = split(name, '_');
     if (parts.size() != 3) {
-      diags.error("bad-package", place, "`" + name + "` is not called as a Debian package is").help =
-          "call it NAME_VERSION_ARCHITECTURE.deb, as apt does";
+      diags.error("bad-package", place, "`" + name + "` is not named like a Debian package").help =
+          "rename it to NAME_VERSION_ARCHITECTURE.deb";
       continue;
     }
     if (!fits(parts[0], parts[1], packages)) {
       diags
           .error("bad-package", place,
-                 "`" + name + "` is not of the release that [packages] names, " +
+                 "`" + name + "` does not belong to the release that [packages] sets, " +
                      (parts[0].starts_with("ovn-") ? packages.ovn : packages.ovs))
-          .help = "put the packages of that release there, or name theirs";
+          .help = "use the packages of that release, or change the release in [packages]";
       continue;
     }
     const Result<std::string> content = files.read(path);
@@ -47,8 +47,8 @@ void find_package_files(PackagesSpec& packages, const FileIo& files, Diags& diag
     packages.brought.push_back({name, path, pki::sha256(*content)});
   }
   if (packages.brought.empty() && !diags.has_errors())
-    diags.error("bad-package", place, "there is no Debian package in this folder").help =
-        "put them there: `apt-get download ovn-common` fetches one";
+    diags.error("bad-package", place, "this directory contains no Debian packages").help =
+        "download the packages into it, for example with `apt-get download ovn-common`";
 }
 
 }  // namespace kiln::config

@@ -102,7 +102,7 @@ std::string split_at(const std::string& path, std::string_view range_name, std::
   add(range->first, number - 1);
   add(number, number);
   add(number + 1, range->last);
-  return "a name of a range has no second table: write " + join(parts, ", ");
+  return "a name in a range cannot also have its own table; split the range into " + join(parts, ", ");
 }
 
 /// One name of a range, while its block is copied for it.
@@ -121,16 +121,16 @@ std::expected<std::string, std::string> fill(std::string_view body, const Turn& 
     std::string close_up(body);
     std::erase(close_up, ' ');
     const bool has_spaces = close_up.size() < body.size() && fill(close_up, turn).has_value();
-    return std::unexpected(fmt::format("{} stands for nothing; {} is expected",
+    return std::unexpected(fmt::format("unknown placeholder {}; expected {}",
                                        in_backticks('{' + std::string(body) + '}'),
-                                       has_spaces ? fmt::format("`{{{}}}`, without spaces,", close_up)
+                                       has_spaces ? fmt::format("`{{{}}}`, without spaces", close_up)
                                                   : "`{n}`, `{x}`, `{n+10}`, `{x-1}` or `{name}`"));
   }
   const int number = turn.number + (shifted ? (body[1] == '+' ? 1 : -1) * shift.value_or(0) : 0);
   if (number < 0 || (hex && number > 0xff))
-    return std::unexpected(fmt::format("`{{{}}}` is {} for {}; a number from 0 {} is expected", body, number,
-                                       in_backticks(turn.name),
-                                       hex ? "to 255 (two hexadecimal digits)" : "on"));
+    return std::unexpected(
+        fmt::format("`{{{}}}` is {} for {}; expected a number {}", body, number, in_backticks(turn.name),
+                    hex ? "from 0 to 255 (two hexadecimal digits)" : "that is not negative"));
   return hex ? fmt::format("{:02x}", number) : std::to_string(number);
 }
 
@@ -178,7 +178,7 @@ class Expander {
     if (!range) {
       const std::string meant = range_meant_by(entry.key);
       refuse("bad-range", entry.key_span,
-             fmt::format("{} is no range; a name without brackets or one such as `{}` is expected",
+             fmt::format("{} is not a valid range; expected a range such as `{}`, or a name without brackets",
                          in_backticks(entry.key), meant.empty() ? "vm[1-20]" : meant));
       return {};
     }
@@ -190,9 +190,9 @@ class Expander {
       copy.key = name;
       if (!fill_in(copy.value, {name, number})) return {};
       if (ranges_.octets > kMostOctets) {
-        refuse(
-            "bad-range", entry.key_span,
-            fmt::format("the ranges up to {} make more than {} MiB", in_backticks(name), kMostOctets >> 20));
+        refuse("bad-range", entry.key_span,
+               fmt::format("the ranges up to {} expand to more than {} MiB", in_backticks(name),
+                           kMostOctets >> 20));
         return {};
       }
       made.push_back(std::move(copy));
@@ -202,16 +202,15 @@ class Expander {
 
   bool fits(const Range& range, const Entry& entry) {
     if (range.last < range.first) {
-      refuse(
-          "bad-range", entry.key_span,
-          fmt::format("{} ends before it begins; the smaller number comes first", in_backticks(entry.key)));
+      refuse("bad-range", entry.key_span,
+             fmt::format("{} ends before it begins; put the smaller number first", in_backticks(entry.key)));
       return false;
     }
     ranges_.names += range.size();
     if (ranges_.names <= kMostRangeNames) return true;
     refuse("bad-range", entry.key_span,
-           fmt::format("the ranges up to {} make {} names; at most {} are made", in_backticks(entry.key),
-                       ranges_.names, kMostRangeNames));
+           fmt::format("the ranges up to {} expand to {} names; at most {} are allowed",
+                       in_backticks(entry.key), ranges_.names, kMostRangeNames));
     return false;
   }
 
@@ -235,7 +234,7 @@ class Expander {
     for (std::size_t open = rest.find('{'); open != std::string_view::npos; open = rest.find('{')) {
       const std::size_t close = rest.find('}', open);
       const auto filled = close == std::string_view::npos
-                              ? std::unexpected("a `{` without a `}` stands for nothing")
+                              ? std::unexpected("a placeholder starts with `{` but has no closing `}`")
                               : fill(rest.substr(open + 1, close - open - 1), turn);
       if (!filled) {
         refuse("bad-placeholder", value.span, filled.error());
@@ -319,7 +318,7 @@ void say_once(const Ranges& ranges, Diags& diags) {
   Diags once;
   for (std::size_t i = 0; i < kept.size(); ++i) {
     if (more[i] > 0)
-      kept[i].notes.push_back({.text = fmt::format("the same is found {} in this range",
+      kept[i].notes.push_back({.text = fmt::format("the same problem occurs {} in this range",
                                                    count_of(more[i], "more time", "more times")),
                                .span = {}});
     once.add(std::move(kept[i]));

@@ -11,7 +11,7 @@
 /// block
 /// `{n}` is the number, `{x}` the number as two hexadecimal digits, `{name}` the whole name; `{n+10}`,
 /// `{x-1}` shift it. Right after reading a file its ranges become ordinary tables, all with the places of the
-/// block, so that nothing after this knows of them. docs/decisions/0013-ranges-and-defaults.md says why so.
+/// block, so that nothing after this knows of them. docs/concepts/planning.md explains why.
 
 namespace kiln::config {
 

@@ -101,7 +101,7 @@ TEST(Range, what_is_none_is_refused) {
     EXPECT_EQ(findings_of("[nodes.\"" + std::string(name) + "\"]\n"),
               std::vector<std::string>{
                   "bad-range: `" + std::string(name) +
-                  "` is no range; a name without brackets or one such as `vm[1-20]` is expected"});
+                  "` is not a valid range; expected a range such as `vm[1-20]`, or a name without brackets"});
 }
 
 TEST(Range, in_other_brackets_is_told_in_ours) {
@@ -109,7 +109,7 @@ TEST(Range, in_other_brackets_is_told_in_ours) {
     EXPECT_EQ(findings_of("[nodes.\"" + std::string(name) + "\"]\n"),
               std::vector<std::string>{
                   "bad-range: `" + std::string(name) +
-                  "` is no range; a name without brackets or one such as `n[1-3]` is expected"});
+                  "` is not a valid range; expected a range such as `n[1-3]`, or a name without brackets"});
 }
 
 TEST(Range, a_port_may_have_other_brackets_in_its_name) {
@@ -119,49 +119,49 @@ TEST(Range, a_port_may_have_other_brackets_in_its_name) {
 TEST(Range, ends_after_it_begins) {
   EXPECT_EQ(
       findings_of("[workloads.\"n[3-1]\"]\n"),
-      std::vector<std::string>{"bad-range: `n[3-1]` ends before it begins; the smaller number comes first"});
+      std::vector<std::string>{"bad-range: `n[3-1]` ends before it begins; put the smaller number first"});
 }
 
 TEST(Range, a_file_makes_so_many_names_and_no_more) {
   EXPECT_EQ(names_of("n[1-100000]").size(), kMostRangeNames);
   EXPECT_EQ(findings_of("[nodes.\"n[1-99999]\"]\n[workloads.\"w[1-2]\"]\n"),
             std::vector<std::string>{
-                "bad-range: the ranges up to `w[1-2]` make 100001 names; at most 100000 are made"});
+                "bad-range: the ranges up to `w[1-2]` expand to 100001 names; at most 100000 are allowed"});
 }
 
 TEST(Range, a_small_file_does_not_fill_the_memory) {
   const std::string text(20000, 'x');
   EXPECT_EQ(findings_of("[nodes.\"n[1-9999]\"]\nzone = \"" + text + "\"\n"),
-            std::vector<std::string>{"bad-range: the ranges up to `n3334` make more than 64 MiB"});
+            std::vector<std::string>{"bad-range: the ranges up to `n3334` expand to more than 64 MiB"});
 }
 
 TEST(Range, placeholders_are_a_closed_list) {
   for (const char* const body : {"", "m", "n+", "n10", "x*2", "n+-1", "name+1", "N", "n + z", "xn"})
     EXPECT_EQ(findings_of("[nodes.\"n[1-3]\"]\nzone = \"{" + std::string(body) + "}\"\n"),
-              std::vector<std::string>{
-                  "bad-placeholder: `{" + std::string(body) +
-                  "}` stands for nothing; `{n}`, `{x}`, `{n+10}`, `{x-1}` or `{name}` is expected"});
+              std::vector<std::string>{"bad-placeholder: unknown placeholder `{" + std::string(body) +
+                                       "}`; expected `{n}`, `{x}`, `{n+10}`, `{x-1}` or `{name}`"});
   EXPECT_EQ(findings_of("[nodes.\"n[1-3]\"]\nzone = \"{n + 1}\"\n"),
             std::vector<std::string>{
-                "bad-placeholder: `{n + 1}` stands for nothing; `{n+1}`, without spaces, is expected"});
-  EXPECT_EQ(findings_of("[nodes.\"n[1-3]\"]\nzone = \"{n\"\n"),
-            std::vector<std::string>{"bad-placeholder: a `{` without a `}` stands for nothing"});
+                "bad-placeholder: unknown placeholder `{n + 1}`; expected `{n+1}`, without spaces"});
+  EXPECT_EQ(
+      findings_of("[nodes.\"n[1-3]\"]\nzone = \"{n\"\n"),
+      std::vector<std::string>{"bad-placeholder: a placeholder starts with `{` but has no closing `}`"});
 }
 
 TEST(Range, numbers_that_do_not_fit_are_refused_once) {
   EXPECT_EQ(findings_of("[nodes.\"n[1-300]\"]\nzone = \"{x}\"\n"),
-            std::vector<std::string>{"bad-placeholder: `{x}` is 256 for `n256`; a number from 0 to 255 (two "
-                                     "hexadecimal digits) is expected"});
-  EXPECT_EQ(
-      findings_of("[nodes.\"n[1-3]\"]\nzone = \"{n-2}\"\n"),
-      std::vector<std::string>{"bad-placeholder: `{n-2}` is -1 for `n1`; a number from 0 on is expected"});
+            std::vector<std::string>{"bad-placeholder: `{x}` is 256 for `n256`; expected a number from 0 to "
+                                     "255 (two hexadecimal digits)"});
+  EXPECT_EQ(findings_of("[nodes.\"n[1-3]\"]\nzone = \"{n-2}\"\n"),
+            std::vector<std::string>{
+                "bad-placeholder: `{n-2}` is -1 for `n1`; expected a number that is not negative"});
 }
 
 TEST(Range, what_is_wrong_with_all_is_said_once) {
   const Loaded loaded = load_text("[nodes.\"n[1-5]\"]\naddress = \"192.0.2.{n}\"\nzones = \"a\"\n");
   ASSERT_EQ(loaded.diags.size(), 1U);
   EXPECT_EQ(loaded.diags.all()[0].message, "unknown key `zones` in [nodes.n1]");
-  EXPECT_EQ(loaded.diags.all()[0].notes.back().text, "the same is found 4 more times in this range");
+  EXPECT_EQ(loaded.diags.all()[0].notes.back().text, "the same problem occurs 4 more times in this range");
 }
 
 }  // namespace

@@ -149,7 +149,7 @@ std::optional<Value> read(const std::string& file, std::string_view text, Diags&
   Value root = convert_root(file, parsed.table());
   if (const Value* deep = deeper_than(root, kDeepestNesting)) {
     diags.error("nesting-too-deep", deep->span,
-                fmt::format("this is nested deeper than {} levels", kDeepestNesting));
+                fmt::format("this value is nested more than {} levels deep", kDeepestNesting));
     return std::nullopt;
   }
   return root;

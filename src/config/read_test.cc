@@ -73,9 +73,9 @@ TEST(Read, refuses_what_is_not_utf8) {
 TEST(Read, knows_how_other_editors_save) {
   using namespace std::string_literals;
   const std::vector<std::pair<std::string, std::string>> texts = {
-      {"\xff\xfe"s + "a\0 \0=\0"s, "the file is UTF-16, and UTF-8 is expected"},
-      {"a\0 \0=\0"s, "the file is UTF-16, and UTF-8 is expected"},
-      {"[cluster]\rname = \"edge\"\r", "a line ends with a carriage return alone"}};
+      {"\xff\xfe"s + "a\0 \0=\0"s, "the file is encoded as UTF-16; expected UTF-8"},
+      {"a\0 \0=\0"s, "the file is encoded as UTF-16; expected UTF-8"},
+      {"[cluster]\rname = \"edge\"\r", "a line ends with a carriage return (CR) but no line feed (LF)"}};
   for (const auto& [text, message] : texts) {
     Diags diags;
     EXPECT_FALSE(read("f", text, diags));
@@ -115,7 +115,7 @@ TEST(Read, refuses_other_than_ascii_outside_strings_and_comments) {
   read("f", "\u00e9 = 1\n", diags);
   ASSERT_EQ(diags.size(), 1U);
   EXPECT_EQ(diags.all().front().message,
-            "the character U+00E9 stands outside quotes, where TOML takes ASCII only");
+            "the character U+00E9 is outside quotes, where TOML allows only ASCII");
   EXPECT_EQ(diags.all().front().span, span(1, 1, 1, 2));
   read_well("\"\u02d1\" = '\u02d1' # \u02d1\n");
 }

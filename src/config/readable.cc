@@ -1,10 +1,13 @@
 #include "config/readable.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
+#include <tuple>
+#include <utility>
 
 #include "base/secret.h"
 #include "base/text.h"
+#include "config/format.h"
 #include "config/quotes.h"
 #include "config/read.h"
 #include "config/scan.h"
@@ -38,10 +41,10 @@ class Remainder {
     const bool has_key = equals != std::string::npos;
     const bool is_new = !without_value_.contains(start);
     const std::size_t value = from + (has_key && is_new ? equals + 1 : 0);
+    if (value != from) without_value_.emplace(start, columns_of_value(line_at(from), equals));
     blank(value, to);
     if (value != from) {
       put_placeholder(value);
-      without_value_.insert(start);
     } else if (!has_key || !defined_twice) {
       whole_ = false;  // of a key that is there twice the first one stays
     }
@@ -55,14 +58,24 @@ class Remainder {
     for (Entry& entry : value.entries) {
       const bool left_out =
           entry.value.is(Value::Type::integer) && without_value_.contains(entry.value.span.line);
-      if (left_out)
-        entry.value.type = Value::Type::unreadable;
-      else
+      if (!left_out) {
         mark(entry.value);
+        continue;
+      }
+      entry.value.type = Value::Type::unreadable;
+      Span& span = entry.value.span;
+      std::tie(span.column, span.end_column) = without_value_.at(span.line);
     }
   }
 
  private:
+  /// The columns of everything after `=`. The renderer masks them if the value turns out to be a secret.
+  static std::pair<int, int> columns_of_value(std::string_view line, std::size_t equals) {
+    const std::size_t value = std::min(line.find_first_not_of(" \t", equals + 1), line.size());
+    const int first = static_cast<int>(code_points(line.substr(0, value))) + 1;
+    return {first, first + std::max(1, static_cast<int>(line.size() - value))};
+  }
+
   std::string_view line_at(std::size_t from) const {
     return std::string_view(text_).substr(from, text_.find('\n', from) - from);
   }
@@ -108,7 +121,7 @@ class Remainder {
   }
 
   std::string text_;
-  std::set<int> without_value_;  ///< lines
+  std::map<int, std::pair<int, int>> without_value_;  ///< columns of the value, by line
   bool whole_ = true;
 };
 

@@ -27,10 +27,13 @@ std::string choices_of(const Field& field) {
 
 std::string text_type(const Field& field) {
   if (!field.choices.empty()) return "one of " + choices_of(field);
-  if (!field.reference.empty()) return fmt::format("name of one of `{}`", field.reference);
-  std::string wants = wanted(field.format);
-  while (wants.ends_with(',')) wants.pop_back();
-  return wants;
+  if (!field.reference.empty()) return fmt::format("a name defined in `{}`", field.reference);
+  return field.format == Format::text ? "string" : wanted(field.format);
+}
+
+std::string array_type(const Field& field) {
+  const std::string element = text_type(field);
+  return element == "string" ? "array of strings" : "array; each element is " + element;
 }
 
 std::string in_quotes(const std::string& text) {
@@ -61,15 +64,14 @@ class TableRows {
   void operator()(const Field& field, std::vector<std::string>& member) {
     std::vector<std::string> elements;
     for (const std::string& element : member) elements.push_back('"' + element + '"');
-    add(field, "array, each " + text_type(field),
-        elements.empty() ? "" : fmt::format("`[{}]`", join(elements, ", ")));
+    add(field, array_type(field), elements.empty() ? "" : fmt::format("`[{}]`", join(elements, ", ")));
   }
-  void operator()(const Field& field, TextMap& /*member*/) { add(field, "table of texts"); }
+  void operator()(const Field& field, TextMap& /*member*/) { add(field, "table of strings"); }
   void operator()(const Field& field, Services /*member*/) {
-    add(field, "`\"auto\"`, or an array, each " + text_type(field), "`\"auto\"`");
+    add(field, "`\"auto\"`, or an " + array_type(field), "`\"auto\"`");
   }
   void operator()(const Field& field, SecretReference& /*member*/) {
-    add(field, "a secret by reference: `{ env = … }`, `{ file = … }` or `{ command = … }`");
+    add(field, "a reference to a secret: `{ env = … }`, `{ file = … }` or `{ command = … }`");
   }
 
   template <typename Spec>
@@ -96,11 +98,11 @@ class TableRows {
 
   std::string text() const {
     std::string text;
-    if (!rows_.empty()) text += "| key | type | default | |\n|---|---|---|---|\n";
+    if (!rows_.empty()) text += "| Key | Type | Default | Description |\n|---|---|---|---|\n";
     for (const Row& row : rows_)
       text += fmt::format("| `{}` | {} | {} | {}{} Example: `{}` |\n", row.field.name, row.type,
                           row.field.required ? "**required**" : row.default_value, row.field.doc,
-                          row.field.unit.empty() ? "" : fmt::format(" In {}.", row.field.unit),
+                          row.field.unit.empty() ? "" : fmt::format(" Unit: {}.", row.field.unit),
                           row.field.example);
     return text + (rows_.empty() ? "" : "\n") + nested_;
   }
@@ -115,7 +117,7 @@ class TableRows {
     const auto problem = [&](const char* what) {
       problems_ += fmt::format("{}{}: {}\n", path_, field.name, what);
     };
-    if (!field.doc.ends_with('.')) problem("no sentence says what it is");
+    if (!field.doc.ends_with('.')) problem("no description");
     if (field.example.empty()) problem("no example");
     const bool timed = field.name.ends_with("-ms") || field.name.ends_with("-days");
     if (timed != !field.unit.empty() && timed) problem("no unit");
@@ -124,8 +126,7 @@ class TableRows {
 
   template <typename Spec>
   void nested(const Field& field, const std::string& path, Spec& spec) {
-    if (!field.doc.ends_with('.'))
-      problems_ += fmt::format("{}{}: no sentence says what it is\n", path_, field.name);
+    if (!field.doc.ends_with('.')) problems_ += fmt::format("{}{}: no description\n", path_, field.name);
     const bool list = path.starts_with('[');
     TableRows rows(list ? std::string(field.name) + '.' : path + '.');
     describe(rows, spec);
@@ -150,11 +151,12 @@ TableRows rows_of_the_file() {
 
 std::string file_reference() {
   std::string text =
-      "# The file: every table and key\n\n"
-      "Made from the description of the fields in `src/model/describe.h`; so are the decoder and "
-      "[the JSON Schema](../../schemas/kiln.schema.json) that editors complete and check with. `NAME` is a "
-      "name of "
-      "yours. A key that is not set is not managed, unless it has a default.\n\n";
+      "# Configuration reference\n\n"
+      "This page lists every table and key of `kiln.toml`. In a heading, `NAME` is a name that you choose. "
+      "If a key is not set and has no default, kiln does not manage that setting.\n\n"
+      "Editors can complete and validate a configuration with [the JSON "
+      "Schema](../../schemas/kiln.schema.json). The schema and this page are generated from the field "
+      "descriptions in the source code.\n\n";
   text += rows_of_the_file().text();
   while (text.ends_with("\n\n")) text.pop_back();
   return text;

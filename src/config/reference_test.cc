@@ -9,7 +9,7 @@
 namespace kiln::config::reference_test {
 namespace {
 
-const std::string kPath = KILN_SOURCE_DIR "/docs/reference/file.md";
+const std::string kPath = KILN_SOURCE_DIR "/docs/reference/configuration.md";
 
 TEST(Reference, is_the_one_in_the_repository) {
   if (std::getenv("KILN_ACCEPT")) {
@@ -18,7 +18,7 @@ TEST(Reference, is_the_one_in_the_repository) {
   }
   std::ifstream file(kPath, std::ios::binary);
   EXPECT_EQ(file_reference(), std::string(std::istreambuf_iterator<char>(file), {}))
-      << "run with KILN_ACCEPT=1 to write it anew";
+      << "run with KILN_ACCEPT=1 to regenerate it";
 }
 
 TEST(Reference, every_key_has_a_sentence_an_example_and_its_unit) {

@@ -6,6 +6,9 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/secret.h"
+#include "config/invisible.h"
+
 namespace kiln::config {
 namespace {
 
@@ -33,6 +36,7 @@ class Scanner {
 
   std::optional<Diag> run() {
     while (at_ < text_.size()) {
+      if (column_ == 1 && outside()) statement_ = at_;
       if (sequence_length(text_.substr(at_)) == 0) return not_utf8();
       if (depth_ > kDeepestNesting || dots_ >= kDeepestNesting) return too_deep();
       // toml++ 3.3.0 runs into its own "unreachable" at some of them.
@@ -125,52 +129,57 @@ class Scanner {
     return {.file = file_, .line = line_, .column = column_, .end_line = line_, .end_column = column_ + 1};
   }
 
+  /// Whether the character here may be part of a secret, so that no message may identify it.
+  bool may_be_in_secret() const { return sounds_secret(text_.substr(statement_, at_ - statement_)); }
+
   Diag not_utf8() const {
     Diags diags;
     diags
         .error("not-utf8", here(),
-               fmt::format("the octet 0x{:02x} is not UTF-8 here", static_cast<unsigned char>(text_[at_])))
+               may_be_in_secret() ? "a byte here is not valid UTF-8"
+                                  : fmt::format("the byte 0x{:02x} is not valid UTF-8 here",
+                                                static_cast<unsigned char>(text_[at_])))
         .help = "save the file as UTF-8";
     return diags.all().front();
   }
 
   Diag not_ascii() const {
     const char32_t point = code_point();
+    const bool is_quote = point >= 0x2018 && point <= 0x201f;
+    std::string character = fmt::format("the character U+{:04X}", static_cast<std::uint32_t>(point));
+    std::string help =
+        is_quote ? "replace the typographic quotes with `\"`" : "put the key or the string in quotes";
+    if (is_invisible(point)) {
+      character = describe_invisible(point);
+      help = help_for_invisible(point);
+    } else if (!is_quote && may_be_in_secret()) {
+      character = "a non-ASCII character";
+    }
     Diags diags;
-    diags
-        .error("toml-syntax", here(),
-               fmt::format("the character U+{:04X} stands outside quotes, where TOML takes ASCII only",
-                           static_cast<std::uint32_t>(point)))
-        .help = point >= 0x2018 && point <= 0x201f ? "replace the typographic quotes by `\"`"
-                : is_space(point)                  ? "it looks like a space: replace it by one, or remove it"
-                                                   : "put the key or the text in quotes";
+    diags.error("toml-syntax", here(), character + " is outside quotes, where TOML allows only ASCII").help =
+        help;
     return diags.all().front();
-  }
-
-  /// What comes along when text is copied from a page.
-  static bool is_space(char32_t point) {
-    return point == 0xa0 || (point >= 0x2000 && point <= 0x200f) || point == 0x202f || point == 0x3000 ||
-           point == 0xfeff;
   }
 
   /// One finding: whatever else is wrong comes from there being two sides.
   Diag merge_conflict() const {
     Diags diags;
-    diags.error("merge-conflict", here(), "git could not merge this, and left both sides").help =
-        "keep what is meant, and take out the lines that begin with <<<<<<<, ======= and >>>>>>>";
+    diags.error("merge-conflict", here(), "the file has an unresolved git merge conflict").help =
+        "keep the version that you want, and remove the lines that start with <<<<<<<, ======= and >>>>>>>";
     return diags.all().front();
   }
 
   Diag too_deep() const {
     Diags diags;
     diags.error("nesting-too-deep", here(),
-                fmt::format("this is nested deeper than {} levels", kDeepestNesting));
+                fmt::format("this value is nested more than {} levels deep", kDeepestNesting));
     return diags.all().front();
   }
 
   std::string file_;
   std::string_view text_;
   std::size_t at_ = 0;
+  std::size_t statement_ = 0;  ///< where the current statement starts
   int line_ = 1;
   int column_ = 1;
   int depth_ = 0;  ///< open brackets
@@ -192,14 +201,14 @@ std::optional<Diag> scan(const std::string& file, std::string_view text) {
   if (is_utf16(text)) {
     diags
         .error("not-utf8", {.file = file, .line = 1, .column = 1, .end_line = 1, .end_column = 2},
-               "the file is UTF-16, and UTF-8 is expected")
+               "the file is encoded as UTF-16; expected UTF-8")
         .help = "save the file as UTF-8";
     return diags.all().front();
   }
   if (text.size() <= kLargestFile) return Scanner(file, text).run();
-  diags.error(
-      "file-too-large", {},
-      fmt::format("`{}` is larger than {} MiB, the most that is read of a file", file, kLargestFile >> 20));
+  diags.error("file-too-large", {},
+              fmt::format("`{}` is larger than {} MiB, the limit for one configuration file", file,
+                          kLargestFile >> 20));
   return diags.all().front();
 }
 

@@ -47,9 +47,11 @@ class SchemaWriter {
   }
   void operator()(const Field& field, SecretReference& /*member*/) {
     Json keys;
-    keys["env"] = {{"description", "Name of an environment variable of kiln."}, {"type", "string"}};
-    keys["file"] = {{"description", "File that holds it, beside this one."}, {"type", "string"}};
-    keys["command"] = {{"description", "Command of a shell that prints it."}, {"type", "string"}};
+    keys["env"] = {{"description", "Name of the environment variable that holds the secret."},
+                   {"type", "string"}};
+    keys["file"] = {{"description", "File that holds the secret, relative to this configuration file."},
+                    {"type", "string"}};
+    keys["command"] = {{"description", "Shell command that prints the secret."}, {"type", "string"}};
     add(field, {{"type", "object"},
                 {"additionalProperties", false},
                 {"minProperties", 1},
@@ -107,7 +109,7 @@ class SchemaWriter {
     if (as_defaults_ && field.own) return left_out_ = Json::object();
     if (field.required && !as_defaults_) required_.emplace_back(field.name);
     std::string description(field.doc);
-    if (!field.unit.empty()) description += " In " + std::string(field.unit) + '.';
+    if (!field.unit.empty()) description += " Unit: " + std::string(field.unit) + '.';
     Json& property = properties_[std::string(field.name)] = {{"description", description}};
     property.update(json);
     return property;
@@ -125,7 +127,7 @@ std::string json_schema() {
   Desired desired;
   Json schema{{"$schema", "http://json-schema.org/draft-04/schema#"},
               {"title", "kiln"},
-              {"description", "An OVN deployment, as kiln makes it."}};
+              {"description", "The configuration of an OVN deployment that kiln manages."}};
   schema.update(SchemaWriter::schema_of(desired, false));
   return schema.dump(2) + '\n';
 }

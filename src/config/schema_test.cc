@@ -19,7 +19,7 @@ TEST(Schema, is_the_one_in_the_repository) {
   }
   std::ifstream file(kPath, std::ios::binary);
   EXPECT_EQ(json_schema(), std::string(std::istreambuf_iterator<char>(file), {}))
-      << "run with KILN_ACCEPT=1 to write it anew";
+      << "run with KILN_ACCEPT=1 to regenerate it";
 }
 
 /// Every table is closed, and every key is described.

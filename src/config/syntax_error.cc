@@ -3,13 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "base/secret.h"
 #include "base/text.h"
 #include "config/format.h"
 #include "config/meant.h"
+#include "config/quotes.h"
 #include "config/scan.h"
+#include "config/secret.h"
 #include "config/statement.h"
 
 namespace kiln::config {
@@ -21,21 +24,21 @@ void replace(std::string& text, std::string_view from, std::string_view to) {
   if (at != std::string::npos) text.replace(at, from.size(), to);
 }
 
-/// "Error while parsing array: encountered end-of-file" → "the file ends here (in an array)".
+/// "Error while parsing array: encountered end-of-file" → "unexpected end of file (in an array)".
 std::string in_our_words(std::string text) {
   std::string subject;
   if (constexpr std::string_view kPrefix = "Error while parsing "; text.starts_with(kPrefix)) {
     const std::size_t colon = std::min(text.find(": "), text.size());
     subject = text.substr(kPrefix.size(), colon - kPrefix.size());
-    text = colon == text.size() ? "this is not TOML" : text.substr(colon + 2);
+    text = colon == text.size() ? "this is not valid TOML" : text.substr(colon + 2);
   }
   std::ranges::replace(text, '\'', '`');
-  replace(text, "could not determine value type", "this is no value of TOML");
-  replace(text, "encountered end-of-file", "the file ends here");
-  replace(text, "saw ", "seen: ");
+  replace(text, "could not determine value type", "this is not a valid TOML value");
+  replace(text, "encountered end-of-file", "unexpected end of file");
+  replace(text, "saw ", "found ");
   replace(text, "`\\n`", "the end of the line");
   replace(text, "unescaped control characters other than TAB (U+0009) are explicitly prohibited",
-          "a character that needs an escape, such as the end of the line, is not allowed");
+          "the closing quote is missing, or a control character is not escaped");
   text = trim(text);
   if (subject.empty()) return text;
   const bool vowel = std::string_view("aeiou").find(subject.front()) != std::string_view::npos;
@@ -143,6 +146,71 @@ Span whole_line(const std::string& file, std::string_view text, int line) {
           .end_column = static_cast<int>(first + code_points(trim(text))) + 1};
 }
 
+/// The keys of the configuration that take a secret.
+constexpr std::array<std::string_view, 3> kSecretKeys = {"passphrase", "password", "secret-url"};
+
+/// Whether something follows a word that sounds like the name of a secret. `[nodes.passau` has no secret.
+bool has_secret_value(std::string_view line) {
+  line = without_comment(line);
+  const std::size_t separator = line.find_last_of("=: \t");
+  return separator != std::string_view::npos && sounds_secret(line.substr(0, separator));
+}
+
+/// The key of a secret that the statement on this line sets, or whose table it is in. Empty if there is none.
+std::string_view secret_key_of(std::string_view text, int line) {
+  const std::vector<std::string> path = path_of(text, line);
+  const std::string_view statement = without_comment(line_at(text, line));
+  if (statement.starts_with('[')) return {};
+  for (const std::string_view key : kSecretKeys)
+    if (statement.contains(key) || std::ranges::find(path, key) != path.end()) return key;
+  return {};
+}
+
+/// Whether the value of the statement that starts on this line may be a secret.
+bool starts_secret(std::string_view text, int line) {
+  return has_secret_value(line_at(text, line)) || !secret_key_of(text, line).empty();
+}
+
+/// `env`, `file` or `command` if the statement is an attempt at that kind of reference.
+std::string_view attempted_source(std::string_view statement) {
+  std::string compact(without_comment(statement));
+  std::erase_if(compact, [](char c) { return c == ' ' || c == '\t'; });
+  for (const std::string_view source : {"env", "file", "command"}) {
+    const std::string word(source);
+    if (compact.starts_with(word + '=') || compact.contains('{' + word) || compact.contains('.' + word + '='))
+      return source;
+  }
+  return {};
+}
+
+/// The parser's cause without the text that it saw. What it expected within a value could reveal how the
+/// value starts, so only the punctuation around values is named.
+std::string cause_without_text(const std::string& message) {
+  if (message.contains("escape sequence") || message.contains("unicode scalar"))
+    return "the string has an invalid `\\` escape sequence";
+  if (message.contains("unescaped control characters") || message.contains("encountered end-of-file"))
+    return in_our_words(message);
+  for (const char* subject : {"key-value pair", "inline table", "array", "table header", "key"})
+    if (message.starts_with(fmt::format("Error while parsing {}: expected ", subject)))
+      return in_our_words(message.substr(0, message.find(", saw")));
+  return "this is not a valid TOML value";
+}
+
+/// Gives the cause and the help for a statement that may hold a secret, without quoting any of it.
+void explain_secret(const SyntaxError& error, int start, bool never_closed, Diag& diag) {
+  const std::string_view line = line_at(error.text, error.span.line);
+  const auto meant = meant_by(line, start < error.span.line);
+  if (never_closed)
+    diag.message = "this value has no closing bracket or quote";
+  else
+    diag.message = meant && !meant->message.empty() ? meant->message : cause_without_text(error.message);
+  const std::string_view first = trim(line_at(error.text, start));
+  if (meant && (first.starts_with(';') || first.starts_with('/')))
+    diag.help = "start comments with `#`";
+  else if (const std::string_view key = secret_key_of(error.text, start); !key.empty())
+    diag.help = help_for_secret(key, attempted_source(first));
+}
+
 }  // namespace
 
 std::string_view text_before(std::string_view text, int line) {
@@ -160,26 +228,24 @@ Diag explain(const SyntaxError& error) {
   if (is_redefinition(error.message)) return defined_twice(error);
   const int start = start_of_statement(error.text, error.span.line);
   const std::string_view line = line_at(error.text, error.span.line);
-  const std::string_view first = line_at(error.text, start);
   const bool inside = start < error.span.line;
   const bool never_closed = inside && (begins_statement(line) || is_at_the_end(error));
   Diags diags;
   Diag& diag = diags.error("toml-syntax", error.span, in_our_words(error.message));
-  if (sounds_secret(line) || sounds_secret(first)) {
-    diag.message = "this is not TOML";
-    diag.help = "refer to a secret: passphrase = { env = \"KILN_CA_PASSPHRASE\" }";
-  } else if (error.message.find("after '\\r'") != std::string::npos) {
-    diag.message = "a line ends with a carriage return alone";
-    diag.help = "save the file with the line ends of Linux or Windows";
+  if (error.message.find("after '\\r'") != std::string::npos) {
+    diag.message = "a line ends with a carriage return (CR) but no line feed (LF)";
+    diag.help = "save the file with Linux (LF) or Windows (CRLF) line endings";
+  } else if (starts_secret(error.text, start) || (!never_closed && has_secret_value(line))) {
+    explain_secret(error, start, never_closed, diag);
   } else if (never_closed) {
-    diag.message = "this is not closed";
+    diag.message = "this value has no closing bracket or quote";
     diag.span = whole_line(error.span.file, error.text, start);
     diag.notes.push_back(
-        {.text = is_at_the_end(error) ? "the file ends here" : "this follows, and stands inside it",
+        {.text = is_at_the_end(error) ? "the file ends here" : "this line is read as part of the value",
          .span =
              is_at_the_end(error) ? error.span : whole_line(error.span.file, error.text, error.span.line)});
-    diag.help = "close its bracket or its quotes";
-  } else if (const auto meant = meant_by(line, inside)) {
+    diag.help = "add the closing bracket or quote";
+  } else if (const auto meant = meant_by(sounds_secret(line) ? without_comment(line) : line, inside)) {
     if (!meant->message.empty()) diag.message = meant->message;
     diag.help = meant->help;
   }
@@ -188,7 +254,7 @@ Diag explain(const SyntaxError& error) {
 
 void point_above_secret(std::string_view text, Diag& diag) {
   const int start = start_of_statement(text, diag.span.line);
-  if (start < diag.span.line && sounds_secret(line_at(text, start)))
+  if (start < diag.span.line && starts_secret(text, start))
     diag.span = whole_line(diag.span.file, text, start);
 }
 

@@ -49,6 +49,21 @@ std::string seen(const Value& value) {
   return std::string(name_of(value.type));
 }
 
+bool has_dotted_key(const Value& table, std::string_view path) {
+  const Value* value = &table;
+  for (const std::string& key : split(path, '.')) {
+    const Entry* entry = value->find(key);
+    if (!entry) return false;
+    value = &entry->value;
+  }
+  return true;
+}
+
+std::string help_for_similar(const std::string& unknown, const std::string& similar, const Value& table) {
+  return table.find(similar) ? help_for_set_key(unknown, similar)
+                             : fmt::format("did you mean `{}`?", similar);
+}
+
 void add_reason(Diag& diag, const TextProblem& problem) {
   if (!problem.why.empty()) diag.notes.push_back({.text = problem.why, .span = {}});
   diag.help = problem.help;
@@ -145,7 +160,7 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
                                       const Entry& entry, TextMap& member) {
   if (const auto name = normal_text(Format::northbound_name, entry.key); !name) {
     run_.diags.error(name.error().slug, entry.key_span,
-                     fmt::format("{} is a key of {}; {} is expected", in_backticks(entry.key), where(),
+                     fmt::format("invalid key {} in {}; expected {}", in_backticks(entry.key), where(),
                                  name.error().wanted));
     return;
   }
@@ -154,7 +169,7 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
     run_.diags
         .error("unknown-key", entry.key_span,
                fmt::format("unknown key {} in {}", in_backticks(entry.key), where()))
-        .help = "write `" + meant.front() + '`';
+        .help = help_for_similar(entry.key, meant.front(), table_);
     return;
   }
   const Field* known = field.find_key(entry.key);
@@ -212,7 +227,7 @@ void TableReader::operator()(const Field& field, SecretReference& member) {
 
 bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<std::string>& member) {
   if (entry.value.items.size() < static_cast<std::size_t>(field.minimum)) {
-    bad_value("empty-list", entry.value.span, field.name, "an empty array", "an array of at least one text");
+    bad_value("empty-list", entry.value.span, field.name, "an empty array", "at least one element");
     return false;
   }
   const std::size_t findings = run_.diags.size();
@@ -254,7 +269,7 @@ std::optional<std::string> TableReader::text_of(const Field& field, const Value&
         bad_value("unknown-value", value.span, field.name, in_backticks(value.text), choices_text(field));
     diag.help = help_for(kind_of(field), value.text);
     if (diag.help.empty() && !near.empty() && !near.front().empty())
-      diag.help = fmt::format("a value with a similar name exists: `{}`", near.front());
+      diag.help = fmt::format("did you mean `{}`?", near.front());
     return std::nullopt;
   }
   if (field.maximum > 0 && !is_in_range(field, value.text)) {
@@ -327,7 +342,7 @@ const Entry* TableReader::take_named_tables(const Field& field) {
 }
 
 std::string TableReader::things_have_names(const Field& field) const {
-  return fmt::format("things here have names: [{}]",
+  return fmt::format("each entry is a table with a name, for example [{}]",
                      join_path(std::string(field.name), std::string(field.example)));
 }
 
@@ -335,16 +350,16 @@ bool TableReader::is_named_table(const Field& field, const Entry& named, const s
   if (named.value.is(Value::Type::unreadable)) return false;
   if (!named.value.is(Value::Type::table)) {
     Diag& diag = run_.diags.error("wrong-type", named.value.span,
-                                  fmt::format("`{}` in [{}] is {}; a table is expected", named.key,
+                                  fmt::format("`{}` in [{}] is {}; expected a table", named.key,
                                               join_path(std::string(field.name)), name_of(named.value.type)));
     if (!field.example.empty()) diag.help = things_have_names(field);
     return false;
   }
   const auto name = normal_text(field.format, named.key);
   if (name) return true;
-  Diag& diag = run_.diags.error(name.error().slug, named.key_span,
-                                fmt::format("the name of [{}] is {}; {} is expected", path,
-                                            in_backticks(named.key), name.error().wanted));
+  Diag& diag = run_.diags.error(
+      name.error().slug, named.key_span,
+      fmt::format("the name of [{}] is {}; expected {}", path, in_backticks(named.key), name.error().wanted));
   add_reason(diag, name.error());
   return true;
 }
@@ -356,17 +371,17 @@ bool TableReader::is_array_of_tables(const Entry& entry) {
   if (fits) return true;
   run_.diags
       .error("wrong-type", entry.value.is(Value::Type::table) ? entry.place() : entry.value.span,
-             fmt::format("`{}` in {} is {}; an array of tables is expected", entry.key, where(),
-                         entry.value.is(Value::Type::array) ? "an array with other things than tables"
+             fmt::format("`{}` in {} is {}; expected an array of tables", entry.key, where(),
+                         entry.value.is(Value::Type::array) ? "an array with an element that is not a table"
                                                             : name_of(entry.value.type)))
-      .help = fmt::format("begin each with [[{}]]", entry.key);
+      .help = fmt::format("start each entry with [[{}]]", entry.key);
   return false;
 }
 
 void TableReader::missing(const Field& field) {
   if (path_.empty()) {
-    run_.diags.error("missing-key", self_, fmt::format("the file has no table [{}]", field.name)).help =
-        fmt::format("begin with [{}] and {}", field.name, field.example);
+    run_.diags.error("missing-key", self_, fmt::format("the configuration has no [{}] table", field.name))
+        .help = fmt::format("add [{}] with {}", field.name, field.example);
     return;
   }
   Diag& diag = run_.diags.error("missing-key", self_, fmt::format("{} has no `{}`", where(), field.name));
@@ -377,9 +392,9 @@ void TableReader::refuse_as_default(const Field& field, const Entry& entry) {
   run_.refused.insert(entry.value.span);
   run_.diags
       .error("no-default", entry.key_span,
-             fmt::format("`{}` is set in {}; it has no default: no two {}s can share it", field.name, where(),
+             fmt::format("`{}` cannot be set in {}, because no two {}s can share it", field.name, where(),
                          defaults_of_))
-      .help = fmt::format("set it in each {}", defaults_of_);
+      .help = fmt::format("set it on each {}", defaults_of_);
 }
 
 void TableReader::wrong_type(const Field& field, const Value& value, std::string_view expected) {
@@ -395,7 +410,7 @@ Diag& TableReader::bad_value(std::string slug, const Span& span, std::string_vie
                              std::string_view expected) {
   run_.refused.insert(span);
   return run_.diags.error(std::move(slug), span,
-                          fmt::format("`{}` in {} is {}; {} is expected", key, where(), found, expected));
+                          fmt::format("`{}` in {} is {}; expected {}", key, where(), found, expected));
 }
 
 void TableReader::finish() {
@@ -404,7 +419,7 @@ void TableReader::finish() {
     Diag& diag = run_.diags.error("unknown-key", entry.key_span,
                                   fmt::format("unknown key {} in {}", in_backticks(entry.key), where()));
     diag.help = help_for_key(entry);
-    if (diag.help.empty()) diag.notes.push_back({.text = "keys here are: " + join(known_, ", "), .span = {}});
+    if (diag.help.empty()) diag.notes.push_back({.text = "valid keys: " + join(known_, ", "), .span = {}});
   }
 }
 
@@ -441,19 +456,21 @@ std::string TableReader::as_value_of(std::string_view key, const Value& value) c
 std::string TableReader::help_for_key(const Entry& entry) const {
   if (std::string inside = key_inside(entry.key); !inside.empty()) return inside;
   if (entry.key == "include" && !path_.empty())
-    return "put `include` at the top of the file, before the first [table]: here it is a key of " + where();
+    return "put `include` at the top of the file, before the first table; here TOML treats it as a key of " +
+           where();
   // `switch = false` on a node: a list has no word for what is not in it.
   if (kind_ == "nodes" && entry.value.is(Value::Type::boolean) && !entry.value.boolean &&
-      help_for(kind_, entry.key, {}).starts_with("write services"))
-    return "leave it out: a node runs what `services` lists, and nothing else";
+      help_for(kind_, entry.key).starts_with("write services"))
+    return "remove it: a node runs only the services that `services` lists";
   const auto value_of = [&](std::string_view key) {
     // What may be a key itself is not repeated.
     const bool hidden = sounds_secret(entry.key) || key == "identity-file";
     return hidden ? std::string() : as_value_of(key, entry.value);
   };
-  if (std::string other = help_for(kind_, entry.key, value_of); !other.empty()) return other;
+  const auto is_set = [&](std::string_view path) { return has_dotted_key(table_, path); };
+  if (std::string other = help_for(kind_, entry.key, value_of, is_set); !other.empty()) return other;
   const auto near = near_names(entry.key, known_);
-  if (!near.empty()) return fmt::format("a key with a similar name exists: `{}`", near.front());
+  if (!near.empty()) return help_for_similar(entry.key, near.front(), table_);
   // [workloads.web.prod]
   const bool of_dots = entry.value.is(Value::Type::table) && !entry.value.in_braces;
   const std::size_t dot = path_.rfind('.');
@@ -461,15 +478,15 @@ std::string TableReader::help_for_key(const Entry& entry) const {
   if (kind_ == "nodes") {
     const std::string_view name = std::string_view(path_).substr(dot + 1);
     const bool is_address = name.find_first_not_of("0123456789") == std::string_view::npos;
-    return is_address ? "a node has a name: [nodes.n1], and in it the address"
-                      : "the name of a node has no dots: its first part will do";
+    return is_address ? "give the node a name, such as [nodes.n1], and put its IP address in `address`"
+                      : "a node name cannot contain dots; use the short host name";
   }
   if (kind_ == "switches")
     return fmt::format(
-        "a port is below `ports`: [{}.ports.{}]; a name with dots stands in quotes: [{}.\"{}.{}\"]", path_,
+        "for a port, write [{}.ports.{}]; for a switch name with dots, use quotes: [{}.\"{}.{}\"]", path_,
         entry.key, path_.substr(0, dot), path_.substr(dot + 1), entry.key);
   if (kind_ != "workloads" && kind_ != "switches.ports") return "";
-  return fmt::format("a name with dots stands in quotes: [{}.\"{}.{}\"]", path_.substr(0, dot),
+  return fmt::format("a name with dots needs quotes: [{}.\"{}.{}\"]", path_.substr(0, dot),
                      path_.substr(dot + 1), entry.key);
 }
 
@@ -484,13 +501,15 @@ std::string TableReader::key_inside(const std::string& key) const {
     const std::string rest = key.substr(table.size() + 1);
     const std::vector<Field> fields = fields_of();
     if (std::ranges::find(fields, rest, &Field::name) != fields.end())
-      return fmt::format("it is a key of the table `{0}`: {0} = {{ {1} = … }}", table, rest);
+      return has_dotted_key(table_, fmt::format("{}.{}", table, rest))
+                 ? help_for_set_key(key, fmt::format("{}.{}", table, rest))
+                 : fmt::format("this key belongs in the table `{0}`: {0} = {{ {1} = … }}", table, rest);
   }
   return "";
 }
 
 std::string TableReader::where() const {
-  return path_.empty() ? "the file" : '[' + path_ + ']';
+  return path_.empty() ? "the configuration" : '[' + path_ + ']';
 }
 
 std::string TableReader::join_path(const std::string& key, const std::string& name) const {

@@ -165,7 +165,7 @@ class TableReader {
   std::string help_for_key(const Entry& entry) const;
   /// As it is written in the file, where it would do for this key of the table; else "".
   std::string as_value_of(std::string_view key, const Value& value) const;
-  /// "[nodes.n1]", or "the file" for its top.
+  /// "[nodes.n1]", or "the configuration" for the top level.
   std::string where() const;
   std::string join_path(const std::string& key, const std::string& name = {}) const;
 

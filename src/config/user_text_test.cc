@@ -38,7 +38,7 @@ TEST(PauseUntil, is_a_toml_date_time_or_a_string_with_any_offset) {
 TEST(PauseUntil, without_an_offset_is_refused) {
   for (const std::string time : {"2026-11-21T18:00:00", "2026-11-21", "18:00:00"})
     EXPECT_EQ(end_of_pause(time), "bad-value: `until` in [pause.n1] is `" + time +
-                                      "`; a date and time with `Z` or an offset is expected");
+                                      "`; expected a date and time with `Z` or an offset");
   EXPECT_TRUE(end_of_pause("5").starts_with("wrong-type: "));
 }
 

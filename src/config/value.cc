@@ -36,7 +36,7 @@ std::string_view name_of(Value::Type type) {
     case Value::Type::table:
       return "a table";
     case Value::Type::unreadable:
-      return "not TOML";
+      return "not valid TOML";
   }
   return "";
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <set>
 #include <utility>
 
@@ -52,11 +53,20 @@ bool is_control(char32_t point) {
          (point >= 0x202a && point <= 0x202e) || (point >= 0x2060 && point <= 0x206f) || point == 0xfeff;
 }
 
+/// Characters that look like an ordinary space, or like nothing.
+bool looks_blank(char32_t point) {
+  return point == 0xa0 || point == 0xad || point == 0x61c || point == 0x1680 || point == 0x180e ||
+         (point >= 0x2000 && point <= 0x200a) || point == 0x2028 || point == 0x2029 || point == 0x202f ||
+         point == 0x205f || point == 0x3000;
+}
+
 Cell cell_of(std::string_view octets, char32_t point, std::size_t column) {
   if (point == '\t') {
     const std::size_t width = 4 - column % 4;
     return {std::string(width, ' '), width};
   }
+  if (looks_blank(point) || (point > 0xff && is_control(point)))
+    return {fmt::format("<U+{:04X}>", static_cast<std::uint32_t>(point)), 8};
   if (is_control(point)) return {"\xef\xbf\xbd", 1};
   return {std::string(octets), width_of_point(point)};
 }
@@ -86,12 +96,43 @@ std::vector<Cell> cells_of(std::string_view line) {
   return cells;
 }
 
-/// "{ env = …" says where the secret is, and "{}" nothing.
-bool is_reference(std::string_view value) {
-  if (!value.starts_with('{')) return false;
-  value = trim(value.substr(1));
-  return value.starts_with('}') || value.starts_with("env") || value.starts_with("file") ||
-         value.starts_with("command");
+/// The position after the one-line string that starts at `at`; npos if there is no such string.
+std::size_t after_string(std::string_view text, std::size_t at) {
+  const char quote = text[at];
+  if (quote != '"' && quote != '\'') return std::string_view::npos;
+  for (++at; at < text.size(); ++at) {
+    if (text[at] == quote) return at + 1;
+    if (text[at] == '\\' && quote == '"') ++at;
+  }
+  return std::string_view::npos;
+}
+
+/// How much of a value may be shown because it is a reference such as `{ env = "NAME" }`, even one with wrong
+/// punctuation. Returns npos if no part of the value can be the secret itself.
+std::size_t length_of_reference(std::string_view value) {
+  constexpr std::string_view kVariable = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+  if (!value.starts_with('{')) return 0;
+  std::size_t at = 1;
+  const auto skip = [&](std::string_view set) {
+    at = std::min(value.find_first_not_of(set, at), value.size());
+  };
+  std::size_t sources = 0;
+  for (skip(" \t"); at < value.size() && value[at] != '}'; skip(", \t")) {
+    const std::size_t start = at;
+    skip(kVariable);
+    const std::string_view key = value.substr(start, at - start);
+    if (key != "env" && key != "file" && key != "command") return sources == 0 ? 0 : start;
+    ++sources;
+    skip("=: \t");
+    if (at == value.size()) break;
+    const std::size_t end = after_string(value, at);
+    if (end == std::string_view::npos ||
+        (key == "env" && value.find_first_not_of(kVariable, at + 1) != end - 1))
+      return at;
+    at = end;
+  }
+  skip("} \t");
+  return at == value.size() || std::string_view(",;]#").contains(value[at]) ? std::string_view::npos : at;
 }
 
 /// The first character that a secret may begin with, of a line that gives one a value: after `passphrase =`,
@@ -111,7 +152,9 @@ std::size_t start_of_literal(std::string_view line) {
     key.remove_prefix(key.size() - std::min(key.size(), kLongest));  // keeps a very long line linear
     if (within_value || !sounds_secret(key)) continue;
     const std::size_t value = line.find_first_not_of(kSeparators, at);
-    if (value != std::string_view::npos && !is_reference(line.substr(value))) return value;
+    if (value == std::string_view::npos) continue;
+    const std::size_t shown = length_of_reference(line.substr(value));
+    if (shown != std::string_view::npos) return value + shown;
   }
   return line.size();
 }

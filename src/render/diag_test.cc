@@ -71,6 +71,24 @@ TEST(RenderDiags, masks_what_sounds_like_a_secret) {
   }
 }
 
+TEST(RenderDiags, masks_what_only_looks_like_a_reference) {
+  Diags diags;
+  diags.error("toml-syntax", at(1, 1, 2), "m");
+  for (const std::string value :
+       {"{ envhunter2 }", "{ env = hunter2! }", "{ env = \"hunter2!\" ", "{ env = \"P\" } hunter2",
+        "{ env = \"P\", value = hunter2 }", "{ command = \"echo hunter2 }"}) {
+    const std::string text = rendered(diags, {{"f.toml", "passphrase = " + value}});
+    EXPECT_EQ(text.find("hunter2"), std::string::npos) << text;
+  }
+}
+
+TEST(RenderDiags, shows_invisible_characters_by_their_number) {
+  Diags diags;
+  diags.error("e", at(1, 4, 5), "m");
+  const std::string text = rendered(diags, {{"f.toml", "a\u00a0b\u200b"}});
+  EXPECT_NE(text.find("1 | a<U+00A0>b<U+200B>\n  |           ^^^^^^^^\n"), std::string::npos) << text;
+}
+
 TEST(RenderDiags, shows_references_to_secrets) {
   Diags diags;
   diags.error("e", at(1, 1, 2), "m");
