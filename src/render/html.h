@@ -11,7 +11,8 @@
 
 namespace kiln::render {
 
-/// The picture with what changes, the steps with their reasons, and what was found unless `status` is null.
+/// Shows problems and diffs first, then the picture, the steps and, unless `status` is null, the observed
+/// state.
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
                       const survey::Status* status, const std::string& made_at);
 

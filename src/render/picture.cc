@@ -39,13 +39,13 @@ class Painter {
     for (const survey::NodeStatus& node : status.nodes) add_found(node);
     for (const survey::DatabaseClusterStatus& database : status.databases)
       if (!database.leader.empty())
-        box(Tier::nodes, database.leader).lines.push_back("leads " + database.name);
+        box(Tier::nodes, database.leader).lines.push_back("leader of " + database.name);
     for (const survey::ChassisStatus& chassis : status.chassis)
       for (const std::string& encap : chassis.encaps) {
         if (chassis.node.empty() || status.chassis.size() < 2) continue;
         const std::string tunnels = encap.substr(0, encap.find(' ')) + " tunnels";
         box(Tier::nodes, chassis.node).lines.push_back(encap);
-        box(Tier::beyond, tunnels).lines = {"between each two chassis"};
+        box(Tier::beyond, tunnels).lines = {"between all chassis"};
         link({Tier::nodes, chassis.node}, {Tier::beyond, tunnels});
       }
     for (const survey::BgpStatus& bgp : status.bgp) {
@@ -55,7 +55,7 @@ class Painter {
       peer.is_unwell = bgp.asn != 0 && !bgp.session.is_established();
     }
     for (const Trouble& trouble : status.troubles)
-      if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "not all of it works");
+      if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "has problems");
   }
 
   void mark(const ResourceId& id, Verb verb) {
@@ -92,7 +92,7 @@ class Painter {
 
  private:
   static std::string peer_name(const std::string& node, const std::string& interface) {
-    return "peer at " + node + ' ' + interface;
+    return "peer on " + node + ' ' + interface;
   }
 
   Picture::Box& box(Tier tier, const std::string& name) {
@@ -118,7 +118,7 @@ class Painter {
 
   void add_found(const survey::NodeStatus& node) {
     std::vector<std::string> services;
-    if (!node.reachable) unwell(node.name, "does not answer");
+    if (!node.reachable) unwell(node.name, "unreachable");
     for (const survey::ServiceStatus& service : node.services) {
       if (!service.wanted) continue;
       services.push_back(service.name);
@@ -149,7 +149,7 @@ class Painter {
     for (const RowSpec* port : desired_.rows_in(router, catalog::logical_router_port()))
       routers_[port->row_name()] = key;
     for (const UplinkSpec& uplink : router.uplinks) {
-      lines.push_back("uplink by " + join(uplink.bgp, ", "));
+      lines.push_back("uplink via " + join(uplink.bgp, ", "));
       for (const std::string& node : uplink.bgp) link(key, {Tier::nodes, node});
     }
     for (const RowSpec* rule : desired_.rows_in(router, catalog::nat()))

@@ -39,6 +39,8 @@ std::string picture_mermaid(const Picture& picture);
 /// One element that needs nothing else, light and dark. Of a long tier what changes or is not well comes
 /// first, and the rest is counted.
 std::string picture_svg(const Picture& picture);
+/// The same boxes in one column that fits a phone's width. Links are arcs to the right of the boxes.
+std::string picture_narrow_svg(const Picture& picture);
 
 /// In one line, as the text of an element or attribute of HTML and XML.
 std::string markup_text(std::string_view text);

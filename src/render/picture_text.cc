@@ -15,6 +15,8 @@ namespace {
 constexpr int kBoxWidth = 184;
 constexpr int kBoxGap = 16;
 constexpr int kTierGap = 48;
+constexpr int kNarrowWidth = 340;  // a phone's 375, less the margins of the page
+constexpr int kNarrowGap = 8;
 constexpr int kLineHeight = 17;
 constexpr std::size_t kMostInTier = 10;
 
@@ -49,9 +51,10 @@ std::vector<std::vector<Placed>> tiers_of(const Picture& picture) {
     if (tier.size() <= kMostInTier) continue;
     const auto matters = [](const Placed& one) { return one.box.verb != Verb::none || one.box.is_unwell; };
     std::ranges::stable_partition(tier, matters);
-    const Picture::Box rest{fmt::format("{} more", tier.size() + 1 - kMostInTier),
-                            {fmt::format("{} of them marked", std::count_if(tier.begin() + kMostInTier - 1,
-                                                                            tier.end(), matters))}};
+    const Picture::Box rest{
+        fmt::format("{} more", tier.size() + 1 - kMostInTier),
+        {fmt::format("{} changed or unhealthy",
+                     std::count_if(tier.begin() + kMostInTier - 1, tier.end(), matters))}};
     tier.resize(kMostInTier);
     tier.back() = {{tier.back().key.first, ""}, rest};
   }
@@ -86,6 +89,29 @@ std::string link_svg(const Placed& upper, const Placed& lower) {
   return fmt::format("<path class=\"far\" d=\"M{0} {1}H{2}V{3}C{2} {4} {5} {4} {5} {6}\"/>\n", edge,
                      upper.y + upper.height / 2, edge + side * kBoxGap / 2, lower.y - kTierGap,
                      lower.y - kTierGap / 2, to, lower.y);
+}
+
+/// Joins the right edges of two boxes in one column. A longer link bends further out, so links stay apart.
+std::string arc_svg(const Placed& upper, const Placed& lower, int picture_height) {
+  const int edge = upper.x + kBoxWidth;
+  const int from = upper.y + upper.height * 2 / 3;
+  const int to = lower.y + lower.height / 3;
+  // A cubic curve reaches three quarters of the way to its control points.
+  constexpr int kLeastBend = 24;
+  constexpr int kMostBend = (kNarrowWidth - kBoxWidth - 2 * kNarrowGap) * 4 / 3;
+  const int control = edge + kLeastBend + (kMostBend - kLeastBend) * (to - from) / picture_height;
+  return fmt::format("<path d=\"M{0} {1}C{2} {1} {2} {3} {0} {3}\"/>\n", edge, from, control, to);
+}
+
+int box_height(const Picture::Box& box) {
+  return 34 + kLineHeight * static_cast<int>(box.lines.size());
+}
+
+std::string svg_element(const Picture& picture, int width, int height, const std::string& shapes) {
+  return fmt::format(
+      "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"kiln\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 "
+      "{0} {1}\">\n<title>{2}</title>\n{3}{4}</svg>\n",
+      width, height, markup_text(picture.cluster), kSvgStyle, shapes);
 }
 
 /// `box` takes a number and a label, `link` two numbers.
@@ -142,8 +168,7 @@ std::string picture_svg(const Picture& picture) {
   int row = 0;
   for (std::vector<Placed>& tier : tiers) {
     int height = 0;
-    for (const Placed& one : tier)
-      height = std::max(height, 34 + kLineHeight * static_cast<int>(one.box.lines.size()));
+    for (const Placed& one : tier) height = std::max(height, box_height(one.box));
     int x = (width - width_of_tier(tier)) / 2 + kBoxGap;
     for (Placed& one : tier) {
       one.x = std::exchange(x, x + kBoxWidth + kBoxGap);
@@ -160,10 +185,30 @@ std::string picture_svg(const Picture& picture) {
   for (const auto& [upper, lower] : picture.links)
     if (places.contains(upper) && places.contains(lower))
       links += link_svg(*places.at(upper), *places.at(lower));
-  return fmt::format(
-      "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"kiln\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 "
-      "{0} {1}\">\n<title>{2}</title>\n{3}{4}{5}</svg>\n",
-      width, std::max(0, y - kTierGap + kBoxGap), markup_text(picture.cluster), kSvgStyle, links, boxes);
+  return svg_element(picture, width, std::max(0, y - kTierGap + kBoxGap), links + boxes);
+}
+
+std::string picture_narrow_svg(const Picture& picture) {
+  std::vector<std::vector<Placed>> tiers = tiers_of(picture);
+  std::map<Picture::Key, const Placed*> places;
+  std::string boxes;
+  int y = 0;
+  for (std::vector<Placed>& tier : tiers) {
+    y += kBoxGap;
+    for (Placed& one : tier) {
+      one.x = kNarrowGap;
+      one.y = y;
+      one.height = box_height(one.box);
+      y += one.height + kNarrowGap;
+      places[one.key] = &one;
+      boxes += box_svg(one);
+    }
+  }
+  std::string links;
+  for (const auto& [upper, lower] : picture.links)
+    if (places.contains(upper) && places.contains(lower))
+      links += arc_svg(*places.at(upper), *places.at(lower), y);
+  return svg_element(picture, kNarrowWidth, y, links + boxes);
 }
 
 }  // namespace kiln::render
