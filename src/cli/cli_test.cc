@@ -91,7 +91,7 @@ TEST(Cli, validate_for_programs_has_its_document_on_stdout) {
   EXPECT_EQ(github.out,
             "::error file=kiln.toml,line=10,col=1,endLine=10,endColumn=7,title=unknown-key::unknown key "
             "`adress` in "
-            "[nodes.n1]%0Ahelp: a key with a similar name exists: `address`\n");
+            "[nodes.n1]%0Ahelp: did you mean `address`?\n");
   EXPECT_EQ(run_with({"validate", "--diagnostics=github"}, {{"kiln.toml", kOneNode}}).out, "");
   EXPECT_EQ(run_with({"validate", "--diagnostics=text"}, {{"kiln.toml", file}}).err,
             run_with({"validate"}, {{"kiln.toml", file}}).err);
@@ -153,7 +153,7 @@ TEST(Cli, nothing_is_planned_where_no_host_answers) {
     EXPECT_NE(ran.err.find("n1 and n2 cannot be inspected: no route leads there\n"), std::string::npos)
         << ran.err;
     EXPECT_TRUE(
-        ran.err.ends_with("kiln: error: no host can be looked at, so that there is nothing to plan\n"
+        ran.err.ends_with("kiln: error: all hosts are unreachable, so kiln cannot plan\n"
                           "nothing was changed\n"))
         << ran.err;
   }
@@ -196,7 +196,8 @@ TEST(Cli, a_host_that_is_silent_is_one_line_of_the_plan_and_its_cause_is_told_on
   EXPECT_NE(ran.out.find("1 of 2 hosts reachable (unreachable: n2)"), std::string::npos) << ran.out;
   const std::size_t line = ran.out.find("\n  ! n2: ");
   ASSERT_NE(line, std::string::npos) << ran.out;
-  EXPECT_NE(ran.out.find("resources are unknown (-v shows all)\n", line), std::string::npos) << ran.out;
+  EXPECT_NE(ran.out.find("resources are unknown (unreachable; -v lists them)\n", line), std::string::npos)
+      << ran.out;
   const std::string cause = "n2 cannot be inspected: no route leads there\n";
   const std::size_t told = ran.err.find(cause);
   ASSERT_NE(told, std::string::npos) << ran.err;
@@ -237,7 +238,7 @@ TEST(Cli, apply_looks_again_after_its_question) {
   controller.on_answer = [&] { controller.looks = Unknown{"it cannot be read"}; };
   const Ran ran = controller.run({"apply", "--color=never"});
   EXPECT_EQ(ran.code, ExitCode::stale) << ran.err;
-  EXPECT_NE(ran.err.find("controller authority/edge: what it is\n      was known\n      is  file "),
+  EXPECT_NE(ran.err.find("local machine  authority/edge: current state\n      was known\n      now file "),
             std::string::npos)
       << ran.err;
 }

@@ -30,11 +30,11 @@ std::string shown_value(const ResourceId& id, const std::string& path,
   if (!value) return "(none)";
   const std::string text = to_text(*value);
   if (text.contains('\n')) return '(' + count_of(text.size(), "byte", "bytes") + ')';
-  return std::string(render::attribute_value_text(id.kind, path, text));
+  return render::attribute_value_text(id.kind, path, *value);
 }
 
 std::string change_lines(const Change& change) {
-  std::string text = labelled_line("on", std::string(render::host_text(change.host)));
+  std::string text = labelled_line("on", render::host_text(change.host));
   if (!change.why.empty()) text += labelled_line("because", change.why);
   for (const AttributeChange& attribute : change.attributes)
     text += labelled_line(

@@ -48,7 +48,7 @@ TEST(HistoryHosts, local_runs_come_first_and_unreachable_hosts_are_given_up) {
   const std::string local = controller.run({"history", "--local"}).out;
   for (const std::string& shown : shown_at_looks) EXPECT_EQ(shown, local);
   EXPECT_TRUE(
-      ran.out.starts_with(local + "cannot read the runs from other machines: n1 did not answer in time"))
+      ran.out.starts_with(local + "cannot read the runs from other machines: n1 did not respond in time"))
       << ran.out;
 }
 

@@ -163,10 +163,10 @@ TEST_F(ByHand, says_which_workloads_of_kilns_it_cannot_read) {
               Seen{FileSeen{}});
   const std::string written = text("edge");
   for (const char* const why :
-       {"a is not in this file, and apply takes it away: its unit kiln-workload-a.service is gone.",
-        "b is not in this file, and apply takes it away: its interface has no iface-id.",
-        "c is not in this file, and apply takes it away: its port `ls1-lr0` is not in this file."})
-    EXPECT_NE(written.find("# TODO: its workload " + std::string(why)), std::string::npos) << written;
+       {"a was not imported, so apply would delete it: its unit kiln-workload-a.service does not exist.",
+        "b was not imported, so apply would delete it: its interface has no iface-id.",
+        "c was not imported, so apply would delete it: its port `ls1-lr0` is not in this configuration."})
+    EXPECT_NE(written.find("# TODO: workload " + std::string(why)), std::string::npos) << written;
 }
 
 TEST_F(ByHand, chassis_of_centrals_elsewhere_keep_them) {

@@ -206,7 +206,7 @@ TEST(Init, a_node_that_does_not_fit_is_asked_for_again_at_once) {
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
   for (const char* said :
        {"  nodes `n1` and `n2` have the same address 192.0.2.11\n",
-        "  node `n2` runs `chassis` without `switch`; ovn-controller works on Open vSwitch; add \"switch\"",
+        "  node `n2` runs `chassis` without `switch`; ovn-controller needs Open vSwitch; add \"switch\"",
         "  n2: address [192.0.2.11]: ", "  n2: zone [rack2]: ", "cannot read `/keys/none`"})
     EXPECT_NE(ran.err.find(said), std::string::npos) << said << ran.err;
   const std::string& file = controller.files.files["kiln.toml"];

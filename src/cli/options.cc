@@ -81,7 +81,8 @@ const std::vector<ExitMeaning>& exit_meanings() {
       {5, "The plan is stale: the hosts changed after it was saved, or while kiln waited for approval."},
       {6, "Another run holds the lock. Nothing was changed."},
       {7,
-       "The run is incomplete: a step failed, changes were deferred, or the run was interrupted. Fix the "
+       "The run is incomplete: only some steps succeeded, changes were deferred, or the run was interrupted. "
+       "Fix the "
        "cause, then run the command again to resume."},
       {8, "A step that could disconnect its host failed, and the host rolled it back."},
       {9, "A step that could disconnect its host failed, and the rollback failed or could not be confirmed."},
