@@ -27,7 +27,7 @@ class FieldsIn {
   static void read(const Fields& from, unsigned& mode) {
     const std::string text = from.text();
     const auto read = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
-    if (read.ptr != text.data() + text.size() || text.empty() || mode > 07777) from.wrong("a mode");
+    if (read.ptr != text.data() + text.size() || text.empty() || mode > 07777) from.wrong("a file mode");
   }
   static void read(const Fields& from, Database& database) {
     const std::string name = from.text();
@@ -64,7 +64,7 @@ Variant read_told(const Fields& fields) {
     FieldsIn::read(fields, it);
     found = std::move(it);
   });
-  if (!found) fields.at("type").wrong("a type that this version knows");
+  if (!found) fields.at("type").wrong("a type that this version of kiln supports");
   return std::move(*found);
 }
 

@@ -23,15 +23,16 @@ std::string backup_text(const engine::Backup& backup, const Style& style) {
     table.row({std::string(schema_name(copy.database)), copy.schema_version, bytes_text(copy.bytes),
                copy.member, std::to_string(copy.term), std::to_string(copy.index)});
   return table.text(style, 0) + '\n' +
-         hanging("", "both databases of " + backup.cluster + " are in " + backup.folder, style, Tone::good);
+         hanging("", "backed up both databases of " + backup.cluster + " to " + backup.folder, style,
+                 Tone::good);
 }
 
 std::string restore_text(const engine::Backup& backup, const engine::RestorePlan& restore,
                          const Style& style) {
-  std::string text = fmt::format("{} as it was at {}\n", backup.cluster, backup.time);
+  std::string text = fmt::format("Restore {} to its state at {}\n", backup.cluster, backup.time);
   for (const auto& [database, tables] : restore.tables) {
     text += '\n' + style.paint(Tone::strong, schema_name(database)) + '\n';
-    Table table({"TABLE", "ROWS BACK", "CHANGED", "DELETED"});
+    Table table({"TABLE", "ROWS TO CREATE", "TO UPDATE", "TO DELETE"});
     for (const auto& [name, rows] : tables)
       table.row({name,
                  std::to_string(rows.inserted),
@@ -45,10 +46,10 @@ std::string restore_text(const engine::Backup& backup, const engine::RestorePlan
 std::string drill_text(const engine::Backup& backup, const std::map<std::string, std::size_t>& served) {
   std::string text;
   for (const auto& [database, rows] : served)
-    text += fmt::format("{} came up with all its {} rows\n", database, rows);
+    text += fmt::format("{} started with all {} rows\n", database, rows);
   return text +
-         one_line(
-             fmt::format("the backup of {} of {} is good; no host was asked", backup.cluster, backup.time)) +
+         one_line(fmt::format("the backup of {} from {} is usable; no host was contacted", backup.cluster,
+                              backup.time)) +
          '\n';
 }
 

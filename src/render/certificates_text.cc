@@ -6,6 +6,7 @@
 
 #include "model/silence.h"
 #include "render/line.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
@@ -21,9 +22,9 @@ Table::Cell served_cell(const CertificateInUse& certificate) {
     case CertificateInUse::Served::file:
       return {"yes", Tone::good};
     case CertificateInUse::Served::other:
-      return {"no, but " + certificate.shown.substr(0, kOfSerial), Tone::bad};
+      return {"no, serves " + certificate.shown.substr(0, kOfSerial), Tone::bad};
     case CertificateInUse::Served::nobody:
-      return {"nobody answers", Tone::bad};
+      return {"no response", Tone::bad};
     case CertificateInUse::Served::unknown:
       return {"unknown", Tone::warn};
     case CertificateInUse::Served::nowhere:
@@ -34,7 +35,7 @@ Table::Cell served_cell(const CertificateInUse& certificate) {
 
 std::string details(const CertificateStatus& certificate) {
   return fmt::format("  {} on {}: {}, issued by {}\n    serial  {}\n    SHA-256 {}\n", certificate.name,
-                     certificate.node, certificate.subject, certificate.issuer, certificate.serial,
+                     host_text(certificate.node), certificate.subject, certificate.issuer, certificate.serial,
                      certificate.fingerprint);
 }
 
@@ -49,21 +50,23 @@ Table::Cell days_cell(const CertificateStatus& certificate) {
 
 std::string certificates_text(const std::vector<CertificateInUse>& certificates, const survey::Trust& trust,
                               const Style& style, bool verbose) {
-  Table table({"CERTIFICATE", "NODE", "LEFT", "SERVED", "SERIAL", "ISSUER"});
+  Table table({"CERTIFICATE", "NODE", "EXPIRES IN", "SERVED", "SERIAL", "ISSUER"});
   std::string below;
   std::map<HostName, std::string> silent;
   for (const CertificateInUse& certificate : certificates) {
     const CertificateStatus& status = certificate.status;
     const bool unread = status.serial.empty();
-    table.row({status.name, status.node, unread ? Table::Cell("unknown", Tone::bad) : days_cell(status),
+    table.row({status.name, host_text(status.node),
+               unread ? Table::Cell("unknown", Tone::bad) : days_cell(status),
                unread ? Table::Cell("-") : served_cell(certificate),
                or_dash(status.serial.substr(0, kOfSerial)), or_dash(status.issuer)});
     if (const auto why = trust.silent.find(status.node); why != trust.silent.end())
       silent.insert(*why);
     else if (!status.problem.empty())
-      below += hanging(
-          "  problem: ", one_line(fmt::format("{} on {}: {}", status.name, status.node, status.problem)),
-          style, Tone::bad);
+      below +=
+          hanging("  problem: ",
+                  one_line(fmt::format("{} on {}: {}", status.name, host_text(status.node), status.problem)),
+                  style, Tone::bad);
     else if (verbose)
       below += details(status);
   }

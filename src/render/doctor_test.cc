@@ -55,7 +55,7 @@ TEST(DoctorJson, troubled) {
 }
 
 TEST(DoctorGuide, tells_of_every_check) {
-  std::ifstream file(std::string(KILN_SOURCE_DIR) + "/docs/how-to/doctor.md");
+  std::ifstream file(std::string(KILN_SOURCE_DIR) + "/docs/reference/doctor.md");
   const std::string page(std::istreambuf_iterator<char>(file), {});
   for (const survey::DoctorCheck& check : survey::doctor_checks())
     EXPECT_NE(page.find("\n| `" + std::string(check.slug) + "` |"), std::string::npos) << check.slug;

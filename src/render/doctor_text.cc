@@ -66,7 +66,7 @@ std::string block_text(const Block& block, const Style& style) {
   return style.paint(tone_of_health(finding.verdict), pad(to_string(finding.verdict), kVerdictWidth)) +
          style.paint(Tone::strong, one_line(hosts_in_short(block.subjects))) + '\n' +
          hanging(indent, one_line(finding.evidence), style) +
-         hanging(indent + "mend: ", one_line(finding.mend), style) +
+         hanging(indent + "fix: ", one_line(finding.mend), style) +
          hanging(indent + (block.checks.size() == 1 ? "check: " : "not checked: "), join(block.checks, ", "),
                  style, Tone::dim) +
          '\n';
@@ -90,7 +90,7 @@ std::string passed_text(const std::vector<Examination>& checks, const Style& sty
   std::string text;
   for (const Examination& check : checks) {
     if (check.verdict() != Health::pass) continue;
-    const std::string unseen = check.unseen.empty() ? "" : "; not seen: " + join(check.unseen, ", ");
+    const std::string unseen = check.unseen.empty() ? "" : "; not inspected: " + join(check.unseen, ", ");
     const std::string line = hanging(std::string(kVerdictWidth, ' ') + pad(check.check, width) + "  ",
                                      one_line(check.passed) + unseen, style);
     text += style.paint(Tone::good, pad("PASS", kVerdictWidth)) + line.substr(kVerdictWidth);

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "render/history_text.h"
 #include "render/line.h"
+#include "render/plan_words.h"
 #include "render/report_text.h"
 
 namespace kiln::render {
@@ -24,9 +25,9 @@ std::string mark_of(const PastStep& step, const Style& style) {
 std::string outcome_text(const PastAction& action) {
   switch (action.outcome) {
     case PastAction::Outcome::unknown:
-      return "no result: kiln did not see the end of it";
+      return "no result was recorded";
     case PastAction::Outcome::unchanged:
-      return "was so already";
+      return "no change needed";
     case PastAction::Outcome::changed:
       return "changed";
     case PastAction::Outcome::failed:
@@ -43,7 +44,7 @@ std::string paragraphs(const std::string& text, const Style& style) {
 
 std::string step_text(const PastStep& step, const Style& style) {
   std::string text =
-      fmt::format("  {} {}  {}\n", mark_of(step, style), one_line(step.host), one_line(step.step));
+      fmt::format("  {} {}  {}\n", mark_of(step, style), one_line(host_text(step.host)), one_line(step.step));
   for (const PastAction& action : step.actions) {
     text += hanging(fmt::format("      {}  ", time_of_day(action.at)),
                     fmt::format("{}: {}", one_line(action.action), outcome_text(action)), style);
@@ -56,18 +57,26 @@ std::string step_text(const PastStep& step, const Style& style) {
 
 std::string counts_text(const PastRun& run) {
   if (!run.end)
-    return fmt::format("{} of {} begun, last line at {}; the run was killed, or is still running",
+    return fmt::format("{} of {} started, last entry at {}; the run was killed, or is still running",
                        run.steps_begun(), count_of(run.steps_in_plan, "step", "steps"),
                        time_of_day(run.last_at));
-  std::string text = fmt::format("{}: {} done", count_of(run.steps_in_plan, "step", "steps"), run.end->done);
-  const auto part = [&](std::size_t number, const char* word) {
-    if (number > 0) text += fmt::format(", {} {}", number, word);
-  };
-  part(run.end->failed, "failed");
-  part(run.end->skipped, "skipped");
-  part(run.end->not_started, "not started");
-  return text + fmt::format("; {} sent to hosts; took {}", count_of(run.end->mutations, "change", "changes"),
-                            duration_text(run.end->took));
+  return run_counts_text({.steps = run.steps_in_plan,
+                          .done = run.end->done,
+                          .failed = run.end->failed,
+                          .skipped = run.end->skipped,
+                          .not_started = run.end->not_started,
+                          .mutations = run.end->mutations,
+                          .took = run.end->took});
+}
+
+/// The journal records actions, so a step that only waits is counted but not listed.
+std::string unlisted_steps_text(const PastRun& run, const Style& style) {
+  const std::size_t ended = run.end ? run.end->done + run.end->failed + run.end->skipped : 0;
+  if (run.steps.empty() || ended <= run.steps.size()) return "";
+  return hanging("  ",
+                 fmt::format("and {} without recorded actions (some steps only wait)",
+                             count_of(ended - run.steps.size(), "step", "steps")),
+                 style);
 }
 
 }  // namespace
@@ -83,7 +92,7 @@ std::string run_text(const PastRun& run, const Style& style) {
   text += hanging("  ", one_line(origin), style) + hanging("  ", counts_text(run), style);
   if (!run.steps.empty()) text += '\n';
   for (const PastStep& step : run.steps) text += step_text(step, style);
-  return text;
+  return text + unlisted_steps_text(run, style);
 }
 
 }  // namespace kiln::render

@@ -40,7 +40,7 @@ TEST(HistoryText, an_empty_journal_is_a_sentence) {
   History history;
   history.cluster = "edge";
   history.journal = "/j";
-  EXPECT_EQ(history_text(history, {}), "edge: no run of `kiln apply` is in the journal /j\n");
+  EXPECT_EQ(history_text(history, {}), "edge: the journal /j has no runs of `kiln apply`\n");
 }
 
 TEST(HistoryText, no_line_is_wider_than_the_terminal) {

@@ -105,10 +105,11 @@ std::string notes(const History& history, const Style& style) {
   const bool killed = std::ranges::any_of(
       history.runs, [](const PastRun& run) { return run.result() == PastResult::killed; });
   if (killed && !history.detailed)
-    text += hanging("",
-                    "killed: the journal has no end of the run, or it is still running; `kiln history "
-                    "RUN` shows how far it came",
-                    style);
+    text +=
+        hanging("",
+                "killed: the run has no recorded end, so it was killed or is still running; `kiln history "
+                "RUN` shows how far it got",
+                style);
   if (history.older > 0)
     text += fmt::format("{} not shown: -n {} shows all\n", count_of(history.older, "older run", "older runs"),
                         history.older + history.runs.size());
@@ -132,7 +133,7 @@ Tone tone_of(PastResult result) {
 
 std::string history_elsewhere_text(const History& history, const Style& style) {
   if (!history.why_not_elsewhere.empty())
-    return hanging("", "what other machines applied is not known: " + one_line(history.why_not_elsewhere),
+    return hanging("", "cannot read the runs from other machines: " + one_line(history.why_not_elsewhere),
                    style, Tone::warn);
   if (history.elsewhere.empty()) return "";
   Table table({"WHEN (UTC)", "COMMAND", "BY", "PLAN", "REVISION", "RESULT"});
@@ -143,13 +144,13 @@ std::string history_elsewhere_text(const History& history, const Style& style) {
                run.plan,
                or_dash(run.commit),
                {run.result, run.result == "complete" ? Tone::good : Tone::warn}});
-  return '\n' + style.paint(Tone::strong, "Applied from elsewhere") + '\n' + table.text(style, 0);
+  return '\n' + style.paint(Tone::strong, "Runs from other machines") + '\n' + table.text(style, 0);
 }
 
 std::string history_text(const History& history, const Style& style) {
   if (history.runs.empty())
     return hanging("",
-                   fmt::format("{}: no run of `kiln apply` is in the journal {}", history.cluster,
+                   fmt::format("{}: the journal {} has no runs of `kiln apply`", history.cluster,
                                one_line(history.journal)),
                    style) +
            unread_text(history, style) + history_elsewhere_text(history, style);

@@ -43,7 +43,7 @@ class Fields {
   }
 
   std::string text() const {
-    if (!value_.is_string()) wrong("a text");
+    if (!value_.is_string()) wrong("a string");
     return value_.get<std::string>();
   }
   /// For names that are shown as they are: without line ends, escapes and other control characters.
@@ -77,7 +77,7 @@ class Fields {
     const std::string found = text();
     for (const Enum candidate : all)
       if (to_string(candidate) == found) return candidate;
-    throw Malformed(place_ + ": `" + found + "` is not known");
+    throw Malformed(place_ + ": `" + found + "` is not a known value");
   }
 
   [[noreturn]] void wrong(const std::string& expected) const {

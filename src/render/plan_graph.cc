@@ -7,6 +7,7 @@
 #include <set>
 
 #include "render/line.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 /// DOT escapes with a backslash and reads HTML entities. Mermaid has entities of its own, and reads HTML.
 std::string label_of(const Step& step, GraphFormat format) {
   std::string label;
-  for (const char c : one_line(step.host + ": " + step.title)) {
+  for (const char c : one_line(host_text(step.host) + ": " + step.title)) {
     if (format == GraphFormat::mermaid && std::string_view("\"#&<>`\\").contains(c))
       label += fmt::format("#{};", int{c});
     else if (c == '"' || c == '\\')
@@ -59,8 +60,14 @@ std::string place_in_brackets(const Span& span) {
   return span.known() ? fmt::format(" ({}:{})", span.file.text(), span.line) : "";
 }
 
-std::string value_or_absence(const std::optional<AttributeValue>& value) {
-  return value ? one_line(to_text(*value)) : "not there";
+std::string value_or_absence(const ResourceId& id, const std::string& path,
+                             const std::optional<AttributeValue>& value) {
+  return value ? one_line(attribute_value_text(id.kind, path, *value)) : "(none)";
+}
+
+std::string with_reason(const std::string& step, const StepNeed& need) {
+  const std::string reason = reason_text(need);
+  return reason.empty() ? step : step + ": " + reason;
 }
 
 std::string entry(const char* word, const std::string& text) {
@@ -73,11 +80,12 @@ std::string causes_of(const Plan& plan, const Step& step) {
     const auto change = std::ranges::find(plan.changes, id, &Change::id);
     if (change == plan.changes.end()) continue;
     text += entry(
-        "for", fmt::format("{} {}{}", to_string(change->verb), id.text(), place_in_brackets(change->span)));
+        "for", fmt::format("{} {}{}", verb_text(change->verb), id.text(), place_in_brackets(change->span)));
     for (const AttributeChange& attribute : change->attributes)
-      text +=
-          entry("because", fmt::format("{}: {} -> {}{}", attribute.path, value_or_absence(attribute.from),
-                                       value_or_absence(attribute.to), place_in_brackets(attribute.span)));
+      text += entry("because", fmt::format("{}: {} -> {}{}", attribute_name_text(id.kind, attribute.path),
+                                           value_or_absence(id, attribute.path, attribute.from),
+                                           value_or_absence(id, attribute.path, attribute.to),
+                                           place_in_brackets(attribute.span)));
   }
   return text;
 }
@@ -103,24 +111,25 @@ std::string step_explained(const Plan& plan, const std::string& id) {
   if (found == plan.steps.end()) return {};
   const Step& step = *found;
   std::string text = one_line(fmt::format("{}: {}", step.id, step.title)) + '\n';
-  text += entry("on", step.host);
+  text += entry("on", host_text(step.host));
   text += entry("risk", fmt::format("{}{}", to_string(step.risk), step.irreversible ? ", irreversible" : ""));
   text += causes_of(plan, step);
-  for (const StepNeed& need : step.needs) text += entry("after", need.step + ": " + need.reason);
+  for (const StepNeed& need : step.needs) text += entry("after", with_reason(need.step, need));
   if (step.pool_limits.depth > 1)
-    text += entry("in", step.pool + ": " + std::to_string(step.pool_limits.depth) + " steps of it at a time");
+    text +=
+        entry("pool", fmt::format("{}: at most {} steps run at a time", step.pool, step.pool_limits.depth));
   else if (!step.pool.empty())
-    text += entry("alone in", step.pool + ": one step of it at a time");
+    text += entry("pool", step.pool + ": one step runs at a time");
   for (const Gate& guard : step.guards) text += entry("only if", describe(guard.condition));
-  for (const Action& action : step.actions) text += entry("does", describe(action));
+  for (const Action& action : step.actions) text += entry("action", describe(action));
   for (const Gate& gate : step.gates)
     text +=
-        entry("until", fmt::format("{}{}, for {} s at most", describe(gate.condition),
+        entry("until", fmt::format("{}{}, within {} s", describe(gate.condition),
                                    gate.host == step.host || gate.host == kCluster ? "" : " on " + gate.host,
                                    gate.deadline.count() / 1000));
   for (const Step& other : plan.steps)
     for (const StepNeed& need : other.needs)
-      if (need.step == step.id) text += entry("before", other.id + ": " + need.reason);
+      if (need.step == step.id) text += entry("before", with_reason(other.id, need));
   return text;
 }
 

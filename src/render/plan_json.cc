@@ -130,6 +130,7 @@ json frame_json(const Plan& plan, const Answers& answers) {
   if (plan.later.incomplete) frame["totals_incomplete"] = true;
   if (!plan.since.empty()) frame["since"] = plan.since;
   for (const auto& [step, origin] : plan.origins) frame["origins"][step] = to_string(origin);
+  for (const auto& [id, origin] : plan.change_origins) frame["change_origins"][id.text()] = to_string(origin);
   for (const Hindrance& one : plan.hindrances)
     frame["hindrances"].push_back({{"reason", to_string(one.reason)}, {"why", one.why}});
   return frame;

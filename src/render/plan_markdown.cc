@@ -7,8 +7,10 @@
 
 #include "base/text.h"
 #include "render/line.h"
+#include "render/plan_risks.h"
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
@@ -88,50 +90,52 @@ class Comment {
   bool cut_ = false;
 };
 
-std::string step_line(const Plan& plan, const Step& step) {
-  const std::string origin = origin_text(plan, step);
+std::string step_line(const Step& step) {
   const std::string tags = tags_of(step);
   return "- " + plain(step.title) + (tags.empty() ? "" : " **" + plain(tags) + "**") +
-         (step.why.empty()
-              ? ""
-              : ": " + plain(step.resources.size() > 1 ? join(step.why, ", ") : step.why.front())) +
-         (origin.empty() ? "" : " (" + plain(origin) + ')') + '\n';
+         (step.why.empty() ? ""
+                           : ": " + plain(step.resources.size() > 1 ? join(step.why, ", ")
+                                                                    : why_text(step, step.why.front()))) +
+         '\n';
 }
 
-void add_risks(const Plan& plan, Comment& comment) {
-  std::string text;
-  std::size_t steps = 0;
-  for (const Step& step : plan.steps)
-    if (!tags_of(step).empty()) {
-      text += "- " + plain(step.host) + ':' + step_line(plan, step).substr(1);
-      ++steps;
-    }
-  if (steps > 0) comment.add("#### What may hurt\n\n" + text + '\n');
+void add_risks(const Plan& plan, const Answers& answers, Comment& comment) {
+  constexpr std::size_t kMostNames = 500;  // a longer row could fill the whole comment
+  const std::vector<RiskGroup> groups = risk_groups(plan, kMostNames);
+  if (groups.empty()) return;
+  comment.add("#### Risks\n\n");
+  for (const RiskGroup& group : groups) {
+    comment.add("- **" + plain(group.heading) + "**\n");
+    for (const HostRow& one : group.rows)
+      comment.add("  - " + plain(hosts_label(one.hosts, answers)) + ": " + plain(one.text) + '\n');
+  }
+  comment.end("\n");
 }
 
 void add_later_steps(const Plan& plan, Comment& comment) {
   std::string text;
   for (const Step& step : plan.later.steps)
-    text += "- " + plain(step.host) + ':' + step_line(plan, step).substr(1);
+    text += "- " + plain(host_text(step.host)) + ':' + step_line(step).substr(1);
   if (!text.empty())
     comment.add(fmt::format("#### {}\n\n{}\n", kLaterHeading, text), plan.later.steps.size());
 }
 
 /// One node's part: what changes there, and the steps in their order.
 void add_node(const HostName& host, const Plan& plan, const Answers& answers, Comment& comment) {
-  std::vector<Change> changes;
+  ChangeList changes;
   for (const Change& change : plan.changes)
-    if (change.host == host) changes.push_back(change);
+    if (change.host == host) changes.push_back(&change);
   const auto steps = static_cast<std::size_t>(std::ranges::count(plan.steps, host, &Step::host));
-  const std::string begin = fmt::format(
-      "<details><summary>{}: {}, {}</summary>\n\n", plain(host == kCluster ? "the databases" : host),
-      count_of(changes.size(), "change", "changes"), count_of(steps, "step", "steps"));
-  if (!comment.add(
-          begin + (changes.empty() ? "" : fenced(changes_text(changes, answers, kStyle, false, false))),
-          steps))
-    return;
+  std::string begin =
+      fmt::format("<details><summary>{}: {}, {}</summary>\n\n",
+                  plain(host == kCluster ? "the databases" : host_text(host)),
+                  count_of(changes.size(), "change", "changes"), count_of(steps, "step", "steps"));
+  for (const auto& [origin, same] : changes_by_origin(plan, changes))
+    begin += (origin.empty() ? "" : "Changes " + plain(origin) + ":\n\n") +
+             fenced(listed_changes_text(same, answers, kStyle, false, false));
+  if (!comment.add(begin, steps)) return;
   for (const Step& step : plan.steps)
-    if (step.host == host) comment.add(step_line(plan, step), 1);
+    if (step.host == host) comment.add(step_line(step), 1);
   comment.end(steps == 0 ? "</details>\n\n" : "\n</details>\n\n");
 }
 
@@ -153,7 +157,7 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
                      plain(plan.cluster) + ": " + verdict_text(plan) + "\n\n";
   if (!plan.empty()) {
     const PlanSummary sum = summarize(plan);
-    head += fmt::format("{} to create, {} to update, {} to replace, {} to remove; {}, {}, {} irreversible.\n",
+    head += fmt::format("{} to create, {} to update, {} to replace, {} to delete; {}, {}, {} irreversible.\n",
                         sum.create, sum.update, sum.replace, sum.remove, count_of(sum.steps, "step", "steps"),
                         count_of(sum.restarts, "restart", "restarts"), sum.irreversible);
     if (plan.later.incomplete) head += std::string(kTotalsAreMinimum) + '\n';
@@ -163,15 +167,16 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
           (plan.part.empty() ? "" : ", **PARTIAL**: " + plain(plan.part)) + ".\n\n";
   comment.add(head);
   for (const Trouble& trouble : plan.troubles)
-    comment.add("- **does not work:** " + plain(to_text(trouble)) + ". Mend: " + plain(trouble.mend) + '\n');
+    comment.add("- **health problem:** " + plain(to_text(trouble)) + ". Fix: " + plain(trouble.mend) + '\n');
   for (const std::string& warning : plan.warnings) comment.add("- **warning:** " + plain(warning) + '\n');
   if (!plan.troubles.empty() || !plan.warnings.empty()) comment.add("\n");
-  add_risks(plan, comment);
+  add_risks(plan, answers, comment);
   add_later_steps(plan, comment);
   for (const HostName& host : hosts_of(plan)) add_node(host, plan, answers, comment);
   if (comment.is_cut())
-    comment.end(fmt::format("**Cut:** {} more did not fit in here; `kiln plan` shows all of it.\n",
-                            count_of(comment.left_out(), "step", "steps")));
+    comment.end(fmt::format(
+        "**Truncated:** {} did not fit in this comment. Run `kiln plan -v` to see the whole plan.\n",
+        count_of(comment.left_out(), "more step", "more steps")));
   return std::move(comment).text();
 }
 

@@ -22,11 +22,11 @@ TEST(PlanMarkdown, is_a_comment_that_is_found_again) {
 TEST(PlanMarkdown, is_cut_on_whole_steps_and_says_so) {
   const Plan plan = samples::bring_up();
   const std::string whole = plan_markdown(plan, samples::all_of(3));
-  EXPECT_EQ(whole.find("**Cut:**"), std::string::npos);
+  EXPECT_EQ(whole.find("**Truncated:**"), std::string::npos);
   for (std::size_t most = 1000; most < whole.size(); most += 777) {
     const std::string text = plan_markdown(plan, samples::all_of(3), most);
     EXPECT_LE(text.size(), most);
-    EXPECT_NE(text.find("**Cut:**"), std::string::npos) << most;
+    EXPECT_NE(text.find("**Truncated:**"), std::string::npos) << most;
     EXPECT_EQ(count(text, "<details>"), count(text, "</details>")) << most;
     EXPECT_EQ(count(text, "```") % 2, 0U) << most;
   }

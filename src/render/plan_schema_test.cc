@@ -92,7 +92,7 @@ TEST(PlanSchema, has_the_actions_and_conditions_that_there_are) {
     std::ofstream(kPath, std::ios::binary) << expected;
     GTEST_SKIP() << "accepted";
   }
-  EXPECT_EQ(text, expected) << "run with KILN_ACCEPT=1 to write it anew";
+  EXPECT_EQ(text, expected) << "run with KILN_ACCEPT=1 to regenerate it";
 }
 
 }  // namespace

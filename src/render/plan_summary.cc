@@ -6,15 +6,17 @@
 #include <map>
 
 namespace kiln::render {
-namespace {
 
-bool restarts(const Action& action) {
-  if (const auto* bgp = std::get_if<ConfigureBgp>(&action)) return bgp->daemon == "frr";
-  const auto* unit = std::get_if<UnitAction>(&action);
-  return unit != nullptr && unit->verb == UnitVerb::restart;
+std::vector<std::string> restarted_services(const Step& step) {
+  std::vector<std::string> services;
+  for (const Action& action : step.actions) {
+    if (const auto* bgp = std::get_if<ConfigureBgp>(&action); bgp && bgp->daemon == "frr")
+      services.push_back(bgp->daemon);
+    if (const auto* unit = std::get_if<UnitAction>(&action); unit && unit->verb == UnitVerb::restart)
+      services.push_back(unit->unit);
+  }
+  return services;
 }
-
-}  // namespace
 
 PlanSummary summarize(const Plan& plan) {
   PlanSummary summary;
@@ -43,7 +45,7 @@ PlanSummary summarize(const Plan& plan) {
   summary.steps = plan.steps.size() + plan.later.steps.size();
   for (const std::vector<Step>* steps : {&plan.steps, &plan.later.steps})
     for (const Step& step : *steps) {
-      summary.restarts += static_cast<std::size_t>(std::ranges::count_if(step.actions, restarts));
+      summary.restarts += restarted_services(step).size();
       summary.irreversible += step.irreversible ? 1U : 0U;
     }
   return summary;

@@ -33,11 +33,14 @@ struct PlanSummary {
 };
 PlanSummary summarize(const Plan& plan);
 
+/// The units and daemons that the step restarts.
+std::vector<std::string> restarted_services(const Step& step);
+
 /// The question that `kiln apply` asks before it changes anything, with the totals.
 std::string approval_question(const Plan& plan);
 
 /// Introduces the steps of later rounds.
-inline constexpr const char* kLaterHeading = "Later in the same apply (not when a saved plan is applied)";
+inline constexpr const char* kLaterHeading = "Later in the same apply (not part of a saved plan)";
 /// Follows the totals where LaterRounds::incomplete is set.
 inline constexpr const char* kTotalsAreMinimum =
     "The totals are a minimum: apply plans again after these steps and may add more.";

@@ -72,11 +72,11 @@ TEST(PlanText, shows_of_many_alike_the_first_by_number_and_all_where_that_is_ask
   }
   const std::string line = "02:ac:10:ff:00:11 172.16.255.11\n";
   const std::string in_short = plan_text(plan, samples::all_of(3), utf8(80), false);
-  EXPECT_THAT(in_short, ::testing::HasSubstr("  + cluster  12 of kind logical-switch-port:\n"
+  EXPECT_THAT(in_short, ::testing::HasSubstr("  + cluster  12 logical-switch-port resources:\n"
                                              "               ls1/vm1   kiln.toml:11  " +
                                              line + "               ls1/vm2   kiln.toml:12  " + line));
   EXPECT_THAT(in_short, ::testing::HasSubstr("ls1/vm10  kiln.toml:20  " + line +
-                                             "               and 2 more (--full or -v shows all)\n"));
+                                             "               and 2 more (--full or -v lists them)\n"));
   const std::string full = plan_text(plan, samples::all_of(3), utf8(80), false, true);
   EXPECT_THAT(full, ::testing::HasSubstr("ls1/vm12  kiln.toml:22  " + line + "\n"));
   EXPECT_THAT(full, ::testing::Not(::testing::HasSubstr("more")));
@@ -96,8 +96,8 @@ TEST(PlanText, steps_with_the_same_reasons_are_told_together_whatever_the_order)
   add("b1", "n1", {{first, "the bridge is there"}, {first, "its packages are there"}});
   add("b2", "n2", {{first, "its packages are there"}, {first, "the bridge is there"}});
   EXPECT_THAT(plan_text(plan, samples::all_of(3), utf8(80), false),
-              ::testing::HasSubstr("because the bridge is there; its packages are there:\n"
-                                   "         n1 n2  start ovn-controller\n"));
+              ::testing::HasSubstr("after 1, because the bridge is there; its packages are there:\n"
+                                   "         n1, n2  start ovn-controller\n"));
 }
 
 TEST(PlanText, what_puts_off_several_hosts_is_told_once_below_them) {
@@ -119,7 +119,7 @@ TEST(PlanText, what_puts_off_several_hosts_is_told_once_below_them) {
   put_off("client", "n2", "no leader");
   put_off("mark", "n2", "no room");
   EXPECT_THAT(shown(),
-              ::testing::HasSubstr("  ! n1 and n2: 4 resources (-v shows all)\n      deferred: no leader\n"
+              ::testing::HasSubstr("  ! n1 and n2: 4 resources (-v lists them)\n      deferred: no leader\n"
                                    "  ! n2  mark/n2\n      deferred: no room\n"));
 }
 
@@ -136,19 +136,24 @@ TEST(PutOffText, tells_of_each_host_the_cause_and_not_what_waits_for_it) {
     plan.changes.push_back(std::move(change));
   }
   EXPECT_EQ(put_off_text(plan, utf8(120)),
-            "2 changes were put off:\n"
+            "2 changes were deferred:\n"
             "  ! n1: packages/n1 and 1 more: n4 has run it for 5s of 10m: apply again in 10m\n");
 }
 
 TEST(PlanText, explains_the_tags_that_occur) {
   Plan plan = samples::one_host();
-  const auto shown = [&] { return plan_text(plan, samples::all_of(1), utf8(80), false); };
+  const auto shown = [&](bool verbose = false) {
+    return plan_text(plan, samples::all_of(1), utf8(80), verbose);
+  };
   EXPECT_THAT(shown(), ::testing::Not(::testing::HasSubstr("[")));
   plan.steps[0].risk = Risk::data_plane;
-  EXPECT_THAT(shown(), ::testing::HasSubstr("\n\n  [data-plane]    packets"));
-  EXPECT_THAT(shown(), ::testing::Not(::testing::HasSubstr("  [quorum]")));
+  EXPECT_THAT(shown(), ::testing::HasSubstr("\n  May interrupt traffic [data-plane]:\n"));
+  EXPECT_THAT(shown(true),
+              ::testing::HasSubstr("\n\n  [data-plane]    workloads on this host may lose packets"));
+  EXPECT_THAT(shown(true), ::testing::Not(::testing::HasSubstr("[quorum]")));
   plan.steps[0].irreversible = true;
-  EXPECT_THAT(shown(), ::testing::HasSubstr("\n  [irreversible]  "));
+  EXPECT_THAT(shown(), ::testing::HasSubstr(" and cannot be undone [data-plane, irreversible]:\n"));
+  EXPECT_THAT(shown(true), ::testing::HasSubstr("\n  [irreversible]  "));
 }
 
 TEST(PlanText, counts_what_others_have_and_names_what_is_on_kilns_own) {
@@ -158,13 +163,13 @@ TEST(PlanText, counts_what_others_have_and_names_what_is_on_kilns_own) {
                                    {"logical switch", "more\x1b[2J", false}};
   EXPECT_EQ(
       beside_text(beside, utf8(80), false),
-      "beside kiln's: 2 ACLs, 2 logical switches (-v lists them)\n  on kiln's own: ACL of ls1: drop\n\n");
+      "unmanaged: 2 ACLs, 2 logical switches (-v lists them)\n  on a managed object: ACL of ls1: drop\n\n");
   EXPECT_EQ(beside_text(beside, utf8(80), true),
-            "beside kiln's: 2 ACLs, 2 logical switches\n  on kiln's own: ACL of ls1: drop\n"
+            "unmanaged: 2 ACLs, 2 logical switches\n  on a managed object: ACL of ls1: drop\n"
             "  ACL of theirs: drop\n  logical switch theirs\n  logical switch more\\x1b[2J\n\n");
   EXPECT_EQ(beside_text({}, utf8(80), true), "");
   const std::vector<Beside> many(10, {"ACL", "of ls1", true});
-  EXPECT_NE(beside_text(many, utf8(80), false).find("and 2 more on kiln's own\n"), std::string::npos);
+  EXPECT_NE(beside_text(many, utf8(80), false).find("and 2 more on managed objects\n"), std::string::npos);
 }
 
 TEST(PlanText, names_the_release_notes_that_touch_the_deployment) {
@@ -172,18 +177,18 @@ TEST(PlanText, names_the_release_notes_that_touch_the_deployment) {
       {"OVN 24.09", "removed", "`a` is ignored", "NEWS", {"a of n1", "a of n2", "a of n3", "a of n4"}},
       {"OVN 25.03", "changed", "it is otherwise", "NEWS", {}}};
   EXPECT_EQ(release_notes_text(notes, utf8(100), false),
-            "release notes: 1 of 2 on this way touch what is here (-v lists the others)\n"
-            "  ! OVN 24.09, removed: `a` is ignored (here: a of n1, a of n2, a of n3, 1 more)\n\n");
+            "release notes: 1 of 2 affects this deployment (-v lists the others)\n"
+            "  ! OVN 24.09, removed: `a` is ignored (affects: a of n1, a of n2, a of n3, 1 more)\n\n");
   EXPECT_EQ(release_notes_text(notes, utf8(100), true),
-            "release notes: 1 of 2 on this way touch what is here\n"
-            "  ! OVN 24.09, removed: `a` is ignored (here: a of n1, a of n2, a of n3, a of n4)\n"
+            "release notes: 1 of 2 affects this deployment\n"
+            "  ! OVN 24.09, removed: `a` is ignored (affects: a of n1, a of n2, a of n3, a of n4)\n"
             "  OVN 25.03, changed: it is otherwise\n\n");
   EXPECT_EQ(release_notes_text({}, utf8(100), true), "");
 }
 
 TEST(PlanText, says_when_there_is_nothing_to_do) {
   EXPECT_EQ(plan_text(samples::nothing(), samples::all_of(3), utf8(80), false),
-            "no changes: 83 resources are as wanted, 3 of 3 hosts answered\n");
+            "no changes: 83 resources are up to date, 3 of 3 hosts reachable\n");
 }
 
 TEST(PlanText, a_set_that_no_line_holds_is_shown_by_what_goes_and_what_comes) {

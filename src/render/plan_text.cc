@@ -4,22 +4,38 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "base/text.h"
 #include "model/silence.h"
 #include "render/line.h"
+#include "render/plan_risks.h"
 #include "render/plan_text_parts.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
+
+/// Changes and steps may take this many lines before a more compact layout is used.
+constexpr std::size_t kMostBodyLines = 38;
+constexpr std::size_t kMostDeferredLines = 12;
+
+std::size_t count_lines(const std::string& text) {
+  return static_cast<std::size_t>(std::ranges::count(text, '\n'));
+}
+
+/// A heading, the lines and an empty line; "" if there are no lines.
+std::string plan_section(const std::string& heading, const std::string& lines, const Style& style) {
+  return lines.empty() ? "" : hanging("", heading + ':', style, Tone::strong) + lines + '\n';
+}
 
 std::string header_text(const Plan& plan, const Answers& answers, const Style& style) {
   std::vector<std::string> facts;
   if (!plan.revision.empty()) facts.push_back("revision " + plan.revision);
   facts.push_back(answers_text(answers));
-  // Its claims on hosts and in the northbound are no steps (docs/decisions/0020-the-lease.md).
+  // Its claims on hosts and in the northbound are no steps (docs/concepts/ownership.md).
   if (std::ranges::any_of(plan.steps, [](const Step& step) { return step.host != kController; }))
-    facts.emplace_back("applied under a lease");
+    facts.emplace_back("apply will take the lock");
   const std::string first = fmt::format("Plan {} for {}", plan.id, plan.cluster);
   const std::string part = plan.part.empty() ? "" : style.paint(Tone::warn, ", PARTIAL: " + plan.part);
   return style.paint(Tone::strong, first) + part + '\n' + hanging("  ", join(facts, ", "), style);
@@ -34,33 +50,29 @@ std::string summary_text(const Plan& plan, const Style& style) {
   part(sum.create, "create");
   part(sum.update, "update");
   part(sum.replace, "replace");
-  part(sum.remove, "remove");
+  part(sum.remove, "delete");
   if (sum.defer > 0) parts.push_back(fmt::format("{} deferred", sum.defer));
   if (sum.unchanged > 0) parts.push_back(fmt::format("{} unchanged", sum.unchanged));
-  if (plan.left_out > 0) parts.push_back(fmt::format("{} left out", plan.left_out));
+  if (plan.left_out > 0) parts.push_back(fmt::format("{} excluded", plan.left_out));
   const std::string steps = fmt::format("{}, {}, {} irreversible.", count_of(sum.steps, "step", "steps"),
                                         count_of(sum.restarts, "restart", "restarts"), sum.irreversible);
   return hanging("", join(parts, ", ") + ". " + steps, style, Tone::strong);
 }
 
-std::string later_text(const LaterRounds& later, const Style& style) {
-  std::string text;
-  for (const Step& step : later.steps) {
-    const std::string tags = tags_of(step);
-    text += hanging("  " + step.host + "  ", one_line(step.title) + (tags.empty() ? "" : ' ' + tags), style);
-  }
-  if (!text.empty()) text = hanging("", std::string(kLaterHeading) + ':', style, Tone::strong) + text + '\n';
+std::string later_text(const LaterRounds& later, const Answers& answers, const Style& style) {
+  const std::string text =
+      plan_section(kLaterHeading, grouped_steps_text(later.steps, answers, style), style);
   return later.incomplete ? text + hanging("", kTotalsAreMinimum, style) : text;
 }
 
 std::string no_changes_text(const Plan& plan, const Answers& answers, const Style& style) {
-  const std::size_t broken = plan.troubles.size();
+  const bool healthy = plan.troubles.empty();
   const std::string sentence =
-      fmt::format("no changes: {} as {}, {}{}", count_of(plan.unchanged, "resource is", "resources are"),
-                  broken == 0 ? "wanted" : "written", answers_text(answers),
-                  broken == 0 ? "" : "; NOT ALL OF IT WORKS: see above");
+      fmt::format("no changes: {} {}, {}{}", count_of(plan.unchanged, "resource is", "resources are"),
+                  healthy ? "up to date" : "as configured", answers_text(answers),
+                  healthy ? "" : "; UNHEALTHY: see the problems above");
   const std::string part = plan.part.empty() ? ""
-                                             : fmt::format("; PARTIAL ({}): {} left out", plan.part,
+                                             : fmt::format("; PARTIAL ({}): {} excluded", plan.part,
                                                            count_of(plan.left_out, "change", "changes"));
   return hanging("", sentence + part, style);
 }
@@ -72,15 +84,64 @@ std::string warnings_text(const Plan& plan, const Style& style) {
   return text.empty() ? text : text + '\n';
 }
 
-std::string origins_text(const Plan& plan, const Style& style) {
+std::string step_origins_text(const Plan& plan, const Style& style) {
   std::map<std::string, std::string> steps;  // by origin
   for (const Step& step : plan.steps)
     if (plan.origins.contains(step.id))
-      steps[origin_text(plan, step)] += hanging("  " + step.host + "  ", one_line(step.title), style);
+      steps[origin_text(plan, step)] +=
+          hanging("  " + host_text(step.host) + "  ", one_line(step.title), style);
   std::string text;
-  for (const auto& [origin, lines] : steps)
-    text += style.paint(Tone::strong, "Steps " + origin + ':') + '\n' + lines + '\n';
+  for (const auto& [origin, lines] : steps) text += plan_section("Steps " + origin, lines, style);
   return text;
+}
+
+std::string origin_words(const Plan& plan, Origin origin) {
+  if (origin == Origin::drift) return "from drift";
+  return "from commits since " + plan.since + (origin == Origin::both ? " and from drift" : "");
+}
+
+std::string deferred_section(const ChangeList& deferred, const Answers& answers, const Style& style,
+                             bool verbose, bool full) {
+  std::string lines = listed_changes_text(deferred, answers, style, verbose, full);
+  if (!verbose && !full && count_lines(lines) > kMostDeferredLines)
+    lines = grouped_deferred_text(deferred, answers, style);
+  return plan_section("Deferred", lines, style);
+}
+
+/// One section for each origin. `lines_of` lays out the changes of a section.
+template <typename LinesOf>
+std::string change_sections(const std::vector<ChangesOfOrigin>& origins, const std::string& note,
+                            const Style& style, LinesOf lines_of) {
+  std::string text;
+  for (const auto& [origin, changes] : origins)
+    text += plan_section("Changes" + (origin.empty() ? "" : ' ' + origin) + note, lines_of(changes), style);
+  return text;
+}
+
+/// The changes and the steps, in the most detailed layout that fits.
+std::string changes_and_steps(const Plan& plan, const ChangeList& changes, const Answers& answers,
+                              const Style& style, bool verbose, bool full) {
+  const auto fits = [](const std::string& first, const std::string& second) {
+    return count_lines(first) + count_lines(second) <= kMostBodyLines;
+  };
+  const std::vector<ChangesOfOrigin> origins = changes_by_origin(plan, changes);
+  const std::string listed = change_sections(origins, "", style, [&](const ChangeList& part) {
+    return listed_changes_text(part, answers, style, verbose, full);
+  });
+  const std::string ordered =
+      plan_section("Steps (those with the same number can run in parallel)", waves_text(plan, style), style);
+  if (verbose)
+    return listed + ordered + plan_section("Steps in detail", steps_text(plan, style), style) +
+           step_origins_text(plan, style);
+  if (full || fits(listed, ordered)) return listed + ordered;
+
+  const std::string titles =
+      plan_section("Steps (-v shows their order)", grouped_steps_text(plan.steps, answers, style), style);
+  if (fits(listed, titles)) return listed + titles;
+  const std::string grouped =
+      change_sections(origins, " (grouped; -v lists every resource and step)", style,
+                      [&](const ChangeList& part) { return grouped_changes_text(part, answers, style); });
+  return grouped.empty() || fits(grouped, titles) ? grouped + titles : grouped;
 }
 
 std::string plural_of(const std::string& word) {
@@ -93,10 +154,10 @@ std::string plural_of(const std::string& word) {
 
 std::string troubles_text(const std::vector<Trouble>& troubles, const Style& style) {
   if (troubles.empty()) return {};
-  std::string text = style.paint(Tone::bad, "As written, and does not work:") + '\n';
+  std::string text = style.paint(Tone::bad, "Health problems (configured, but not working):") + '\n';
   for (const Trouble& trouble : troubles) {
     text += hanging("  ! ", one_line(to_text(trouble)), style, Tone::bad);
-    text += hanging("      mend: ", one_line(trouble.mend), style);
+    text += hanging("      fix: ", one_line(trouble.mend), style);
   }
   return text + '\n';
 }
@@ -108,8 +169,7 @@ std::string beside_text(const std::vector<Beside>& beside, const Style& style, b
   for (const Beside& one : beside) ++counts[one.kind];
   std::vector<std::string> parts;
   for (const auto& [kind, count] : counts) parts.push_back(count_of(count, kind, plural_of(kind)));
-  std::string text =
-      hanging("beside kiln's: ", join(parts, ", ") + (verbose ? "" : " (-v lists them)"), style);
+  std::string text = hanging("unmanaged: ", join(parts, ", ") + (verbose ? "" : " (-v lists them)"), style);
   std::size_t shown = 0;
   std::size_t left = 0;
   for (const Beside& one : beside) {
@@ -119,9 +179,10 @@ std::string beside_text(const std::vector<Beside>& beside, const Style& style, b
       continue;
     }
     ++shown;
-    text += hanging(one.on_ours ? "  on kiln's own: " : "  ", one_line(one.kind + ' ' + one.text), style);
+    text +=
+        hanging(one.on_ours ? "  on a managed object: " : "  ", one_line(one.kind + ' ' + one.text), style);
   }
-  if (left > 0) text += hanging("  ", fmt::format("and {} more on kiln's own", left), style);
+  if (left > 0) text += hanging("  ", fmt::format("and {} more on managed objects", left), style);
   return text + '\n';
 }
 
@@ -131,7 +192,8 @@ std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Styl
   const auto touching = static_cast<std::size_t>(
       std::ranges::count_if(notes, [](const ReleaseNote& note) { return !note.touches.empty(); }));
   std::string text = hanging("release notes: ",
-                             fmt::format("{} of {} on this way touch what is here{}", touching, notes.size(),
+                             fmt::format("{} of {} {} this deployment{}", touching, notes.size(),
+                                         touching == 1 ? "affects" : "affect",
                                          verbose || touching == notes.size() ? "" : " (-v lists the others)"),
                              style);
   for (const ReleaseNote& note : notes) {
@@ -141,7 +203,7 @@ std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Styl
       named.resize(kMostNamed);
       named.push_back(fmt::format("{} more", note.touches.size() - kMostNamed));
     }
-    const std::string here = named.empty() ? "" : " (here: " + join(named, ", ") + ')';
+    const std::string here = named.empty() ? "" : " (affects: " + join(named, ", ") + ')';
     text += hanging(named.empty() ? "  " : "  ! ",
                     one_line(fmt::format("{}, {}: {}{}", note.release, note.kind, note.text, here)), style,
                     named.empty() ? Tone::plain : Tone::warn);
@@ -150,27 +212,38 @@ std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Styl
 }
 
 std::string verdict_text(const Plan& plan) {
-  const std::size_t broken = plan.troubles.size();
-  const std::string works =
-      broken == 0 ? "" : fmt::format(", and {} not work", count_of(broken, "thing does", "things do"));
-  if (plan.empty()) return "nothing to change" + works;
+  const std::size_t problems = plan.troubles.size();
+  const std::string health =
+      problems == 0 ? "" : ", " + count_of(problems, "health problem", "health problems");
+  if (plan.empty()) return "nothing to change" + health;
   const std::size_t deferred = plan.deferred();
   const std::size_t made = plan.changes.size() - deferred;
-  return count_of(made, "change", "changes") + (deferred == 0 ? "" : fmt::format(", {} put off", deferred)) +
-         works;
+  return count_of(made, "change", "changes") + (deferred == 0 ? "" : fmt::format(", {} deferred", deferred)) +
+         health;
 }
 
 std::string origin_text(const Plan& plan, const Step& step) {
   const auto found = plan.origins.find(step.id);
-  if (found == plan.origins.end()) return "";
-  if (found->second == Origin::drift) return "from drift";
-  return "from what changed since " + plan.since + (found->second == Origin::both ? ", and from drift" : "");
+  return found == plan.origins.end() ? "" : origin_words(plan, found->second);
+}
+
+std::string origin_text(const Plan& plan, const Change& change) {
+  const auto found = plan.change_origins.find(change.id);
+  return found == plan.change_origins.end() ? "" : origin_words(plan, found->second);
+}
+
+std::vector<ChangesOfOrigin> changes_by_origin(const Plan& plan, const ChangeList& changes) {
+  std::map<std::string, ChangeList> by_origin;
+  for (const Change* change : changes) by_origin[origin_text(plan, *change)].push_back(change);
+  std::vector<ChangesOfOrigin> groups;
+  for (auto& [origin, same] : by_origin) groups.push_back({origin, std::move(same)});
+  return groups;
 }
 
 std::string answers_text(const Answers& answers) {
   std::string text =
-      fmt::format("{} of {} answered", answers.answered(), count_of(answers.total, "host", "hosts"));
-  if (!answers.silent.empty()) text += fmt::format(" ({} did not)", hosts_in_short(answers.silent));
+      fmt::format("{} of {} reachable", answers.answered(), count_of(answers.total, "host", "hosts"));
+  if (!answers.silent.empty()) text += fmt::format(" (unreachable: {})", hosts_in_short(answers.silent));
   return text;
 }
 
@@ -178,12 +251,16 @@ std::string plan_text(const Plan& plan, const Answers& answers, const Style& sty
   if (plan.empty())
     return warnings_text(plan, style) + troubles_text(plan.troubles, style) +
            beside_text(plan.beside, style, verbose) + no_changes_text(plan, answers, style);
-  std::string text = header_text(plan, answers, style) + '\n' + warnings_text(plan, style);
-  text += troubles_text(plan.troubles, style) + release_notes_text(plan.release_notes, style, verbose) +
-          beside_text(plan.beside, style, verbose);
-  if (!plan.changes.empty()) text += changes_text(plan.changes, answers, style, verbose, full) + '\n';
-  if (!plan.steps.empty()) text += (verbose ? steps_text(plan, style) : waves_text(plan, style)) + '\n';
-  return text + origins_text(plan, style) + later_text(plan.later, style) + summary_text(plan, style);
+  ChangeList changes;
+  ChangeList deferred;
+  for (const Change& change : plan.changes)
+    (change.verb == Verb::defer ? deferred : changes).push_back(&change);
+  return header_text(plan, answers, style) + '\n' + warnings_text(plan, style) +
+         troubles_text(plan.troubles, style) + risks_text(plan, answers, style) +
+         deferred_section(deferred, answers, style, verbose, full) +
+         release_notes_text(plan.release_notes, style, verbose) + beside_text(plan.beside, style, verbose) +
+         changes_and_steps(plan, changes, answers, style, verbose, full) +
+         later_text(plan.later, answers, style) + summary_text(plan, style);
 }
 
 }  // namespace kiln::render

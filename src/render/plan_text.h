@@ -7,25 +7,27 @@
 
 namespace kiln::render {
 
-/// The plan for people: what it rests on, what changes and where that was asked for, in which order and
-/// why, and the sum. Contents of files are never shown. `verbose` shows every attribute, step and action;
-/// else creations are one line each, lists are cut unless `full`, and steps that do the same on several hosts
-/// are one entry.
+/// The plan for people. Warnings, health problems, risks and deferred changes come first, then the changes,
+/// the steps and the totals. Contents of files are never shown.
+///
+/// A small plan lists each resource, and the steps in order. A larger one groups identical changes across
+/// nodes and may show only the risky steps. `full` lists everything regardless of size, and `verbose` adds
+/// every attribute and action.
 std::string plan_text(const Plan& plan, const Answers& answers, const Style& style, bool verbose,
                       bool full = false);
 
 /// What is as the file has it and does not work, each with what would mend it; "" if there is nothing.
 std::string troubles_text(const std::vector<Trouble>& troubles, const Style& style);
 
-/// "beside kiln's: 2 ACLs, 1 logical switch": what others have, counted; then what they have set on kiln's
+/// "unmanaged: 2 ACLs, 1 logical switch": what others have, counted; then what they have set on kiln's
 /// own, or all of it. "" if there is nothing.
 std::string beside_text(const std::vector<Beside>& beside, const Style& style, bool verbose);
 
-/// "release notes: 2 of 9 on this way touch what is here", and these, with what they touch; `verbose`: all of
+/// "release notes: 2 of 9 affect this deployment", and these, with what they touch; `verbose`: all of
 /// them. "" if there are none.
 std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Style& style, bool verbose);
 
-/// "4 of 5 hosts answered (n3 did not)"
+/// "4 of 5 hosts reachable (unreachable: n3)"
 std::string answers_text(const Answers& answers);
 
 }  // namespace kiln::render

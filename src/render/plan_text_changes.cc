@@ -10,6 +10,7 @@
 #include "model/silence.h"
 #include "render/line.h"
 #include "render/plan_text_parts.h"
+#include "render/plan_words.h"
 #include "resources/kind.h"
 
 namespace kiln::render {
@@ -20,37 +21,15 @@ constexpr std::size_t kSeveral = 3;  ///< of them have a heading; more that the 
 constexpr std::size_t kWidestHost = 16;
 constexpr std::size_t kNarrowestResource = 20;
 
-struct Symbol {
-  const char* text;
-  Tone tone;
-};
-
-Symbol symbol_of(Verb verb) {
-  switch (verb) {
-    case Verb::none:
-      return {" ", Tone::plain};
-    case Verb::create:
-      return {"+", Tone::good};
-    case Verb::update:
-      return {"~", Tone::warn};
-    case Verb::replace:
-      return {">", Tone::warn};
-    case Verb::remove:
-      return {"-", Tone::bad};
-    case Verb::defer:
-      return {"!", Tone::warn};
-  }
-  return {" ", Tone::plain};
-}
-
 std::string place_of(const Span& span) {
   return span.known() ? fmt::format("{}:{}", span.file.text(), span.line) : "";
 }
 
 /// In one line; a text of several lines (a file's content) only by its size.
-std::string value_text(const std::optional<AttributeValue>& value) {
+std::string value_text(const Change& change, const AttributeChange& attribute,
+                       const std::optional<AttributeValue>& value) {
   if (!value) return "(none)";
-  const std::string text = to_text(*value);
+  const std::string text = attribute_value_text(change.id.kind, attribute.path, *value);
   const auto lines = static_cast<std::size_t>(std::ranges::count(text, '\n'));
   if (lines > 0) return fmt::format("({}, {} bytes)", count_of(lines, "line", "lines"), text.size());
   return text.empty() ? "\"\"" : one_line(text);
@@ -89,10 +68,11 @@ std::set<std::string> elements_of(const AttributeValue& value) {
 /// "path  from → to  place" if the line holds it; else the values below, together or one by one.
 std::string attribute_text(const AttributeChange& attribute, const Change& change, const Style& style) {
   const std::string place = attribute.span == change.span ? "" : place_of(attribute.span);
-  const std::string path = "      " + one_line(attribute.path);
+  const std::string path = "      " + one_line(attribute_name_text(change.id.kind, attribute.path));
   const std::string from =
-      attribute.from ? fmt::format("{} {} ", value_text(attribute.from), style.arrow()) : "";
-  const std::string to = value_text(attribute.to);
+      attribute.from ? fmt::format("{} {} ", value_text(change, attribute, attribute.from), style.arrow())
+                     : "";
+  const std::string to = value_text(change, attribute, attribute.to);
   const std::string behind = place.empty() ? "" : "  " + place;
   const std::string shown_behind = place.empty() ? "" : "  " + style.paint(Tone::dim, place);
   // A pipe has room for anything, and nobody finds one other element among a hundred.
@@ -114,7 +94,8 @@ std::string attribute_text(const AttributeChange& attribute, const Change& chang
     if (overlap && before != after) return heading + '\n' + elements_text(before, after, room, style);
   }
   return fmt::format("{}\n        {}\n        {} {}\n", heading,
-                     elide(value_text(attribute.from), room, style), style.arrow(), elide(to, room, style));
+                     elide(value_text(change, attribute, attribute.from), room, style), style.arrow(),
+                     elide(to, room, style));
 }
 
 /// What tells most of something new; "" where its name says enough.
@@ -204,18 +185,11 @@ std::string row(const std::string& name, const Change& change, const Columns& co
 
 /// "  + n1  "
 std::string sign(const HostName& of, Verb verb, std::size_t host, const Style& style) {
-  const Symbol symbol = symbol_of(verb);
-  return fmt::format("  {} {}  ", style.paint(symbol.tone, symbol.text), pad(elide(of, host, style), host));
+  return fmt::format("  {} {}  ", verb_symbol(verb, style), pad(elide(host_text(of), host, style), host));
 }
 
 std::string change_text(const Change& change, const Columns& columns, const Style& style, bool verbose) {
-  std::string text = row(one_line(change.id.text()), change, columns, style);
-  if (change.verb == Verb::replace && !change.why.empty())
-    text += hanging("      replaced: ", one_line(change.why), style);
-  const bool obvious = change.verb == Verb::create || change.verb == Verb::remove;
-  if (!verbose && obvious) return text;
-  for (const AttributeChange& attribute : change.attributes) text += attribute_text(attribute, change, style);
-  return text;
+  return row(one_line(change.id.text()), change, columns, style) + differences_text(change, style, verbose);
 }
 
 /// A heading, and below it the names without their kind.
@@ -223,8 +197,8 @@ std::string group_text(const Run& run, std::size_t shown, std::size_t host, cons
   Columns columns{4 + host + 2 + 2, 0, 0};
   for (const Change* change : run.changes) columns.widen(one_line(change->id.name), change->span);
   columns = fit(columns, style);
-  std::string text =
-      sign(run.host, run.verb, host, style) + fmt::format("{} of kind {}:\n", run.changes.size(), run.kind);
+  std::string text = sign(run.host, run.verb, host, style) +
+                     fmt::format("{} {} resources:\n", run.changes.size(), one_line(run.kind));
   const std::string indent(columns.indent, ' ');
   for (std::size_t at = 0; at < shown; ++at)
     text += indent + row(one_line(run.changes[at]->id.name), *run.changes[at], columns, style);
@@ -257,28 +231,45 @@ std::string in_short(const PutOff& group, const Style& style) {
   std::vector<HostName> hosts;
   for (const Change* change : group.changes)
     if (std::ranges::find(hosts, change->host) == hosts.end()) hosts.push_back(change->host);
+  std::ranges::transform(hosts, hosts.begin(), host_text);
   return hanging("  ! ",
-                 fmt::format("{}: {} resources (-v shows all)", hosts_in_short(hosts), group.changes.size()),
+                 fmt::format("{}: {} resources (-v lists them)", hosts_in_short(hosts), group.changes.size()),
                  style, Tone::warn);
 }
 
 }  // namespace
 
-std::string changes_text(const std::vector<Change>& changes, const Answers& answers, const Style& style,
-                         bool verbose, bool full) {
+ChangeList change_list(const std::vector<Change>& changes) {
+  ChangeList list;
+  for (const Change& change : changes) list.push_back(&change);
+  return list;
+}
+
+std::string differences_text(const Change& change, const Style& style, bool verbose) {
+  std::string text;
+  if (change.verb == Verb::replace && !change.why.empty())
+    text += hanging("      replaced: ", one_line(change.why), style);
+  const bool obvious = change.verb == Verb::create || change.verb == Verb::remove;
+  if (!verbose && obvious) return text;
+  for (const AttributeChange& attribute : change.attributes) text += attribute_text(attribute, change, style);
+  return text;
+}
+
+std::string listed_changes_text(const ChangeList& changes, const Answers& answers, const Style& style,
+                                bool verbose, bool full) {
   // Why a host is silent was told when it was looked at.
-  std::vector<const Change*> made;
-  std::vector<const Change*> deferred;
-  for (const Change& change : changes)
-    if (change.verb != Verb::defer)
-      made.push_back(&change);
-    else if (verbose || std::ranges::find(answers.silent, change.host) == answers.silent.end())
-      deferred.push_back(&change);
+  ChangeList made;
+  ChangeList deferred;
+  for (const Change* change : changes)
+    if (change->verb != Verb::defer)
+      made.push_back(change);
+    else if (verbose || std::ranges::find(answers.silent, change->host) == answers.silent.end())
+      deferred.push_back(change);
   const std::vector<Run> runs = runs_of(made);
   const std::vector<PutOff> groups = put_off(deferred);
   std::size_t host = 0;
-  for (const Run& run : runs) host = std::max(host, width_of(run.host));
-  for (const Change* change : deferred) host = std::max(host, width_of(change->host));
+  for (const Run& run : runs) host = std::max(host, width_of(host_text(run.host)));
+  for (const Change* change : deferred) host = std::max(host, width_of(host_text(change->host)));
   host = std::min(host, kWidestHost);
   Columns columns{4 + host + 2, 0, 0};
   for (const Run& run : runs)
@@ -300,7 +291,7 @@ std::string changes_text(const std::vector<Change>& changes, const Answers& answ
             sign(run.host, run.verb, host, style) + change_text(*run.changes[at], columns, style, verbose);
     if (shown < total)
       text += hanging(std::string(4 + host + 2 + 2, ' '),
-                      fmt::format("and {} more (--full or -v shows all)", total - shown), style);
+                      fmt::format("and {} more (--full or -v lists them)", total - shown), style);
   }
   for (const PutOff& group : groups) {
     if (group.is_one(verbose || full))
@@ -312,7 +303,7 @@ std::string changes_text(const std::vector<Change>& changes, const Answers& answ
   }
   if (const std::size_t unknown = changes.size() - made.size() - deferred.size(); unknown > 0)
     text += hanging("  ! ",
-                    fmt::format("{}: {} unknown (-v shows all)", hosts_in_short(answers.silent),
+                    fmt::format("{}: {} unknown (unreachable; -v lists them)", hosts_in_short(answers.silent),
                                 count_of(unknown, "resource is", "resources are")),
                     style, Tone::warn);
   return text;

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "model/plan.h"
+#include "render/host_rows.h"
 #include "render/plan_summary.h"
 #include "render/style.h"
 
@@ -14,23 +16,49 @@ namespace kiln::render {
 /// is new what tells most of it. Several of a kind have a heading, and of many the first are shown unless
 /// `full`. `verbose` shows every attribute of all; else what hosts that did not answer put off is one
 /// line.
-std::string changes_text(const std::vector<Change>& changes, const Answers& answers, const Style& style,
-                         bool verbose, bool full);
+std::string listed_changes_text(const ChangeList& changes, const Answers& answers, const Style& style,
+                                bool verbose, bool full);
+
+/// The address of each change.
+ChangeList change_list(const std::vector<Change>& changes);
+
+/// The lines below a change: why it is replaced, and its attributes with their old and new values.
+std::string differences_text(const Change& change, const Style& style, bool verbose);
+
+/// The changes, with one row for those that are identical on several hosts. None of them is deferred.
+std::string grouped_changes_text(const ChangeList& changes, const Answers& answers, const Style& style);
+
+/// Deferred changes, grouped by reason. Reasons that differ only in the name of the host count as one.
+std::string grouped_deferred_text(const ChangeList& changes, const Answers& answers, const Style& style);
+
+/// Each title once, with the hosts on which it runs.
+std::string grouped_steps_text(const std::vector<Step>& steps, const Answers& answers, const Style& style);
 
 /// The order in short: by wave and reason to wait; steps that do the same on several hosts are one entry.
-/// Below it, as below steps_text, it says what the tags mean that occur.
 std::string waves_text(const Plan& plan, const Style& style);
 
-/// Every step with its needs, actions and gates.
+/// Every step with its needs, actions and gates. Below it, it says what the tags mean that occur.
 std::string steps_text(const Plan& plan, const Style& style);
 
 /// "[quorum, irreversible]", or "".
 std::string tags_of(const Step& step);
 
-/// "from drift", "from what changed since 9c0ffee12345"; "" without Plan::since.
-std::string origin_text(const Plan& plan, const Step& step);
+/// "join OVN_Northbound [quorum, irreversible]", on one line.
+std::string tagged_title(const Step& step);
 
-/// "3 changes, 1 put off"
+/// "from drift", "from commits since 9c0ffee12345"; "" without Plan::since.
+std::string origin_text(const Plan& plan, const Step& step);
+std::string origin_text(const Plan& plan, const Change& change);
+
+/// Changes that have the same origin_text().
+struct ChangesOfOrigin {
+  std::string origin;
+  ChangeList changes;
+};
+/// Changes without an origin come first. No group is empty.
+std::vector<ChangesOfOrigin> changes_by_origin(const Plan& plan, const ChangeList& changes);
+
+/// "3 changes, 1 deferred"
 std::string verdict_text(const Plan& plan);
 
 }  // namespace kiln::render

@@ -5,8 +5,10 @@
 
 #include "base/text.h"
 #include "render/line.h"
+#include "render/name_ranges.h"
 #include "render/plan_summary.h"
 #include "render/plan_text_parts.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
@@ -29,7 +31,8 @@ std::vector<std::string> reasons_of(const Step& step, std::size_t wave,
   for (const StepNeed& need : step.needs) {
     const auto found = wave_of.find(need.step);
     if (found == wave_of.end() || found->second + 1 != wave) continue;
-    if (std::ranges::find(reasons, need.reason) == reasons.end()) reasons.push_back(need.reason);
+    const std::string reason = reason_text(need);
+    if (!reason.empty() && std::ranges::find(reasons, reason) == reasons.end()) reasons.push_back(reason);
   }
   return reasons;
 }
@@ -43,12 +46,7 @@ std::vector<Group> groups_of(const Plan& plan) {
   std::vector<Group> groups;
   for (std::size_t i = 0; i < plan.steps.size(); ++i) {
     const Step& step = plan.steps[i];
-    const std::string tags = tags_of(step);
-    Group group{wave[i],
-                one_line(step.title) + (tags.empty() ? "" : ' ' + tags),
-                reasons_of(step, wave[i], wave_of),
-                0,
-                {}};
+    Group group{wave[i], tagged_title(step), reasons_of(step, wave[i], wave_of), 0, {}};
     std::vector<std::string> sorted = group.reasons;
     std::ranges::sort(sorted);
     group.reasons = in_one_order.try_emplace(std::move(sorted), group.reasons).first->second;
@@ -60,22 +58,25 @@ std::vector<Group> groups_of(const Plan& plan) {
       same.at_a_time = step.pool_limits.depth;
     same.hosts.push_back(step.host);
   }
-  // By wave, and in a wave what has the same reasons together, in the order of the plan.
+  // By wave, and in a wave what has the same reasons together, in the order of the plan. Steps without a
+  // reason come first, so that they are not shown below the reason of other steps.
   std::map<std::vector<std::string>, std::size_t> rank;
+  rank.try_emplace({}, 0);
   for (const Group& group : groups) rank.try_emplace(group.reasons, rank.size());
   std::ranges::stable_sort(groups, {},
                            [&](const Group& group) { return std::pair(group.wave, rank.at(group.reasons)); });
   return groups;
 }
 
-/// "n1 n2 n3", or the first of many and their number.
+/// "n1..n3", or the first of many and their number.
 std::string hosts_text(const Group& group, const Style& style) {
-  std::vector<HostName> hosts = group.hosts;
+  std::vector<HostName> hosts;
+  for (const HostName& host : group.hosts) hosts.push_back(host_text(host));
   std::ranges::sort(hosts, natural_less);
   const auto [first, last] = std::ranges::unique(hosts);
   hosts.erase(first, last);
   const std::string times = hosts.size() == group.hosts.size() ? "" : fmt::format(" x{}", group.hosts.size());
-  std::string all = join(hosts, " ") + times;
+  std::string all = name_ranges(hosts) + times;
   if (width_of(all) <= kWidestHosts) return all;
   if (hosts.size() == 1) return elide(hosts.front(), kWidestHosts - width_of(times), style) + times;
   const std::string count = fmt::format(" {} ({} hosts)", style.ellipsis(), hosts.size());
@@ -94,23 +95,26 @@ std::string actions_text(const Step& step, const Style& style) {
   }
   for (const Gate& gate : step.gates)
     text += hanging("         until ",
-                    fmt::format("{} on {}, within {}", one_line(describe(gate.condition)), gate.host,
-                                duration_text(gate.deadline)),
+                    fmt::format("{} on {}, within {}", one_line(describe(gate.condition)),
+                                host_text(gate.host), duration_text(gate.deadline)),
                     style);
   return text;
 }
 
 std::string step_text(const Step& step, std::size_t number, const std::map<std::string, std::size_t>& numbers,
                       const Style& style) {
-  const std::string tags = tags_of(step);
-  std::string text = hanging(fmt::format("  {:>3}  {}  ", number, step.host),
-                             one_line(step.title) + (tags.empty() ? "" : ' ' + tags), style, Tone::strong);
+  std::string text = hanging(fmt::format("  {:>3}  {}  ", number, host_text(step.host)), tagged_title(step),
+                             style, Tone::strong);
   text += hanging("       step ", one_line(step.id), style, Tone::dim);
-  for (const std::string& why : step.why) text += hanging("       why ", one_line(why), style, Tone::dim);
+  for (const std::string& why : step.why)
+    text += hanging("       why ", one_line(why_text(step, why)), style, Tone::dim);
   for (const StepNeed& need : step.needs) {
     const auto found = numbers.find(need.step);
     const std::string after = found == numbers.end() ? need.step : std::to_string(found->second);
-    text += hanging(fmt::format("       after {}: ", after), one_line(need.reason), style, Tone::dim);
+    const std::string reason = one_line(reason_text(need));
+    text += reason.empty()
+                ? hanging("       after ", one_line(after), style, Tone::dim)
+                : hanging(fmt::format("       after {}: ", one_line(after)), reason, style, Tone::dim);
   }
   return text + actions_text(step, style);
 }
@@ -124,12 +128,12 @@ std::string legend_of(const Plan& plan, const Style& style) {
     text += hanging("  " + pad(fmt::format("[{}]", tag), 14) + "  ", means, style, Tone::dim);
   };
   if (any(puts_at(Risk::data_plane)))
-    add("data-plane", "packets of this host's workloads may be lost for a moment");
+    add("data-plane", "workloads on this host may lose packets for a moment");
   if (any(puts_at(Risk::quorum)))
     add("quorum",
-        "a member of a database comes, goes or restarts: no other may stop meanwhile, and kiln checks that "
-        "first");
-  if (any(&Step::irreversible)) add("irreversible", "no other apply brings back what was");
+        "a database member joins, leaves or restarts; no other member may stop meanwhile, and kiln checks "
+        "the other members first");
+  if (any(&Step::irreversible)) add("irreversible", "a later apply cannot undo this step");
   return text.empty() ? text : '\n' + text;
 }
 
@@ -142,38 +146,40 @@ std::string tags_of(const Step& step) {
   return tags.empty() ? "" : '[' + join(tags, ", ") + ']';
 }
 
+std::string tagged_title(const Step& step) {
+  const std::string tags = tags_of(step);
+  return one_line(step.title) + (tags.empty() ? "" : ' ' + tags);
+}
+
 std::string waves_text(const Plan& plan, const Style& style) {
   const std::vector<Group> groups = groups_of(plan);
   std::size_t hosts = 0;
   for (const Group& group : groups) hosts = std::max(hosts, width_of(hosts_text(group, style)));
-  std::string text =
-      hanging("",
-              fmt::format("Order of the {} (one number: may run at the same time; -v shows each):",
-                          count_of(plan.steps.size(), "step", "steps")),
-              style) +
-      '\n';
+  std::string text;
   const Group* last = nullptr;
   for (const Group& group : groups) {
     const bool same_wave = last != nullptr && last->wave == group.wave;
-    if (!same_wave || last->reasons != group.reasons) {
-      const std::string number = same_wave ? "" : std::to_string(group.wave + 1);
-      const std::string after =
-          group.reasons.empty() ? "at once" : "because " + one_line(join(group.reasons, "; "));
-      text += hanging(fmt::format("  {:>3}  ", number), after + ':', style, Tone::dim);
+    std::string number = same_wave ? "" : std::to_string(group.wave + 1);
+    if (!group.reasons.empty() && (!same_wave || last->reasons != group.reasons)) {
+      text += hanging(fmt::format("  {:>3}  ", number),
+                      fmt::format("after {}, because {}:", group.wave, one_line(join(group.reasons, "; "))),
+                      style, Tone::dim);
+      number.clear();
     }
     std::string title = group.title;
     if (group.at_a_time > 0)
       title += group.at_a_time == 1 ? ", one at a time" : fmt::format(", {} at a time", group.at_a_time);
-    text += hanging(fmt::format("         {}  ", pad(hosts_text(group, style), hosts)), title, style);
+    text +=
+        hanging(fmt::format("  {:>3}    {}  ", number, pad(hosts_text(group, style), hosts)), title, style);
     last = &group;
   }
-  return text + legend_of(plan, style);
+  return text;
 }
 
 std::string steps_text(const Plan& plan, const Style& style) {
   std::map<std::string, std::size_t> numbers;
   for (const Step& step : plan.steps) numbers.emplace(step.id, numbers.size() + 1);
-  std::string text = count_of(plan.steps.size(), "step", "steps") + ":\n\n";
+  std::string text;
   for (const Step& step : plan.steps) text += step_text(step, numbers.at(step.id), numbers, style);
   return text + legend_of(plan, style);
 }

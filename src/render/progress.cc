@@ -12,6 +12,7 @@
 #include "model/silence.h"
 #include "render/event_json.h"
 #include "render/line.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
@@ -49,7 +50,7 @@ struct Progress::Printer {
 
   void operator()(const Looking& look) const {
     if (!look.done) {
-      progress.running_[look.host][kLooking] = {"looking", "", event.at, event.at};
+      progress.running_[look.host][kLooking] = {"inspecting", "", event.at, event.at};
       return;
     }
     finish(look.host, kLooking);
@@ -59,73 +60,74 @@ struct Progress::Printer {
       progress.silent_[look.host] = look.problem;
     if (!look.problem.empty() && progress.verbose_ && progress.mode_ != ProgressMode::quiet)
       progress.say(event, Tone::bad, progress.style_.cross(),
-                   "could not be looked at: " + one_line(look.problem));
+                   "cannot be inspected: " + one_line(look.problem));
     else if (progress.mode_ == ProgressMode::lines && (progress.tells_actions_ || !look.problem.empty()))
-      progress.say(event, Tone::plain, "", look.problem.empty() ? "answered" : "gave no answer");
+      progress.say(event, Tone::plain, "", look.problem.empty() ? "is reachable" : "is unreachable");
   }
   void operator()(const RunStarted& run) const {
     progress.total_ = run.steps;
     progress.done_ = 0;
     progress.begun_ = event.at;
-    if (progress.mode_ == ProgressMode::lines)
-      progress.say(event, Tone::plain, "", fmt::format("run of {} steps begins", run.steps));
+    if (logs_details())
+      progress.say(event, Tone::plain, "", "run started: " + count_of(run.steps, "step", "steps"));
   }
   void operator()(const StepStarted& step) const {
     progress.running_[event.host][step.step] = {progress.title_of(step.step), "", event.at, event.at};
-    if (progress.mode_ == ProgressMode::lines)
-      progress.say(event, Tone::plain, "start",
-                   progress.counter_of(step.step) + progress.title_of(step.step));
+    if (logs_details()) progress.say(event, Tone::plain, "start", progress.numbered_title(step.step));
   }
   void operator()(const ActionDone& action) const {
-    const std::string text = one_line(action.action) + (action.changed ? "" : " (was done already)");
+    const std::string text = one_line(action.action) + (action.changed ? "" : " (no change needed)");
     if (progress.tells_actions_ || progress.mode_ == ProgressMode::live) news_of(action.step).detail = text;
     if (progress.tells_actions_)
       progress.say(event, Tone::dim, "did", fmt::format("{} ({})", text, duration_text(action.took)));
   }
   void operator()(const GateWaiting& gate) const {
-    const std::string seen = gate.seen.empty() ? "" : ", seen: " + one_line(gate.seen);
-    const std::string what = one_line(gate.condition) + seen;
-    news_of(gate.step).detail = "waiting for " + what;
+    if (progress.mode_ == ProgressMode::lines && !logs_details() && gate.waited < kHeartbeat) return;
+    const std::string seen = gate.seen.empty() ? "" : ", last seen: " + one_line(gate.seen);
+    const std::string what = "waiting until " + one_line(gate.condition) + seen;
+    news_of(gate.step).detail = what;
     if (progress.mode_ != ProgressMode::lines) return;
     const auto last = progress.heartbeats_.find(gate.step);
     if (last != progress.heartbeats_.end() && gate.waited >= last->second &&
         gate.waited < last->second + kHeartbeat)
       return;
     progress.heartbeats_[gate.step] = gate.waited;
-    progress.say(event, Tone::plain, "", fmt::format("waiting {} for {}", duration_text(gate.waited), what));
+    progress.say(event, Tone::plain, "", fmt::format("{} ({} so far)", what, duration_text(gate.waited)));
   }
   void operator()(const StepDone& step) const {
-    ++progress.done_;
     finish(event.host, step.step);
     progress.say(event, Tone::good, progress.style_.tick(),
-                 fmt::format("{}{} ({})", progress.counter_of(step.step), progress.title_of(step.step),
-                             duration_text(step.took)));
+                 fmt::format("{} ({})", progress.count_finished(step.step), duration_text(step.took)));
   }
   void operator()(const StepFailed& step) const {
     finish(event.host, step.step);
     progress.say(event, Tone::bad, progress.style_.cross(),
-                 fmt::format("{}{}: {}", progress.counter_of(step.step), progress.title_of(step.step),
-                             one_line(step.error)));
+                 progress.count_finished(step.step) + ": " + one_line(step.error));
   }
   void operator()(const StepSkipped& step) const {
     finish(event.host, step.step);
     progress.say(event, Tone::warn, "skip",
-                 fmt::format("{}{}: {}", progress.counter_of(step.step), progress.title_of(step.step),
-                             one_line(step.because)));
+                 progress.count_finished(step.step) + ": " + one_line(step.because));
   }
   void operator()(const RunEnded& run) const {
     progress.running_.clear();
     progress.heartbeats_.clear();
-    if (progress.mode_ == ProgressMode::lines)
+    if (logs_details())
       progress.say(
           event, Tone::plain, "",
           fmt::format("run ended: {} done, {} failed, {} skipped", run.done, run.failed, run.skipped));
   }
 
-  /// A gate may wait for what no step does.
+  bool logs_details() const { return progress.mode_ == ProgressMode::lines && progress.tells_actions_; }
+
+  /// A gate may wait for what no step does, or inspect a host other than that of its step.
   Running& news_of(const std::string& step) const {
-    Running& running =
-        progress.running_[event.host].try_emplace(step, Running{"", "", event.at, event.at}).first->second;
+    const auto runs_it = [&](const auto& of_host) { return of_host.second.contains(step); };
+    auto host = progress.running_.find(event.host);
+    if (host == progress.running_.end() || !runs_it(*host))
+      host = std::ranges::find_if(progress.running_, runs_it);
+    auto& steps = host == progress.running_.end() ? progress.running_[event.host] : host->second;
+    Running& running = steps.try_emplace(step, Running{"", "", event.at, event.at}).first->second;
     running.told = event.at;
     return running;
   }
@@ -169,11 +171,11 @@ void Progress::tick(TimePoint now, std::string_view note) {
 void Progress::tell_what_runs_still() {
   for (auto& [host, steps] : running_)
     for (auto& [step, running] : steps) {
-      if (now_ - running.told < kHeartbeat) continue;
+      if (running.text.empty() || now_ - running.told < kHeartbeat) continue;
       running.told = now_;
       const Duration took = std::chrono::floor<std::chrono::seconds>(now_ - running.since);
-      say({now_, host, StepStarted{step}}, Tone::plain, "still",
-          fmt::format("{}{} ({})", counter_of(step), running.text, duration_text(took)));
+      say({now_, host, StepStarted{step}}, Tone::plain,
+          "still running:", fmt::format("{} ({} so far)", running.text, duration_text(took)));
       out_.flush();
     }
 }
@@ -217,9 +219,15 @@ std::string Progress::title_of(const std::string& step) const {
   return known == steps_.end() ? one_line(step) : known->second.title;
 }
 
-std::string Progress::counter_of(const std::string& step) const {
+std::string Progress::numbered_title(const std::string& step) const {
   const auto known = steps_.find(step);
-  return known == steps_.end() ? "" : fmt::format("[{}/{}] ", known->second.number, total_);
+  return (known == steps_.end() ? "" : fmt::format("step {}: ", known->second.number)) + title_of(step);
+}
+
+std::string Progress::count_finished(const std::string& step) {
+  if (!steps_.contains(step)) return title_of(step);
+  ++done_;
+  return fmt::format("[{}/{}] {}", done_, total_, title_of(step));
 }
 
 void Progress::say(const Event& event, Tone tone, std::string_view mark, const std::string& text) {
@@ -227,7 +235,7 @@ void Progress::say(const Event& event, Tone tone, std::string_view mark, const s
   const auto* look = std::get_if<Looking>(&event.body);
   const HostName& host = look == nullptr ? event.host : look->host;
   std::string line = mode_ == ProgressMode::lines ? format_utc(event.at) + ' ' : "";
-  if (!host.empty()) line += host + ' ';
+  if (!host.empty()) line += host_text(host) + ' ';
   if (mode_ != ProgressMode::lines) line = std::string(mark) + (mark.empty() ? "" : " ") + line;
   if (mode_ == ProgressMode::lines && !mark.empty()) line += std::string(mark) + ' ';
   // What went well needs no second line.
@@ -248,8 +256,8 @@ void Progress::draw() {
     ++drawn_;
   }
   if (hidden > 0) {
-    out_ << style_.paint(Tone::dim,
-                         fmt::format("  {} {} more", style_.ellipsis(), count_of(hidden, "host", "hosts")))
+    out_ << style_.paint(Tone::dim, fmt::format("  {} {}", style_.ellipsis(),
+                                                count_of(hidden, "more host", "more hosts")))
          << '\n';
     ++drawn_;
   }
@@ -287,8 +295,8 @@ std::string Progress::live_line(const HostName& host, const Running& running, st
   if (more > 0) beside.push_back(fmt::format("+{}", more));
   const std::string behind = beside.empty() ? "" : " (" + join(beside, ", ") + ')';
   // A long title gives way to the time, which shows that something goes on.
-  const std::string head =
-      cut(fmt::format("  {}  {}", host, running.text), width - std::min(width, width_of(behind)), style_);
+  const std::string head = cut(fmt::format("  {}  {}", host_text(host), running.text),
+                               width - std::min(width, width_of(behind)), style_);
   return cut(head + behind + (running.detail.empty() ? "" : ": " + running.detail), width, style_);
 }
 

@@ -14,8 +14,8 @@
 namespace kiln::render {
 
 /// live: a terminal, one line per host redrawn in place, finished steps above them. lines: one line per
-/// event with the time, a heartbeat every 30 s from what runs or waits. actions: the same, and a line for
-/// each action. json: schemas/event.schema.json. quiet: failures only.
+/// finished step with the time, and a heartbeat every 30 s from what runs or waits. actions: the same, and a
+/// line for each start, action and wait. json: schemas/event.schema.json. quiet: failures only.
 enum class ProgressMode { live, lines, actions, json, quiet };
 
 /// Shows a run while it goes on. Drawn by events and ticks: it has no thread and reads no clock. What is
@@ -52,7 +52,10 @@ class Progress : public Events {
   struct Printer;
 
   std::string title_of(const std::string& step) const;
-  std::string counter_of(const std::string& step) const;
+  /// "step 12: TITLE", with the number that `kiln plan -v` shows.
+  std::string numbered_title(const std::string& step) const;
+  /// Counts the step as finished and returns "[12/86] TITLE". A check is not a step and has no counter.
+  std::string count_finished(const std::string& step);
   /// A line that stays; in `lines` mode behind the time.
   void say(const Event& event, Tone tone, std::string_view mark, const std::string& text);
   void tell_what_runs_still();
@@ -76,7 +79,7 @@ class Progress : public Events {
   std::map<std::string, Duration> heartbeats_;                  ///< by step: waited when last said
   std::map<HostName, std::string> silent_;                      ///< not told yet: why
   std::map<HostName, std::string> told_;                        ///< as it was told last
-  std::size_t done_ = 0;
+  std::size_t done_ = 0;                                        ///< steps that are done, failed or skipped
   std::size_t total_ = 0;
   std::size_t drawn_ = 0;  ///< live lines on the screen
   TimePoint now_;

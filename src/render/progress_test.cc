@@ -35,7 +35,7 @@ std::vector<Event> run() {
   const std::string first = "database/n1/nb:create";
   const std::string second = "database/n2/nb:create";
   const auto waiting = [&](int ms) {
-    return GateWaiting{second, "OVN_Northbound connected", "joining", Duration{ms}};
+    return GateWaiting{second, "OVN_Northbound is connected", "joining", Duration{ms}};
   };
   return {at(0, "n1", Looking{"n1", false, ""}),
           at(0, "n3", Looking{"n3", false, ""}),
@@ -52,7 +52,7 @@ std::vector<Event> run() {
           at(36, "n2", waiting(30200)),
           at(67, "n2", waiting(60400)),
           at(71, "n2", StepFailed{second, "not connected after 65 s"}),
-          at(71, "n2", StepSkipped{"listener/n2/nb:create", "needs database/n2/nb:create"}),
+          at(71, "n2", StepSkipped{"listener/n2/nb:create", "because database/n2/nb:create failed"}),
           at(71, "", RunEnded{1, 1, 1})};
 }
 
@@ -66,8 +66,40 @@ std::string shown(const Style& style, ProgressMode mode, bool verbose = false) {
 
 }  // namespace
 
-TEST(Progress, one_line_per_event_and_a_heartbeat_elsewhere) {
+TEST(Progress, one_line_per_finished_step_and_long_waits_elsewhere) {
   expect_golden("apply/progress/lines.txt", shown({}, ProgressMode::lines));
+}
+
+TEST(Progress, verbose_adds_each_start_action_and_wait) {
+  expect_golden("apply/progress/verbose.txt", shown({}, ProgressMode::lines, true));
+}
+
+TEST(Progress, the_counter_counts_steps_in_the_order_in_which_they_end) {
+  std::ostringstream out;
+  Progress progress(out, {}, ProgressMode::lines, false);
+  for (int round = 0; round < 2; ++round) {
+    out.str("");
+    progress.expect(two_steps());
+    progress.announce(at(0, "", RunStarted{2}));
+    progress.announce(at(0, "n2", StepStarted{"database/n2/nb:create"}));
+    progress.announce(at(1, "n2", StepFailed{"database/n2/nb:create", "n2 rolled the step back"}));
+    progress.announce(at(1, "n1", StepSkipped{"database/n1/nb:create", "because it failed"}));
+    progress.announce(at(1, "", RunEnded{0, 1, 1}));
+    progress.announce(at(2, "n1", StepDone{"check/1", Duration{5}}));
+    EXPECT_EQ(out.str(),
+              "2026-11-21T03:52:27Z n2 FAILED [1/2] join OVN_Northbound: n2 rolled the step back\n"
+              "2026-11-21T03:52:27Z n1 skip [2/2] create OVN_Northbound: because it failed\n"
+              "2026-11-21T03:52:28Z n1 ok check/1 (5 ms)\n");
+  }
+}
+
+TEST(Progress, a_wait_on_another_host_ends_with_its_step) {
+  std::ostringstream out;
+  Progress progress(out, {}, ProgressMode::live, false);
+  progress.announce(at(0, "n1", StepStarted{"step"}));
+  progress.announce(at(1, kCluster, GateWaiting{"step", "the chassis is registered", "", Duration{1000}}));
+  progress.announce(at(2, "n1", StepDone{"step", Duration{2000}}));
+  EXPECT_TRUE(out.str().ends_with("ok n1 step (2 s)\n")) << out.str();
 }
 
 TEST(Progress, one_live_line_per_host_on_a_terminal) {
@@ -88,9 +120,9 @@ TEST(Progress, live_lines_fit_the_terminal_and_are_wiped_at_the_end) {
     progress.announce(at(0, "n2", Looking{"n2", false, ""}));
   }
   EXPECT_EQ(out.str(),
-            "  n1  looking\n"
-            "\x1b[1A\r\x1b[K\x1b[B\x1b[J\x1b[A  n1  looking (+1)\n"
-            "\x1b[1A\r\x1b[K\x1b[B\x1b[J\x1b[A  n1  looking (+1)\n  … 1 host more\n"
+            "  n1  inspecting\n"
+            "\x1b[1A\r\x1b[K\x1b[B\x1b[J\x1b[A  n1  inspecting (+1)\n"
+            "\x1b[1A\r\x1b[K\x1b[B\x1b[J\x1b[A  n1  inspecting (+1)\n  … 1 more host\n"
             "\x1b[2A\r\x1b[K\x1b[B\x1b[J\x1b[A");
 }
 
@@ -124,9 +156,9 @@ TEST(Progress, elsewhere_what_says_nothing_is_told_every_half_minute) {
   progress.announce(at(70, "n1", StepDone{"database/n1/nb:create", Duration{70000}}));
   progress.tick(time(200));
   EXPECT_EQ(out.str(),
-            "2026-11-21T03:52:26Z n1 start [1/2] create OVN_Northbound\n"
+            "2026-11-21T03:52:26Z n1 start step 1: create OVN_Northbound\n"
             "2026-11-21T03:52:46Z n1 did wait (20 s)\n"
-            "2026-11-21T03:53:16Z n1 still [1/2] create OVN_Northbound (50 s)\n"
+            "2026-11-21T03:53:16Z n1 still running: create OVN_Northbound (50 s so far)\n"
             "2026-11-21T03:53:36Z n1 ok [1/2] create OVN_Northbound (1 min 10 s)\n");
 }
 

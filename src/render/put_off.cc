@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "model/silence.h"
 #include "render/line.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 
@@ -28,10 +29,10 @@ std::string put_off_text(const Plan& plan, const Style& style) {
     const Change* const first = cause == changes.end() ? changes.front() : *cause;
     auto same = std::ranges::find(together, first->why, [](const PutOff& other) { return other.first->why; });
     if (same == together.end()) same = together.insert(same, {{}, 0, first});
-    same->hosts.push_back(host);
+    same->hosts.push_back(host_text(host));
     same->changes += changes.size();
   }
-  std::string text = count_of(plan.deferred(), "change was", "changes were") + " put off:\n";
+  std::string text = count_of(plan.deferred(), "change was", "changes were") + " deferred:\n";
   for (const PutOff& one : together) {
     const std::string more = one.changes == 1 ? "" : fmt::format(" and {} more", one.changes - 1);
     text += hanging("  ! ",

@@ -10,9 +10,9 @@ planner::Recovery recovery() {
   planner::Recovery recovery;
   recovery.cluster_id = "d983a422-37ee-48a3-9aa9-06cd97013f56";
   recovery.survivors = {{"n4", 5, 121, 120}, {"n1", 5, 98, 98}};
-  recovery.lost = {"n2 (ssl:192.0.2.12:6643), which the file calls dead",
-                   "n3 (ssl:192.0.2.13:6643), which has no file of it any more"};
-  for (const char* title : {"stop the server of OVN_Northbound", "run the new OVN_Northbound"}) {
+  recovery.lost = {"n2 (ssl:192.0.2.12:6643), which is configured as dead",
+                   "n3 (ssl:192.0.2.13:6643), which has lost its database file"};
+  for (const char* title : {"stop the OVN_Northbound server", "start the new OVN_Northbound"}) {
     Step step;
     step.host = "n4";
     step.title = title;
@@ -40,10 +40,10 @@ TEST(RecoveryText, of_one_that_goes_on_tells_the_steps_that_are_left) {
 
 TEST(RecoveryText, each_reason_for_not_doing_it_has_a_line) {
   planner::Recovery refused;
-  refused.refusals = {"n2 may come back: it does not answer", "n3 answers, so it is not dead"};
+  refused.refusals = {"n2 is unreachable and may come back", "n3 is reachable, so it is not dead"};
   EXPECT_EQ(refusals_text(refused, Database::southbound),
-            "OVN_Southbound is not recovered:\n  - n2 may come back: it does not answer\n"
-            "  - n3 answers, so it is not dead");
+            "cannot recover OVN_Southbound:\n  - n2 is unreachable and may come back\n"
+            "  - n3 is reachable, so it is not dead");
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "render/report_text.h"
 
@@ -50,7 +51,15 @@ RunResult result_of(const Report& report) {
 }
 
 json report_json(const Report& report, Duration own_cpu) {
+  json rounds = json::array();
+  for (const ReportedRound& round : report.rounds)
+    rounds.push_back({{"plan_id", round.plan_id},
+                      {"steps", round.steps},
+                      {"done", round.done},
+                      {"mutations", round.mutations},
+                      {"took_ms", round.took.count()}});
   return {{"format_version", "1.0"},
+          {"rounds", std::move(rounds)},
           {"plan_id", report.plan_id},
           {"result", to_string(result_of(report))},
           {"interrupted", report.interrupted},

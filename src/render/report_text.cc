@@ -9,6 +9,7 @@
 #include "render/line.h"
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
+#include "render/plan_words.h"
 #include "render/readiness.h"
 
 namespace kiln::render {
@@ -21,7 +22,7 @@ std::size_t count(const std::vector<StepReport>& steps, StepStatus status) {
 }
 
 std::string step_text(const StepReport& step, const Style& style) {
-  std::string line = fmt::format("  {} {}{}{}", mark_of(step.status, style), step.host,
+  std::string line = fmt::format("  {} {}{}{}", mark_of(step.status, style), host_text(step.host),
                                  step.host.empty() ? "" : "  ", one_line(step.title));
   if (step.status == StepStatus::done) line += fmt::format(" ({})", duration_text(step.took));
   line += '\n';
@@ -34,12 +35,19 @@ std::span<const std::string> others_of(const Report& report) {
   return std::span(report.remaining).subspan(report.changes.size() + report.troubles.size());
 }
 
+std::size_t deferred_in(const Report& report) {
+  return static_cast<std::size_t>(std::ranges::count(report.changes, Verb::defer, &Change::verb));
+}
+
 /// The same as the next plan would show.
 std::string remaining_text(const Report& report, const Style& style, bool verbose) {
   const std::span<const std::string> others = others_of(report);
-  if (report.changes.empty() && others.empty()) return "";
-  std::string text = "What remains, by a fresh look at the hosts:\n";
-  text += changes_text(report.changes, {report.silent.size(), report.silent}, style, verbose, false);
+  // If no step ran, the plan just above lists the deferred changes.
+  const bool is_in_plan = report.steps.empty() && deferred_in(report) == report.changes.size();
+  if ((report.changes.empty() || is_in_plan) && others.empty()) return "";
+  std::string text = "Remaining after kiln inspected the hosts again:\n";
+  text += listed_changes_text(change_list(report.changes), {report.silent.size(), report.silent}, style,
+                              verbose, false);
   const std::size_t shown = std::min(others.size(), kShownRemaining);
   for (const std::string& line : others.first(shown)) text += hanging("  - ", one_line(line), style);
   if (shown < others.size()) text += fmt::format("  and {} more\n", others.size() - shown);
@@ -52,48 +60,65 @@ std::string list_of_checks(const std::vector<StepReport>& checks, const Style& s
   return text;
 }
 
+/// The figures that `kiln history` shows too, then the time of the verification, which the journal lacks.
 std::string counts_text(const Report& report, const Style& style) {
   if (report.steps.empty()) return "";
-  std::vector<std::string> parts{fmt::format("{} done", count(report.steps, StepStatus::done))};
-  const auto part = [&](StepStatus status, const char* word) {
-    if (const std::size_t number = count(report.steps, status); number > 0)
-      parts.push_back(fmt::format("{} {}", number, word));
-  };
-  part(StepStatus::failed, "failed");
-  part(StepStatus::skipped, "skipped");
-  part(StepStatus::not_started, "not started");
-  return hanging("",
-                 fmt::format("{}: {}; {} sent to hosts; took {}, of which {} waiting for hosts",
-                             count_of(report.steps.size(), "step", "steps"), join(parts, ", "),
-                             count_of(report.mutations, "change", "changes"), duration_text(report.took),
-                             duration_text(report.waited_for_hosts)),
-                 style);
+  Duration in_steps = report.rounds.empty() ? report.took : Duration{0};
+  for (const ReportedRound& round : report.rounds) in_steps += round.took;
+  std::string text = hanging("",
+                             run_counts_text({.steps = report.steps.size(),
+                                              .done = count(report.steps, StepStatus::done),
+                                              .failed = count(report.steps, StepStatus::failed),
+                                              .skipped = count(report.steps, StepStatus::skipped),
+                                              .not_started = count(report.steps, StepStatus::not_started),
+                                              .mutations = report.mutations,
+                                              .took = in_steps}),
+                             style);
+  if (report.rounds.size() > 1) {
+    text += hanging(
+        "", fmt::format("in {} rounds, which `kiln history` lists as separate runs:", report.rounds.size()),
+        style);
+    for (const ReportedRound& round : report.rounds)
+      text += hanging(
+          "  plan " + round.plan_id + "  ",
+          run_counts_text(
+              {.steps = round.steps, .done = round.done, .mutations = round.mutations, .took = round.took}),
+          style);
+  }
+  const std::string waited = duration_text(report.waited_for_hosts);
+  if (report.took <= in_steps) return text + hanging("", "kiln waited " + waited + " for hosts", style);
+  return text + hanging("",
+                        fmt::format("verification took {} more; kiln waited {} for hosts in total",
+                                    duration_text(report.took - in_steps), waited),
+                        style);
 }
 
-/// "steps 1-40 of 83 are in place", where what is done comes first; else "40 of 83 steps are in place".
+/// "steps 1-40 of 83 are done", where what is done comes first; else "40 of 83 steps are done".
 std::string in_place(const std::vector<StepReport>& steps) {
   const std::size_t done = count(steps, StepStatus::done);
   if (done == 1 && steps.front().status == StepStatus::done)
-    return fmt::format("step 1 of {} is in place", steps.size());
+    return fmt::format("step 1 of {} is done", steps.size());
   const auto first =
       std::ranges::find_if(steps, [](const auto& step) { return step.status != StepStatus::done; });
   const bool in_order = static_cast<std::size_t>(first - steps.begin()) == done;
-  if (in_order) return fmt::format("steps 1-{} of {} are in place", done, steps.size());
-  return fmt::format("{} of {} steps {} in place", done, steps.size(), done == 1 ? "is" : "are");
+  if (in_order) return fmt::format("steps 1-{} of {} are done", done, steps.size());
+  return fmt::format("{} of {} steps {} done", done, steps.size(), done == 1 ? "is" : "are");
 }
 
-/// "2 resources still differ, 1 fault remains"
+/// "2 resources still differ, 1 health problem remains"
 std::string remains(const Report& report) {
   std::vector<std::string> parts;
   const auto add = [&](std::size_t number, const char* one, const char* several) {
     if (number > 0) parts.push_back(count_of(number, one, several));
   };
-  const auto put_off =
-      static_cast<std::size_t>(std::ranges::count(report.changes, Verb::defer, &Change::verb));
+  const std::size_t put_off = deferred_in(report);
   add(report.changes.size() - put_off, "resource still differs", "resources still differ");
-  add(put_off, "change is put off", "changes are put off");
-  add(report.troubles.size(), "fault remains", "faults remain");
-  add(others_of(report).size(), "thing remains", "things remain");
+  add(put_off, "change is deferred", "changes are deferred");
+  add(report.troubles.size(), "health problem remains", "health problems remain");
+  if (parts.empty())
+    add(others_of(report).size(), "problem remains", "problems remain");
+  else
+    add(others_of(report).size(), "other problem remains", "other problems remain");
   return join(parts, ", ");
 }
 
@@ -104,6 +129,18 @@ std::string checks_sentence(const std::vector<StepReport>& checks) {
 }
 
 }  // namespace
+
+std::string run_counts_text(const RunCounts& counts) {
+  std::string text = fmt::format("{}: {} done", count_of(counts.steps, "step", "steps"), counts.done);
+  const auto part = [&](std::size_t number, const char* word) {
+    if (number > 0) text += fmt::format(", {} {}", number, word);
+  };
+  part(counts.failed, "failed");
+  part(counts.skipped, "skipped");
+  part(counts.not_started, "not started");
+  return text + fmt::format("; {} sent to hosts; took {}", count_of(counts.mutations, "action", "actions"),
+                            duration_text(counts.took));
+}
 
 std::string mark_of(StepStatus status, const Style& style) {
   switch (status) {
@@ -120,32 +157,36 @@ std::string mark_of(StepStatus status, const Style& style) {
 }
 
 std::string last_sentence(const Report& report) {
+  const std::string again = "run the same command again to resume";
   const std::size_t done = count(report.steps, StepStatus::done);
   if (done < report.steps.size()) {
     if (report.mutations == 0) return "nothing was changed";
     if (report.taken_back() == TakenBack::yes)
-      return "what failed was taken back: see why before you run it again";
+      return "the failed step was rolled back; fix the cause before you try again";
     if (report.taken_back() == TakenBack::failed)
-      return "what failed may not have been taken back: see `journalctl -u kiln-guard` at that host's "
-             "console";
-    const std::string again = "run it again to continue";
+      return "the rollback of the failed step is not confirmed; run `journalctl -u kiln-guard` on the "
+             "console of that host";
     if (done == 0) return "no step is complete, but hosts were changed; " + again;
     return in_place(report.steps) + "; " + again;
   }
   const std::string all = done == 0   ? "there was nothing to do"
-                          : done == 1 ? "the 1 step is done"
+                          : done == 1 ? "1 step done"
                                       : fmt::format("all {} steps done", done);
-  if (report.interrupted) return all + ", but not proven; run it again to continue";
+  if (report.interrupted) return all + ", but the result was not verified; " + again;
   const bool passed = count(report.checks, StepStatus::done) == report.checks.size();
   if (done == 0 && !report.remaining.empty())
     return "nothing was changed; " + remains(report) + (passed ? "" : ", " + checks_sentence(report.checks));
-  if (!report.remaining.empty())
+  if (!report.remaining.empty()) {
+    const std::string next = report.by_hand == report.remaining.size() ? "this needs a manual fix, see above"
+                             : deferred_in(report) > 0
+                                 ? "resolve the cause shown above, then run the same command again"
+                                 : again;
     return fmt::format("{}, but {}{}; {}", all, remains(report),
-                       passed ? "" : ", " + checks_sentence(report.checks),
-                       report.by_hand == report.remaining.size() ? "what ends that is said above"
-                                                                 : "run it again to continue");
-  if (report.checks.empty()) return all + ", nothing remains";
-  return fmt::format("{}, nothing remains, {}{}", all, passed ? "" : "but ", checks_sentence(report.checks));
+                       passed ? "" : ", " + checks_sentence(report.checks), next);
+  }
+  if (report.checks.empty()) return all + ", no differences remain";
+  return fmt::format("{}, no differences remain, {}{}", all, passed ? "" : "but ",
+                     checks_sentence(report.checks));
 }
 
 std::string report_text(const Report& report, const Style& style, bool verbose,
@@ -164,14 +205,14 @@ std::string report_text(const Report& report, const Style& style, bool verbose,
   sections.push_back(readiness_text(report.readiness, style));
   if (!report.checks.empty()) sections.push_back("Checks:\n" + list_of_checks(report.checks, style));
   if (report.interrupted)
-    sections.emplace_back("interrupted: what ran was finished, nothing new was started\n");
+    sections.emplace_back("interrupted: kiln waited for the running steps and started no new ones\n");
   sections.push_back(hanging("", last_sentence(report), style, report.succeeded() ? Tone::good : Tone::bad));
   std::erase(sections, "");
   return join(sections, "\n");
 }
 
 std::string checks_text(const std::vector<StepReport>& checks, const Style& style) {
-  if (checks.empty()) return "the file has no [[checks]]: nothing was proven\n";
+  if (checks.empty()) return "the configuration has no [[checks]], so nothing was verified\n";
   const bool passed = count(checks, StepStatus::done) == checks.size();
   return list_of_checks(checks, style) + '\n' +
          hanging("", checks_sentence(checks), style, passed ? Tone::good : Tone::bad);

@@ -52,8 +52,7 @@ PastRun failed_run() {
          "connection to 192.0.2.12 port 22 timed out\nssh: \x1b[31mno route to host"},
         {"2026-11-21T09:06:10Z", "join OVN_Northbound", PastAction::Outcome::changed, ""}},
        StepStatus::failed,
-       "while waiting on n2: OVN_Northbound on n2 connected: not after 60 s: status is `joining "
-       "cluster`"},
+       "while waiting on n2: OVN_Northbound is connected: timed out after 60 s, last seen: joining cluster"},
       {"listener/n2/nb:create", "n2", {}, StepStatus::skipped, "because database/n2/nb:join failed"}};
   run.end = {.at = "2026-11-21T09:07:11Z",
              .done = 2,
@@ -89,9 +88,9 @@ History history() {
 History damaged_history() {
   History history = samples::history();
   history.older = 12;
-  history.unread = {{7, "not a JSON object"}, {9, "of a run whose begin is not there"}};
+  history.unread = {{7, "not a JSON object"}, {9, "its run has no `begin` line"}};
   for (std::size_t line = 20; line < 30; ++line)
-    history.unread.push_back({line, "of a run whose begin is not there"});
+    history.unread.push_back({line, "its run has no `begin` line"});
   return history;
 }
 

@@ -19,7 +19,7 @@ Step& add(Plan& plan, const HostName& host, const ResourceId& id, int at, std::s
   step.resources = {id};
   step.host = host;
   step.title = std::move(title);
-  step.why = {"it is not there"};
+  step.why = {"it does not exist"};
   plan.steps.push_back(std::move(step));
   return plan.steps.back();
 }
@@ -29,15 +29,15 @@ void add_basics(Plan& plan, const HostName& node, int at) {
       .actions = {InstallPackages{{"openvswitch-switch", "ovn-common", "ovn-central", "ovn-host"},
                                   {"ovn-central.service"}}};
   Step& ovs = add(plan, node, {"open-vswitch", node}, at, "start Open vSwitch with its system id");
-  ovs.needs = {{"packages/" + node + ":create", "its packages are installed"}};
+  ovs.needs = {{"packages/" + node + ":create", "the packages must be installed first"}};
   ovs.actions = {WriteFile{"/etc/openvswitch/system-id.conf", node + '\n', 0644},
                  UnitAction{"openvswitch-switch.service", UnitVerb::start}};
   ovs.gates = {{node, UnitActive{"ovsdb-server.service"}, Duration{30000}}};
   for (const char* name : {"ovn-northbound", "ovn-southbound", "ovn-northd", "ovn-controller", "client"}) {
     Step& step = add(plan, node, {"certificate", node + '/' + name}, at,
                      fmt::format("issue the certificate of {}", name));
-    step.needs = {{"authority/edge:create", "the authority signs it"},
-                  {"packages/" + node + ":create", "its packages are installed"}};
+    step.needs = {{"authority/edge:create", "the CA signs the certificate"},
+                  {"packages/" + node + ":create", "the packages must be installed first"}};
   }
 }
 
@@ -47,7 +47,7 @@ void add_database(Plan& plan, const HostName& node, Database database, bool firs
                    fmt::format("{} {}", first ? "create" : "join", schema_name(database)));
   step.needs = {{fmt::format("certificate/{}/ovn-{}bound:create", node,
                              database == Database::northbound ? "north" : "south"),
-                 "members trust each other by certificate"}};
+                 "members authenticate each other with certificates"}};
   if (!first)
     step.needs.insert(step.needs.begin() + 1,
                       {"database/n1/" + name + ":create", "members join one at a time, after the first"});
@@ -63,8 +63,9 @@ void add_database(Plan& plan, const HostName& node, Database database, bool firs
 void add_daemons(Plan& plan, const HostName& node) {
   for (const char* name : {"northd", "controller"}) {
     Step& step = add(plan, node, {"daemon", node + "/ovn-" + name}, 14, fmt::format("start ovn-{}", name));
-    step.needs = {{"certificate/" + node + "/ovn-" + name + ":create", "it connects with its certificate"},
-                  {"listener/" + std::string(node) + "/sb:create", "it connects to the southbound database"}};
+    step.needs = {
+        {"certificate/" + node + "/ovn-" + name + ":create", "the daemon connects with its certificate"},
+        {"listener/" + std::string(node) + "/sb:create", "the daemon connects to the southbound database"}};
     step.gates = {{node, UnitActive{fmt::format("ovn-{}.service", name)}, Duration{30000}}};
   }
 }
@@ -86,15 +87,15 @@ Plan bring_up() {
   for (const char* node : {"n1", "n2", "n3"})
     for (const char* name : {"nb", "sb"}) {
       Step& step = add(plan, node, {"listener", std::string(node) + '/' + name}, 12,
-                       fmt::format("listen for clients of {}", name));
-      step.needs = {
-          {fmt::format("database/{}/{}:create", node, name), "clients are let in once it is connected"}};
+                       fmt::format("listen for {} clients", name));
+      step.needs = {{fmt::format("database/{}/{}:create", node, name),
+                     "clients may connect only to a connected database"}};
     }
   for (const char* node : {"n1", "n2", "n3"}) add_daemons(plan, node);
   for (int i = 1; i <= 30; ++i) {
     const std::string port = fmt::format("ls1/vm{}", i);
     Step& step = add(plan, kCluster, {"logical-switch-port", port}, 60 + i, "add 1 row to OVN_Northbound");
-    step.needs = {{"listener/n1/nb:create", "rows need their database"}};
+    step.needs = {{"listener/n1/nb:create", "the database must accept connections"}};
     step.pool = "rows";
     ovsdb::Insert insert{"Logical_Switch_Port", {{"name", ovsdb::Value(port)}}, std::nullopt, "port"};
     step.actions = {Transact{Database::northbound, {ovsdb::Comment{"kiln"}, std::move(insert)}}};
@@ -124,7 +125,7 @@ Plan drift() {
        "n3",
        Verb::defer,
        {},
-       "n3 does not answer: connection to 192.0.2.13 port 22 timed out after 20 s",
+       "n3 is unreachable: connection to 192.0.2.13 port 22 timed out after 20 s",
        line(40)},
       {{"logical-switch-port", "ls1/evil\x1b[2J"},
        kCluster,
@@ -136,7 +137,7 @@ Plan drift() {
        "n3",
        Verb::defer,
        {},
-       "n3 does not answer: connection to 192.0.2.13 port 22 timed out after 20 s",
+       "n3 is unreachable: connection to 192.0.2.13 port 22 timed out after 20 s",
        line(40)},
       {{"workload", "vm1"},
        "n1",
@@ -149,8 +150,8 @@ Plan drift() {
   encap.id = "chassis/n2:update";
   encap.resources = {{"chassis", "n2"}};
   encap.host = "n2";
-  encap.title = "set external_ids of Open_vSwitch";
-  encap.why = {"external_ids:ovn-encap-ip is 10.0.0.12, wanted 10.9.0.12"};
+  encap.title = "configure ovn-controller";
+  encap.why = {"external_ids:ovn-encap-ip: 10.0.0.12 -> 10.9.0.12"};
   encap.actions = {Transact{Database::open_vswitch, {ovsdb::Comment{"kiln"}}},
                    UnitAction{"ovn-controller.service", UnitVerb::restart}};
   encap.gates = {{kCluster, ChassisRegistered{"n2", {"10.9.0.12"}, {"geneve"}}, Duration{30000}}};
@@ -159,11 +160,11 @@ Plan drift() {
   workload.id = "workload/vm1:replace";
   workload.resources = {{"workload", "vm1"}};
   workload.host = "n1";
-  workload.title = "wire vm1 anew";
-  workload.why = {"mtu is 1500, wanted 1400"};
+  workload.title = "reattach vm1";
+  workload.why = {"mtu: 1500 -> 1400"};
   workload.actions = {Appctl{"ovs-vswitchd", {"fdb/flush"}}};
   workload.gates = {{"n1", LinkPresent{"vm1"}, Duration{5000}}};
-  workload.needs = {{"chassis/n2:update", "tunnels first, so that its check can pass"}};
+  workload.needs = {{"chassis/n2:update", "the workload needs working tunnels"}};
   plan.steps = {encap, workload};
   return plan;
 }

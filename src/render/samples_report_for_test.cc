@@ -11,6 +11,7 @@ Report succeeded() {
   report.checks = {{"check/1", "n1", "ping vm1 to vm2", StepStatus::done, "", Duration{1200}}};
   report.mutations = 5;
   report.took = Duration{14900};
+  report.rounds = {{report.plan_id, 2, 2, 5, Duration{13200}}};
   report.waited_for_hosts = Duration{14700};
   return report;
 }
@@ -21,11 +22,12 @@ Report failed() {
                           "OVN_Northbound on n2 was not connected after 60 s: status is `joining cluster`\n"
                           "ovsdb-server: raft: ssl:10.0.0.1:6643: connection refused",
                           Duration{61000}});
-  report.steps.push_back({"listener/n2/nb:create", "n2", "listen for clients of nb", StepStatus::skipped,
-                          "needs database/n2/nb:join", Duration{}});
+  report.steps.push_back({"listener/n2/nb:create", "n2", "listen for nb clients", StepStatus::skipped,
+                          "because database/n2/nb:join failed", Duration{}});
   report.steps.push_back(
       {"daemon/n2/northd:create", "n2", "start ovn-northd", StepStatus::not_started, "", Duration{}});
   report.checks.clear();
+  report.rounds = {{report.plan_id, 5, 2, 5, report.took}};
   return report;
 }
 
@@ -60,35 +62,36 @@ survey::Status troubled_status() {
   status.databases[0].members[1].expected_schema_version = "7.12.0";
   status.databases[0].members[2] = {"n3", "", "unknown", "", "", "", "", 0};
   status.databases[1].leader = "";
-  status.databases[1].problem = "no member says that it is the leader";
+  status.databases[1].problem = "no member is the leader";
   status.chassis.push_back({"0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10", "", "old-host", {}, 0});
   status.certificates[0].days_left = 9;
   status.certificates[1].days_left = -3;
-  status.certificates[2] = {"n3", "ovn-northbound", "", 0, "could not be read: n3 does not answer"};
+  status.certificates[2] = {"n3", "ovn-northbound", "", 0, "could not be read: n3 is unreachable"};
   return status;
 }
 
 survey::Checkup healthy_checkup() {
   return {"edge",
           {{"quorum", "OVN_Northbound: 3 members, leader n1; OVN_Southbound: 3 members, leader n2", {}},
-           {"stale-chassis", "4 chassis, each a node of the file", {}},
-           {"units", "all 26 units run, and no other of OVN's", {}},
-           {"certificates", "the first expires in 364 days", {}}}};
+           {"stale-chassis", "all 4 chassis are configured nodes", {}},
+           {"units", "all 26 units are running, and no other OVN unit is", {}},
+           {"certificates", "the next certificate expires in 364 days", {}}}};
 }
 
 survey::Checkup troubled_checkup() {
   survey::Checkup checkup = healthy_checkup();
   const std::string silent = "connection to 192.0.2.13 port 22 timed out after 20 s";
   checkup.checks[0].unseen = {"n3"};
-  checkup.checks[1].warn("chassis 0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10",
-                         "its row in OVN_Southbound matches no node of the file (host name old-host); every "
-                         "other chassis keeps a tunnel to it",
-                         "if it is gone for good, on a central: `ovn-sbctl chassis-del "
-                         "0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10`; else put it into the file");
-  checkup.checks.push_back({"hosts", "3 hosts answer", {}});
+  checkup.checks[1].warn(
+      "chassis 0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10",
+      "its row in OVN_Southbound matches no configured node (host name old-host); every "
+      "other chassis keeps a tunnel to it",
+      "if the host is gone for good, run `ovn-sbctl chassis-del "
+      "0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10` on a central node; otherwise add it to the configuration");
+  checkup.checks.push_back({"hosts", "3 hosts are reachable", {}});
   checkup.checks.back().unknown("n3", silent);
-  checkup.checks[2].fail("n2", "ovn-northd.service is failed",
-                         "`kiln apply`; `journalctl -u ovn-northd.service` there says why it stopped");
+  checkup.checks[2].fail("n2", "ovn-northd.service has failed",
+                         "run `kiln apply`; `journalctl -u ovn-northd.service` on n2 shows why it stopped");
   return checkup;
 }
 

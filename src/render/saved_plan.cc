@@ -23,7 +23,7 @@ Span read_span(const Fields& fields) {
   if (fields.json().is_null()) return {};
   const Span span{fields.at("file").line(), fields.at("line").number(), fields.at("column").number(),
                   fields.at("end_line").number(), fields.at("end_column").number()};
-  if (!span.known()) fields.at("line").wrong("a line, from 1");
+  if (!span.known()) fields.at("line").wrong("a line number of at least 1");
   return span;
 }
 
@@ -32,7 +32,7 @@ std::optional<AttributeValue> read_value(const Fields& fields) {
   if (value.is_null()) return std::nullopt;
   if (value.is_boolean()) return value.get<bool>();
   if (value.is_number_unsigned() && value.get<std::uint64_t>() > std::uint64_t{INT64_MAX})
-    fields.wrong("a number of 64 bits");
+    fields.wrong("a 64-bit integer");
   if (value.is_number_integer()) return value.get<std::int64_t>();
   if (value.is_string()) return value.get<std::string>();
   const std::vector<std::string> texts = fields.texts();
@@ -102,9 +102,9 @@ void check_order(const Fields& steps, const std::vector<Step>& read) {
     const std::string place = steps.place() + '/' + std::to_string(i);
     for (const StepNeed& need : read[i].needs)
       if (!before.contains(need.step))
-        throw Malformed(place + ": needs `" + need.step + "`, which is not before it");
-    if (!before.insert(read[i].id).second) throw Malformed(place + ": a second step `" + read[i].id + '`');
-    if (read[i].resources.empty()) throw Malformed(place + ": it is for no resource");
+        throw Malformed(place + ": needs `" + need.step + "`, which is not an earlier step");
+    if (!before.insert(read[i].id).second) throw Malformed(place + ": duplicate step `" + read[i].id + '`');
+    if (read[i].resources.empty()) throw Malformed(place + ": the step has no resources");
   }
 }
 
@@ -169,6 +169,18 @@ void read_findings(const Fields& fields, Plan& plan) {
                                   one.at("source").line(), one.at("touches").texts()});
 }
 
+void read_origins(const Fields& fields, Plan& plan) {
+  const auto read = [](const json& origin, const char* place) {
+    return Fields(origin, place).word<Origin>({Origin::commits, Origin::drift, Origin::both});
+  };
+  if (fields.has("origins"))
+    for (const auto& [step, origin] : fields.at("origins").json().items())
+      plan.origins[step] = read(origin, "/origins");
+  if (fields.has("change_origins"))
+    for (const auto& [id, origin] : fields.at("change_origins").json().items())
+      plan.change_origins[read_id(Fields(json(id), "/change_origins"))] = read(origin, "/change_origins");
+}
+
 SavedPlan read_all(const Fields& fields, Elements& elements) {
   SavedPlan saved;
   Plan& plan = saved.plan;
@@ -181,10 +193,7 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
     for (const auto& [path, digest] : fields.at("digests").json().items())
       plan.digests[path] = Fields(digest, "/digests").line();
   if (fields.has("since")) plan.since = fields.at("since").line();
-  if (fields.has("origins"))
-    for (const auto& [step, origin] : fields.at("origins").json().items())
-      plan.origins[step] =
-          Fields(origin, "/origins").word<Origin>({Origin::commits, Origin::drift, Origin::both});
+  read_origins(fields, plan);
   if (fields.has("hindrances"))
     for (const Fields& one : fields.at("hindrances").items())
       plan.hindrances.emplace_back(read_reason(one), one.at("why").text());
@@ -198,7 +207,7 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
   saved.answers.total = static_cast<std::size_t>(fields.at("hosts").at("total").number());
   saved.answers.silent = fields.at("hosts").at("silent").lines();
   if (saved.answers.silent.size() > saved.answers.total)
-    fields.at("hosts").wrong("no more silent hosts than hosts");
+    fields.at("hosts").wrong("no more unreachable hosts than the total");
   const Fields source = fields.at("saved");
   saved.file = source.at("file").line();
   saved.made_at = source.at("made_at").line();
@@ -235,8 +244,8 @@ Result<json> parse_plan(const std::string& text, Elements& elements) {
     return !deep && elements.keep(depth, event, value);
   };
   json parsed = json::parse(text, keep, false);
-  if (deep) return fail(ErrorCode::malformed, "it is not a plan: nested too deeply");
-  if (parsed.is_discarded()) return fail(ErrorCode::malformed, "it is not a plan: not JSON, or cut");
+  if (deep) return fail(ErrorCode::malformed, "not a saved plan: nested too deeply");
+  if (parsed.is_discarded()) return fail(ErrorCode::malformed, "not a saved plan: invalid or truncated JSON");
   return parsed;
 }
 
@@ -279,7 +288,7 @@ Result<SavedPlan> read_saved_plan(const std::string& text) {
                                             major_of(kPlanFormat) + ".x: upgrade kiln, or plan again");
     return read_all(fields, elements);
   } catch (const Malformed& error) {
-    return fail(ErrorCode::malformed, std::string("it is not a plan: ") + error.what());
+    return fail(ErrorCode::malformed, std::string("not a saved plan: ") + error.what());
   }
 }
 

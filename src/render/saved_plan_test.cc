@@ -71,7 +71,7 @@ TEST(SavedPlan, is_told_from_toml) {
 TEST(SavedPlan, that_was_cut_anywhere_is_refused) {
   const std::string text = saved_plan_text(saved(everything()));
   for (std::size_t length = 0; length + 2 < text.size(); length += kEvery)
-    ASSERT_EQ(refusal(text.substr(0, length)), "it is not a plan: not JSON, or cut") << length;
+    ASSERT_EQ(refusal(text.substr(0, length)), "not a saved plan: invalid or truncated JSON") << length;
 }
 
 /// Every place of the document.
@@ -104,22 +104,23 @@ TEST(SavedPlan, with_a_value_of_another_type_is_read_or_refused_with_its_place) 
 TEST(SavedPlan, without_a_key_says_which) {
   json whole = json::parse(saved_plan_text(saved(samples::one_host())));
   whole["steps"][0].erase("host");
-  EXPECT_EQ(refusal(whole.dump()), "it is not a plan: /steps/0/host is missing");
+  EXPECT_EQ(refusal(whole.dump()), "not a saved plan: /steps/0/host is missing");
 }
 
 TEST(SavedPlan, with_an_action_that_is_not_known_says_where) {
   json whole = json::parse(saved_plan_text(saved(everything())));
   whole["steps"][0]["actions"][2]["verb"] = "explode";
-  EXPECT_EQ(refusal(whole.dump()), "it is not a plan: /steps/0/actions/2/verb: `explode` is not known");
+  EXPECT_EQ(refusal(whole.dump()),
+            "not a saved plan: /steps/0/actions/2/verb: `explode` is not a known value");
 }
 
 TEST(SavedPlan, whose_steps_are_out_of_order_is_refused) {
   json whole = json::parse(saved_plan_text(saved(samples::bring_up())));
   std::swap(whole["steps"].front(), whole["steps"].back());
-  EXPECT_NE(refusal(whole.dump()).find("which is not before it"), std::string::npos);
+  EXPECT_NE(refusal(whole.dump()).find("which is not an earlier step"), std::string::npos);
   whole = json::parse(saved_plan_text(saved(samples::one_host())));
   whole["steps"].push_back(whole["steps"][0]);
-  EXPECT_NE(refusal(whole.dump()).find("a second step"), std::string::npos);
+  EXPECT_NE(refusal(whole.dump()).find("duplicate step"), std::string::npos);
 }
 
 TEST(SavedPlan, whose_names_hold_control_characters_is_refused) {
@@ -130,7 +131,7 @@ TEST(SavedPlan, whose_names_hold_control_characters_is_refused) {
     for (const char* forged : {"\x1b[2J", "a\nno changes", "\xc2\x9b 2J"}) {
       json edited = whole;
       edited[json::json_pointer(place)] = forged;
-      EXPECT_EQ(refusal(edited.dump()), std::string("it is not a plan: ") + place +
+      EXPECT_EQ(refusal(edited.dump()), std::string("not a saved plan: ") + place +
                                             ": expected one line without control characters, found " +
                                             json(forged).dump());
     }
@@ -144,15 +145,15 @@ TEST(SavedPlan, whose_numbers_do_not_fit_is_refused) {
     return refusal(edited.dump());
   };
   EXPECT_EQ(with("/changes/0/attributes/0/from", 9223372036854775808U),
-            "it is not a plan: /changes/0/attributes/0/from: expected a number of 64 bits, found "
+            "not a saved plan: /changes/0/attributes/0/from: expected a 64-bit integer, found "
             "9223372036854775808");
   EXPECT_EQ(with("/changes/0/span/line", 0),
-            "it is not a plan: /changes/0/span/line: expected a line, from 1, found 0");
+            "not a saved plan: /changes/0/span/line: expected a line number of at least 1, found 0");
 }
 
 TEST(SavedPlan, that_is_nested_deeply_is_refused) {
   const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
-  EXPECT_EQ(refusal("{\"steps\": " + deep + '}'), "it is not a plan: nested too deeply");
+  EXPECT_EQ(refusal("{\"steps\": " + deep + '}'), "not a saved plan: nested too deeply");
 }
 
 TEST(SavedPlan, keeps_the_findings_that_have_no_step) {
@@ -161,6 +162,18 @@ TEST(SavedPlan, keeps_the_findings_that_have_no_step) {
   plan.beside = {{"ACL", "of ls1: drop", true}};
   plan.release_notes = {{"OVN 25.09", "changed", "a default differs", "NEWS", {"router r1"}}};
   const auto read = read_saved_plan(saved_plan_text(saved(plan)));
+  ASSERT_TRUE(read) << read.error().text();
+  EXPECT_EQ(read->plan, plan);
+}
+
+TEST(SavedPlan, keeps_the_origin_of_each_change_and_step) {
+  Plan plan = samples::drift();
+  plan.since = "9c0ffee";
+  plan.origins = {{"chassis/n2:update", Origin::drift}};
+  plan.change_origins = {{{"chassis", "n2"}, Origin::drift}, {{"workload", "vm1"}, Origin::both}};
+  const std::string text = saved_plan_text(saved(plan));
+  EXPECT_EQ(schema_problems("schemas/plan.schema.json", json::parse(text)), "");
+  const auto read = read_saved_plan(text);
   ASSERT_TRUE(read) << read.error().text();
   EXPECT_EQ(read->plan, plan);
 }
@@ -188,7 +201,7 @@ TEST(SavedPlan, of_format_1_is_read_with_defaults_for_later_fields) {
   ASSERT_TRUE(read) << read.error().text();
   EXPECT_EQ(*read, expected);
   old["format_version"] = "2.0";
-  EXPECT_EQ(refusal(old.dump()), "it is not a plan: /changes/1/reason is missing");
+  EXPECT_EQ(refusal(old.dump()), "not a saved plan: /changes/1/reason is missing");
 }
 
 TEST(SavedPlan, of_format_1_that_is_damaged_is_refused_with_its_place) {
@@ -198,7 +211,7 @@ TEST(SavedPlan, of_format_1_that_is_damaged_is_refused_with_its_place) {
                                   "/steps/0/actions/0", "/steps/0/actions/0/type", "/steps/0/gates/0"}) {
     json damaged = whole;
     damaged[json::json_pointer(place)] = 7;
-    EXPECT_TRUE(refusal(damaged.dump()).starts_with("it is not a plan: " + place + ": expected")) << place;
+    EXPECT_TRUE(refusal(damaged.dump()).starts_with("not a saved plan: " + place + ": expected")) << place;
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "render/line.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 
@@ -13,15 +14,16 @@ std::string stale_text(const std::vector<planner::Stale>& stale, const Style& st
   std::string text =
       hanging("",
               "the plan is stale, and nothing was changed: " +
-                  count_of(stale.size(), "fact that it rests on has", "facts that it rests on have") +
-                  " changed since it was made",
+                  count_of(stale.size(), "fact that it depends on has", "facts that it depends on have") +
+                  " changed since it was created",
               style);
   for (const planner::Stale& fact : stale) {
-    text += hanging("  ~ ", fmt::format("{}  {}: {}", fact.host, fact.resource.text(), one_line(fact.fact)),
-                    style);
+    text += hanging(
+        "  ~ ", fmt::format("{}  {}: {}", host_text(fact.host), fact.resource.text(), one_line(fact.fact)),
+        style);
     text += hanging("      was ", one_line(fact.planned), style);
-    text += hanging("      is  ", one_line(fact.now), style);
-    if (!fact.voids.empty()) text += hanging("      voids ", join(fact.voids, ", "), style);
+    text += hanging("      now ", one_line(fact.now), style);
+    if (!fact.voids.empty()) text += hanging("      invalidates ", join(fact.voids, ", "), style);
   }
   return text;
 }

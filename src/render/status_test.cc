@@ -40,10 +40,10 @@ TEST(CertificatesText, in_use) {
   add("n1", "ovn-southbound", 9, Served::other);
   add("n2", "ovn-northbound", -3, Served::nobody);
   add("n2", "ovn-controller", 364, Served::nowhere);
-  certificates.push_back({{"n3", "ovn-controller", "", 0, "could not be read: n3 does not answer"}});
+  certificates.push_back({{"n3", "ovn-controller", "", 0, "could not be read: n3 is unreachable"}});
   for (const char* name : {"ovn-northd", "ovn-controller"})
-    certificates.push_back({{"n4", name, "", 0, "could not be read: no route leads there"}});
-  const survey::Trust trust{.certificates = {}, .silent = {{"n4", "no route leads there"}}, .elsewhere = ""};
+    certificates.push_back({{"n4", name, "", 0, "could not be read: no route to host"}});
+  const survey::Trust trust{.certificates = {}, .silent = {{"n4", "no route to host"}}, .elsewhere = ""};
   expect_golden("cli/status/certificates.txt",
                 certificates_text(certificates, trust, {false, true, 100}, false));
   expect_golden("cli/status/certificates-verbose.txt",

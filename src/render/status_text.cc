@@ -11,6 +11,7 @@
 #include "render/certificates.h"
 #include "render/line.h"
 #include "render/plan_text.h"
+#include "render/plan_words.h"
 #include "render/readiness.h"
 #include "render/table.h"
 
@@ -43,7 +44,7 @@ std::string services_text(const NodeStatus& node) {
     // What is stopped for maintenance is said by the node's state.
     const bool well = service.state == "running" || service.state == "maintenance";
     const std::string state = well ? "" : ' ' + service.state;
-    parts.push_back(service.name + state + (service.wanted ? "" : " (not wanted)"));
+    parts.push_back(service.name + state + (service.wanted ? "" : " (not configured)"));
   }
   return or_dash(join(parts, ", "));
 }
@@ -58,8 +59,8 @@ std::string nodes_text(const survey::Status& status, const Style& style) {
   Table table({"NODE", "ADDRESS", "STATE", "OVN", "OVS", "SERVICES"});
   std::map<HostName, std::string> silent;
   for (const NodeStatus& node : status.nodes) {
-    const Table::Cell state = !node.reachable    ? Table::Cell("no answer", Tone::bad)
-                              : node.former      ? Table::Cell("not in the file", Tone::warn)
+    const Table::Cell state = !node.reachable    ? Table::Cell("unreachable", Tone::bad)
+                              : node.former      ? Table::Cell("not configured", Tone::warn)
                               : node.maintenance ? Table::Cell("maintenance", Tone::warn)
                                                  : Table::Cell("up", Tone::good);
     table.row({node.name,
@@ -108,15 +109,15 @@ std::string chassis_text(const survey::Status& status, const Style& style) {
   for (const ChassisStatus& chassis : status.chassis) {
     if (chassis.node.empty()) ++strangers;
     table.row({chassis.name,
-               chassis.node.empty() ? Table::Cell("not in the file", Tone::warn) : Table::Cell(chassis.node),
+               chassis.node.empty() ? Table::Cell("not configured", Tone::warn) : Table::Cell(chassis.node),
                or_dash(chassis.hostname), or_dash(join(chassis.encaps, ", ")),
                std::to_string(chassis.ports)});
   }
   std::vector<std::string> problems;
   if (strangers > 0)
-    problems.push_back(count_of(strangers, "chassis is", "chassis are") +
-                       " at no node of the file, and every other keeps a tunnel there: `kiln doctor` says "
-                       "what mends it");
+    problems.push_back(count_of(strangers, "chassis matches", "chassis match") +
+                       " no configured node, but the other chassis still keep tunnels to " +
+                       (strangers == 1 ? "it" : "them") + "; `kiln doctor` shows the fix");
   return section("Chassis", table, problems, style);
 }
 
@@ -125,16 +126,16 @@ std::string certificates_text(const survey::Status& status, const Style& style) 
     const auto node = std::ranges::find(status.nodes, host, &NodeStatus::name);
     return node != status.nodes.end() && !node->reachable;
   };
-  Table table({"CERTIFICATE", "NODE", "LEFT", "SUBJECT"});
+  Table table({"CERTIFICATE", "NODE", "EXPIRES IN", "SUBJECT"});
   std::vector<std::string> problems;
   for (const CertificateStatus& certificate : status.certificates) {
     const bool unread = certificate.subject.empty() && !certificate.problem.empty();
-    table.row({certificate.name, certificate.node,
+    table.row({certificate.name, host_text(certificate.node),
                unread ? Table::Cell("unknown", Tone::bad) : days_cell(certificate),
                or_dash(certificate.subject)});
     if (!certificate.problem.empty() && !is_silent(certificate.node))
       problems.push_back(
-          fmt::format("{} on {}: {}", certificate.name, certificate.node, certificate.problem));
+          fmt::format("{} on {}: {}", certificate.name, host_text(certificate.node), certificate.problem));
   }
   return section("Certificates", table, problems, style);
 }
@@ -159,7 +160,7 @@ std::string bgp_text(const survey::Status& status, const Style& style) {
 
 /// Which commit runs, and whether the file at hand is older.
 std::string commit_text(const survey::Status& status, const Style& style) {
-  std::string text = status.commit.empty() ? "" : "commit " + status.commit + " was applied last\n";
+  std::string text = status.commit.empty() ? "" : "last applied commit: " + status.commit + '\n';
   if (!status.older_commit.empty())
     text = hanging("warning: ", one_line(status.older_commit), style, Tone::warn);
   std::map<std::string, std::vector<HostName>> changed;
@@ -168,9 +169,10 @@ std::string commit_text(const survey::Status& status, const Style& style) {
       changed["last changed " + run.at + " by " + run.by + ", commit " + run.commit].push_back(node);
   for (const auto& [run, nodes] : changed) text += hanging("  ", hosts_in_short(nodes) + ": " + run, style);
   if (!status.newer_commit.empty())
-    text += hanging(
-        "warning: ", "the file is of commit " + status.newer_commit + ", which is newer, and not applied",
-        style, Tone::warn);
+    text +=
+        hanging("warning: ",
+                "the configuration is at the newer commit " + status.newer_commit + ", which is not applied",
+                style, Tone::warn);
   for (const std::string& pause : status.pauses)
     text += hanging("warning: ", one_line(pause), style, Tone::warn);
   return text.empty() ? text : text + '\n';
@@ -186,7 +188,8 @@ std::string pending_text(const engine::Pending& pending, const Style& style) {
     text += hanging("  waiting: ", one_line(engine::waiting_in_short(pending)), style, Tone::warn);
   if (!pending.changes.empty()) text += hanging("  ", engine::changes_in_short(pending), style, Tone::warn);
   if (text.empty()) return text;
-  return style.paint(Tone::strong, "Not as the file says (`kiln plan` shows it)") + '\n' + text + '\n';
+  return style.paint(Tone::strong, "Differences from the configuration (`kiln plan` shows the details)") +
+         '\n' + text + '\n';
 }
 
 }  // namespace
@@ -194,16 +197,14 @@ std::string pending_text(const engine::Pending& pending, const Style& style) {
 std::string status_text(const survey::Status& status, const Style& style, bool verbose) {
   if (status.nobody_answers())
     return nodes_text(status, style) +
-           style.paint(Tone::bad,
-                       status.cluster + ": no host can be looked at, so that nothing else is known") +
-           '\n';
+           style.paint(Tone::bad, status.cluster + ": no host is reachable, so the status is unknown") + '\n';
   std::string text = nodes_text(status, style) + databases_text(status, style) + chassis_text(status, style) +
                      bgp_text(status, style) + certificates_text(status, style) +
                      troubles_text(status.troubles, style) + pending_text(status.pending, style) +
                      commit_text(status, style) + beside_text(status.beside, style, verbose);
-  const std::string sentence = !status.healthy()       ? "not all is well: see above"
-                               : status.pauses.empty() ? "all is well"
-                                                       : "all is well; what is paused is not compared";
+  const std::string sentence = !status.healthy()       ? "unhealthy; see the problems above"
+                               : status.pauses.empty() ? "healthy"
+                                                       : "healthy; paused resources were not compared";
   return text + style.paint(status.healthy() ? Tone::good : Tone::bad, status.cluster + ": " + sentence) +
          '\n';
 }

@@ -58,9 +58,9 @@ void add_raft(const survey::Status& status, Gauges& gauges) {
             std::ranges::count(status.nodes, member.node, &survey::NodeStatus::name) > 0)
           gauges.add(*value, {{"database", database.name}, {"node", member.node}});
   };
-  gauges.begin("raft_leader", "1 where the member leads.");
+  gauges.begin("raft_leader", "1 if the member is the RAFT leader.");
   each_member([](const survey::MemberStatus& member) { return member.role == "leader"; });
-  gauges.begin("raft_lag_entries", "How far the member is behind the leader.");
+  gauges.begin("raft_lag_entries", "Number of log entries by which the member lags behind the leader.");
   each_member([](const survey::MemberStatus& member) { return member.lag; });
 }
 
@@ -75,40 +75,43 @@ std::string watched_text(const engine::Watched& watched, const Style& style) {
     if (things.size() > kMostTold) text += fmt::format("{}{} more\n", word, things.size() - kMostTold);
   };
   add("applied: ", watched.applied, std::identity());
-  if (watched.left) add("left: ", left_lines(*watched.left), std::identity());
-  add("does not work: ", watched.troubles,
-      [](const Trouble& trouble) { return to_text(trouble) + "; mend: " + trouble.mend; });
+  if (watched.left) add("not applied: ", left_lines(*watched.left), std::identity());
+  add("health problem: ", watched.troubles,
+      [](const Trouble& trouble) { return to_text(trouble) + "; fix: " + trouble.mend; });
   add("note: ", watched.notes, std::identity());
   add("error: ", watched.errors, std::identity());
-  return text +
-         fmt::format("{}: {}{}{}\n", watched.cluster, watched.result(),
-                     watched.commit.empty() ? "" : " at commit " + watched.commit,
-                     watched.in_charge.empty() ? "" : "; " + one_line(watched.in_charge) + " is in charge");
+  return text + fmt::format("{}: {}{}{}\n", watched.cluster, watched.result(),
+                            watched.commit.empty() ? "" : " at commit " + watched.commit,
+                            watched.in_charge.empty()
+                                ? ""
+                                : "; " + one_line(watched.in_charge) + " is the active watcher");
 }
 
 std::string watched_metrics(const engine::Watched& watched, const engine::WatchMemory& memory,
                             const survey::Status& status, const survey::Trust& trust, TimePoint now) {
   using std::chrono::system_clock;
   Gauges gauges(watched.cluster);
-  gauges.begin("watch_last_run_timestamp_seconds", "When the last pass ended.");
+  gauges.begin("watch_last_run_timestamp_seconds", "Unix time at which the last watch run ended.");
   gauges.add(system_clock::to_time_t(now));
-  gauges.begin("watch_result", "1 for what it came to.");
+  gauges.begin("watch_result", "1 for the result of the last watch run, 0 for the other results.");
   for (const char* result : {"ok", "attention", "failed"})
     gauges.add(watched.result() == result, {{"result", result}});
-  gauges.begin("watch_in_charge", "0 where another watcher is.");
+  gauges.begin("watch_in_charge", "1 if this is the active watcher, 0 if another watcher is active.");
   gauges.add(!watched.stands_by());
-  gauges.begin("watch_applied_changes", "How many the last pass made.");
+  gauges.begin("watch_applied_changes", "Number of changes that the last watch run applied.");
   gauges.add(std::ssize(watched.applied));
-  gauges.begin("plan_timestamp_seconds", "When the last plan was made; its age is time() less this.");
+  gauges.begin("plan_timestamp_seconds", "Unix time at which the last plan was created.");
   if (const auto at = read_utc(memory.planned_at)) gauges.add(system_clock::to_time_t(*at));
-  gauges.begin("pending_changes", "What still differs from the commit.");
+  gauges.begin("pending_changes", "Number of changes that are not applied yet, by class.");
   for (const engine::ChangeClass of : engine::kChangeClasses)
     if (watched.left)
       gauges.add(std::ranges::count(*watched.left, of, &engine::Judged::of),
                  {{"class", std::string(to_string(of))}});
-  gauges.begin("node_up", "1 where the node answers.");
+  gauges.begin("node_up", "1 if the node is reachable.");
   for (const survey::NodeStatus& node : status.nodes) gauges.add(node.reachable, {{"node", node.name}});
-  gauges.begin("certificate_days_left", "Of what a server shows; of others, of the file.");
+  gauges.begin("certificate_days_left",
+               "Days until the certificate expires: the served certificate for a server, otherwise the "
+               "certificate file.");
   for (const survey::CertificateInUse& one : trust.certificates)
     if (one.shown_until ||
         (one.served == survey::CertificateInUse::Served::nowhere && one.status.problem.empty()))

@@ -1,6 +1,10 @@
 #include <gmock/gmock.h>
 
+#include <algorithm>
+#include <cstddef>
 #include <filesystem>
+#include <string>
+#include <utility>
 
 #include "config/load.h"
 #include "fault/story.h"
@@ -48,6 +52,46 @@ TEST_P(AppliedExample, leaves_nothing_to_do_after_one_apply) {
   EXPECT_THAT(lab.remaining(), IsEmpty());
   EXPECT_THAT(lab.cluster.oracle().violations(), IsEmpty());
   for (const StepReport& check : lab.verify()) EXPECT_EQ(check.status, StepStatus::done) << check.title;
+}
+
+/// Expects that the first plan fits in `most` lines on a terminal and in a pipe, and names the risky steps.
+void expect_short_first_plan(Desired desired, std::ptrdiff_t most) {
+  Lab lab(std::move(desired));
+  const Plan plan = lab.plan().plan;
+  ASSERT_GT(plan.steps.size(), 80U);
+  for (const std::size_t width : {80U, 1000U}) {
+    const std::string text =
+        render::plan_text(plan, {lab.desired.nodes.size(), {}}, {false, true, width}, false);
+    EXPECT_LE(std::ranges::count(text, '\n'), most) << text;
+    for (const Step& step : plan.steps) {
+      if (width == 80 || (!step.irreversible && step.risk < Risk::data_plane)) continue;
+      EXPECT_THAT(text, ::testing::HasSubstr(step.title));
+    }
+  }
+}
+
+/// As in ./try: three nodes with a userspace bridge each, and two workloads.
+TEST(FirstPlan, of_three_nodes_has_at_most_40_lines) {
+  SystemFileIo files;
+  config::Loaded loaded = config::load(std::string(KILN_SOURCE_DIR) + "/examples/three-nodes.toml", files);
+  ASSERT_TRUE(loaded.desired);
+  Desired desired = *loaded.desired;
+  desired.ca.dir = "/home/me/pki";
+  for (auto& [name, node] : desired.nodes)
+    node.bridges["br-phys"] = {.name = "br-phys",
+                               .datapath = "netdev",
+                               .port = "eth2",
+                               .address = node.encap.ip + "/24",
+                               .places = {}};
+  expect_short_first_plan(std::move(desired), 40);
+}
+
+TEST(FirstPlan, of_fifty_nodes_has_at_most_60_lines) {
+  Desired desired = deployment(50);
+  expect_short_first_plan(desired, 60);
+  desired.workloads.clear();
+  desired.checks.clear();
+  expect_short_first_plan(std::move(desired), 60);
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Example,

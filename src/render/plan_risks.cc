@@ -1,0 +1,71 @@
+#include "render/plan_risks.h"
+
+#include <map>
+#include <utility>
+
+#include "base/text.h"
+#include "render/line.h"
+#include "render/name_ranges.h"
+#include "render/plan_summary.h"
+#include "render/plan_text_parts.h"
+
+namespace kiln::render {
+namespace {
+
+bool has_risk_tag(Risk risk) {
+  return risk == Risk::quorum || risk == Risk::data_plane;
+}
+
+std::string risk_heading(const Step& step) {
+  if (!has_risk_tag(step.risk))
+    return step.irreversible ? "Cannot be undone " + tags_of(step) : "Restarts a service";
+  const std::string effect =
+      step.risk == Risk::quorum ? "Affects the quorum of a database" : "May interrupt traffic";
+  return effect + (step.irreversible ? " and cannot be undone " : " ") + tags_of(step);
+}
+
+void add_lost_resources(const Plan& plan, Verb verb, const char* heading, std::size_t most_names,
+                        std::vector<RiskGroup>& groups) {
+  ChangeList changes;
+  for (const Change& change : plan.changes)
+    if (change.verb == verb) changes.push_back(&change);
+  if (!changes.empty()) groups.push_back({heading, resource_rows(changes, most_names)});
+}
+
+void add_risky_steps(const Plan& plan, std::vector<RiskGroup>& groups) {
+  std::map<std::pair<bool, Risk>, RiskGroup> by_severity;  // the worst is last
+  for (const std::vector<Step>* steps : {&plan.steps, &plan.later.steps})
+    for (const Step& step : *steps) {
+      const std::vector<std::string> services = restarted_services(step);
+      if (!step.irreversible && !has_risk_tag(step.risk) && services.empty()) continue;
+      std::string title = step.title;
+      if (!services.empty() && !title.contains("restart"))
+        title += " (restarts " + join(services, ", ") + ')';
+      if (steps == &plan.later.steps) title += " (later in the same apply)";
+      RiskGroup& group = by_severity[{step.irreversible, has_risk_tag(step.risk) ? step.risk : Risk::none}];
+      group.heading = risk_heading(step);
+      group.rows.push_back({{step.host}, one_line(title)});
+    }
+  for (auto at = by_severity.rbegin(); at != by_severity.rend(); ++at)
+    groups.push_back({at->second.heading, merge_rows(at->second.rows)});
+}
+
+}  // namespace
+
+std::vector<RiskGroup> risk_groups(const Plan& plan, std::size_t most_names) {
+  std::vector<RiskGroup> groups;
+  add_lost_resources(plan, Verb::remove, "Deletes", most_names, groups);
+  add_lost_resources(plan, Verb::replace, "Replaces", most_names, groups);
+  add_risky_steps(plan, groups);
+  return groups;
+}
+
+std::string risks_text(const Plan& plan, const Answers& answers, const Style& style) {
+  std::string text;
+  for (const RiskGroup& group : risk_groups(plan, kAllNames))
+    text +=
+        hanging("  ", group.heading + ':', style, Tone::warn) + host_rows_text(group.rows, answers, 4, style);
+  return text.empty() ? text : style.paint(Tone::strong, "Risks:") + '\n' + text + '\n';
+}
+
+}  // namespace kiln::render

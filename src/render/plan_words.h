@@ -1,0 +1,30 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "model/plan.h"
+
+/// The wording that people see for names and values that are fixed in JSON and in saved plans.
+
+namespace kiln::render {
+
+/// The name of a node, "cluster", or "local machine" for kController.
+std::string host_text(const HostName& host);
+
+/// "create", "update", "replace", "delete" or "defer".
+std::string_view verb_text(Verb verb);
+
+/// Why a step waits for another one. Empty if it merely follows an earlier step of the same resource.
+std::string reason_text(const StepNeed& need);
+
+/// The name of the attribute `path` of a resource of this kind.
+std::string attribute_name_text(std::string_view kind, std::string_view path);
+
+/// The value of that attribute. Values that come from the configuration are returned unchanged.
+std::string attribute_value_text(std::string_view kind, std::string_view path, const AttributeValue& value);
+
+/// One of `step.why`. In "PATH: FROM -> TO", the name and the values are worded as above.
+std::string why_text(const Step& step, const std::string& why);
+
+}  // namespace kiln::render
