@@ -25,7 +25,7 @@ ENUMERATED_FIELDS = {"check", "class", "outcome", "result", "served", "verdict"}
 # The fields of these objects depend on their `type`. plan.schema.json has them, generated from the code.
 TYPED_OBJECTS = ("steps[].actions[]", "steps[].gates[]", "steps[].guards[]")
 # The keys of these objects are data: node names, paths and step ids.
-MAPS = ("applied", "digests", "origins", "rows")
+MAPS = ("applied", "change_origins", "digests", "origins", "rows")
 
 FILES = {
     "valid.toml": '[cluster]\nname = "edge"\n[ca]\npassphrase = { env = "P" }\n[nodes.n1]\naddress = "192.0.2.11"\n',

@@ -66,6 +66,7 @@ Plan full_plan() {
   plan.digests = {{"kiln.toml", ""}};
   plan.since = "0123456789ab";
   plan.origins = {{"chassis/n1:keys", Origin::drift}};
+  plan.change_origins = {{kId, Origin::drift}};
   return plan;
 }
 
@@ -127,6 +128,7 @@ TEST(Outputs, apply) {
   const Report nothing;
   Report applied;
   applied.steps = {step_that_is(StepStatus::done)};
+  applied.rounds.emplace_back();
   Report check_failed;
   check_failed.checks = {step_that_is(StepStatus::failed)};
   Report unchanged;

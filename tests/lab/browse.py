@@ -10,6 +10,7 @@ from selenium.webdriver.common.keys import Keys
 
 OUT_OF_BOXES = """[...document.querySelectorAll('svg text')].filter(text =>
     text.getBBox().x + text.getBBox().width > text.parentNode.querySelector('rect').getBBox().width).map(text => text.textContent)"""
+SHOWN_PICTURES = "[...document.querySelectorAll('svg')].map(svg => svg.getBoundingClientRect()).filter(box => box.width > 0)"
 
 
 def look(browser, page, scheme, width, folder):
@@ -19,18 +20,21 @@ def look(browser, page, scheme, width, folder):
     browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
     browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": 1400, "deviceScaleFactor": 1, "mobile": False})
     browser.get(page.resolve().as_uri())
+    browser.save_screenshot(str(folder / f"{page.stem}-{scheme}.png"))
+    value("document.querySelectorAll('details').forEach(each => each.open = false)")
     for _ in range(value("document.querySelectorAll('nav a, main > .scroll').length") + 1):
         webdriver.ActionChains(browser).send_keys(Keys.TAB).perform()
         if value("document.activeElement.tagName") == "SUMMARY":
             webdriver.ActionChains(browser).send_keys(Keys.ENTER).perform()
             break
-    value("scrollTo(0, 0)")
-    browser.save_screenshot(str(folder / f"{page.stem}-{scheme}.png"))
-    assert value("!document.querySelector('details') || document.querySelector('details').open"), "the keyboard opens no step"
+    assert value("!document.querySelector('details') || document.querySelector('details').open"), "the keyboard opens no details"
     value("document.querySelectorAll('details').forEach(each => each.open = true)")
     assert value("document.documentElement.scrollWidth") <= width, "wider than the screen"
     assert value("getComputedStyle(document.body).color") == {"light": "rgb(0, 0, 0)", "dark": "rgb(255, 255, 255)"}[scheme]
     assert value("document.querySelectorAll('svg rect').length") > 0, "no picture"
+    assert value(SHOWN_PICTURES + ".length") == 1, "exactly one layout of the picture must be shown"
+    assert width > 768 or value(SHOWN_PICTURES + "[0].right") <= width, "the picture is wider than the phone"
+    assert "`" not in value("[...document.querySelectorAll('li, p, summary')].map(each => each.textContent).join()"), "a raw backtick"
     assert not value(OUT_OF_BOXES), value(OUT_OF_BOXES)
     assert value("[...document.links].every(link => document.querySelector(link.hash))"), "a link leads nowhere"
     assert not value("performance.getEntriesByType('resource')") and not browser.get_log("browser"), "it loads something"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 #
-# The file is in git: docs/how-to/team.md, on real hosts.
+# The file is in git: docs/guides/git.md, on real hosts.
 # bats file_tags=often
 
 # shellcheck source=common.bash

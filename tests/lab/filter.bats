@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 #
-# docs/how-to/filter.md on real hosts: what an ACL drops does not come through, and what one allows does.
+# docs/guides/acls.md on real hosts: what an ACL drops does not come through, and what one allows does.
 # bats file_tags=often
 
 # shellcheck source=common.bash

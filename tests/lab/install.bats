@@ -49,7 +49,7 @@ setup() { the_file; }
 
 @test "hosts that restart keep what they are" {
   # By a power cut. While all three shut down in order, at different times, rows of chassis that go are written to those
-  # that are still up; OVS 3.5.0 may then elect the member that knows least (refused.bats, docs/how-to/recover.md).
+  # that are still up; OVS 3.5.0 may then elect the member that knows least (refused.bats, docs/guides/backup.md).
   lab kill n1 n2 n3
   lab start n1 n2 n3
   # Servers that start together take each other's votes away for some election timeouts.

@@ -69,7 +69,7 @@ crashes() {
 @test "the leader crashes after it has sent a joining member its log" { crashes crash-after-sending-append-request; }
 
 # A member that crashes before its own join is complete may keep a file with which no server starts ("server does not belong
-# to cluster"): docs/how-to/failed-run.md. Here n2 is a member, and n3 joins.
+# to cluster"): docs/guides/troubleshooting.md. Here n2 is a member, and n3 joins.
 @test "a member crashes after it has taken the leader's log" {
   begin
   eventually 120 logged 'n3 start .*join OVN_Southbound'

@@ -63,7 +63,7 @@ have_default_levels() { # NODE
   for daemon in ovn-northd ovn-controller ovsdb-server ovs-vswitchd; do is_level "$1" "$daemon" 'OFF ERR INFO' || return; done
 }
 
-@test "without [logging] nothing is set, and the packages' levels are what the how-to says" {
+@test "without [logging] nothing is set, and the packages' levels are what the guide says" {
   local node
   for node in n1 n2 n3; do
     have_default_levels "$node"

@@ -48,13 +48,13 @@ set_to() { cat "${@:2}" | kiln ca set "$file" "$1"; }
   assert_converged
 }
 
-@test "the signer of the how-to issues without a passphrase, and what is not as asked for is not used" {
+@test "the signer of the guide issues without a passphrase, and what is not as asked for is not used" {
   unset KILN_CA_PASSPHRASE
   export SIGNING_KEY=$PWD/outside.key
   authority outside rsa:2048
   rm pki/*
   cp outside.pem pki/ca.pem
-  grep -A1 '^#!/bin/sh' "$root/docs/how-to/own-authority.md" > pki/sign
+  grep -A1 '^#!/bin/sh' "$root/docs/guides/certificates.md" > pki/sign
   chmod +x pki/sign
   in_ca 'mode = "external"'
   in_ca 'sign = { command = ["./sign"] }'

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 # bats file_tags=often
 #
-# docs/how-to/ci.md, reports.md, support.md and the schedule of backup.md.
+# docs/guides/ci.md, monitoring.md, troubleshooting.md and the schedule of backup.md.
 
 # shellcheck source=common.bash
 load common

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 # bats file_tags=often
 #
-# docs/how-to/watch.md: two watchers, `one` and `two`, each with a clone.
+# docs/guides/watch.md: two watchers, `one` and `two`, each with a clone.
 
 # shellcheck source=common.bash
 load common

@@ -6,7 +6,7 @@
 #include "resources/rows/rows.h"
 #include "support/example_row.h"
 
-// docs/how-to/add-a-row-kind.md shows a file: CMake takes it out of the page, and it is compiled beside this
+// docs/guides/extending.md shows a file: CMake takes it out of the page, and it is compiled beside this
 // one.
 
 namespace kiln::catalog {

@@ -7,7 +7,7 @@
 #include "config/decode.h"
 #include "config/read.h"
 
-/// Of each kind of row one with the values that docs/reference/file.md shows as examples.
+/// Of each kind of row one with the values that docs/reference/configuration.md shows as examples.
 
 namespace kiln::test {
 
