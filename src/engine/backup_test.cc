@@ -171,7 +171,7 @@ TEST_F(BackupTest, without_a_member_there_is_no_backup_and_no_folder) {
   bench_.transport.otherwise = Unknown{"does not answer"};
   const auto backup = take();
   ASSERT_FALSE(backup);
-  EXPECT_NE(backup.error().text().find("n1, n2 and n3 cannot be looked at: does not answer"),
+  EXPECT_NE(backup.error().text().find("n1, n2 and n3 cannot be inspected: does not answer"),
             std::string::npos)
       << backup.error().text();
   EXPECT_EQ(entries(), (std::vector<std::string>{}));

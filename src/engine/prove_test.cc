@@ -106,7 +106,7 @@ TEST(Verify, fails_at_once_where_a_host_is_silent) {
   ASSERT_EQ(checks.size(), 2U);
   for (const StepReport& check : checks) {
     EXPECT_EQ(check.status, StepStatus::failed);
-    EXPECT_EQ(check.text.find("n2 cannot be looked at: does not answer"), 0U) << check.text;
+    EXPECT_EQ(check.text.find("n2 cannot be inspected: does not answer"), 0U) << check.text;
   }
 }
 

@@ -81,8 +81,8 @@ std::optional<Refusal> check_replacement(const Plan& plan, const Desired& desire
   if (auto refusal = refusal_for(plan, Reason::cannot_sign)) return refusal;
   if (!signs(plan))
     observer.tell(
-        "--new-authority replaces nothing: the hosts trust the authority in `[ca] dir`. To replace that one, "
-        "move its ca.pem and ca.key away first");
+        "--new-authority has no effect: the hosts already trust the CA in `[ca] dir`. To replace that CA, "
+        "first move its ca.pem and ca.key away");
   return std::nullopt;
 }
 

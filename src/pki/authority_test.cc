@@ -251,9 +251,9 @@ TEST(Sign, never_predates_the_authority) {
 
 TEST(Sign, only_while_the_authority_is_valid) {
   EXPECT_EQ(refusal(full_shape(), kNow - days(1)),
-            failed("the authority `kiln edge CA` is not valid before 2026-01-02T02:59:05Z"));
+            failed("the CA `kiln edge CA` is not valid before 2026-01-02T02:59:05Z"));
   EXPECT_EQ(refusal(full_shape(), kNow + days(3650)),
-            failed("the authority `kiln edge CA` expired at 2035-12-31T03:04:05Z"));
+            failed("the CA `kiln edge CA` expired at 2035-12-31T03:04:05Z"));
 }
 
 TEST(Sign, another_common_name_than_the_shape_s_is_denied) {

@@ -46,7 +46,7 @@ resources::Resources network(std::size_t ports) {
     add_row(resources, "logical-switch-port", fmt::format("ls1/p{:05}", i),
             {ovsdb::Insert{.table = "Logical_Switch_Port", .row = row, .uuid = port, .uuid_name = {}},
              ovsdb::Mutate{"Logical_Switch", ovsdb::by_uuid(on), {{"ports", "insert", ovsdb::Value(port)}}}},
-            {{resources::logical_switch_id("ls1"), "it is a port of this switch"}});
+            {{resources::logical_switch_id("ls1"), "the port belongs to this switch"}});
   }
   return resources;
 }
@@ -82,7 +82,7 @@ TEST(Batch, holds_at_most_kRowsPerTransaction_row_operations) {
   std::vector<std::size_t> sizes;
   for (const Step& step : plan.steps) sizes.push_back(step.resources.size());
   EXPECT_EQ(sizes, (std::vector<std::size_t>{500, 500, 201}));
-  EXPECT_EQ(plan.steps[2].needs, (std::vector<StepNeed>{{"rows/1", "it is a port of this switch"}}));
+  EXPECT_EQ(plan.steps[2].needs, (std::vector<StepNeed>{{"rows/1", "the port belongs to this switch"}}));
 }
 
 TEST(Batch, a_row_that_asks_what_others_have_left_comes_after_them) {
@@ -157,7 +157,7 @@ TEST(Batch, rows_that_move_are_counted_as_such) {
     FakeResource& moved =
         add_row(resources, "logical-switch-port", name,
                 {ovsdb::Mutate{"Logical_Switch", {}, {{"ports", "insert", ovsdb::Value(uuid_of(9))}}}},
-                {{resources::logical_switch_id("ls1"), "it is a port of this switch"}});
+                {{resources::logical_switch_id("ls1"), "the port belongs to this switch"}});
     moved.observation = State{{"switch", std::string("ls9")}};
     moved.wanted_state = State{{"switch", std::string("ls1")}};
   }

@@ -142,7 +142,7 @@ class RecoverTest : public testing::Test {
 TEST_F(RecoverTest, the_only_survivor_becomes_a_new_cluster) {
   EXPECT_EQ(steps(),
             "stop-n1: stop ovn-ovsdb-server-nb.service\n"
-            "recreate: create OVN_Northbound at ssl:192.0.2.11:6643 anew, with the rows of cluster " +
+            "recreate: recreate OVN_Northbound at ssl:192.0.2.11:6643 with the rows of cluster " +
                 std::string(kCluster) +
                 " <- stop-n1\n"
                 "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service"
@@ -202,15 +202,15 @@ class RecoverOfThree : public RecoverTest {
 };
 
 TEST_F(RecoverOfFive, the_longest_log_is_kept_and_the_other_put_aside_once_it_runs) {
-  EXPECT_EQ(steps(),
-            "stop-n1: stop ovn-ovsdb-server-nb.service\n"
-            "stop-n4: stop ovn-ovsdb-server-nb.service\n"
-            "recreate: create OVN_Northbound at ssl:192.0.2.14:6643 anew, with the rows of cluster " +
-                std::string(kCluster) +
-                " <- stop-n1 stop-n4\n"
-                "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service"
-                " <- recreate\n"
-                "retire-n1: move /var/lib/ovn/ovnnb_db.db to a folder beside it <- start stop-n1\n");
+  EXPECT_EQ(
+      steps(),
+      "stop-n1: stop ovn-ovsdb-server-nb.service\n"
+      "stop-n4: stop ovn-ovsdb-server-nb.service\n"
+      "recreate: recreate OVN_Northbound at ssl:192.0.2.14:6643 with the rows of cluster " +
+          std::string(kCluster) +
+          " <- stop-n1 stop-n4\n"
+          "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service <- recreate\n"
+          "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start stop-n1\n");
 }
 
 TEST_F(RecoverOfFive, a_later_term_goes_further_than_a_higher_index) {
@@ -350,15 +350,15 @@ TEST_F(RecoverOfThree, whose_servers_refuse_their_files_are_lost_though_their_lo
             (std::vector<std::string>{
                 "n1 (ssl:192.0.2.11:6643), whose server rejects its database file: record 41",
                 "n2 (ssl:192.0.2.12:6643), whose server rejects its database file: record 39"}));
-  EXPECT_EQ(steps(),
-            "stop-n3: stop ovn-ovsdb-server-nb.service\n"
-            "recreate: create OVN_Northbound at ssl:192.0.2.13:6643 anew, with the rows of cluster " +
-                std::string(kCluster) +
-                " <- stop-n3\n"
-                "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service"
-                " <- recreate\n"
-                "retire-n1: move /var/lib/ovn/ovnnb_db.db to a folder beside it <- start\n"
-                "retire-n2: move /var/lib/ovn/ovnnb_db.db to a folder beside it <- start\n");
+  EXPECT_EQ(
+      steps(),
+      "stop-n3: stop ovn-ovsdb-server-nb.service\n"
+      "recreate: recreate OVN_Northbound at ssl:192.0.2.13:6643 with the rows of cluster " +
+          std::string(kCluster) +
+          " <- stop-n3\n"
+          "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service <- recreate\n"
+          "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n"
+          "retire-n2: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n");
 }
 
 TEST_F(RecoverOfThree, one_whose_server_refuses_its_file_leaves_a_majority) {
@@ -421,7 +421,7 @@ TEST_F(RecoverOfFive, what_was_made_anew_is_started_and_the_rest_put_aside) {
   stopped(1);
   EXPECT_EQ(steps(),
             "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service\n"
-            "retire-n1: move /var/lib/ovn/ovnnb_db.db to a folder beside it <- start\n");
+            "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n");
 }
 
 // Killed while the others were put aside; a reboot has started what was stopped.
@@ -432,7 +432,7 @@ TEST_F(RecoverOfFive, an_old_server_that_runs_again_is_stopped_and_its_file_put_
   EXPECT_EQ(steps(),
             "stop-n1: stop ovn-ovsdb-server-nb.service\n"
             "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service <- stop-n1\n"
-            "retire-n1: move /var/lib/ovn/ovnnb_db.db to a folder beside it <- start stop-n1\n");
+            "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start stop-n1\n");
 }
 
 TEST_F(RecoverOfFive, a_replaced_cluster_that_has_its_majority_again_is_not_put_aside) {
