@@ -9,8 +9,11 @@ namespace {
 
 class Barrier : public Resource {
  public:
-  Barrier(ResourceId id, std::string holds, std::vector<const Resource*> members)
-      : Resource(std::move(id), kCluster, {}), holds_(std::move(holds)), members_(std::move(members)) {}
+  Barrier(ResourceId id, std::string holds, std::string title, std::vector<const Resource*> members)
+      : Resource(std::move(id), kCluster, {}),
+        holds_(std::move(holds)),
+        title_(std::move(title)),
+        members_(std::move(members)) {}
 
   std::vector<Probe> probes() const override { return {}; }
   std::optional<State> wanted() const override { return State{{holds_, true}}; }
@@ -24,23 +27,25 @@ class Barrier : public Resource {
   }
   std::vector<Need> needs() const override {
     std::vector<Need> needs;
-    for (const Resource* member : members_) needs.push_back({member->id(), "each has had its turn"});
+    for (const Resource* member : members_)
+      needs.push_back({member->id(), "every node must finish this change first"});
     return needs;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    return only(make_step(change, "all", "wait until " + holds_));
+    return only(make_step(change, "all", title_));
   }
 
  private:
   std::string holds_;
+  std::string title_;
   std::vector<const Resource*> members_;
 };
 
 }  // namespace
 
-std::unique_ptr<const Resource> make_barrier(ResourceId id, std::string holds,
+std::unique_ptr<const Resource> make_barrier(ResourceId id, std::string holds, std::string title,
                                              std::vector<const Resource*> members) {
-  return std::make_unique<Barrier>(std::move(id), std::move(holds), std::move(members));
+  return std::make_unique<Barrier>(std::move(id), std::move(holds), std::move(title), std::move(members));
 }
 
 }  // namespace kiln::resources

@@ -44,16 +44,15 @@ struct Column {
   bool may_stop = false;  ///< packets that would have come to a port of kiln's
 };
 constexpr Column kOfSwitches[] = {
-    {"copp", "control plane policy", "limits what reaches ovn-controller", true},
-    {"dns_records", "DNS record set", "answers questions for names"},
+    {"copp", "control plane policy", "rate-limits packets to ovn-controller", true},
+    {"dns_records", "DNS record set", "answers DNS queries"},
     {"forwarding_groups", "forwarding group", "spreads traffic over ports", true},
-    {"load_balancer", "load balancer", "sends what goes to its virtual addresses elsewhere", true},
-    {"load_balancer_group", "load balancer group", "sends what goes to its virtual addresses elsewhere",
-     true},
-    {"qos_rules", "QoS rule", "limits or marks what it matches", true}};
+    {"load_balancer", "load balancer", "redirects traffic for its virtual IPs", true},
+    {"load_balancer_group", "load balancer group", "redirects traffic for its virtual IPs", true},
+    {"qos_rules", "QoS rule", "rate-limits or marks matching traffic", true}};
 constexpr Column kOfPorts[] = {{"dhcpv4_options", "DHCP option set", "answers the port's DHCP requests"},
                                {"dhcpv6_options", "DHCP option set", "answers the port's DHCPv6 requests"},
-                               {"mirror_rules", "mirror", "copies the port's packets elsewhere"}};
+                               {"mirror_rules", "mirror", "mirrors the port's traffic"}};
 
 /// Somebody else's text, of a length that a line holds.
 std::string in_short(const std::string& text) {
@@ -188,7 +187,9 @@ class Neighbours {
       const auto owner = owner_of_acl_.find(uuid);
       const auto on = ours.find(uuid);
       const Acl acl = acl_of(uuid, row);
-      add("ACL", "of " + (owner == owner_of_acl_.end() ? "nothing" : owner->second.name) + ": " + acl.text(),
+      add("ACL",
+          "on " + (owner == owner_of_acl_.end() ? "no switch or port group" : owner->second.name) + ": " +
+              acl.text(),
           on != ours.end(), on != ours.end() && acl.drops() ? on->second : ResourceId{});
     }
   }
@@ -197,7 +198,7 @@ class Neighbours {
     for (const Column& of : columns)
       for (const Uuid& uuid : column(row, of.name).as_uuids())
         if (!is_ours(dhcp_options_, uuid) && !is_ours(rows_of(load_balancers_look()), uuid))
-          add(of.kind, "of " + row_name(row) + ": " + of.does, true,
+          add(of.kind, "on " + row_name(row) + ": " + of.does, true,
               of.may_stop ? logical_switch_id(row_name(row)) : ResourceId{});
   }
 
@@ -213,7 +214,7 @@ class Neighbours {
       const State kilns = seen_keys(spec ? *spec : RowSpec(kind), row);
       for (const auto& [key, value] : column(row, "other_config").as_string_map())
         if (!kilns.contains("other_config:" + key))
-          add("other_config key", "of " + row_name(row) + ": " + in_short(key + " = " + value), true);
+          add("other_config key", "on " + row_name(row) + ": " + in_short(key + " = " + value), true);
     }
   }
 
@@ -224,7 +225,7 @@ class Neighbours {
         continue;
       }
       const auto on = switch_of_.find(uuid);
-      const std::string where = on == switch_of_.end() ? "" : " of " + row_name(switches_.at(on->second));
+      const std::string where = on == switch_of_.end() ? "" : " on " + row_name(switches_.at(on->second));
       add("logical switch port", row_name(row) + where, our_switch_of(uuid).has_value());
     }
   }
@@ -239,7 +240,7 @@ class Neighbours {
         add("bridge", name + " on " + node.name, false);
       if (!ours || !ports) continue;
       for (const std::string& port : foreign_ports(*ports, bridges->rows().at(uuid), cluster_))
-        add("bridge port", port + " in " + name + " on " + node.name, true);
+        add("bridge port", port + " on " + name + " (" + node.name + ')', true);
     }
   }
 
@@ -258,8 +259,8 @@ class Neighbours {
         troubles_.push_back(
             {logical_switch_id(name), kCluster,
              "options:default_acl_drop of NB_Global is true, and " + name +
-                 " has ACLs: what none of them allows is dropped",
-             "`ovn-nbctl remove NB_Global . options default_acl_drop`" + or_meant("NB_Global ."),
+                 " has ACLs: traffic that no ACL allows is dropped",
+             "run `ovn-nbctl remove NB_Global . options default_acl_drop`" + or_meant("NB_Global ."),
              Passing::by_hand});
       for (const Acl& acl : acls) {
         const bool of_a_policy = std::ranges::any_of(acls, [&](const Acl& other) {
@@ -267,13 +268,12 @@ class Neighbours {
         });
         if (!acl.drops() || acl.meant || of_a_policy) continue;
         const Owner& owner = owner_of_acl_.at(acl.uuid);
-        troubles_.push_back(
-            {logical_switch_id(name), kCluster,
-             "an ACL of " + owner.name +
-                 " drops what it matches, and none that allows comes before it: " + acl.text(),
-             "`ovn-nbctl remove " + owner.record + " acls " + acl.uuid.text() + '`' +
-                 or_meant("ACL " + acl.uuid.text()),
-             Passing::by_hand});
+        troubles_.push_back({logical_switch_id(name), kCluster,
+                             "an unmanaged ACL on " + owner.name +
+                                 " drops traffic, and no allow rule has a higher priority: " + acl.text(),
+                             "run `ovn-nbctl remove " + owner.record + " acls " + acl.uuid.text() + '`' +
+                                 or_meant("ACL " + acl.uuid.text()),
+                             Passing::by_hand});
       }
     }
   }
@@ -309,8 +309,10 @@ class Neighbours {
       for (const std::string& address : words_of(row)) theirs.emplace(std::pair(*on, address), row_name(row));
     }
     judge_ports(theirs, [](const Uuid&, const std::string& port, const std::string& address) {
-      return std::pair("somebody's port " + port + " of the same switch has its address " + address + " too",
-                       std::string("`ovn-nbctl lsp-set-addresses` or `lsp-del` of that port"));
+      return std::pair(
+          "unmanaged port " + port + " on the same switch also has the address " + address,
+          std::string(
+              "change that port with `ovn-nbctl lsp-set-addresses`, or delete it with `ovn-nbctl lsp-del`"));
     });
   }
 
@@ -330,9 +332,9 @@ class Neighbours {
     }
     judge_ports(theirs, [&](const Uuid& on, const std::string& balancer, const std::string& address) {
       const std::string of = row_name(switches_.at(on));
-      return std::pair("somebody's load balancer " + balancer + " of " + of +
-                           " sends what goes to its address " + address + " elsewhere",
-                       "`ovn-nbctl ls-lb-del " + of + ' ' + balancer + '`');
+      return std::pair("unmanaged load balancer " + balancer + " on " + of +
+                           " redirects traffic for the port's address " + address,
+                       "run `ovn-nbctl ls-lb-del " + of + ' ' + balancer + '`');
     });
   }
 

@@ -69,13 +69,13 @@ TEST_F(BesideTest, what_others_have_is_listed_and_no_trouble) {
        {row(2), {{"name", "tap0"}}},
        {row(3), {{"name", "ovn-n2-0"}, {"external_ids", ids({{"ovn-chassis-id", "n2@10.0.1.12"}})}}}});
   EXPECT_EQ(listed(),
-            "ACL of theirs: drop, priority 1000, to-lport, ip4\n"
+            "ACL on theirs: drop, priority 1000, to-lport, ip4\n"
             "bridge br-ex on n1\n"
-            "on kiln's: bridge port tap0 in br-int on n1\n"
+            "on kiln's: bridge port tap0 on br-int (n1)\n"
             "logical router lr0\n"
             "logical switch theirs\n"
-            "on kiln's: logical switch port more of ls1\n"
-            "logical switch port other of theirs\n");
+            "on kiln's: logical switch port more on ls1\n"
+            "logical switch port other on theirs\n");
   EXPECT_EQ(told(), "");
 }
 
@@ -87,10 +87,10 @@ TEST_F(BesideTest, what_is_set_on_kilns_own_rows_is_named_with_what_it_does) {
   switches_[row(1)]["qos_rules"] = ovsdb::Value::set({row(6), row(7)});
   ports_[row(3)]["dhcpv4_options"] = ovsdb::Value(row(8));
   EXPECT_EQ(listed(),
-            "on kiln's: DHCP option set of ls1-vm1: answers the port's DHCP requests\n"
-            "on kiln's: QoS rule of ls1: limits or marks what it matches\n"
-            "on kiln's: QoS rule of ls1: limits or marks what it matches\n"
-            "on kiln's: other_config key of ls1: mcast_snoop = true\n");
+            "on kiln's: DHCP option set on ls1-vm1: answers the port's DHCP requests\n"
+            "on kiln's: QoS rule on ls1: rate-limits or marks matching traffic\n"
+            "on kiln's: QoS rule on ls1: rate-limits or marks matching traffic\n"
+            "on kiln's: other_config key on ls1: mcast_snoop = true\n");
   EXPECT_EQ(told(), "");
 }
 
@@ -111,8 +111,8 @@ TEST_F(BesideTest, an_acl_that_drops_on_a_switch_of_kilns_is_a_trouble) {
   add_acl(row(6), "drop", 1001);
   add_acl(row(7), "allow-related", 1000);
   EXPECT_EQ(told(),
-            "logical-switch/ls1 on cluster: an ACL of ls1 drops what it matches, and none that allows comes "
-            "before it: drop, priority 1001, to-lport, ip4\n");
+            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule has a "
+            "higher priority: drop, priority 1001, to-lport, ip4\n");
   // A policy: some are let through, the rest is dropped.
   add_acl(row(6), "drop", 999);
   EXPECT_EQ(told(), "");
@@ -124,11 +124,11 @@ TEST_F(BesideTest, an_acl_of_a_port_group_counts_where_a_port_of_kilns_is_in_it)
   EXPECT_EQ(told(), "");
   groups_[row(7)]["ports"] = ovsdb::Value(row(3));
   EXPECT_EQ(told(),
-            "logical-switch/ls1 on cluster: an ACL of port group web drops what it matches, and none that "
-            "allows comes before it: reject, priority 1, to-lport, ip4\n");
-  EXPECT_EQ(obstacles(context()).at(0).mend, "`ovn-nbctl remove Port_Group " + row(7).text() + " acls " +
+            "logical-switch/ls1 on cluster: an unmanaged ACL on port group web drops traffic, and no allow "
+            "rule has a higher priority: reject, priority 1, to-lport, ip4\n");
+  EXPECT_EQ(obstacles(context()).at(0).mend, "run `ovn-nbctl remove Port_Group " + row(7).text() + " acls " +
                                                  row(6).text() +
-                                                 "`, or, if it is meant, `ovn-nbctl set ACL " +
+                                                 "`; to keep it instead, run `ovn-nbctl set ACL " +
                                                  row(6).text() + " external_ids:kiln-meant=true`");
 }
 
@@ -138,8 +138,8 @@ TEST_F(BesideTest, an_acl_that_is_said_to_be_meant_is_no_trouble) {
   add_acl(row(7), "reject", 1000);
   acls_[row(6)]["external_ids"] = ids({{"kiln-meant", "true"}});
   EXPECT_EQ(told(),
-            "logical-switch/ls1 on cluster: an ACL of ls1 drops what it matches, and none that allows comes "
-            "before it: reject, priority 1000, to-lport, ip4\n");
+            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule has a "
+            "higher priority: reject, priority 1000, to-lport, ip4\n");
   acls_[row(7)]["external_ids"] = ids({{"kiln-meant", "true"}});
   EXPECT_EQ(told(), "");
 }
@@ -153,10 +153,9 @@ TEST_F(BesideTest, an_option_that_drops_what_no_acl_allows_counts_where_there_is
   EXPECT_EQ(told(), "");
   switches_[row(1)]["acls"] = ovsdb::Value(row(6));
   add_acl(row(6), "allow-related", 1000);
-  EXPECT_EQ(
-      told(),
-      "logical-switch/ls1 on cluster: options:default_acl_drop of NB_Global is true, and ls1 has ACLs: what "
-      "none of them allows is dropped\n");
+  EXPECT_EQ(told(),
+            "logical-switch/ls1 on cluster: options:default_acl_drop of NB_Global is true, and ls1 has ACLs: "
+            "traffic that no ACL allows is dropped\n");
   bench_.see(kCluster, roster_look(),
              RowsSeen(ovsdb::Table{{row(9), {{"external_ids", ids({{"kiln-meant", "true"}})}}}}));
   EXPECT_EQ(told(), "");
@@ -168,8 +167,8 @@ TEST_F(BesideTest, an_option_that_drops_what_no_acl_allows_counts_where_there_is
 TEST_F(BesideTest, a_port_of_others_with_an_address_of_kilns_on_the_same_switch_is_a_trouble) {
   ports_[row(4)]["addresses"] = ovsdb::Value("02:ac:10:ff:00:99 172.16.255.11");
   EXPECT_EQ(told(),
-            "logical-switch-port/ls1/vm1 on cluster: somebody's port more of the same switch has its address "
-            "172.16.255.11 too\n");
+            "logical-switch-port/ls1/vm1 on cluster: unmanaged port more on the same switch also has the "
+            "address 172.16.255.11\n");
 }
 
 TEST_F(BesideTest, a_load_balancer_that_takes_what_goes_to_a_port_of_kilns_is_a_trouble) {
@@ -183,10 +182,9 @@ TEST_F(BesideTest, a_load_balancer_that_takes_what_goes_to_a_port_of_kilns_is_a_
   bench_.see_rows(kCluster, Database::northbound, "Load_Balancer_Group",
                   {{row(7), {{"load_balancer", ovsdb::Value(row(8))}}}});
   switches_[row(1)]["load_balancer_group"] = ovsdb::Value(row(7));
-  EXPECT_EQ(
-      told(),
-      "logical-switch-port/ls1/vm1 on cluster: somebody's load balancer lb0 of ls1 sends what goes to its "
-      "address 172.16.255.11 elsewhere\n");
+  EXPECT_EQ(told(),
+            "logical-switch-port/ls1/vm1 on cluster: unmanaged load balancer lb0 on ls1 redirects traffic "
+            "for the port's address 172.16.255.11\n");
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ std::vector<Need> Context::needs_of_members(Database database, const std::string
 
 std::string why_not_dead(const Facts& facts, const HostName& node) {
   if (facts.unknown(node, HostLook{})) return "";
-  return node + " answers, so it is not dead: `state = \"absent\"` lets it leave";
+  return node + " is marked dead but is reachable: set `state = \"absent\"` to remove it";
 }
 
 const Span& place_of_services(const NodeSpec& node) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 
 #include "base/address.h"
@@ -9,6 +10,7 @@
 #include "resources/central/listen_target.h"
 #include "resources/central/server.h"
 #include "resources/context.h"
+#include "resources/host/apt.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -102,10 +104,10 @@ void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen
                   const Context& context, Diags& diags) {
   if (bridge.port.empty()) return;
   const std::string where =
-      bridge.of_bgp ? "a bridge for BGP" : "[nodes." + node.name + ".bridges." + bridge.name + "]";
+      bridge.of_bgp ? "a BGP bridge" : "[nodes." + node.name + ".bridges." + bridge.name + "]";
   const std::string names = candidates(context, node, host);
-  const std::string help = names.empty() ? "no other interface of " + node.name + " is free"
-                                         : "interfaces of " + node.name + " that are free: " + names;
+  const std::string help = names.empty() ? node.name + " has no other unused interface"
+                                         : "unused interfaces on " + node.name + ": " + names;
   const Span& place = bridge.places.at("port");
   const LinkSeen* link = host.find_link(bridge.port);
   if (!link) {
@@ -115,26 +117,48 @@ void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen
   }
   if (const std::string carrier = carrier_over(context, node, bridge, host); !carrier.empty()) {
     Diag& diag = diags.error("interface-carries-ssh", place,
-                             '`' + bridge.port + "` is the way kiln reaches " + node.name + " (" +
+                             '`' + bridge.port + "` carries kiln's SSH connection to " + node.name + " (" +
                                  host.ssh_address + (carrier == bridge.port ? "" : " on `" + carrier + '`') +
-                                 "); it cannot become a port of " + where);
-    diag.notes.push_back({"the host would lose its connection", {}});
+                                 "), so it cannot become a port of " + where);
+    diag.notes.push_back({"the host would become unreachable", {}});
     diag.help = help;
     return;
   }
   if (const std::string use = bridge.of_bgp ? use_of_link(context.facts, node, *link) : ""; !use.empty()) {
     diags
         .error("interface-in-use", place,
-               '`' + bridge.port + "` of " + node.name + " has " + use + ", which BGP would cut off")
+               '`' + bridge.port + "` on " + node.name + " has " + use +
+                   ", which would stop working if BGP used the interface")
         .help = help;
     return;
   }
   const std::string owner = owner_of(context, node, *link);
   if (owner.empty()) return;
   Diag& diag = diags.error("interface-in-use", place,
-                           '`' + bridge.port + "` of " + node.name + " is a port of `" + owner +
-                               "`; it cannot become one of " + where);
-  diag.help = "take it out of `" + owner + "` there, if nothing needs it; " + help;
+                           '`' + bridge.port + "` on " + node.name + " is already a port of `" + owner +
+                               "`, so it cannot become a port of " + where);
+  diag.help = "remove it from `" + owner + "` if nothing needs it there; " + help;
+}
+
+bool is_address_of_a_bridge(const NodeSpec& node, const std::string& ip) {
+  return std::ranges::any_of(node.bridges, [&](const auto& named) {
+    return named.second.address.substr(0, named.second.address.find('/')) == ip;
+  });
+}
+
+/// Names only the settings that are still missing. `bridges` are those that use the kernel datapath.
+std::string userspace_datapath_advice(const NodeSpec& node, const std::vector<std::string>& bridges) {
+  std::vector<std::string> tables;
+  for (const std::string& bridge : bridges)
+    if (std::string table = datapath_table(node, bridge); std::ranges::count(tables, table) == 0)
+      tables.push_back(std::move(table));
+  std::string advice =
+      "install a kernel that has the module, or set `datapath = \"netdev\"` in " + join(tables, " and ");
+  if (node.datapath == "netdev") return advice + " too; a bridge does not inherit the node's `datapath`";
+  const auto is_on_a_bridge = [&](const std::string& ip) { return is_address_of_a_bridge(node, ip); };
+  if (bridges.front() == kIntegrationBridge && !std::ranges::all_of(node.encap_ips(), is_on_a_bridge))
+    advice += "; `encap` must then be the `address` of a bridge";
+  return advice;
 }
 
 /// Open vSwitch takes the row of a bridge whose datapath the kernel has not, and makes nothing of it.
@@ -145,13 +169,13 @@ void check_kernel_datapath(const NodeSpec& node, bool chassis, const HostSeen& h
   for (const auto& [name, bridge] : node.bridges)
     if (bridge.datapath == "system") bridges.push_back(name);
   if (bridges.empty()) return;
+  const auto first = node.bridges.find(bridges.front());
+  const Places& places = first == node.bridges.end() ? node.places : first->second.places;
   Diag& diag = diags.error(
-      "no-kernel-datapath", node.places.at("datapath"),
-      node.name + " has no module openvswitch for its kernel, and would not make " + join(bridges, ", "));
-  diag.notes.push_back({"`modprobe -n openvswitch` there finds none", {}});
-  diag.help =
-      "`datapath = \"netdev\"` makes it in userspace, where `encap` has to be an address on a bridge of the "
-      "file; or install a kernel that has the module";
+      "no-kernel-datapath", places.at("datapath"),
+      node.name + " has no openvswitch kernel module, so it cannot create " + join(bridges, ", "));
+  diag.notes.push_back({"`modprobe -n openvswitch` fails on that node", {}});
+  diag.help = userspace_datapath_advice(node, bridges);
 }
 
 /// What has the address may give it up by this plan: a bridge that the file no longer has, or no longer gives
@@ -163,9 +187,10 @@ void check_encap_stays(const NodeSpec& node, const std::string& ip, const LinkSe
   if (!goes && given.substr(0, given.find('/')) != ip) return;
   diags
       .error("address-not-on-node", node.places.at(node.encap_key()),
-             node.name + " would lose the encap address " + ip + ": " + link.name + " has it, and the file " +
-                 (goes ? "has no such bridge any more" : "no longer gives it that"))
-      .help = "keep it on the bridge, or take another `encap`";
+             node.name + " would lose the encap address " + ip + ": it is on " + link.name +
+                 ", and the configuration " +
+                 (goes ? "no longer has that bridge" : "no longer gives that bridge this address"))
+      .help = "keep the address on the bridge, or set `encap` to a different address";
 }
 
 /// The userspace datapath sends tunnels by its own bridges alone. Once ovn-controller runs it is told as what
@@ -181,15 +206,12 @@ void check_userspace_encap(const NodeSpec& node, const std::string& ip, const Li
       .warning("encap-outside-open-vswitch", node.places.at(node.encap_key()),
                node.name + " would have no tunnels: its encap address " + ip + " is on " + link.name +
                    ", which the userspace datapath does not use")
-      .help = "it needs " + in_userspace_encap_is_on_a_bridge(node);
+      .help = in_userspace_encap_is_on_a_bridge(node);
 }
 
 void check_encap(const NodeSpec& node, const std::string& ip, const HostSeen& host, const Context& context,
                  Diags& diags) {
-  const bool of_a_bridge = std::ranges::any_of(node.bridges, [&](const auto& named) {
-    return named.second.address.substr(0, named.second.address.find('/')) == ip;
-  });
-  if (of_a_bridge) return;
+  if (is_address_of_a_bridge(node, ip)) return;
   if (const LinkSeen* link = host.link_of(ip)) {
     check_userspace_encap(node, ip, *link, context, diags);
     return check_encap_stays(node, ip, *link, context, diags);
@@ -230,10 +252,10 @@ void check_machine(const NodeSpec& node, const Desired& desired, const Facts& fa
   if (other == desired.nodes.end()) return;
   Diag& diag = diags.error("machine-of-another-node", node.places.at("address"),
                            "the machine at " + node.address + " is " + name + ", not " + node.name);
-  diag.notes.push_back({"its " + std::string(kSystemIdPath) + " says `" + name + '`', {}});
-  diag.notes.push_back({name + " is this node", other->second.places.self});
-  diag.help = "if the addresses were exchanged, put them right; if the machine is a copy of " + name +
-              "'s, remove " + kSystemIdPath + " there";
+  diag.notes.push_back({"its " + std::string(kSystemIdPath) + " contains `" + name + '`', {}});
+  diag.notes.push_back({name + " is defined here", other->second.places.self});
+  diag.help = "if the addresses are swapped, correct them; if the machine is a clone of " + name +
+              ", delete " + kSystemIdPath + " on it";
 }
 
 /// A slip in the address of a central would be told to everybody.
@@ -242,9 +264,9 @@ void check_moved(const NodeSpec& node, const Facts& facts, Diags& diags) {
   if (!entry || entry->address.empty() || entry->address == node.address || node.state == "absent") return;
   diags
       .warning("unseen-at-new-address", node.places.at("address"),
-               node.name + " cannot be looked at where the file has it now, at " + node.address +
-                   "; it was at " + entry->address)
-      .help = "put the address right, unless the machine has moved";
+               node.name + " is unreachable at its new address " + node.address +
+                   "; its previous address was " + entry->address)
+      .help = "check the address for a typo, unless the machine has really moved";
 }
 
 /// What was renamed would be deleted and made anew, without what others have written to it.
@@ -260,9 +282,9 @@ void check_renamed(const Context& context, Diags& diags) {
       if (!row.moved.empty() && !row_of(context, row))
         diags
             .warning("moved-from-nothing", row.places.at("moved"),
-                     "there is no " + std::string(kind->called) + " `" + row.moved + "`, and `" + lost +
-                         "` is to be deleted")
-            .help = "if that is the one, write moved = \"" + lost + '"';
+                     "`moved` names " + std::string(kind->called) + " `" + row.moved +
+                         "`, which does not exist, and `" + lost + "` will be deleted")
+            .help = "if you renamed that one, write moved = \"" + lost + '"';
   }
 }
 
@@ -277,13 +299,12 @@ void check_unheard(const NodeSpec& dead, const Desired& desired, const Facts& fa
       if (server == raft->servers.end() || !server->heard_within(2 * raft->election_timer_ms)) continue;
       diags
           .warning("heard-though-dead", dead.places.at("state"),
-                   dead.name + " is called dead, and " + node->name + " has heard its " +
-                       std::string(schema_name(database)) + ' ' + std::to_string(*server->last_message_ms) +
-                       " ms ago")
+                   dead.name + " is marked dead, but " + node->name + " received a message from its " +
+                       std::string(schema_name(database)) + " server " +
+                       std::to_string(*server->last_message_ms) + " ms ago")
           .help =
-          "one that works leaves by `state = \"absent\"`; where it has just lost its power, apply waits "
-          "until "
-          "nobody hears it";
+          "to remove a running node, set `state = \"absent\"`; if it has just been powered off, apply waits "
+          "until its messages stop";
       return;
     }
 }
@@ -296,8 +317,11 @@ void check_clock(const NodeSpec& node, const HostSeen& host, const Facts& facts,
   if (off < kAllowedMs && off > -kAllowedMs) return;
   diags
       .error("clock-off", node.places.self,
-             "the clock of " + node.name + " is " + std::to_string(off / 1000) + " s off this machine's")
-      .help = "certificates would not be valid there: set the time (chrony, systemd-timesyncd)";
+             "the clock of " + node.name + " is " + std::to_string(std::abs(off) / 1000) +
+                 (off < 0 ? " s behind" : " s ahead of") + " the local machine")
+      .help =
+      "synchronise the clocks (chrony, systemd-timesyncd); certificates are not valid on a host with the "
+      "wrong time";
 }
 
 /// A database that cannot write its log stops. Where there is none yet nothing is lost by an error; where
@@ -311,13 +335,14 @@ void check_disk(const NodeSpec& node, const HostSeen& host, const Facts& facts, 
   const bool holds_one = facts.seen<DatabaseFileSeen>(node.name, DatabaseFileLook{Database::northbound}) ||
                          facts.seen<DatabaseFileSeen>(node.name, DatabaseFileLook{Database::southbound});
   if (holds_one && !why_no_room(facts, node.name).empty()) return;  // that is told as what does not work
-  const std::string message = node.name + (holds_one ? " holds" : " is to hold") + " the databases and has " +
-                              std::to_string(host.free_bytes / kMiB) + " MiB left below /var/lib; at least " +
-                              std::to_string(kLeast / kMiB) + " MiB are expected";
+  const std::string message = node.name + (holds_one ? " holds" : " will hold") +
+                              " the databases but has only " + std::to_string(host.free_bytes / kMiB) +
+                              " MiB free in /var/lib; at least " + std::to_string(kLeast / kMiB) +
+                              " MiB are needed";
   const Span& place = node.places.at("services");
   (holds_one ? diags.warning("disk-almost-full", place, message)
              : diags.error("too-little-disk", place, message))
-      .help = "make room there";
+      .help = "free disk space on " + node.name;
 }
 
 /// The snap's daemon manages an Open vSwitch and an ovn-controller of its own on the same datapath.
@@ -327,8 +352,8 @@ void check_microovn(const NodeSpec& node, const Facts& facts, Diags& diags) {
   diags
       .error("other-ovn", node.places.self,
              node.name + " has MicroOVN (" + kMicroOvnUnit + " is " + unit->active_state +
-                 "); kiln works with the distribution's packages")
-      .help = "`snap remove microovn` there, or take the node out of the file";
+                 "), which conflicts with the distribution packages that kiln uses")
+      .help = "run `snap remove microovn` on that node, or remove the node from the configuration";
 }
 
 /// A chassis without kiln's options that was told of databases which are none of the file's nodes.
@@ -340,10 +365,10 @@ void check_southbound(const NodeSpec& node, const Context& context, Diags& diags
   const auto remote = external_ids->at("ovn-remote");
   if (!remote || remote->empty() || context.is_at_a_node(*remote)) return;
   Diag& diag = diags.warning("other-southbound", node.places.self,
-                             node.name + " is the chassis of another deployment: ovn-remote there is `" +
+                             node.name + " is a chassis of another deployment: its ovn-remote is `" +
                                  *remote + "`, and kiln did not set it");
-  diag.notes.push_back({"apply makes it a chassis of " + context.desired.cluster.name, {}});
-  diag.help = "take it out of that deployment first, if it is in use";
+  diag.notes.push_back({"apply will make it a chassis of " + context.desired.cluster.name, {}});
+  diag.help = "if it is in use, remove it from that deployment first";
 }
 
 /// With services = "auto" only the hosts tell who is central.
@@ -352,12 +377,12 @@ void check_centrals_at_work(const Desired& desired, const Placement& placement, 
   for (const NodeSpec* node : desired.nodes_in_file_order())
     if (placement.has(node->name, "central") && node->drained()) drained.push_back(node);
   if (drained.empty() || drained.size() < placement.centrals.size()) return;
-  Diag& diag =
-      diags.error("no-central-at-work", drained.front()->places.at("state"),
-                  "every central is in maintenance: nobody would lead the databases and run ovn-northd");
+  Diag& diag = diags.error(
+      "no-central-at-work", drained.front()->places.at("state"),
+      "all central nodes are in maintenance, so none could lead the databases and run ovn-northd");
   for (const NodeSpec* node : std::vector(drained.begin() + 1, drained.end()))
-    diag.notes.push_back({node->name + " is one of them", node->places.at("state")});
-  diag.help = "leave one of them `present`";
+    diag.notes.push_back({node->name + " is also in maintenance", node->places.at("state")});
+  diag.help = "set `state = \"present\"` on one of them";
 }
 
 /// Its files say that it is another deployment's: nothing is done to it, whatever the file says of it.
@@ -365,17 +390,17 @@ bool check_owner(const NodeSpec& node, const Desired& desired, const Facts& fact
   const OtherOwner other = other_owner(desired, node.name, facts);
   if (other.cluster.empty()) return false;
   Diag& diag = diags.error("host-of-another-deployment", node.places.at("address"),
-                           "the host at " + node.address + " is one of the deployment `" + other.cluster +
-                               "`, not of `" + desired.cluster.name + '`');
-  diag.notes.push_back({"its " + other.path + " says so", {}});
-  diag.help = "put the address right; a host that is to change hands leaves `" + other.cluster +
-              "` first (`state = \"absent\"` in its file)";
+                           "the host at " + node.address + " belongs to the deployment `" + other.cluster +
+                               "`, not to `" + desired.cluster.name + '`');
+  diag.notes.push_back({"this is recorded in " + other.path + " on the host", {}});
+  diag.help = "correct the address; to reuse the host, first remove it from `" + other.cluster +
+              "` (`state = \"absent\"` in that configuration)";
   return true;
 }
 
 std::string places_of(const std::vector<HostName>& hosts) {
   std::vector<std::string> names;
-  for (const HostName& host : hosts) names.push_back(host == kCluster ? "the northbound" : host);
+  for (const HostName& host : hosts) names.push_back(host == kCluster ? "the northbound database" : host);
   return join(names, ", ");
 }
 
@@ -384,14 +409,14 @@ void check_identity(const Context& context, Diags& diags) {
   const auto& found = context.identity.found;
   if (found.size() < 2) return;
   const ClusterSpec& cluster = context.desired.cluster;
-  Diag& diag = diags.error(
-      "two-deployments", cluster.places.at("name"),
-      "the hosts are of " + std::to_string(found.size()) + " deployments named `" + cluster.name + '`');
+  Diag& diag = diags.error("two-deployments", cluster.places.at("name"),
+                           "the hosts belong to " + std::to_string(found.size()) +
+                               " different deployments named `" + cluster.name + '`');
   for (const auto& [id, hosts] : found) diag.notes.push_back({places_of(hosts) + ": " + id, {}});
   diag.help =
-      "an address may lead to a host of the other one; where a machine was restored from an old image, "
-      "remove " +
-      std::string(kMarkPath) + " there";
+      "check that no address points to a host of the other deployment; if a machine was restored from an old "
+      "image, delete " +
+      std::string(kMarkPath) + " on it";
 }
 
 }  // namespace
@@ -412,9 +437,8 @@ void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diag
   const Placement placement = place(desired, facts, unplaced);
   for (const auto& [name, node] : desired.dead)
     if (!why_not_dead(facts, name).empty())
-      diags
-          .error("not-dead", node.places.at("state"), name + " answers, so it is not dead; nobody lets it go")
-          .help = "`state = \"absent\"` lets it leave; for `dead`, power it off";
+      diags.error("not-dead", node.places.at("state"), name + " is marked dead but is reachable").help =
+          "set `state = \"absent\"` to remove it cleanly, or power it off";
   check_centrals_at_work(desired, placement, diags);
   const Context context(desired, placement, facts);
   check_identity(context, diags);
@@ -423,7 +447,7 @@ void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diag
   check_listen_address(context, diags);
   if (std::string why = why_not_this_tls(context); !why.empty())
     diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =
-        "upgrade it first: `ovs` in [packages]";
+        upgrade_advice("Open vSwitch", "ovs", desired.packages.ovs, "3.5", "min-version");
   for (const auto& [name, node] : desired.dead)
     if (!desired.scope.excludes(name) && why_not_dead(facts, name).empty())
       check_unheard(node, desired, facts, diags);

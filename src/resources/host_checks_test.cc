@@ -6,6 +6,7 @@
 #include "resources/paths.h"
 #include "resources/resource_for_test.h"
 #include "resources/resources.h"
+#include "resources/works.h"
 
 namespace kiln::resources {
 namespace {
@@ -86,14 +87,65 @@ TEST(HostChecks, a_kernel_without_the_module_makes_no_bridge) {
   }
   host.kernel_datapath = "missing";
   bench.see("n1", HostLook{}, host);
-  EXPECT_EQ(
-      problems(bench),
-      "no-kernel-datapath 5: n1 has no module openvswitch for its kernel, and would not make br-int, br-phys "
-      "(`datapath = \"netdev\"` makes it in userspace, where `encap` has to be an address on a bridge of the "
-      "file; or install a kernel that has the module)\n");
+  EXPECT_EQ(problems(bench),
+            "no-kernel-datapath 5: n1 has no openvswitch kernel module, so it cannot create br-int, br-phys "
+            "(install a kernel that has the module, or set `datapath = \"netdev\"` in [nodes.n1] and "
+            "[nodes.n1.bridges.br-phys]; `encap` must then be the `address` of a bridge)\n");
   bench.desired.nodes["n1"].datapath = "netdev";
   bench.desired.nodes["n1"].bridges["br-phys"].datapath = "netdev";
   EXPECT_EQ(problems(bench), "");
+}
+
+TEST(HostChecks, the_advice_for_a_missing_module_names_only_what_is_not_set_yet) {
+  Bench bench = fine();
+  HostSeen host = host_of(bench);
+  host.kernel_datapath = "missing";
+  bench.see("n1", HostLook{}, host);
+  NodeSpec& node = bench.desired.nodes["n1"];
+  node.datapath = "netdev";
+  node.places.keys["datapath"] = {"kiln.toml", 5, 5, 5, 13};
+  BridgeSpec& bridge = node.bridges["br-phys"];
+  bridge.places.self = {"kiln.toml", 7, 7, 1, 26};
+  bridge.address = "10.0.1.11/24";
+  node.encap.ip = "10.0.1.11";
+  EXPECT_EQ(problems(bench),
+            "no-kernel-datapath 7: n1 has no openvswitch kernel module, so it cannot create br-phys (install "
+            "a kernel that has the module, or set `datapath = \"netdev\"` in [nodes.n1.bridges.br-phys] too; "
+            "a bridge does not inherit the node's `datapath`)\n");
+  node.datapath = "system";
+  bridge.datapath = "netdev";
+  EXPECT_EQ(problems(bench),
+            "no-kernel-datapath 5: n1 has no openvswitch kernel module, so it cannot create br-int (install "
+            "a kernel that has the module, or set `datapath = \"netdev\"` in [nodes.n1])\n");
+}
+
+TEST(HostChecks, the_advice_for_a_userspace_encap_builds_on_the_configured_bridge) {
+  Bench bench = fine();
+  NodeSpec& node = bench.desired.nodes["n1"];
+  EXPECT_EQ(in_userspace_encap_is_on_a_bridge(node),
+            "add an `address` to [nodes.n1.bridges.br-phys], and set `encap` to that address");
+  node.bridges["br-phys"].address = "10.0.1.11/24";
+  EXPECT_EQ(in_userspace_encap_is_on_a_bridge(node),
+            "use only addresses of bridges in `encap`, such as 10.0.1.11 of br-phys");
+  node.bridges.clear();
+  EXPECT_EQ(in_userspace_encap_is_on_a_bridge(node),
+            "add [nodes.n1.bridges.br-phys] with a `port` and an `address`, and set `encap` to that address");
+}
+
+TEST(HostChecks, the_advice_to_upgrade_does_not_ask_for_a_release_that_is_configured_already) {
+  Bench bench = fine();
+  bench.desired.central.tls.min_version = "1.3";
+  bench.see("n1", PackageLook{"openvswitch-common"}, PackageSeen{"3.1.0-2"});
+  for (const char* release : {"", "3.1"}) {
+    bench.desired.packages.ovs = release;
+    EXPECT_EQ(diags_of(bench).all().at(0).help,
+              "upgrade Open vSwitch first: set `ovs` in [packages] to 3.5 or later, and apply without "
+              "`min-version`");
+  }
+  bench.desired.packages.ovs = "3.5";
+  EXPECT_EQ(
+      diags_of(bench).all().at(0).help,
+      "upgrade to Open vSwitch 3.5 first: apply the configuration without `min-version`, then add it again");
 }
 
 TEST(HostChecks, a_host_that_does_not_answer_is_not_judged) {
@@ -108,10 +160,10 @@ TEST(HostChecks, the_machine_of_another_node) {
   bench.desired.nodes["n2"] = bench.desired.nodes["n1"];
   bench.desired.nodes["n2"].name = "n2";
   bench.see("n1", FileLook{kSystemIdPath}, file("n2\n"));
-  EXPECT_EQ(problems(bench),
-            "machine-of-another-node 1: the machine at 192.0.2.11 is n2, not n1 (if the addresses were "
-            "exchanged, put them right; if the machine is a copy of n2's, remove "
-            "/etc/openvswitch/system-id.conf there)\n");
+  EXPECT_EQ(
+      problems(bench),
+      "machine-of-another-node 1: the machine at 192.0.2.11 is n2, not n1 (if the addresses are swapped, "
+      "correct them; if the machine is a clone of n2, delete /etc/openvswitch/system-id.conf on it)\n");
   bench.see("n1", FileLook{kSystemIdPath}, file("n1\n"));
   EXPECT_EQ(problems(bench), "");
   bench.see("n1", FileLook{kSystemIdPath}, file("08d5a4a3-3f5e-4c8c-8a0e-1d9a5a0c6e11\n"));
@@ -121,10 +173,9 @@ TEST(HostChecks, the_machine_of_another_node) {
 TEST(HostChecks, the_interface_that_carries_ssh_is_not_taken) {
   Bench bench = fine();
   bench.desired.nodes["n1"].bridges["br-phys"].port = "eth0";
-  EXPECT_EQ(
-      problems(bench),
-      "interface-carries-ssh 8: `eth0` is the way kiln reaches n1 (192.0.2.11); it cannot become a port of "
-      "[nodes.n1.bridges.br-phys] (interfaces of n1 that are free: eth1, eth2)\n");
+  EXPECT_EQ(problems(bench),
+            "interface-carries-ssh 8: `eth0` carries kiln's SSH connection to n1 (192.0.2.11), so it cannot "
+            "become a port of [nodes.n1.bridges.br-phys] (unused interfaces on n1: eth1, eth2)\n");
 }
 
 // A bridge or bond, and a VLAN on it, have the address, and the NIC below them has none.
@@ -137,16 +188,14 @@ TEST(HostChecks, what_carries_the_interface_that_carries_ssh_is_not_taken) {
       {"br0", "", true, 1500, {}, "", ""},       {"br0.5", "", true, 1500, {"192.0.2.11/24"}, "", "br0"}};
   bench.see("n1", HostLook{}, host);
   EXPECT_EQ(problems(bench),
-            "interface-carries-ssh 8: `eth2` is the way kiln reaches n1 (192.0.2.11 on `br0.5`); it cannot "
-            "become a "
-            "port of [nodes.n1.bridges.br-phys] (interfaces of n1 that are free: eth3)\n");
+            "interface-carries-ssh 8: `eth2` carries kiln's SSH connection to n1 (192.0.2.11 on `br0.5`), so "
+            "it cannot become a port of [nodes.n1.bridges.br-phys] (unused interfaces on n1: eth3)\n");
   host.ssh_address.clear();  // kiln runs there
   bench.see("n1", HostLook{}, host);
   EXPECT_EQ(problems(bench),
-            "interface-in-use 8: `eth2` of n1 is a port of `bond0`; it cannot become one of "
-            "[nodes.n1.bridges.br-phys] (take it out of `bond0` there, if nothing needs it; interfaces of n1 "
-            "that are "
-            "free: eth3)\n");
+            "interface-in-use 8: `eth2` on n1 is already a port of `bond0`, so it cannot become a port of "
+            "[nodes.n1.bridges.br-phys] (remove it from `bond0` if nothing needs it there; unused interfaces "
+            "on n1: eth3)\n");
 }
 
 /// eth2 is an interface of `port`, which is one of `bridge`.
@@ -168,11 +217,10 @@ TEST(HostChecks, an_interface_of_a_bond_of_open_vswitch_is_in_use_in_whichever_b
   for (const char* bridge : {"br-theirs", "br-phys"}) {
     Bench bench = fine();
     put_into_switch(bench, "bond0", bridge, "");
-    EXPECT_EQ(
-        problems(bench),
-        "interface-in-use 8: `eth2` of n1 is a port of `bond0`; it cannot become one of "
-        "[nodes.n1.bridges.br-phys] (take it out of `bond0` there, if nothing needs it; interfaces of n1 "
-        "that are free: eth1)\n");
+    EXPECT_EQ(problems(bench),
+              "interface-in-use 8: `eth2` on n1 is already a port of `bond0`, so it cannot become a port of "
+              "[nodes.n1.bridges.br-phys] (remove it from `bond0` if nothing needs it there; unused "
+              "interfaces on n1: eth1)\n");
   }
 }
 
@@ -185,33 +233,32 @@ TEST(HostChecks, a_port_of_a_bridge_of_open_vswitch_is_taken_from_kilns_only) {
   EXPECT_EQ(in_bridge("br-phys", ""), "");
   EXPECT_EQ(in_bridge("br-old", "edge:bridge/n1/br-old"), "");
   EXPECT_EQ(in_bridge("br-theirs", ""),
-            "interface-in-use 8: `eth2` of n1 is a port of `br-theirs`; it cannot become one of "
-            "[nodes.n1.bridges.br-phys] (take it out of `br-theirs` there, if nothing needs it; interfaces "
-            "of n1 that "
-            "are free: eth1)\n");
+            "interface-in-use 8: `eth2` on n1 is already a port of `br-theirs`, so it cannot become a port "
+            "of [nodes.n1.bridges.br-phys] (remove it from `br-theirs` if nothing needs it there; unused "
+            "interfaces on n1: eth1)\n");
   HostSeen host = host_of(bench);
   std::swap(host.links[1].name, host.links[3].name);
   host.links[1].name = "br-old";  // kiln's own, with the address
   host.links[3].name = "eth2";
   bench.see("n1", HostLook{}, host);
-  EXPECT_EQ(
-      in_bridge("br-old", "edge:bridge/n1/br-old"),
-      "interface-carries-ssh 8: `eth2` is the way kiln reaches n1 (192.0.2.11 on `br-old`); it cannot "
-      "become a port of [nodes.n1.bridges.br-phys] (interfaces of n1 that are free: eth1)\n"
-      "address-not-on-node 1: n1 would lose the encap address 192.0.2.11: br-old has it, and the file has "
-      "no such bridge any more (keep it on the bridge, or take another `encap`)\n");
+  EXPECT_EQ(in_bridge("br-old", "edge:bridge/n1/br-old"),
+            "interface-carries-ssh 8: `eth2` carries kiln's SSH connection to n1 (192.0.2.11 on `br-old`), "
+            "so it cannot become a port of [nodes.n1.bridges.br-phys] (unused interfaces on n1: eth1)\n"
+            "address-not-on-node 1: n1 would lose the encap address 192.0.2.11: it is on br-old, and the "
+            "configuration no longer has that bridge (keep the address on the bridge, or set `encap` to a "
+            "different address)\n");
 }
 
 TEST(HostChecks, a_missing_interface_is_said_with_those_that_are_there) {
   Bench bench = fine();
   bench.desired.nodes["n1"].bridges["br-phys"].port = "eth9";
   EXPECT_EQ(problems(bench),
-            "missing-interface 8: n1 has no interface `eth9` (interfaces of n1 that are free: eth1, eth2)\n");
+            "missing-interface 8: n1 has no interface `eth9` (unused interfaces on n1: eth1, eth2)\n");
   HostSeen host = host_of(bench);
   host.links.resize(2);
   bench.see("n1", HostLook{}, host);
   EXPECT_EQ(problems(bench),
-            "missing-interface 8: n1 has no interface `eth9` (no other interface of n1 is free)\n");
+            "missing-interface 8: n1 has no interface `eth9` (n1 has no other unused interface)\n");
 }
 
 TEST(HostChecks, an_encap_address_must_not_go_with_an_edit_of_its_bridge) {
@@ -224,15 +271,15 @@ TEST(HostChecks, an_encap_address_must_not_go_with_an_edit_of_its_bridge) {
   EXPECT_EQ(problems(bench), "") << "somebody else's address";
   bench.see("n1", FileLook{unit_path(bridge_unit("br-phys"))},
             file("ExecStart=/usr/sbin/ip address replace 10.0.1.11/24 dev br-phys\n"));
-  EXPECT_EQ(
-      problems(bench),
-      "address-not-on-node 1: n1 would lose the encap address 10.0.1.11: br-phys has it, and the file no "
-      "longer gives it that (keep it on the bridge, or take another `encap`)\n");
+  EXPECT_EQ(problems(bench),
+            "address-not-on-node 1: n1 would lose the encap address 10.0.1.11: it is on br-phys, and the "
+            "configuration no longer gives that bridge this address (keep the address on the bridge, or set "
+            "`encap` to a different address)\n");
   bench.see_rows(
       "n1", Database::open_vswitch, "Bridge",
       {{row(3), {{"name", "br-phys"}, {"external_ids", ids({{kOwnerKey, "edge:bridge/n1/br-phys"}})}}}});
   node.bridges.clear();
-  EXPECT_NE(problems(bench).find("br-phys has it, and the file has no such bridge any more"),
+  EXPECT_NE(problems(bench).find("it is on br-phys, and the configuration no longer has that bridge"),
             std::string::npos);
 }
 
@@ -262,10 +309,9 @@ TEST(HostChecks, a_clock_may_be_off_by_less_than_a_minute) {
   }
   host.time_ms = kTimeMs - 90000;
   bench.see("n1", HostLook{}, host);
-  EXPECT_EQ(
-      problems(bench),
-      "clock-off 1: the clock of n1 is -90 s off this machine's (certificates would not be valid there: set "
-      "the time (chrony, systemd-timesyncd))\n");
+  EXPECT_EQ(problems(bench),
+            "clock-off 1: the clock of n1 is 90 s behind the local machine (synchronise the clocks (chrony, "
+            "systemd-timesyncd); certificates are not valid on a host with the wrong time)\n");
 }
 
 TEST(HostChecks, a_central_needs_room_for_its_databases) {
@@ -276,17 +322,15 @@ TEST(HostChecks, a_central_needs_room_for_its_databases) {
   EXPECT_EQ(problems(bench), "");
   host.free_bytes = (std::int64_t{512} << 20) - 1;
   bench.see("n1", HostLook{}, host);
-  EXPECT_EQ(
-      problems(bench),
-      "too-little-disk 1: n1 is to hold the databases and has 511 MiB left below /var/lib; at least 512 MiB "
-      "are expected (make room there)\n");
+  EXPECT_EQ(problems(bench),
+            "too-little-disk 1: n1 will hold the databases but has only 511 MiB free in /var/lib; at least "
+            "512 MiB are needed (free disk space on n1)\n");
   EXPECT_TRUE(diags_of(bench).has_errors());
   // A node that holds one is not kept from being mended.
   bench.see("n1", DatabaseFileLook{Database::southbound}, DatabaseFileSeen{});
-  EXPECT_EQ(
-      problems(bench),
-      "disk-almost-full 1: n1 holds the databases and has 511 MiB left below /var/lib; at least 512 MiB are "
-      "expected (make room there)\n");
+  EXPECT_EQ(problems(bench),
+            "disk-almost-full 1: n1 holds the databases but has only 511 MiB free in /var/lib; at least 512 "
+            "MiB are needed (free disk space on n1)\n");
   EXPECT_FALSE(diags_of(bench).has_errors());
   bench.hide("n1", DatabaseFileLook{Database::northbound});
   EXPECT_EQ(problems(bench), "") << "whether it holds one is not known";
@@ -306,8 +350,9 @@ TEST(HostChecks, microovn_is_looked_for_and_refused) {
   EXPECT_EQ(problems(bench), "");
   bench.see("n1", probe.look, running());
   EXPECT_EQ(problems(bench),
-            "other-ovn 1: n1 has MicroOVN (snap.microovn.daemon.service is active); kiln works with the "
-            "distribution's packages (`snap remove microovn` there, or take the node out of the file)\n");
+            "other-ovn 1: n1 has MicroOVN (snap.microovn.daemon.service is active), which conflicts with the "
+            "distribution packages that kiln uses (run `snap remove microovn` on that node, or remove the "
+            "node from the configuration)\n");
 }
 
 TEST(HostChecks, the_chassis_of_another_deployment_is_said) {
@@ -321,9 +366,8 @@ TEST(HostChecks, the_chassis_of_another_deployment_is_said) {
   bench.lack("n1", options);
   EXPECT_EQ(
       remote("tcp:198.51.100.7:6642"),
-      "other-southbound 1: n1 is the chassis of another deployment: ovn-remote there is "
-      "`tcp:198.51.100.7:6642`, and kiln did not set it (take it out of that deployment first, if it is in "
-      "use)\n");
+      "other-southbound 1: n1 is a chassis of another deployment: its ovn-remote is `tcp:198.51.100.7:6642`, "
+      "and kiln did not set it (if it is in use, remove it from that deployment first)\n");
   EXPECT_FALSE(diags_of(bench).has_errors());
   EXPECT_NE(remote("unix:/run/ovn/ovnsb_db.sock"), "");
   EXPECT_NE(remote("ssl:192.0.2.111:6642"), "");

@@ -48,7 +48,8 @@ class Way {
 
   void find_chassis(const HostName& node) {
     const auto* rows = facts_.seen<RowsSeen>(kCluster, chassis_look());
-    if (rows && !rows->names().contains(node)) found_.push_back(node + " is no chassis of OVN_Southbound");
+    if (rows && !rows->names().contains(node))
+      found_.push_back(node + " is not registered as a chassis in OVN_Southbound");
   }
 
   /// ovn-controller marks the ports of its tunnels: external_ids:ovn-chassis-id = "n2@10.0.1.12%10.0.1.11".
@@ -79,10 +80,10 @@ class Way {
     for (const auto& [key, acl] : context_.desired.rows_of(catalog::acl()))
       if (const std::string& action = acl.text("action"); action == "drop" || action == "reject")
         if (concerns_an_end(acl))
-          found_.push_back("perhaps ACL " + key + " of this file: " + action + ", " + acl.text("match"));
+          found_.push_back("possibly the configured ACL " + key + ": " + action + ", " + acl.text("match"));
     for (const Beside& theirs : beside(context_))
       if (on_the_way.contains(theirs.may_stop) && !explained.contains(theirs.may_stop))
-        found_.push_back("perhaps somebody's " + theirs.kind + ' ' + theirs.text);
+        found_.push_back("possibly the unmanaged " + theirs.kind + ' ' + theirs.text);
   }
 
   /// The port of one of them is in the ACL's group.

@@ -63,14 +63,16 @@ TEST_F(InTheWay, is_a_port_that_is_disabled_or_not_up) {
 TEST_F(InTheWay, is_a_chassis_or_a_tunnel_that_is_not_there) {
   chassis_.erase(row(2));
   tunnel("n1", "n20");
-  EXPECT_EQ(found(), "n2 is no chassis of OVN_Southbound\nn1 has no tunnel to n2");
+  EXPECT_EQ(found(),
+            "n2 is not registered as a chassis in OVN_Southbound\n"
+            "n1 has no tunnel to n2");
 }
 
 TEST_F(InTheWay, is_what_plan_calls_a_trouble_of_what_is_on_it) {
   ports_[row(2)]["options"] = ids({{"requested-chassis", "n9"}});
   EXPECT_EQ(found(),
-            "logical-switch-port/ls1/vm2 on cluster: options:requested-chassis = n9 is somebody's: no other "
-            "chassis binds the port");
+            "logical-switch-port/ls1/vm2 on cluster: options:requested-chassis = n9 was set outside kiln: "
+            "only that chassis can bind the port");
 }
 
 TEST_F(InTheWay, may_be_what_others_have_on_the_switch) {
@@ -80,8 +82,7 @@ TEST_F(InTheWay, may_be_what_others_have_on_the_switch) {
                      {"external_ids", ids({{kOwnerKey, "edge:logical-switch/ls1"}})},
                      {"load_balancer", ovsdb::Value(row(8))},
                      {"dns_records", ovsdb::Value(row(9))}}}});
-  EXPECT_EQ(found(),
-            "perhaps somebody's load balancer of ls1: sends what goes to its virtual addresses elsewhere");
+  EXPECT_EQ(found(), "possibly the unmanaged load balancer on ls1: redirects traffic for its virtual IPs");
 }
 
 TEST_F(InTheWay, is_told_once_where_it_is_known) {
@@ -94,11 +95,10 @@ TEST_F(InTheWay, is_told_once_where_it_is_known) {
                     {{"name", "ls1"},
                      {"external_ids", ids({{kOwnerKey, "edge:logical-switch/ls1"}})},
                      {"acls", ovsdb::Value(row(8))}}}});
-  EXPECT_EQ(
-      found(),
-      "port ls1-vm2 is disabled\n"
-      "logical-switch/ls1 on cluster: an ACL of ls1 drops what it matches, and none that allows comes before "
-      "it: drop, priority 2000, to-lport, ip4");
+  EXPECT_EQ(found(),
+            "port ls1-vm2 is disabled\n"
+            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule has a "
+            "higher priority: drop, priority 2000, to-lport, ip4");
 }
 
 }  // namespace

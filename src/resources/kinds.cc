@@ -32,16 +32,16 @@ std::vector<Kind> kinds_by_hand() {
   return {
       {.name = kMarkKind,
        .ids = "mark/NODE",
-       .what = "Of which deployment a host is: a uuid that the first plan draws, as a name is not one of its "
-               "own.",
+       .what = "Records which deployment a host belongs to. The first plan generates a UUID for it, because "
+               "two deployments can have the same name.",
        .from = "`[cluster] name`",
        .holds = "`/etc/kiln/deployment`.",
        .make = make_marks,
        .no_loss = any},
       {.name = "guard",
        .ids = "guard/NODE",
-       .what = "What takes back a step that has cut its host off; it is there only during that step, and "
-               "after a run that was killed in it.",
+       .what = "A timer that rolls back a step if the step makes its host unreachable. It exists only during "
+               "that step, or after a run was killed in it.",
        .from = "`[nodes.NAME.bridges.NAME] address`, `[firewall]`",
        .holds = "`/var/lib/kiln/guard`; unit `kiln-guard`.",
        .make = make_guards,
@@ -49,7 +49,7 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = "package-files",
        .ids = "package-files/NODE",
-       .what = "Debian packages that kiln brings to a host, for its apt to find.",
+       .what = "Debian package files that kiln copies to a host and offers to apt as a local source.",
        .from = "`[packages] files`",
        .holds = "`/var/cache/kiln/packages`; `/etc/apt/sources.list.d/kiln.list`.",
        .make = make_package_files,
@@ -57,25 +57,24 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = kPackagesKind,
        .ids = "packages/NODE",
-       .what =
-           "OVN's packages and the few tools that kiln needs on a host; upgraded one node after the other "
-           "while all daemons go on.",
+       .what = "The OVN packages and the tools that kiln needs on a host. Nodes are upgraded in turn while "
+               "the daemons keep running.",
        .from = "`[packages]`, `[rollout]`, `[nodes.NAME] services`",
-       .holds = "Debian packages; drop-ins `40-kiln-condition.conf`, by which a database unit starts only a "
-                "database that kiln has made.",
+       .holds = "Debian packages; drop-ins `40-kiln-condition.conf`, which stop the database units from "
+                "creating a database of their own.",
        .make = make_packages,
        .marks_on = marks_of_packages,
        .no_loss = any},
       {.name = "authority",
        .ids = "authority/CLUSTER",
-       .what = "The certificate authority, on the machine that kiln runs on.",
+       .what = "The certificate authority (CA), on the local machine.",
        .from = "`[ca]`",
        .holds = "`ca.pem` and `ca.key` (encrypted) in `[ca] dir`.",
        .make = make_authority},
       {.name = "trust",
        .ids = "trust/NODE",
-       .what = "What the daemons of a node trust; `trust/cluster` stands for all of them while the authority "
-               "is replaced.",
+       .what = "The CA certificates that the daemons of a node trust. While the CA is replaced, "
+               "`trust/cluster` waits for all nodes.",
        .from = "`[ca]`",
        .holds = "`/etc/kiln/pki/ca.pem`.",
        .make = make_trust,
@@ -83,16 +82,17 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = "certificate",
        .ids = "certificate/NODE/DAEMON",
-       .what = "One leaf for each daemon, ECDSA P-384, its key made on the node; renewed when a third of its "
-               "life is left.",
+       .what = "One ECDSA P-384 certificate for each daemon. The key is generated on the node. The "
+               "certificate is renewed when a third of its lifetime is left.",
        .from = "`[ca] leaf-lifetime-days`, `[clients.NAME]`, `[nodes.NAME.certs]`",
-       .holds = "`/etc/kiln/pki/DAEMON/key.pem` and `cert.pem`, switched together.",
+       .holds = "`/etc/kiln/pki/DAEMON/key.pem` and `cert.pem`, replaced together.",
        .make = make_certificates,
        .marks_on = marks_of_certificates,
        .no_loss = any},
       {.name = "firewall",
        .ids = "firewall/NODE",
-       .what = "Who reaches the ports of the databases on a central, and those of the tunnels on a chassis.",
+       .what = "nftables rules that restrict access to the database ports of a central node and the tunnel "
+               "ports of a chassis.",
        .from = "`[firewall]`",
        .holds = "`table inet kiln` of nftables, from `/etc/kiln/firewall.nft`; unit `kiln-firewall`.",
        .make = make_firewalls,
@@ -100,17 +100,17 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = "firewalld",
        .ids = "firewalld/NODE",
-       .what = "The same on a node that runs firewalld.",
+       .what = "The rules of the kind `firewall`, for a node that runs firewalld.",
        .from = "`[firewall]`",
        .holds = "The policy `kiln`, from `/etc/firewalld/policies/kiln.xml`.",
        .make = make_policies,
        .no_loss = any},
       {.name = "reach",
        .ids = "reach/NODE",
-       .what = "Whether a central reaches the ports of the others, which is tried before their first "
-               "database is made.",
+       .what = "A test that each central node can reach the database ports of the others. It runs before the "
+               "first database is created.",
        .from = "`[nodes.NAME] address`",
-       .holds = "Unit `kiln-reach`, which listens on those ports for the moment.",
+       .holds = "Unit `kiln-reach`, which listens on those ports during the test.",
        .make = make_reach,
        .marks_on = marks_of_reach},
       {.name = kDatabaseKind,
@@ -124,31 +124,31 @@ std::vector<Kind> kinds_by_hand() {
        .loss_with_node = true},
       {.name = "listener",
        .ids = "listener/nb` and `listener/sb",
-       .what = "How clients reach a database: TLS on port 6641 or 6642.",
+       .what = "The listener for the clients of a database: TLS on port 6641 or 6642.",
        .from = "`[central] inactivity-probe-ms`",
        .holds = "The row of Connection: `target`, `inactivity_probe`.",
        .make = make_listeners,
        .majority = Majority::its_own},
       {.name = "election-timer",
        .ids = "election-timer/nb` and `election-timer/sb",
-       .what = "The RAFT election timer of a database that is there: raised by doubling, on the leader; "
-               "lowered at once.",
+       .what = "The RAFT election timer of an existing database. kiln raises it on the leader by repeated "
+               "doubling, and lowers it in one step.",
        .from = "`[central] election-timer-ms`",
-       .holds = "What the cluster has agreed on (`cluster/status`, ovsdb-server(1)).",
+       .holds = "The election timer of the cluster (`cluster/status`, ovsdb-server(1)).",
        .make = make_election_timers,
        .majority = Majority::its_own},
       {.name = kSchemaKind,
        .ids = "schema/nb` and `schema/sb",
-       .what = "The schema of a database that is served: it follows the packages of the centrals, once every "
-               "member has reported that it understands it.",
+       .what = "The schema of a running database. It is converted to the version in the central nodes' "
+               "packages once every node supports that version.",
        .from = "`[packages] ovn`",
-       .holds = "What ovsdb-client(1), convert, changes.",
+       .holds = "The schema, through `ovsdb-client convert`.",
        .make = make_schemas,
        .majority = Majority::its_own},
       {.name = kNorthdKind,
        .ids = "northd/NODE",
-       .what =
-           "ovn-northd on each central: one is active, the others stand by; masked on a node in maintenance.",
+       .what = "ovn-northd on each central node. One instance is active and the others are on standby. It is "
+               "masked on a node in maintenance.",
        .from = "`[nodes.NAME] services`, `state`",
        .holds = "`/etc/kiln/ovn-northd.env`; unit `ovn-northd`, with a drop-in; `ovn-central`.",
        .make = make_northd,
@@ -157,7 +157,8 @@ std::vector<Kind> kinds_by_hand() {
        .majority = Majority::both},
       {.name = "client",
        .ids = "client/NODE",
-       .what = "Plain `ovn-nbctl`, `ovn-sbctl` and `ovn-trace` on a node.",
+       .what =
+           "Wrappers that let `ovn-nbctl`, `ovn-sbctl` and `ovn-trace` connect from a node without options.",
        .from = "`[nodes.NAME] client`",
        .holds = "`/etc/kiln/ovn.env`, `/usr/local/bin/ovn-nbctl`, `ovn-sbctl` and `ovn-trace`.",
        .make = make_clients,
@@ -166,7 +167,8 @@ std::vector<Kind> kinds_by_hand() {
        .majority = Majority::both},
       {.name = "rbac",
        .ids = "rbac/sb",
-       .what = "That a chassis writes only its own rows of the southbound (ovn-architecture(7)).",
+       .what = "Role-based access control: a chassis can write only its own rows in the southbound database "
+               "(ovn-architecture(7)).",
        .from = "`[central] rbac`",
        .holds = "The row of Connection: `role`.",
        .make = make_rbac,
@@ -175,33 +177,32 @@ std::vector<Kind> kinds_by_hand() {
        .ids = "openvswitch/NODE",
        .what = "ovsdb-server and ovs-vswitchd of a node.",
        .from = "`[nodes.NAME] services`",
-       .holds = "`/etc/openvswitch/system-id.conf`; `/etc/kiln/openvswitch`, which says that kiln made it "
-                "run; units `openvswitch-switch`, `ovsdb-server`, `ovs-vswitchd`.",
+       .holds = "`/etc/openvswitch/system-id.conf`; `/etc/kiln/openvswitch`, which records that kiln started "
+                "Open vSwitch; units `openvswitch-switch`, `ovsdb-server`, `ovs-vswitchd`.",
        .make = make_openvswitch,
        .marks_on = marks_of_openvswitch,
        .no_loss = any},
       {.name = kOpenVswitchPackageKind,
        .ids = "openvswitch-package/NODE",
-       .what =
-           "The release of Open vSwitch on a node, and that its daemons run it: upgraded one node after the "
-           "other, once the databases are converted.",
+       .what = "The installed and running release of Open vSwitch on a node. Nodes are upgraded in turn, "
+               "after the databases are converted.",
        .from = "`[packages] ovs`, `[rollout]`",
        .holds = "Debian packages `openvswitch-common` and `openvswitch-switch`.",
        .make = make_openvswitch_packages,
        .no_loss = any},
       {.name = kBridgeKind,
        .ids = "bridge/NODE/NAME",
-       .what = "A bridge of Open vSwitch: OVN's br-int, and those of the file.",
+       .what = "An Open vSwitch bridge: OVN's br-int, or a bridge from the configuration.",
        .from = "`[nodes.NAME.bridges.NAME]`, `[nodes.NAME] datapath`",
        .holds = "The row of Bridge: `datapath_type`, `fail_mode`, its port; unit `kiln-bridge-NAME`, which "
-                "brings port and address up and tells the neighbours at which MAC the address is.",
+                "brings up the port and the address and announces the address to its neighbours.",
        .make = make_bridges,
        .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, bridges_look()}}; },
        .no_loss = [](const ResourceId& id) { return id.own_name() == kIntegrationBridge; },
        .telling = {"port", "address"}},
       {.name = kChassisKind,
        .ids = "chassis/NODE",
-       .what = "ovn-controller, and what it is told (ovn-controller(8)); masked on a node in maintenance.",
+       .what = "ovn-controller and its settings (ovn-controller(8)). It is masked on a node in maintenance.",
        .from = "`[nodes.NAME] encap`, `datapath`, `state`",
        .holds = "Open_vSwitch `external_ids`: `system-id`, `ovn-remote`, `ovn-encap-type`, `ovn-encap-ip`, "
                 "`ovn-bridge-datapath-type`, `kiln-centrals`; its row of Chassis; "
@@ -213,18 +214,18 @@ std::vector<Kind> kinds_by_hand() {
        .majority = Majority::southbound},
       {.name = "modes",
        .ids = "modes/NODE",
-       .what = "That no other user of a node changes kiln's files, or reads a database; it is there while "
-               "one could.",
+       .what = "File permissions that stop other users of a node from changing kiln's files or reading a "
+               "database. It appears in a plan only when a permission is too open.",
        .from = "`[nodes.NAME]`",
-       .holds = "Owner and mode of what is in `/etc/kiln` and `/var/lib/kiln`, of the databases, their "
-                "sockets, and what was put aside of them.",
+       .holds = "Owner and mode of the files in `/etc/kiln` and `/var/lib/kiln`, and of the databases, their "
+                "sockets and their archived copies.",
        .make = make_modes,
        .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, ModesLook{}}}; },
        .no_loss = any},
       {.name = "logging",
        .ids = "logging/NODE/DAEMON",
-       .what =
-           "What a daemon logs, and where: set while it runs (`vlog/set`, ovs-appctl(8)) and at every start.",
+       .what = "The log levels of a daemon. They are set on the running daemon (`vlog/set`, ovs-appctl(8)) "
+               "and at every start.",
        .from = "`[logging.DAEMON]`, `[nodes.NAME.logging.DAEMON]`",
        .holds = "Levels of the daemon's modules (`vlog/list`); `/etc/kiln/log-DAEMON.env` and a drop-in "
                 "`60-kiln-logging.conf` of its unit.",
@@ -233,7 +234,7 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = kWorkloadKind,
        .ids = "workload/NAME",
-       .what = "A network namespace wired to a logical port.",
+       .what = "A network namespace that is connected to a logical switch port.",
        .from = "`[workloads.NAME]`",
        .holds = "Unit `kiln-workload-NAME`, the namespace with its `eth0`; rows of Port and Interface "
                 "`w-NAME` with `external_ids:iface-id`.",
@@ -242,7 +243,8 @@ std::vector<Kind> kinds_by_hand() {
        .telling = {"address", "iface-id"}},
       {.name = "asn",
        .ids = "asn/NODE",
-       .what = "The number that a node has from the range; it outlives the node.",
+       .what = "The AS number that a node was assigned from the range. It stays reserved after the node is "
+               "removed.",
        .from = "`[bgp] asn-range`",
        .holds = "NB_Global `external_ids:kiln-asn-NODE`.",
        .make = make_asns,
@@ -250,7 +252,7 @@ std::vector<Kind> kinds_by_hand() {
        .majority = Majority::northbound},
       {.name = "vrf",
        .ids = "vrf/NODE",
-       .what = "Where OVN and the daemon of BGP exchange routes.",
+       .what = "The VRF in which OVN and the BGP daemon exchange routes.",
        .from = "`[nodes.NAME] bgp`",
        .holds = "Links `kilnvrf`, `vIF-bgp` and `vIF-brg`; `/etc/kiln/bgp-links`; unit `kiln-bgp-links`.",
        .make = make_vrfs,
@@ -259,7 +261,7 @@ std::vector<Kind> kinds_by_hand() {
        .telling = {"table"}},
       {.name = "bgp-ports",
        .ids = "bgp-ports/NODE",
-       .what = "How ovn-controller finds the links of BGP.",
+       .what = "The ports and mappings that connect the BGP links to ovn-controller.",
        .from = "`[nodes.NAME] bgp`",
        .holds = "Ports `vIF-brg` of br-int; elements `kiln-bgp-…` of `ovn-bridge-mappings` and "
                 "`dynamic-routing-port-mapping`.",
@@ -267,14 +269,14 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = "bgp-daemon",
        .ids = "bgp-daemon/NODE/DAEMON",
-       .what = "BIRD or FRR, with its whole configuration.",
+       .what = "BIRD or FRR. kiln writes the whole configuration of the daemon.",
        .from = "`[bgp]`, `[nodes.NAME] bgp`",
        .holds = "`/etc/bird/bird.conf`, or `/etc/frr/frr.conf` and two lines of `daemons`; its unit.",
        .make = make_bgp_daemons},
       {.name = kNodeKind,
        .ids = "node/NAME",
-       .what = "Where a node is, kept where the deployment's other rows are, so that one that is no longer "
-               "in the file can be asked to leave; forgotten when nothing of it is left.",
+       .what = "A node's entry in the node roster. With it, kiln can still find and clean up a node that was "
+               "deleted from the configuration. The entry is deleted last.",
        .from = "`[nodes.NAME] address`",
        .holds = "NB_Global `external_ids:kiln-node-NAME`: the address.",
        .make = make_nodes,
@@ -282,11 +284,11 @@ std::vector<Kind> kinds_by_hand() {
        .majority = Majority::northbound},
       {.name = kDeploymentKind,
        .ids = "deployment/CLUSTER",
-       .what = "What the northbound remembers of the deployment as a whole.",
+       .what = "Records about the whole deployment, stored in the northbound database.",
        .from = "`[ca] dir`, `include`",
-       .holds = "NB_Global `external_ids`: `kiln-deployment`, its uuid; `kiln-authority`, where the "
-                "authority was made, for whoever has to sign and does not have it; `kiln-include-PATTERN`, "
-                "how many files each pattern of `include` matched.",
+       .holds = "NB_Global `external_ids`: `kiln-deployment`, the UUID of the deployment; `kiln-authority`, "
+                "the machine and directory where the CA was created; `kiln-include-PATTERN`, the number of "
+                "files that each `include` pattern matched.",
        .make = make_deployment},
   };
 }

@@ -5,15 +5,13 @@ namespace kiln::resources {
 std::string kinds_page() {
   std::string text =
       "# Kinds of resources\n\n"
-      "Made from the table of kinds in `src/resources/kinds.cc`. A plan names resources by these "
-      "ids. What "
-      "kiln makes carries its mark: rows `external_ids:kiln-owner = \"CLUSTER:KIND/NAME\"`, files a first "
-      "line. "
-      "Nothing without the mark is removed, and of what is shared with others only the keys below are "
-      "written.\n";
+      "Plans name resources by the ids below. Everything that kiln creates has an ownership mark: rows have\n"
+      "`external_ids:kiln-owner = \"CLUSTER:KIND/NAME\"`, and files have a header line. kiln never deletes\n"
+      "anything without this mark. In shared rows, it writes only the keys listed here.\n\n"
+      "This page is generated from `src/resources/kinds.cc`.\n";
   for (const Kind& kind : kinds())
     text += "\n## " + std::string(kind.name) + "\n\n" + kind.what + "\n\n- ids: `" + kind.ids +
-            "`\n- from the file: " + kind.from + "\n- holds: " + kind.holds + '\n';
+            "`\n- configured by: " + kind.from + "\n- manages: " + kind.holds + '\n';
   return text;
 }
 

@@ -105,9 +105,9 @@ TEST(Maintenance, one_of_two_that_are_drained_keeps_the_leadership) {
 TEST(Maintenance, nothing_is_handed_over_while_a_member_is_not_well) {
   Bench bench = draining();
   bench.see("n3", RaftLook{Database::northbound}, member("follower", "unknown"));
-  EXPECT_EQ(
-      bench.steps(kNb),
-      "refused: n1 does not hand over OVN_Northbound: the member of OVN_Northbound on n3 knows no leader");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: n1 cannot transfer the leadership of OVN_Northbound: the member of OVN_Northbound on "
+            "n3 sees no leader");
 }
 
 TEST(Maintenance, northd_is_stopped_once_another_is_there_and_masked) {

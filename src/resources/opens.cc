@@ -35,7 +35,7 @@ struct Target {
   bool is_open() const { return (listens() || method == "tcp" || method == "ssl") && !is_of_this_host(host); }
   std::string admits() const {
     const bool tls = method == "pssl" || method == "ssl";
-    return tls ? "whoever has a certificate of the authority" : "whoever reaches it, without a certificate";
+    return tls ? "any client with a certificate from the CA" : "any client, without a certificate";
   }
 
   static bool is_of_this_host(const std::string& address) {
@@ -86,7 +86,7 @@ class Guard {
       if (ours || !target.is_open() || taken) continue;
       add(listener_id(database), kCluster,
           "connection " + text + " opens " + std::string(schema_name(database)) + " to " + target.admits(),
-          std::string(nb ? "`ovn-nbctl remove NB_Global" : "`ovn-sbctl remove SB_Global") +
+          std::string(nb ? "run `ovn-nbctl remove NB_Global" : "run `ovn-sbctl remove SB_Global") +
               " . connections " + uuid.text() + '`');
     }
   }
@@ -99,18 +99,19 @@ class Guard {
     std::set<std::string> ports = explained_[std::string(short_name(database))];
     ports.insert({std::to_string(client_port(database)), std::to_string(raft_port(database))});
     judge_arguments(node, unit, id, ports);
-    const std::string control = "`ovn-appctl -t " + std::string(control_path(database)) + ' ';
+    const std::string control = "run `ovn-appctl -t " + std::string(control_path(database)) + ' ';
     judge_remotes(node, std::string(short_name(database)), unit, id, std::string(schema_name(database)),
                   control, ports);
     // What is not known could explain them.
     if (facts_.seen<RowsSeen>(kCluster, connections_look(database)))
-      judge_sockets(node, std::string(short_name(database)), id, control + "ovsdb-server/list-remotes` there",
-                    ports);
+      judge_sockets(node, std::string(short_name(database)), id,
+                    control + "ovsdb-server/list-remotes` on that node", ports);
   }
 
   void judge_arguments(const NodeSpec& node, const std::string& unit, const ResourceId& id,
                        std::set<std::string>& ports) {
-    const std::string mend = "`systemctl cat " + unit + "` there shows where the argument is from";
+    const std::string mend =
+        "run `systemctl cat " + unit + "` on that node to find the argument, and remove it";
     const auto& arguments = facts_.seen<UnitSeen>(node.name, UnitLook{unit})->command_line;
     const std::string authority =
         std::string(kAuthorityArgument) +
@@ -121,15 +122,14 @@ class Guard {
       // The last one wins; with `none` nobody needs a certificate.
       if (as_kiln_runs_it && argument.starts_with(kAuthorityArgument) && argument != authority)
         add(id, node.name,
-            unit + " runs with " + argument +
-                " too: it, and not kiln's authority, may decide whom it lets in",
+            unit + " also runs with " + argument + ", which may override kiln's CA when clients are verified",
             mend);
       if (!argument.starts_with(kRemoteArgument)) continue;
       const Target target(argument.substr(kRemoteArgument.size()));
       const bool is_kilns =
           unit == server_unit(Database::southbound) && argument == unrestricted_remote(node);
       if (target.is_open() && !is_kilns)
-        add(id, node.name, unit + " runs with " + argument + ": it lets in " + target.admits(), mend);
+        add(id, node.name, unit + " runs with " + argument + ", which admits " + target.admits(), mend);
       if (target.listens()) ports.insert(target.port);
     }
   }
@@ -150,9 +150,9 @@ class Guard {
       if (remote.daemon != daemon || is_argument(node.name, unit, remote.target)) continue;
       if (target.is_open())
         add(id, node.name,
-            "its server was told to take " + remote.target + ", which opens " + schema + " to " +
+            "the remote " + remote.target + " was added to the running server and opens " + schema + " to " +
                 target.admits(),
-            control + "ovsdb-server/remove-remote " + remote.target + "` there");
+            control + "ovsdb-server/remove-remote " + remote.target + "` on that node");
       if (target.listens()) ports.insert(target.port);
     }
   }
@@ -169,8 +169,8 @@ class Guard {
           !told.insert(port).second)
         continue;
       add(id, node.name,
-          daemon + " listens on " + socket.address + ':' + port + ", and nothing in the file says so",
-          mend + " says as what; the server forgets what it was told when it is restarted");
+          daemon + " listens on " + socket.address + ':' + port + ", which is not in the configuration",
+          mend + " to identify the listener; a restart drops listeners that were added at run time");
     }
   }
 
@@ -188,13 +188,12 @@ class Guard {
         const std::string pid = std::to_string(other.pid);
         const std::string counts = member_at(node, other.port);
         add(database == Database::open_vswitch ? openvswitch_id(node.name) : listener_id(database), node.name,
-            "an ovsdb-server that the packages' units do not run (pid " + pid + ") listens on " +
-                other.address + ':' + std::to_string(other.port) +
-                (serves ? " and serves " + name : ", and does not tell what it serves"),
-            counts.empty() ? "`ps -fp " + pid + "` there shows how it was started; stop it"
-                           : "it is a member of " + counts +
-                                 ", and counts for its majority: `kiln apply` lets it go; stop it "
-                                 "after that");
+            "an unmanaged ovsdb-server (pid " + pid + ") listens on " + other.address + ':' +
+                std::to_string(other.port) +
+                (serves ? " and serves " + name : " and does not report its databases"),
+            counts.empty() ? "run `ps -fp " + pid + "` on that node to see how it was started, then stop it"
+                           : "run `kiln apply` to remove it from the " + counts +
+                                 " cluster, then stop it; until then it counts towards the quorum");
         if (!serves) break;
       }
     }
@@ -220,15 +219,15 @@ class Guard {
         if (target.listens()) ports.insert(target.port);
         if (target.is_open())
           add(id, node.name, "manager " + text + " opens Open_vSwitch to " + target.admits(),
-              "`ovs-vsctl remove Open_vSwitch . manager_options " + uuid.text() + "` there");
+              "run `ovs-vsctl remove Open_vSwitch . manager_options " + uuid.text() + "` on that node");
       }
     const std::string unit(server_unit(Database::open_vswitch));
-    const std::string control = "`ovs-appctl -t ovsdb-server ";
+    const std::string control = "run `ovs-appctl -t ovsdb-server ";
     if (is_active(facts_, node.name, unit)) {
       judge_arguments(node, unit, id, ports);
       judge_remotes(node, "ovsdb-server", unit, id, "Open_vSwitch", control, ports);
       if (facts_.seen<RowsSeen>(node.name, managers_look()))
-        judge_sockets(node, "ovsdb-server", id, control + "ovsdb-server/list-remotes` there", ports);
+        judge_sockets(node, "ovsdb-server", id, control + "ovsdb-server/list-remotes` on that node", ports);
     }
     judge_controllers(node, id);
   }
@@ -250,11 +249,12 @@ class Guard {
         // A bridge of somebody else is his to open.
         if (ours && target.listens() && target.is_open())
           add(bridge_id(node.name, name), node.name,
-              "controller " + text + " opens its flows to " + target.admits(),
-              "`ovs-vsctl remove Bridge " + name + " controller " + at.text() + "` there");
+              "controller " + text + " opens the bridge's flows to " + target.admits(),
+              "run `ovs-vsctl remove Bridge " + name + " controller " + at.text() + "` on that node");
       }
     }
-    judge_sockets(node, "ovs-vswitchd", id, "`ovs-vsctl --columns=name,controller list Bridge` there", ports);
+    judge_sockets(node, "ovs-vswitchd", id,
+                  "run `ovs-vsctl --columns=name,controller list Bridge` on that node", ports);
   }
 
   const Context& context_;

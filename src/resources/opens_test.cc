@@ -6,8 +6,8 @@
 namespace kiln::resources::opens_test {
 namespace {
 
-const std::string kUnguarded = "whoever reaches it, without a certificate\n";
-const std::string kGuarded = "whoever has a certificate of the authority\n";
+const std::string kUnguarded = "any client, without a certificate\n";
+const std::string kGuarded = "any client with a certificate from the CA\n";
 
 /// A central whose servers run as kiln runs them.
 Bench closed() {
@@ -50,14 +50,17 @@ TEST(Openings, what_a_server_was_told_while_it_runs_is_told_with_what_closes_it)
   listen(bench, {{"nb", "0.0.0.0", 16641}, {"sb", "0.0.0.0", 16642}, {"ovsdb-server", "0.0.0.0", 6640}},
          {{"nb", "ptcp:16641"}, {"sb", "pssl:16642"}, {"ovsdb-server", "ptcp:6640"}});
   EXPECT_EQ(seen_in(bench),
-            "listener/nb on n1: its server was told to take ptcp:16641, which opens OVN_Northbound to " +
+            "listener/nb on n1: the remote ptcp:16641 was added to the running server and opens "
+            "OVN_Northbound to " +
                 kUnguarded +
-                "listener/sb on n1: its server was told to take pssl:16642, which opens OVN_Southbound to " +
+                "listener/sb on n1: the remote pssl:16642 was added to the running server and opens "
+                "OVN_Southbound to " +
                 kGuarded +
-                "openvswitch/n1 on n1: its server was told to take ptcp:6640, which opens Open_vSwitch to " +
+                "openvswitch/n1 on n1: the remote ptcp:6640 was added to the running server and opens "
+                "Open_vSwitch to " +
                 kUnguarded);
   EXPECT_EQ(openings(Context(bench.desired, bench.placement, bench.facts)).front().mend,
-            "`ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/remove-remote ptcp:16641` there");
+            "run `ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/remove-remote ptcp:16641` there");
 }
 
 TEST(Openings, a_socket_that_nothing_explains_is_told_once) {
@@ -68,8 +71,8 @@ TEST(Openings, a_socket_that_nothing_explains_is_told_once) {
   bench.see_rows("n1", Database::open_vswitch, "Controller", {});
   listen(bench, {{"nb", "0.0.0.0", 7000}, {"nb", "[::]", 7000}, {"ovs-vswitchd", "*", 6653}});
   EXPECT_EQ(seen_in(bench),
-            "listener/nb on n1: nb listens on 0.0.0.0:7000, and nothing in the file says so\n"
-            "openvswitch/n1 on n1: ovs-vswitchd listens on *:6653, and nothing in the file says so\n");
+            "listener/nb on n1: nb listens on 0.0.0.0:7000, which is not in the configuration\n"
+            "openvswitch/n1 on n1: ovs-vswitchd listens on *:6653, which is not in the configuration\n");
 }
 
 TEST(Openings, an_authority_beside_kilns_is_told) {
@@ -78,8 +81,7 @@ TEST(Openings, an_authority_beside_kilns_is_told) {
   bench.see("n1", unit, running({"ovsdb-server", "--ca-cert=/etc/kiln/pki/ca.pem", "--ca-cert=none"}));
   EXPECT_EQ(seen_in(bench),
             "listener/sb on n1: " + unit.unit +
-                " runs with --ca-cert=none too: it, and not kiln's authority, may decide whom "
-                "it lets in\n");
+                " also runs with --ca-cert=none, which may override kiln's CA when clients are verified\n");
   // As its package runs it: that it is to run otherwise is a change.
   bench.see("n1", unit, running({"ovsdb-server", "--ca-cert=db:OVN_Southbound,SSL,ca_cert"}));
   EXPECT_EQ(seen_in(bench), "");
@@ -93,7 +95,8 @@ TEST(Openings, a_controller_that_a_bridge_of_kilns_waits_for_is_told) {
   bench.see_rows("n1", Database::open_vswitch, "Controller",
                  {{row(4), {{"target", "ptcp:6633"}}}, {row(6), {{"target", "ptcp:"}}}});
   listen(bench, {{"ovs-vswitchd", "0.0.0.0", 6633}, {"ovs-vswitchd", "0.0.0.0", 6653}});
-  EXPECT_EQ(seen_in(bench), "bridge/n1/br-int on n1: controller ptcp:6633 opens its flows to " + kUnguarded);
+  EXPECT_EQ(seen_in(bench),
+            "bridge/n1/br-int on n1: controller ptcp:6633 opens the bridge's flows to " + kUnguarded);
 }
 
 TEST(Openings, a_server_that_somebody_has_started_besides_is_told) {
@@ -102,13 +105,13 @@ TEST(Openings, a_server_that_somebody_has_started_besides_is_told) {
     bench.see("n1", ListenersLook{}, ListenersSeen{{}, {}, {std::move(other)}});
     return seen_in(bench);
   };
-  const std::string who = "an ovsdb-server that the packages' units do not run (pid 4711) listens on ";
+  const std::string who = "an unmanaged ovsdb-server (pid 4711) listens on ";
   EXPECT_EQ(with({4711, "0.0.0.0", 16641, {"OVN_Northbound"}}),
             "listener/nb on n1: " + who + "0.0.0.0:16641 and serves OVN_Northbound\n");
   EXPECT_EQ(with({4711, "[::]", 6640, {"Open_vSwitch"}}),
             "openvswitch/n1 on n1: " + who + "[::]:6640 and serves Open_vSwitch\n");
   EXPECT_EQ(with({4711, "*", 7, {}}),
-            "listener/nb on n1: " + who + "*:7, and does not tell what it serves\n");
+            "listener/nb on n1: " + who + "*:7 and does not report its databases\n");
   EXPECT_EQ(with({4711, "*", 7, {"hardware_vtep"}}), "");
   EXPECT_EQ(with({4711, "127.0.0.1", 7, {"OVN_Northbound"}}), "");
 }
@@ -129,8 +132,8 @@ TEST(Openings, one_that_is_a_member_leaves_before_it_is_stopped) {
   const std::vector<Trouble> found = openings(Context(bench.desired, bench.placement, bench.facts));
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].mend,
-            "it is a member of OVN_Northbound, and counts for its majority: `kiln apply` lets it go; stop it "
-            "after that");
+            "run `kiln apply` to remove it from the OVN_Northbound cluster, then stop it; until then it "
+            "counts towards the quorum");
 }
 
 }  // namespace

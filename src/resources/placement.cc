@@ -60,19 +60,21 @@ bool holds_standalone(const std::string& node, const Facts& facts) {
 
 /// Of those that came by themselves none goes by itself: its rows may be the only ones.
 std::string more_than_asked(std::size_t centrals, int count) {
-  return std::to_string(centrals) + " nodes are centrals, and [central] `count` is " + std::to_string(count) +
-         ": those that are there stay; `services = [\"chassis\", \"switch\"]` takes one out";
+  return std::to_string(centrals) + " nodes are central nodes, but [central] `count` is " +
+         std::to_string(count) +
+         ": kiln keeps them all; to remove one, set `services = [\"chassis\", \"switch\"]` on it";
 }
 
 std::string standalone_of_no_central(const std::string& node) {
   return node +
-         " holds a standalone database, and the file does not make it a central; kiln leaves it as it is";
+         " has a standalone database but is not configured as a central node; kiln leaves the database "
+         "unchanged";
 }
 
 std::string unused_database(const std::string& node) {
   return node +
-         " holds a central database, which nobody uses while [cluster] central-ips is set; kiln leaves it as "
-         "it is";
+         " has an OVN database that is unused while [cluster] central-ips is set; kiln leaves the database "
+         "unchanged";
 }
 
 }  // namespace
@@ -89,10 +91,9 @@ Placement place(const Desired& desired, const Facts& facts, std::vector<std::str
     listed[database] = {listed_servers(desired, facts, database), known_clusters(desired, facts, database)};
   for (const auto& [database, of] : listed)
     for (const std::string& stranger : strangers(desired, facts, database, of.servers))
-      problems.push_back(
-          stranger + " is a member of " + std::string(schema_name(database)) +
-          " and no node of the file: put its node back with `state = \"absent\"`, or \"dead\" if it "
-          "will never come back");
+      problems.push_back(stranger + " is a member of " + std::string(schema_name(database)) +
+                         " but is not a configured node: add its node with `state = \"absent\"`, or with "
+                         "\"dead\" if it will never come back");
   std::vector<const NodeSpec*> chosen;
   std::vector<const NodeSpec*> candidates;
   std::vector<const NodeSpec*> silent;
@@ -126,10 +127,9 @@ Placement place(const Desired& desired, const Facts& facts, std::vector<std::str
     kept.push_back(node->name);
   }
   if (!kept.empty())
-    problems.push_back("whether a central database is on " + hosts_in_short(kept) +
-                       " is not known; until it is, " +
-                       (kept.size() == 1 ? "it keeps a place" : "they keep places") + " among the " +
-                       std::to_string(desired.central.count) + " centrals");
+    problems.push_back("kiln cannot check for a database on " + hosts_in_short(kept) + ", so for now " +
+                       (kept.size() == 1 ? "that node counts" : "those nodes count") + " among the " +
+                       std::to_string(desired.central.count) + " central nodes");
   const bool by_themselves = std::ranges::any_of(chosen, &NodeSpec::auto_services);
   if (by_themselves && chosen.size() > static_cast<std::size_t>(desired.central.count))
     problems.push_back(more_than_asked(chosen.size(), desired.central.count));

@@ -84,8 +84,8 @@ TEST_F(PlacementTest, more_that_came_by_themselves_than_are_asked_for_stay_and_a
   EXPECT_EQ(centrals(), "n1 n2 n3 n4 n5");
   ASSERT_EQ(problems.size(), 1U);
   EXPECT_EQ(problems.front(),
-            "5 nodes are centrals, and [central] `count` is 1: those that are there stay; `services = "
-            "[\"chassis\", \"switch\"]` takes one out");
+            "5 nodes are central nodes, but [central] `count` is 1: kiln keeps them all; to remove one, set "
+            "`services = [\"chassis\", \"switch\"]` on it");
   // Whoever names them needs no count.
   for (const char* node : {"n1", "n2", "n3", "n4", "n5"}) services(node, {"central"});
   EXPECT_EQ(centrals(), "n1 n2 n3 n4 n5");
@@ -118,10 +118,9 @@ TEST_F(PlacementTest, a_member_that_is_of_no_node_of_the_file_is_told) {
   lists({1, 9});
   EXPECT_EQ(centrals(), "n1 n2");
   ASSERT_EQ(problems.size(), 1U);
-  EXPECT_EQ(
-      problems.front(),
-      "ssl:192.0.2.19:6643 is a member of OVN_Northbound and no node of the file: put its node back with "
-      "`state = \"absent\"`, or \"dead\" if it will never come back");
+  EXPECT_EQ(problems.front(),
+            "ssl:192.0.2.19:6643 is a member of OVN_Northbound but is not a configured node: add its node "
+            "with `state = \"absent\"`, or with \"dead\" if it will never come back");
 }
 
 TEST_F(PlacementTest, count_says_how_many_as_far_as_there_are_nodes) {
@@ -206,9 +205,8 @@ TEST_F(PlacementTest, a_standalone_database_that_nobody_asked_for_is_a_problem) 
   services("n2", {"chassis", "switch"});
   facts.set({"n2", DatabaseFileLook{Database::northbound}}, Seen{DatabaseFileSeen{}});
   EXPECT_EQ(centrals(), "n1");
-  EXPECT_EQ(problems,
-            std::vector<std::string>{"n2 holds a standalone database, and the file does not make it a "
-                                     "central; kiln leaves it as it is"});
+  EXPECT_EQ(problems, std::vector<std::string>{"n2 has a standalone database but is not configured as a "
+                                               "central node; kiln leaves the database unchanged"});
 }
 
 TEST_F(PlacementTest, a_database_of_our_own_beside_the_centrals_of_somebody_else_is_a_problem) {
@@ -217,9 +215,8 @@ TEST_F(PlacementTest, a_database_of_our_own_beside_the_centrals_of_somebody_else
   holds("n2");
   desired.cluster.central_ips = {"192.0.2.101"};
   EXPECT_EQ(centrals(), "");
-  EXPECT_EQ(problems, std::vector<std::string>{
-                          "n2 holds a central database, which nobody uses while [cluster] central-ips is "
-                          "set; kiln leaves it as it is"});
+  EXPECT_EQ(problems, std::vector<std::string>{"n2 has an OVN database that is unused while [cluster] "
+                                               "central-ips is set; kiln leaves the database unchanged"});
 }
 
 TEST_F(PlacementTest, a_node_that_does_not_answer_keeps_the_place_that_it_may_have) {

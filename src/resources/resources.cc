@@ -80,12 +80,12 @@ std::vector<Probe> probes_of_marks(const Desired& desired, const Placement& plac
 }
 
 std::string named(const HostName& host) {
-  return host == kCluster ? "in the databases of OVN" : "on " + host;
+  return host == kCluster ? "in the OVN databases" : "on " + host;
 }
 
 /// What to do about a node that is to leave and does not answer.
 std::string how_to_bury(const NodeSpec& node) {
-  std::string dead = "; if it will never come back, say `state = \"dead\"`";
+  std::string dead = "; if it will never come back, set `state = \"dead\"`";
   if (!node.former) return dead;
   return dead + ": [nodes." + node.name + "] address = \"" + node.address + "\", state = \"dead\"";
 }
@@ -200,8 +200,8 @@ std::vector<std::string> unread_marks(const Desired& desired, const Placement& p
   std::map<HostName, std::string> unread;
   for (const Probe& probe : probes_of_marks(desired, placement))
     if (auto why = facts.unknown(probe.host, probe.look)) unread.emplace(probe.host, std::move(*why));
-  const std::string begin = "what the file no longer has ";
-  const std::string end = " is not known, and stays";
+  const std::string begin = "cannot check for obsolete resources ";
+  const std::string end = ", so none are deleted there";
   std::vector<std::string> texts;
   std::vector<HostName> silent;  // why they are is told by itself
   for (const auto& [host, why] : unread) {

@@ -28,13 +28,13 @@ std::map<HostName, std::set<std::string>> units_to_run(const Desired& desired, c
 
 /// Why the databases stay on a node where nobody else would have them; part of why their change is put off.
 inline constexpr const char* kLastCentral =
-    "it would be the last central, and every row would be gone with it; "
-    "`[safety] allow-last-central-removal = true` says that it is meant";
+    "it is the last central node, and all rows would be lost; set `[safety] allow-last-central-removal = "
+    "true` to allow this";
 
 /// Why the only central does not move to another address.
 inline constexpr const char* kOnlyCentral =
-    "it is the only member, and would have nobody to join again; give the deployment a second central, move "
-    "this one, and take the second away";
+    "it is the only member, so it has no cluster to rejoin; add a second central node, move this one, then "
+    "remove the second";
 
 /// True for the removal of something that the file has elsewhere: a workload that moves to another node.
 bool moves(const ResourceId& removed, const Desired& desired);

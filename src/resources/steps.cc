@@ -9,17 +9,17 @@ namespace {
 /// What a resource waits for where all that it would do is done; of anything else describe() has the words.
 struct Awaited {
   std::string operator()(const ChassisRegistered&) const {
-    return "the chassis is registered in OVN_Southbound with its encap";
+    return "the chassis is registered in OVN_Southbound";
   }
   std::string operator()(const ControllerConnected&) const { return "ovn-controller is connected"; }
   std::string operator()(const ChassisGone& wait) const {
-    return "chassis " + wait.chassis + " is gone from OVN_Southbound";
+    return "chassis " + wait.chassis + " is removed from OVN_Southbound";
   }
-  std::string operator()(const LinkPresent& wait) const { return "link " + wait.link + " is there"; }
-  std::string operator()(const LinkGone& wait) const { return "link " + wait.link + " is gone"; }
+  std::string operator()(const LinkPresent& wait) const { return "link " + wait.link + " exists"; }
+  std::string operator()(const LinkGone& wait) const { return "link " + wait.link + " is deleted"; }
   std::string operator()(const PortUp& wait) const { return "logical switch port " + wait.port + " is up"; }
   std::string operator()(const PortsReached&) const {
-    return "the ports of the other centrals can be reached";
+    return "the database ports of the other central nodes are reachable";
   }
   std::string operator()(const auto& other) const { return describe(Condition(other)); }
 };
@@ -54,7 +54,7 @@ std::string wait_title(const Condition& condition) {
 }
 
 void arm(Step& step, ArmGuard guard) {
-  step.title += ", taken back if it cuts the host off";
+  step.title += " (rolled back if the host becomes unreachable)";
   step.pool = guard_id(step.host).text();  // a host has one
   step.actions.insert(step.actions.begin(), std::move(guard));
   step.actions.emplace_back(DisarmGuard{});

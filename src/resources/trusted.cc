@@ -14,9 +14,9 @@ ServedCertificateLook served_look(const std::string& ip) {
 Result<> check_served(const Facts& facts, const HostName& host, const ServedCertificateLook& served,
                       const pki::Certificate& authority) {
   const auto* seen_host = facts.seen<HostSeen>(host, HostLook{});
-  if (!seen_host) return fail(ErrorCode::unreachable, host + " has not told its time");
+  if (!seen_host) return fail(ErrorCode::unreachable, host + " did not report its time");
   const auto* seen = facts.seen<CertificateSeen>(host, served);
-  if (!seen) return fail(ErrorCode::unreachable, "nobody answers with TLS there");
+  if (!seen) return fail(ErrorCode::unreachable, "no TLS server responds at that address");
   KILN_TRY_ASSIGN(const auto certificate, pki::read_certificate(seen->pem));
   return pki::verify_issued_by(certificate, authority, TimePoint{Duration{seen_host->time_ms}});
 }
@@ -45,7 +45,7 @@ Result<> CentralsOfOthers::check(const HostName& host, const Facts& facts) const
     problems.push_back(ssl_address(ip, client_port(Database::southbound)) + ": " + trusted.error().text());
   }
   return fail(ErrorCode::failed,
-              "no central of [cluster] central-ips can be used from " + host + ": " + join(problems, "; "));
+              "no address in [cluster] central-ips is usable from " + host + ": " + join(problems, "; "));
 }
 
 }  // namespace kiln::resources

@@ -45,8 +45,9 @@ class Judge {
       if (!node->drained()) add_link_troubles(context_, *node, *host, troubles_);
       if (!context_.placement.has(node->name, "central")) continue;
       if (const std::string why = why_no_room(facts_, node->name); !why.empty())
-        add({kDiskKind, node->name}, node->name, why + ": a server that cannot write its log stops",
-            "make room there", Passing::by_hand);
+        add({kDiskKind, node->name}, node->name,
+            why + ": a database server stops when it cannot write its log", "free disk space on that node",
+            Passing::by_hand);
       for (const Database database : kClustered) judge_member(*node, database);
     }
     add_listener_troubles(context_, troubles_);
@@ -99,7 +100,7 @@ class Judge {
       const bool ours = name == kIntegrationBridge || node.bridges.contains(name);
       const ResourceId id = bridge_id(node.name, name);
       if (!ours || host.find_link(name) || told.contains(id)) continue;
-      add(id, node.name, "Open vSwitch has made no link " + name, mend_of(node, name));
+      add(id, node.name, "Open vSwitch has not created the link " + name, mend_of(node, name));
     }
   }
 
@@ -109,9 +110,11 @@ class Judge {
     const bool kernel = name == kIntegrationBridge
                             ? node.integration_datapath() == "system"
                             : bridge != node.bridges.end() && bridge->second.datapath == "system";
-    const std::string log = "`journalctl -u " + std::string(kSwitchUnit) + "` there says why";
-    return kernel ? log + "; without the kernel's module (`modprobe openvswitch`): datapath = \"netdev\""
-                  : log;
+    const std::string log = "run `journalctl -u " + std::string(kSwitchUnit) + "` on that node to see why";
+    const auto* host = facts_.seen<HostSeen>(node.name, HostLook{});
+    if (!kernel || (host && host->kernel_datapath == "loaded")) return log;
+    return log + "; if `modprobe openvswitch` fails, set `datapath = \"netdev\"` in " +
+           datapath_table(node, name);
   }
 
   void judge_chassis(const NodeSpec& node) {
@@ -121,20 +124,22 @@ class Judge {
     const ResourceId id = chassis_id(node.name);
     const auto* seen = facts_.seen<TextSeen>(node.name, connection_status_look());
     const std::string status(seen ? trim(seen->text) : "");
-    const std::string log = "`journalctl -u ovn-controller` there says why";
+    const std::string log = "run `journalctl -u ovn-controller` on that node to see why";
     if (!seen)
-      add(id, node.name, "ovn-controller does not answer" + why_not(node.name, connection_status_look()), log,
-          Passing::after_steps);
+      add(id, node.name, "ovn-controller does not respond" + why_not(node.name, connection_status_look()),
+          log, Passing::after_steps);
     else if (status != "connected")
       add(id, node.name,
-          "ovn-controller is " + (status.empty() ? "not connected" : status) + " (of OVN_Southbound)", log);
+          "ovn-controller is not connected to OVN_Southbound" +
+              (status.empty() || status == "not connected" ? "" : " (status: " + status + ')'),
+          log);
     else
       judge_flows(node, id);
     // ovn-controller(8), debug/pause. Where the command is not known nothing is told.
     const auto* debug = facts_.seen<TextSeen>(node.name, controller_debug_look());
     if (debug && trim(debug->text) == "paused")
-      add(id, node.name, "ovn-controller is paused: what OVN_Southbound has does not get to br-int",
-          "`ovn-appctl -t ovn-controller debug/resume` there", Passing::by_hand);
+      add(id, node.name, "ovn-controller is paused: changes in OVN_Southbound do not reach br-int",
+          "run `ovn-appctl -t ovn-controller debug/resume` on that node", Passing::by_hand);
     // What is registered follows from the keys: it is told once.
     if (!judge_overrides(node, id)) judge_encaps(node, id);
   }
@@ -145,13 +150,14 @@ class Judge {
     if (!is_active(facts_, node.name, kSwitchUnit) || facts_.absent(node.name, look)) return;
     const auto* seen = facts_.seen<FlowsSeen>(node.name, look);
     if (!seen)
-      add(id, node.name, "ovs-vswitchd does not answer" + why_not(node.name, look),
-          "`journalctl -u " + std::string(kSwitchUnit) + "` there; `systemctl restart " +
-              std::string(kSwitchUnit) + "` interrupts the node's traffic for a moment",
+      add(id, node.name, "ovs-vswitchd does not respond" + why_not(node.name, look),
+          "check `journalctl -u " + std::string(kSwitchUnit) +
+              "` on that node; if it hangs, run `systemctl restart " + std::string(kSwitchUnit) +
+              "`, which briefly interrupts the node's traffic",
           Passing::after_steps);
     else if (seen->count == 0)
-      add(id, node.name, "br-int has no flows: no packet gets through",
-          "`systemctl restart ovn-controller` there writes them anew");
+      add(id, node.name, "br-int has no flows, so it forwards no packets",
+          "run `systemctl restart ovn-controller` on that node to reinstall the flows");
   }
 
   /// A bridge of the file forwards as a switch does (ovs-actions(7), normal): other flows are somebody's.
@@ -163,13 +169,15 @@ class Judge {
       std::vector<std::string> others = seen->flows;
       const std::size_t own = std::erase_if(others, forwards);
       if (own == 0 && seen->count <= std::ssize(seen->flows))
-        add(id, node.name, name + " has no flow `" + kForwards + "`: no packet gets through",
-            "`ovs-ofctl add-flow " + name + " priority=0,actions=NORMAL` there", Passing::after_steps);
+        add(id, node.name, name + " has no flow `" + kForwards + "`, so it forwards no packets",
+            "run `ovs-ofctl add-flow " + name + " priority=0,actions=NORMAL` on that node",
+            Passing::after_steps);
       if (!others.empty())
         add(id, node.name,
-            "somebody has put " + count_of(static_cast<std::size_t>(seen->count) - own, "flow", "flows") +
-                " into " + name + " that decide where packets go: " + others.front(),
-            "`ovs-ofctl del-flows " + name + "` there, then `ovs-ofctl add-flow " + name +
+            name + " has " +
+                count_of(static_cast<std::size_t>(seen->count) - own, "unmanaged flow", "unmanaged flows") +
+                " that can redirect packets: " + others.front(),
+            "on that node, run `ovs-ofctl del-flows " + name + "`, then `ovs-ofctl add-flow " + name +
                 " priority=0,actions=NORMAL`",
             Passing::by_hand);
       judge_stopped(node, name, *seen);
@@ -185,10 +193,10 @@ class Judge {
       for (const auto& [flag, word] :
            {std::pair{"NO_FWD", "forward"}, {"NO_RECV", "receive"}, {"NO_FLOOD", "flood"}})
         if (flags.find(flag) != std::string::npos) {
-          mend += mend.empty() ? "" : "; ";
-          mend += "`ovs-ofctl mod-port " + bridge + ' ' + port + ' ' + word + "` there";
+          mend += mend.empty() ? "on that node, run " : " and ";
+          mend += "`ovs-ofctl mod-port " + bridge + ' ' + port + ' ' + word + '`';
         }
-      add(bridge_id(node.name, bridge), node.name, "port " + port + " of " + bridge + " is told " + flags,
+      add(bridge_id(node.name, bridge), node.name, "port " + port + " on " + bridge + " is set to " + flags,
           mend, Passing::by_hand);
     }
   }
@@ -202,14 +210,14 @@ class Judge {
                             kDatapathType, kEncapDefault, "ovn-bridge", "ovn-monitor-all"}) {
       const std::string own = std::string(key) + '-' + node.name;
       if (const auto value = external_ids->at(own))
-        add(id, node.name, "external_ids:" + own + " = " + *value + " takes the place of kiln's " + key,
-            "`ovs-vsctl remove open . external_ids " + own + "` there", Passing::by_hand);
+        add(id, node.name, "external_ids:" + own + " = " + *value + " overrides the configured " + key,
+            "run `ovs-vsctl remove open . external_ids " + own + "` on that node", Passing::by_hand);
     }
     if (const auto bridge = external_ids->at("ovn-bridge"); bridge && *bridge != kIntegrationBridge)
       add(id, node.name,
           "external_ids:ovn-bridge = " + *bridge +
-              ": ovn-controller works on that bridge, and the ports are on " + kIntegrationBridge,
-          "`ovs-vsctl remove open . external_ids ovn-bridge` there", Passing::by_hand);
+              ": ovn-controller uses that bridge, but the ports are on " + kIntegrationBridge,
+          "run `ovs-vsctl remove open . external_ids ovn-bridge` on that node", Passing::by_hand);
     return troubles_.size() > before;
   }
 
@@ -221,10 +229,9 @@ class Judge {
     const ovsdb::Value* other_config = switch_other_config(facts_, node.name);
     if (other_config && other_config->at("flow-restore-wait") == "true")
       add(openvswitch_id(node.name), node.name,
-          "other_config:flow-restore-wait = true: once it was restarted, ovs-vswitchd waits for somebody's "
-          "flows and "
-          "forwards nothing",
-          "`ovs-vsctl remove open . other_config flow-restore-wait` there", Passing::by_hand);
+          "other_config:flow-restore-wait = true: after a restart, ovs-vswitchd waits for its flows to be "
+          "restored and forwards nothing",
+          "run `ovs-vsctl remove open . other_config flow-restore-wait` on that node", Passing::by_hand);
   }
 
   /// ovn-sb(5), Encap: the tunnel endpoints that the others are told.
@@ -245,10 +252,11 @@ class Judge {
                           normal_words(column(row->second, "ip").as_string().value_or("")));
     if (registered == wanted) return;
     add(id, node.name,
-        "OVN_Southbound has it with " + (registered.empty() ? "no encap" : "encap " + listed(registered)) +
-            ", the file with " + listed(wanted),
-        "`ovn-appctl -t ovn-controller recompute` there; `journalctl -u ovn-controller` says why if it "
-        "stays");
+        "the chassis is registered in OVN_Southbound with " +
+            (registered.empty() ? "no encap" : "encap " + listed(registered)) +
+            ", but the configuration has " + listed(wanted),
+        "run `ovn-appctl -t ovn-controller recompute` on that node; if the problem remains, check "
+        "`journalctl -u ovn-controller`");
   }
 
   static std::string listed(const std::set<std::string>& texts) {
@@ -269,9 +277,9 @@ class Judge {
     const std::string name(schema_name(database));
     const auto* raft = facts_.seen<RaftSeen>(node.name, RaftLook{database});
     if (!raft) {
-      add(id, node.name, "its server does not answer" + why_not(node.name, RaftLook{database}),
-          "`journalctl -u " + std::string(server_unit(database)) +
-              "` there; `systemctl restart` of it once the others are a majority",
+      add(id, node.name, "the database server does not respond" + why_not(node.name, RaftLook{database}),
+          "check `journalctl -u " + std::string(server_unit(database)) +
+              "` on that node; restart the unit only when the other members have quorum",
           Passing::after_steps);
       return;
     }
@@ -279,13 +287,14 @@ class Judge {
     // One that is cut off has first no leader, and after some elections is disconnected: one fault, told
     // alike.
     if (!raft->knows_leader() && (raft->is_member() || raft->is_cut_off()))
-      add(id, node.name, "it knows no leader of " + name + " (role: " + raft->role + ')',
-          "let the centrals reach each other on port " + std::to_string(raft_port(database)));
+      add(id, node.name, "this member sees no leader of " + name + " (role: " + raft->role + ')',
+          "check that the central nodes can reach each other on port " + std::to_string(raft_port(database)));
     else
       add(id, node.name,
-          "it is no member of " + name +
-              " that works: " + (raft->status.empty() ? "no status" : raft->status),
-          "`ovn-appctl -t " + std::string(control_path(database)) + " cluster/status " + name + "` there");
+          "this server is not a healthy member of " + name + ": " +
+              (raft->status.empty() ? "no status" : raft->status),
+          "run `ovn-appctl -t " + std::string(control_path(database)) + " cluster/status " + name +
+              "` on that node");
   }
 
   /// A server that cannot write its log follows its leader and confirms nothing: it counts for no majority,
@@ -297,12 +306,12 @@ class Judge {
     const RaftServerSeen* listed = leader->listed(raft);
     if (!listed || listed->heard_within(leader->election_timer_ms)) return;
     add(database_id(node.name, database), node.name,
-        "the leader on " + leader_host + " has not heard it for " +
-            (listed->last_message_ms ? std::to_string(*listed->last_message_ms / 1000) + " s" : "a while") +
-            ": it counts for no majority",
-        "where its disk is full, make room below /var/lib/ovn, then `ovn-appctl -t " +
+        "the leader on " + leader_host + " has had no reply from this member for " +
+            (listed->last_message_ms ? std::to_string(*listed->last_message_ms / 1000) + " s" : "some time") +
+            ", so it does not count towards the quorum",
+        "if its disk is full, free space in /var/lib/ovn and run `ovn-appctl -t " +
             std::string(control_path(database)) + " ovsdb-server/compact " +
-            std::string(schema_name(database)) + "` there; else see `journalctl -u " +
+            std::string(schema_name(database)) + "` on that node; otherwise check `journalctl -u " +
             std::string(server_unit(database)) + '`');
   }
 
@@ -326,24 +335,26 @@ class Judge {
       else
         all_told = false;
       if (!seen)
-        add(northd_id(name), name, "ovn-northd does not answer" + why_not(name, northd_status_look()),
-            "`journalctl -u ovn-northd` there; `systemctl restart ovn-northd`", Passing::after_steps);
+        add(northd_id(name), name, "ovn-northd does not respond" + why_not(name, northd_status_look()),
+            "check `journalctl -u ovn-northd` on that node, then run `systemctl restart ovn-northd`",
+            Passing::after_steps);
       else if (status == "paused")
-        add(northd_id(name), name, "ovn-northd is paused: what is written to OVN_Northbound stays there",
-            "`ovn-appctl -t ovn-northd resume` there", Passing::by_hand);
+        add(northd_id(name), name,
+            "ovn-northd is paused: changes in OVN_Northbound do not reach OVN_Southbound",
+            "run `ovn-appctl -t ovn-northd resume` on that node", Passing::by_hand);
     }
     if (active.size() > 1)
-      add(northd_id(active.front()), kCluster, "ovn-northd is active on " + join(active, ", ") + " at once",
-          "`systemctl restart ovn-northd` on all but one");
+      add(northd_id(active.front()), kCluster,
+          "ovn-northd is active on " + join(active, ", ") + " at the same time",
+          "run `systemctl restart ovn-northd` on all but one of them");
     // Where nobody leads the southbound, nobody has its lock: that is told of the members.
     const HostName& leader = context_.memberships.at(Database::southbound).leader;
     if (!facts_.seen<RaftSeen>(leader, RaftLook{Database::southbound})) return;
     if (active.empty() && !standby.empty() && all_told && !one_leaves())
       add(northd_id(standby.front()), kCluster,
-          "ovn-northd is active nowhere; it stands by on " + join(standby, ", ") +
-              ": if that lasts, somebody else's holds the lock of OVN_Southbound",
-          "stop the one that is not of this deployment: `ss -tn sport = :6642` on the leader lists who is "
-          "connected");
+          "no ovn-northd is active (on standby: " + join(standby, ", ") +
+              "); if this persists, an unmanaged ovn-northd holds the lock in OVN_Southbound",
+          "stop the unmanaged ovn-northd; to find it, run `ss -tn sport = :6642` on the leader");
   }
 
   /// One of ours that is no longer wanted works until it is stopped, and may have the lock; so may that of a
@@ -367,7 +378,7 @@ class Judge {
 std::string why_no_room(const Facts& facts, const HostName& host) {
   const auto* seen = facts.seen<HostSeen>(host, HostLook{});
   if (!seen || seen->free_bytes < 0 || seen->free_bytes >= kLeastRoom) return "";
-  return std::to_string(seen->free_bytes >> 20) + " MiB are free below /var/lib/ovn";
+  return "only " + std::to_string(seen->free_bytes >> 20) + " MiB are free in /var/lib/ovn";
 }
 
 FlowsLook flows_look(const std::string& bridge) {

@@ -20,38 +20,40 @@ using Keys = std::map<std::string, Key>;
 
 const Keys& keys_of_ports() {  // Logical_Switch_Port, options
   static const Keys kKeys = {
-      {"activation-strategy", {"packets wait until the port is seen on its new chassis"}},
-      {"disable_arp_nd_rsp", {"OVN answers nobody who asks for its MAC address", "false"}},
-      {"disable_garp_rarp", {"its chassis does not announce it", "false"}},
-      {"force_fdb_lookup", {"addresses learned behind it come before those of ports", "false"}},
+      {"activation-strategy", {"traffic is blocked until the port is activated on its new chassis"}},
+      {"disable_arp_nd_rsp", {"OVN does not answer ARP or ND requests for the port", "false"}},
+      {"disable_garp_rarp", {"the chassis sends no GARP or RARP for the port", "false"}},
+      {"force_fdb_lookup",
+       {"MAC addresses learned on the port take precedence over configured ones", "false"}},
       {"iface-id-ver", {"only an interface with this external_ids:iface-id-ver is bound"}},
-      {"mcast_flood", {"all multicast packets go to it", "false"}},
-      {"mcast_flood_reports", {"multicast reports go to it", "false"}},
-      {"qos_burst", {"its bandwidth is limited"}},
-      {"qos_max_rate", {"its bandwidth is limited"}},
-      {"qos_min_rate", {"bandwidth is kept for it"}},
-      {"requested-chassis", {"no other chassis binds the port"}},
-      {"vif-plug-type", {"the chassis plugs its interface by itself"}}};
+      {"mcast_flood", {"the port receives all multicast packets", "false"}},
+      {"mcast_flood_reports", {"the port receives multicast reports", "false"}},
+      {"qos_burst", {"the port's bandwidth is limited"}},
+      {"qos_max_rate", {"the port's bandwidth is limited"}},
+      {"qos_min_rate", {"bandwidth is reserved for the port"}},
+      {"requested-chassis", {"only that chassis can bind the port"}},
+      {"vif-plug-type", {"ovn-controller plugs the port's interface itself"}}};
   return kKeys;
 }
 
 const Keys& keys_of_switches() {  // Logical_Switch, other_config
   static const Keys kKeys = {
-      {"broadcast-arps-to-all-routers", {"ARP requests that no router owns reach none", "true"}},
+      {"broadcast-arps-to-all-routers",
+       {"routers do not receive ARP requests for addresses that no router owns", "true"}},
       {"ct-zone-limit", {"connections beyond that number are not tracked"}},
-      {"exclude_ips", {"northd gives ports without an address none of these"}},
-      {"fdb_age_threshold", {"addresses that were learned are forgotten after that time", "0"}},
-      {"ipv6_prefix", {"northd gives addresses to ports that ask for one"}},
-      {"mac_only", {"northd gives MAC addresses to ports that ask for one", "false"}},
-      {"ic-vxlan_mode", {"it is tunnelled by VXLAN's rules", "false"}},
-      {"mcast_flood_unregistered", {"multicast that nobody has joined goes to all ports", "false"}},
-      {"mcast_idle_timeout", {"groups are forgotten after that time", "300"}},
-      {"mcast_querier", {"northd asks who has joined which group, or does not", "true"}},
-      {"mcast_query_max_response", {"who has joined a group answers within that time", "1"}},
-      {"mcast_snoop", {"multicast goes only to who has joined its group", "false"}},
-      {"mcast_table_size", {"no more groups than that are known", "2048"}},
-      {"requested-tnl-key", {"tunnels name the switch by this number"}},
-      {"subnet", {"northd gives addresses to ports that ask for one"}},
+      {"exclude_ips", {"ovn-northd does not assign these addresses to ports"}},
+      {"fdb_age_threshold", {"learned MAC addresses expire after that time", "0"}},
+      {"ipv6_prefix", {"ovn-northd assigns addresses to dynamic ports"}},
+      {"mac_only", {"ovn-northd assigns MAC addresses to dynamic ports", "false"}},
+      {"ic-vxlan_mode", {"the switch uses the VXLAN mode for interconnection", "false"}},
+      {"mcast_flood_unregistered", {"unregistered multicast is flooded to all ports", "false"}},
+      {"mcast_idle_timeout", {"multicast groups expire after that time", "300"}},
+      {"mcast_querier", {"it turns the IGMP querier on or off", "true"}},
+      {"mcast_query_max_response", {"group members must answer a query within that time", "1"}},
+      {"mcast_snoop", {"multicast is sent only to the members of its group", "false"}},
+      {"mcast_table_size", {"it limits the number of multicast groups", "2048"}},
+      {"requested-tnl-key", {"the switch uses this tunnel key"}},
+      {"subnet", {"ovn-northd assigns addresses to dynamic ports"}},
       {"vlan-passthru", {"packets with a VLAN tag are let through", "false"}}};
   return kKeys;
 }
@@ -68,11 +70,12 @@ void judge_keys(const ovsdb::Row& row, const RowSpec& spec, const char* column_n
     const auto known = keys.find(key);
     if (known != keys.end() && value == known->second.idle) continue;
     if (key == "requested-chassis" && here.contains(value)) continue;
-    troubles.push_back({row_id(spec), kCluster,
-                        std::string(column_name) + ':' + key + " = " + value + " is somebody's: " +
-                            (known == keys.end() ? "ovn-nb(5) says what it does" : known->second.does),
-                        "`ovn-nbctl remove " + where + ' ' + column_name + ' ' + key + '`' + or_meant(where),
-                        Passing::by_hand});
+    troubles.push_back(
+        {row_id(spec), kCluster,
+         std::string(column_name) + ':' + key + " = " + value + " was set outside kiln: " +
+             (known == keys.end() ? "see ovn-nb(5) for its effect" : known->second.does),
+         "run `ovn-nbctl remove " + where + ' ' + column_name + ' ' + key + '`' + or_meant(where),
+         Passing::by_hand});
   }
 }
 

@@ -42,10 +42,11 @@ class LinkJudge {
     const LinkSeen* link = host_.find_link(name);
     if (!link || !judged_.insert(name).second) return;
     if (!link->up)
-      add(id, "link " + name + " is down", "`ip link set dev " + name + " up` there");
+      add(id, "link " + name + " is down", "run `ip link set dev " + name + " up` on that node");
     else if (!link->carrier)
       add(id, "link " + name + " has no carrier",
-          "its cable, or what is at its other end: `ip link show " + name + "` there shows it");
+          "check the cable and the device at the other end; `ip link show " + name +
+              "` shows the link state");
   }
 
   /// One that is yet to be made brings its links up.
@@ -64,8 +65,8 @@ class LinkJudge {
     }
     const ResourceId id = chassis_id(node_.name);
     if (names.size() > 1)
-      add(id, "encap address " + ip + " is on " + join(names, " and ") + " at once",
-          "`ip address delete` there, on the link that is not to have it");
+      add(id, "encap address " + ip + " is on " + join(names, " and ") + " at the same time",
+          "run `ip address delete` on that node for the link that should not have the address");
     if (names.size() != 1) return;
     if (node_.bridges.contains(names.front()) && !is_made(names.front())) return;
     judge_link(id, names.front());
@@ -73,7 +74,7 @@ class LinkJudge {
     if (node_.integration_datapath() == "netdev" && !is_of_open_vswitch(names.front()))
       add(id,
           "encap address " + ip + " is on " + names.front() +
-              ", no bridge of Open vSwitch: the userspace datapath drops what it would send through tunnels",
+              ", which is not an Open vSwitch bridge, so the userspace datapath drops all tunnel traffic",
           in_userspace_encap_is_on_a_bridge(node_));
   }
 
@@ -86,10 +87,10 @@ class LinkJudge {
     const int left = link->mtu - tunnel_overhead(node_, ip);
     if (left >= largest->second.mtu) return;
     add(id,
-        "tunnels by " + link->name + " carry packets of up to " + std::to_string(left) + " bytes; workload " +
-            largest->first + " sends up to " + std::to_string(largest->second.mtu),
-        "an MTU of " + std::to_string(largest->second.mtu + tunnel_overhead(node_, ip)) + " on " +
-            link->name + " and on the network behind it, or `mtu = " + std::to_string(left) +
+        "tunnels over " + link->name + " carry packets of up to " + std::to_string(left) +
+            " bytes, but workload " + largest->first + " sends up to " + std::to_string(largest->second.mtu),
+        "set an MTU of " + std::to_string(largest->second.mtu + tunnel_overhead(node_, ip)) + " on " +
+            link->name + " and on the underlay network, or set `mtu = " + std::to_string(left) +
             "` for the workloads");
   }
 
@@ -109,8 +110,17 @@ class LinkJudge {
 }  // namespace
 
 std::string in_userspace_encap_is_on_a_bridge(const NodeSpec& node) {
-  return "a bridge of the file with a port and an `address` of its own ([nodes." + node.name +
-         ".bridges.br-phys]), and that address as `encap`";
+  const auto bridge = std::ranges::find_if(
+      node.bridges, [](const auto& named) { return !named.second.of_bgp && !named.second.port.empty(); });
+  if (bridge == node.bridges.end())
+    return "add [nodes." + node.name +
+           ".bridges.br-phys] with a `port` and an `address`, and set `encap` to that address";
+  const auto& [name, spec] = *bridge;
+  if (spec.address.empty())
+    return "add an `address` to [nodes." + node.name + ".bridges." + name +
+           "], and set `encap` to that address";
+  return "use only addresses of bridges in `encap`, such as " +
+         spec.address.substr(0, spec.address.find('/')) + " of " + name;
 }
 
 int tunnel_overhead(const NodeSpec& node, const std::string& encap_ip) {

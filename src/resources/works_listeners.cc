@@ -58,9 +58,10 @@ void add_port_troubles(const Context& context, const NodeSpec& node, Database da
                               std::to_string(occupant->pid) + ") uses it",
                           "stop that process or move it to another port", Passing::by_hand});
     else if (port.configured && std::ranges::any_of(seen.sockets, is_of_server))
-      troubles.push_back({listener_id(database), node.name, name + " does not listen on port " + number,
-                          "run `journalctl -u " + std::string(server_unit(database)) + "` there to see why",
-                          Passing::soon});
+      troubles.push_back(
+          {listener_id(database), node.name, name + " does not listen on port " + number,
+           "run `journalctl -u " + std::string(server_unit(database)) + "` on that node to see why",
+           Passing::soon});
   }
 }
 

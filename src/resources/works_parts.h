@@ -17,6 +17,13 @@ inline bool is_active(const Facts& facts, const HostName& host, const std::strin
   return seen && seen->active_state == "active";
 }
 
+/// The TOML table in which `datapath` applies to this bridge of the node.
+inline std::string datapath_table(const NodeSpec& node, const std::string& bridge) {
+  const auto configured = node.bridges.find(bridge);
+  const bool has_own_table = configured != node.bridges.end() && !configured->second.of_bgp;
+  return "[nodes." + node.name + (has_own_table ? ".bridges." + bridge : "") + ']';
+}
+
 /// A chassis has somebody whom its tunnels lead to.
 inline bool has_peers(const Context& context) {
   return !context.desired.cluster.central_ips.empty() || context.nodes_with("chassis").size() > 1;
@@ -41,7 +48,7 @@ void add_listener_troubles(const Context& context, std::vector<Trouble>& trouble
 /// Behind what takes something of somebody's away: how to say instead, on the row "TABLE UUID", that it is
 /// meant.
 inline std::string or_meant(const std::string& record) {
-  return ", or, if it is meant, `ovn-nbctl set " + record + " external_ids:" + kMeantKey + "=true`";
+  return "; to keep it instead, run `ovn-nbctl set " + record + " external_ids:" + kMeantKey + "=true`";
 }
 inline bool is_meant(const ovsdb::Row& row) {
   return column(row, "external_ids").at(kMeantKey) == "true";

@@ -56,10 +56,11 @@ void add_sequence_troubles(const Context& context, std::vector<Trouble>& trouble
   const std::int64_t written = sequence_of(northbound, "nb_cfg");
   const std::int64_t taken_up = sequence_of(northbound, "sb_cfg");
   if (northbound && !northd.empty() && taken_up < written && !told(troubles, kNorthdKind, ""))
-    troubles.push_back({northd_id(northd), northd,
-                        "ovn-northd has not taken up what was written to OVN_Northbound: it is at " +
-                            std::to_string(taken_up) + " of " + std::to_string(written),
-                        "`journalctl -u ovn-northd` there; `systemctl restart ovn-northd` if it hangs"});
+    troubles.push_back(
+        {northd_id(northd), northd,
+         "ovn-northd has not processed the latest changes in OVN_Northbound: it is at nb_cfg " +
+             std::to_string(taken_up) + " of " + std::to_string(written),
+         "check `journalctl -u ovn-northd` on that node; if it hangs, run `systemctl restart ovn-northd`"});
   const auto* southbound = facts.seen<RowsSeen>(kCluster, southbound_sequence_look());
   const auto* chassis = facts.seen<RowsSeen>(kCluster, chassis_sequence_look());
   if (!southbound || !chassis) return;
@@ -68,11 +69,11 @@ void add_sequence_troubles(const Context& context, std::vector<Trouble>& trouble
     const std::optional<std::int64_t> reached = reached_by(*chassis, node->name);
     if (reached && *reached < asked && !told(troubles, kChassisKind, node->name))
       troubles.push_back({chassis_id(node->name), node->name,
-                          "its ovn-controller is " + std::to_string(asked - *reached) +
-                              " behind OVN_Southbound, at " + std::to_string(*reached) + " of " +
-                              std::to_string(asked) + ": its flows are old",
-                          "`journalctl -u ovn-controller` there; `systemctl restart ovn-controller` if it "
-                          "hangs"});
+                          "ovn-controller lags behind OVN_Southbound by " + std::to_string(asked - *reached) +
+                              " (nb_cfg " + std::to_string(*reached) + " of " + std::to_string(asked) +
+                              "), so its flows are out of date",
+                          "check `journalctl -u ovn-controller` on that node; if it hangs, run `systemctl "
+                          "restart ovn-controller`"});
   }
 }
 

@@ -79,6 +79,18 @@ TEST(Works, a_port_that_open_vswitch_could_not_make_is_told_in_its_words) {
   EXPECT_EQ(seen_in(bench), "bridge/n1/br-int on n1: Open vSwitch has no port for interface br-int\n");
 }
 
+TEST(Works, the_userspace_datapath_is_not_advised_where_the_kernel_module_is_loaded) {
+  Bench bench = well();
+  put_interface(bench, {{"ofport", ovsdb::Value(std::int64_t{-1})}});
+  const auto fix = [&] { return troubles(Context(bench.desired, bench.placement, bench.facts)).at(0).mend; };
+  const std::string log = "run `journalctl -u ovs-vswitchd.service` on that node to see why";
+  EXPECT_EQ(fix(), log + "; if `modprobe openvswitch` fails, set `datapath = \"netdev\"` in [nodes.n1]");
+  HostSeen host = *bench.facts.seen<HostSeen>("n1", HostLook{});
+  host.kernel_datapath = "loaded";
+  bench.see("n1", HostLook{}, host);
+  EXPECT_EQ(fix(), log);
+}
+
 TEST(Works, ports_of_others_are_not_judged) {
   Bench bench = well();
   put_interface(bench, {{"name", "tap0"}, {"error", "no such device"}});
@@ -93,7 +105,7 @@ TEST(Works, ports_of_others_are_not_judged) {
 TEST(Works, a_bridge_needs_its_link) {
   Bench bench = well();
   bench.see("n1", HostLook{}, HostSeen{});
-  EXPECT_EQ(seen_in(bench), "bridge/n1/br-int on n1: Open vSwitch has made no link br-int\n");
+  EXPECT_EQ(seen_in(bench), "bridge/n1/br-int on n1: Open vSwitch has not created the link br-int\n");
 }
 
 TEST(Works, a_central_whose_disk_is_full_is_about_to_lose_its_servers) {
@@ -106,7 +118,8 @@ TEST(Works, a_central_whose_disk_is_full_is_about_to_lose_its_servers) {
   --host.free_bytes;
   bench.see("n1", HostLook{}, host);
   EXPECT_EQ(seen_in(bench),
-            "disk/n1 on n1: 63 MiB are free below /var/lib/ovn: a server that cannot write its log stops\n");
+            "disk/n1 on n1: only 63 MiB are free in /var/lib/ovn: a database server stops when it cannot "
+            "write its log\n");
   bench.placement.services["n1"].erase("central");
   EXPECT_EQ(seen_in(bench).find("disk/"), std::string::npos) << seen_in(bench);
 }
@@ -127,9 +140,9 @@ TEST(Works, what_does_not_run_is_left_to_its_change) {
 TEST(Works, ovn_controller_has_to_be_connected) {
   Bench bench = well();
   bench.see("n1", connection_status_look(), TextSeen{"not connected\n"});
-  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: ovn-controller is not connected (of OVN_Southbound)\n");
+  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: ovn-controller is not connected to OVN_Southbound\n");
   bench.hide("n1", connection_status_look());
-  EXPECT_EQ(seen_in(bench).find("chassis/n1 on n1: ovn-controller does not answer: "), 0U);
+  EXPECT_EQ(seen_in(bench).find("chassis/n1 on n1: ovn-controller does not respond: "), 0U);
 }
 
 TEST(Works, a_chassis_is_registered_with_the_endpoints_of_the_file) {
@@ -137,8 +150,9 @@ TEST(Works, a_chassis_is_registered_with_the_endpoints_of_the_file) {
   const std::string ip = bench.desired.nodes.at("n1").encap_ips().front();
   put_encap(bench, "10.9.9.9");
   EXPECT_EQ(seen_in(bench),
-            "chassis/n1 on n1: OVN_Southbound has it with encap geneve 10.9.9.9, the file with geneve " + ip +
-                '\n');
+            "chassis/n1 on n1: the chassis is registered in OVN_Southbound with encap geneve 10.9.9.9, but "
+            "the configuration has geneve " +
+                ip + '\n');
 }
 
 TEST(Works, an_endpoint_that_is_yet_to_be_written_is_left_to_its_change) {
@@ -167,7 +181,7 @@ TEST(Works, a_key_for_this_chassis_alone_is_told) {
         {{"external_ids", ids({{"ovn-encap-ip-n1", "10.9.9.9"}, {"ovn-encap-ip-n2", "10.9.9.8"}})}}}});
   EXPECT_EQ(
       seen_in(bench),
-      "chassis/n1 on n1: external_ids:ovn-encap-ip-n1 = 10.9.9.9 takes the place of kiln's ovn-encap-ip\n");
+      "chassis/n1 on n1: external_ids:ovn-encap-ip-n1 = 10.9.9.9 overrides the configured ovn-encap-ip\n");
 }
 
 TEST(Works, what_keeps_the_hosts_switch_from_forwarding_is_told) {
@@ -180,13 +194,11 @@ TEST(Works, what_keeps_the_hosts_switch_from_forwarding_is_told) {
     return seen_in(bench);
   };
   EXPECT_EQ(told("br-x", "false"),
-            "chassis/n1 on n1: external_ids:ovn-bridge = br-x: ovn-controller works on that bridge, and the "
-            "ports are on "
-            "br-int\n");
+            "chassis/n1 on n1: external_ids:ovn-bridge = br-x: ovn-controller uses that bridge, but the "
+            "ports are on br-int\n");
   EXPECT_EQ(told("br-int", "true"),
-            "openvswitch/n1 on n1: other_config:flow-restore-wait = true: once it was restarted, "
-            "ovs-vswitchd waits for "
-            "somebody's flows and forwards nothing\n");
+            "openvswitch/n1 on n1: other_config:flow-restore-wait = true: after a restart, ovs-vswitchd "
+            "waits for its flows to be restored and forwards nothing\n");
   EXPECT_EQ(told("br-int", "false"), "");
 }
 
@@ -207,24 +219,26 @@ TEST(Works, a_member_that_is_cut_off_or_hangs_is_told) {
   failed.status = "failed";
   bench.see("n2", RaftLook{Database::northbound}, failed);
   const std::string text = seen_in(bench);
-  EXPECT_NE(text.find("database/n1/nb on n1: it knows no leader of OVN_Northbound (role: candidate)\n"),
-            std::string::npos);
+  EXPECT_NE(
+      text.find("database/n1/nb on n1: this member sees no leader of OVN_Northbound (role: candidate)\n"),
+      std::string::npos);
   RaftSeen disconnected = member("candidate", "unknown");
   disconnected.status = "disconnected from the cluster (election timeout)";
   bench.see("n1", RaftLook{Database::northbound}, disconnected);
   EXPECT_EQ(seen_in(bench), text);
-  EXPECT_NE(text.find("database/n2/nb on n2: it is no member of OVN_Northbound that works: failed\n"),
-            std::string::npos);
-  EXPECT_NE(text.find("database/n2/sb on n2: its server does not answer: "), std::string::npos);
+  EXPECT_NE(
+      text.find("database/n2/nb on n2: this server is not a healthy member of OVN_Northbound: failed\n"),
+      std::string::npos);
+  EXPECT_NE(text.find("database/n2/sb on n2: the database server does not respond: "), std::string::npos);
 }
 
 TEST(Works, br_int_without_flows_and_a_switch_that_hangs_are_told) {
   Bench bench = well();
   const FlowsLook flows = flows_look("br-int");
   bench.see("n1", flows, FlowsSeen{});
-  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: br-int has no flows: no packet gets through\n");
+  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: br-int has no flows, so it forwards no packets\n");
   bench.hide("n1", flows);
-  EXPECT_NE(seen_in(bench).find("chassis/n1 on n1: ovs-vswitchd does not answer: flows of br-int: "),
+  EXPECT_NE(seen_in(bench).find("chassis/n1 on n1: ovs-vswitchd does not respond: flows of br-int: "),
             std::string::npos)
       << seen_in(bench);
   bench.lack("n1", flows);
@@ -244,15 +258,16 @@ TEST(Works, what_decides_where_packets_go_on_a_bridge_of_the_file_is_told) {
   EXPECT_EQ(with({1, {"priority=0 actions=NORMAL"}, {}}), "");
   EXPECT_EQ(with({1, {"reset_counts priority=0 actions=NORMAL"}, {}}), "");
   EXPECT_EQ(with({2, {"priority=10,ip actions=drop", "priority=0 actions=NORMAL"}, {}}),
-            "bridge/n1/br-phys on n1: somebody has put 1 flow into br-phys that decide where packets go: "
-            "priority=10,ip actions=drop\n");
-  EXPECT_EQ(
-      with({0, {}, {}}),
-      "bridge/n1/br-phys on n1: br-phys has no flow `priority=0 actions=NORMAL`: no packet gets through\n");
+            "bridge/n1/br-phys on n1: br-phys has 1 unmanaged flow that can redirect packets: priority=10,ip "
+            "actions=drop\n");
+  EXPECT_EQ(with({0, {}, {}}),
+            "bridge/n1/br-phys on n1: br-phys has no flow `priority=0 actions=NORMAL`, so it forwards no "
+            "packets\n");
   EXPECT_EQ(with({1, {"priority=0 actions=NORMAL"}, {{"eth2", "NO_FWD NO_FLOOD"}}}),
-            "bridge/n1/br-phys on n1: port eth2 of br-phys is told NO_FWD NO_FLOOD\n");
+            "bridge/n1/br-phys on n1: port eth2 on br-phys is set to NO_FWD NO_FLOOD\n");
   EXPECT_EQ(troubles(Context(bench.desired, bench.placement, bench.facts)).front().mend,
-            "`ovs-ofctl mod-port br-phys eth2 forward` there; `ovs-ofctl mod-port br-phys eth2 flood` there");
+            "on that node, run `ovs-ofctl mod-port br-phys eth2 forward` and `ovs-ofctl mod-port br-phys "
+            "eth2 flood`");
 }
 
 TEST(Works, a_member_that_follows_and_confirms_nothing_is_told) {
@@ -279,8 +294,9 @@ TEST(Works, a_member_that_follows_and_confirms_nothing_is_told) {
   };
   EXPECT_EQ(heard(4000), "");
   EXPECT_EQ(heard(11'199),
-            "database/n2/nb on n2: the leader on n1 has not heard it for 11 s: it counts for no majority\n");
-  EXPECT_NE(heard({}).find("has not heard it for a while"), std::string::npos);
+            "database/n2/nb on n2: the leader on n1 has had no reply from this member for 11 s, so it does "
+            "not count towards the quorum\n");
+  EXPECT_NE(heard({}).find("has had no reply from this member for some time"), std::string::npos);
   follower.term = 1;
   EXPECT_EQ(heard(11'199), "") << "there has been an election since";
 }
@@ -298,15 +314,14 @@ TEST(Works, what_opens_a_database_to_the_network_is_told) {
   bench.see("n1", server,
             running({"ovsdb-server", "--remote=punix:/run/ovn/ovnnb_db.sock", "--remote=ptcp:7000",
                      "--remote=db:OVN_Northbound,NB_Global,connections"}));
-  const std::string unguarded = "whoever reaches it, without a certificate\n";
-  EXPECT_EQ(seen_in(bench),
-            "listener/nb on cluster: connection ptcp:16641 opens OVN_Northbound to " + unguarded +
-                "listener/nb on n1: " + server.unit + " runs with --remote=ptcp:7000: it lets in " +
-                unguarded +
-                "listener/sb on cluster: connection ssl:192.0.2.99:9 opens OVN_Southbound to whoever has a "
-                "certificate of the authority\n"
-                "openvswitch/n2 on n2: manager ptcp:6640:0.0.0.0 opens Open_vSwitch to " +
-                unguarded);
+  const std::string unguarded = "any client, without a certificate\n";
+  EXPECT_EQ(seen_in(bench), "listener/nb on cluster: connection ptcp:16641 opens OVN_Northbound to " +
+                                unguarded + "listener/nb on n1: " + server.unit +
+                                " runs with --remote=ptcp:7000, which admits " + unguarded +
+                                "listener/sb on cluster: connection ssl:192.0.2.99:9 opens OVN_Southbound to "
+                                "any client with a certificate from the CA\n"
+                                "openvswitch/n2 on n2: manager ptcp:6640:0.0.0.0 opens Open_vSwitch to " +
+                                unguarded);
 }
 
 TEST(Works, what_has_the_port_of_kilns_own_connection_beside_it_is_told) {
@@ -316,10 +331,9 @@ TEST(Works, what_has_the_port_of_kilns_own_connection_beside_it_is_told) {
                    {{row(1), ours}, {row(2), {{"target", "ptcp:6641"}}}});
   };
   see({{"target", "pssl:6641:[::]"}, {"external_ids", ids({{kOwnerKey, "edge:listener/nb"}})}});
-  EXPECT_EQ(
-      seen_in(bench),
-      "listener/nb on cluster: connection ptcp:6641 opens OVN_Northbound to whoever reaches it, without a "
-      "certificate\n");
+  EXPECT_EQ(seen_in(bench),
+            "listener/nb on cluster: connection ptcp:6641 opens OVN_Northbound to any client, without a "
+            "certificate\n");
   see({{"target", "pssl:6641:[::]"}});
   EXPECT_EQ(seen_in(bench), "") << "it becomes kiln's, or plan says why not";
 }
@@ -332,8 +346,8 @@ TEST(Works, options_that_somebody_has_set_on_a_port_of_kilns_are_told) {
   ovsdb::Row other{{"name", "theirs"}, {"options", ids({{"requested-chassis", "n9"}})}};
   bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port", {{row(7), port}, {row(8), other}});
   EXPECT_EQ(seen_in(bench),
-            "logical-switch-port/ls1/vm1 on cluster: options:requested-chassis = n9 is somebody's: no other "
-            "chassis binds the port\n");
+            "logical-switch-port/ls1/vm1 on cluster: options:requested-chassis = n9 was set outside kiln: "
+            "only that chassis can bind the port\n");
   ovsdb::Row meant = port;
   meant["external_ids"] = ids({{kOwnerKey, "edge:logical-switch-port/ls1/vm1"}, {kMeantKey, "true"}});
   bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port", {{row(7), meant}, {row(8), other}});
@@ -359,11 +373,11 @@ TEST(Works, other_config_that_somebody_has_set_on_a_switch_of_kilns_is_told_unle
     return seen_in(bench);
   };
   EXPECT_EQ(with({{"mcast_snoop", "false"}, {"broadcast-arps-to-all-routers", "true"}}), "");
-  EXPECT_EQ(
-      with({{"vlan-passthru", "true"}, {"what", "ever"}}),
-      "logical-switch/ls1 on cluster: other_config:vlan-passthru = true is somebody's: packets with a VLAN "
-      "tag are let through\n"
-      "logical-switch/ls1 on cluster: other_config:what = ever is somebody's: ovn-nb(5) says what it does\n");
+  EXPECT_EQ(with({{"vlan-passthru", "true"}, {"what", "ever"}}),
+            "logical-switch/ls1 on cluster: other_config:vlan-passthru = true was set outside kiln: packets "
+            "with a VLAN tag are let through\n"
+            "logical-switch/ls1 on cluster: other_config:what = ever was set outside kiln: see ovn-nb(5) for "
+            "its effect\n");
   switch_of(bench.desired, "ls1")["other-config"] = TextMap{{"vlan-passthru", "true"}};
   EXPECT_EQ(with({{"vlan-passthru", "true"}}), "") << "the file has it";
 }
@@ -386,9 +400,9 @@ TEST(Works, who_is_behind_what_was_asked_is_told) {
   EXPECT_EQ(seen_in(bench), "");
   EXPECT_FALSE(is_behind(bench));
   put_sequences(bench, 7, 5, 5);
-  EXPECT_EQ(
-      seen_in(bench),
-      "northd/n1 on n1: ovn-northd has not taken up what was written to OVN_Northbound: it is at 5 of 7\n");
+  EXPECT_EQ(seen_in(bench),
+            "northd/n1 on n1: ovn-northd has not processed the latest changes in OVN_Northbound: it is at "
+            "nb_cfg 5 of 7\n");
   EXPECT_TRUE(is_behind(bench));
   // That it is paused says it.
   bench.see("n1", northd_status_look(), TextSeen{"Status: paused"});
@@ -400,9 +414,9 @@ TEST(Works, a_chassis_that_is_behind_is_told_while_its_controller_runs) {
   bench.see("n1", northd_status_look(), TextSeen{"Status: standby"});
   bench.see("n2", northd_status_look(), TextSeen{"Status: active"});
   put_sequences(bench, 7, 7, 5);
-  EXPECT_EQ(
-      seen_in(bench),
-      "chassis/n1 on n1: its ovn-controller is 2 behind OVN_Southbound, at 5 of 7: its flows are old\n");
+  EXPECT_EQ(seen_in(bench),
+            "chassis/n1 on n1: ovn-controller lags behind OVN_Southbound by 2 (nb_cfg 5 of 7), so its flows "
+            "are out of date\n");
   bench.desired.nodes.at("n1").state = "maintenance";
   EXPECT_EQ(seen_in(bench), "");
   bench.desired.nodes.at("n1").state = "present";
@@ -414,13 +428,11 @@ TEST(Works, one_northd_is_active) {
   Bench bench = well();
   bench.see("n1", northd_status_look(), TextSeen{"Status: paused"});
   EXPECT_EQ(seen_in(bench),
-            "northd/n1 on n1: ovn-northd is paused: what is written to OVN_Northbound stays there\n");
+            "northd/n1 on n1: ovn-northd is paused: changes in OVN_Northbound do not reach OVN_Southbound\n");
   bench.see("n1", northd_status_look(), TextSeen{"Status: standby"});
   EXPECT_EQ(seen_in(bench),
-            "northd/n1 on cluster: ovn-northd is active nowhere; it stands by on n1, n2: if that lasts, "
-            "somebody else's "
-            "holds the lock "
-            "of OVN_Southbound\n");
+            "northd/n1 on cluster: no ovn-northd is active (on standby: n1, n2); if this persists, an "
+            "unmanaged ovn-northd holds the lock in OVN_Southbound\n");
   bench.desired.nodes.at("n2").state = "absent";
   EXPECT_EQ(seen_in(bench), "") << "that of a node that leaves works until it is stopped";
   bench.desired.nodes.at("n2").state = "dead";
@@ -429,7 +441,7 @@ TEST(Works, one_northd_is_active) {
   bench.see("n2", UnitLook{"ovn-northd.service"}, running());
   bench.desired.nodes.at("n2").state = "present";
   for (const char* node : {"n1", "n2"}) bench.see(node, northd_status_look(), TextSeen{"Status: active"});
-  EXPECT_EQ(seen_in(bench), "northd/n1 on cluster: ovn-northd is active on n1, n2 at once\n");
+  EXPECT_EQ(seen_in(bench), "northd/n1 on cluster: ovn-northd is active on n1, n2 at the same time\n");
 }
 
 void add_workload(Bench& bench, const std::string& name, const std::string& node) {
@@ -508,13 +520,14 @@ TEST(Works, the_link_with_the_encap_address_is_up_and_the_only_one) {
   edit_link(bench, "br-phys", [](LinkSeen& link) { link.carrier = false; });
   EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: link br-phys has no carrier\n");
   edit_link(bench, "eth1", [&](LinkSeen& link) { link.addresses = {ip + "/24"}; });
-  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: encap address " + ip + " is on br-phys and eth1 at once\n");
+  EXPECT_EQ(seen_in(bench),
+            "chassis/n1 on n1: encap address " + ip + " is on br-phys and eth1 at the same time\n");
   edit_link(bench, "br-phys", [](LinkSeen& link) { link.addresses.clear(); });
   EXPECT_EQ(seen_in(bench), "");  // by the kernel's datapath
   bench.desired.nodes.at("n1").datapath = "netdev";
   EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: encap address " + ip +
-                                " is on eth1, no bridge of Open vSwitch: the userspace datapath drops what "
-                                "it would send through tunnels\n");
+                                " is on eth1, which is not an Open vSwitch bridge, so the userspace datapath "
+                                "drops all tunnel traffic\n");
   edit_link(bench, "eth1", [](LinkSeen& link) { link.name = "lo"; });
   EXPECT_EQ(seen_in(bench), "");
 }
@@ -525,8 +538,8 @@ TEST(Works, the_underlay_carries_what_workloads_send) {
   EXPECT_EQ(seen_in(bench), "");
   edit_link(bench, "eth1", [](LinkSeen& link) { link.mtu = 1457; });
   EXPECT_EQ(seen_in(bench),
-            "chassis/n1 on n1: tunnels by eth1 carry packets of up to 1399 bytes; workload vm1 sends up to "
-            "1400\n");
+            "chassis/n1 on n1: tunnels over eth1 carry packets of up to 1399 bytes, but workload vm1 sends "
+            "up to 1400\n");
 }
 
 /// The node's row of Open_vSwitch, with its endpoint in it.
@@ -567,8 +580,9 @@ TEST(Works, each_two_chassis_have_a_tunnel) {
   EXPECT_EQ(seen_in(bench), "");
   const std::string ip = bench.desired.nodes.at("n2").address;
   put_tunnel(bench, {{"options", ids({{"remote_ip", "10.9.9.9"}})}});
-  EXPECT_EQ(seen_in(bench),
-            "chassis/n1 on n1: tunnel ovn-x-0 to n2 leads to 10.9.9.9, the file has " + ip + '\n');
+  EXPECT_EQ(
+      seen_in(bench),
+      "chassis/n1 on n1: tunnel ovn-x-0 to n2 points to 10.9.9.9, but the configuration has " + ip + '\n');
   bench.see_rows("n1", Database::open_vswitch, "Port", {});
   EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: br-int has no tunnel to n2 at " + ip + '\n');
 
@@ -580,8 +594,8 @@ TEST(Works, each_two_chassis_have_a_tunnel) {
   add_workload(bench, "vm-n2", "n2");
   bench.desired.checks = {{.from = "vm-n1", .to = "vm-n2", .places = {}}};
   EXPECT_EQ(seen_in(bench),
-            "chassis/n1 on n1: no tunnel to n2, which a check of the file needs: they share no zone of "
-            "external_ids:ovn-transport-zones\n");
+            "chassis/n1 on n1: a configured check needs a tunnel to n2, but the nodes share no transport "
+            "zone (external_ids:ovn-transport-zones)\n");
   put_keys(bench, "n2", {{"ovn-transport-zones", "tz2,tz1"}});
   EXPECT_NE(seen_in(bench), "");
   put_keys(bench, "n1", {{"ovn-transport-zones", "tz1"}, {"ovn-enable-flow-based-tunnels", "true"}});
@@ -594,8 +608,9 @@ TEST(Works, a_second_endpoint_has_tunnels_once_its_change_has_written_it) {
   bench.desired.nodes.at("n2").encap = {.ip = ip, .ips = {ip, "10.99.0.12"}};
   EXPECT_EQ(seen_in(bench), "");
   put_keys(bench, "n2", {{"ovn-encap-ip", "10.99.0.12," + ip}});
-  EXPECT_EQ(seen_in(bench), "chassis/n2 on n2: OVN_Southbound has it with encap geneve " + ip +
-                                ", the file with geneve 10.99.0.12, geneve " + ip + '\n');
+  EXPECT_EQ(seen_in(bench),
+            "chassis/n2 on n2: the chassis is registered in OVN_Southbound with encap geneve " + ip +
+                ", but the configuration has geneve 10.99.0.12, geneve " + ip + '\n');
   bench.see_rows(
       kCluster, Database::southbound, "Encap",
       {{row(2), {{"chassis_name", "n1"}, {"ip", bench.desired.nodes.at("n1").address}, {"type", "geneve"}}},
@@ -616,7 +631,7 @@ TEST(Works, the_port_of_a_tunnel_is_made_and_its_bfd_session_up) {
             "chassis/n1 on n1: Open vSwitch has no port for tunnel ovn-x-0 to n2: could not add network "
             "device\n");
   put_tunnel(bench, {{"bfd_status", ids({{"state", "down"}})}});
-  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: BFD says that tunnel ovn-x-0 to n2 is down\n");
+  EXPECT_EQ(seen_in(bench), "chassis/n1 on n1: BFD reports that tunnel ovn-x-0 to n2 is down\n");
   put_tunnel(bench, {{"bfd_status", ids({{"state", "up"}})}});
   EXPECT_EQ(seen_in(bench), "");
 }
@@ -637,7 +652,7 @@ TEST(Works, tunnels_of_chassis_that_are_not_there_or_have_another_fault_are_not_
   bench.see_rows("n1", Database::open_vswitch, "Port", {});
   bench.see("n1", controller_debug_look(), TextSeen{"paused\n"});
   EXPECT_EQ(seen_in(bench),
-            "chassis/n1 on n1: ovn-controller is paused: what OVN_Southbound has does not get to br-int\n");
+            "chassis/n1 on n1: ovn-controller is paused: changes in OVN_Southbound do not reach br-int\n");
 }
 
 /// n1 and n2 are in different transport zones; port `a` is on n1 and port `b` on n2.

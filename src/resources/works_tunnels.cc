@@ -46,10 +46,10 @@ class TunnelJudge {
         else if (pings(*from, *to))
           troubles_.push_back(
               {chassis_id(from->name), from->name,
-               "no tunnel to " + to->name + ", which a check of the file needs: they share no zone of " +
-                   "external_ids:ovn-transport-zones",
-               "`ovs-vsctl remove open . external_ids ovn-transport-zones` on both, or one zone "
-               "for both"});
+               "a configured check needs a tunnel to " + to->name +
+                   ", but the nodes share no transport zone (external_ids:ovn-transport-zones)",
+               "give the nodes a common zone, or run `ovs-vsctl remove open . external_ids "
+               "ovn-transport-zones` on both"});
         else if (const std::string network = networks().shared_by(from->name, to->name); !network.empty())
           cut_off[network].push_back(to->name);
       }
@@ -74,8 +74,8 @@ class TunnelJudge {
 
   void add(const NodeSpec& node, std::string seen) {
     troubles_.push_back({chassis_id(node.name), node.name, std::move(seen),
-                         "`ovn-appctl -t ovn-controller recompute` there; `journalctl -u ovn-controller` and "
-                         "`ovs-vsctl show` say why if it stays"});
+                         "run `ovn-appctl -t ovn-controller recompute` on that node; if the problem remains, "
+                         "check `journalctl -u ovn-controller` and `ovs-vsctl show`"});
   }
 
   /// It answers, has no change that would tell it, and others know it as the file has it.
@@ -146,7 +146,7 @@ class TunnelJudge {
     if (!error.empty() || column(row, "ofport").as_integer() == -1)
       add(from, "Open vSwitch has no port for " + tunnel + (error.empty() ? "" : ": " + error));
     else if (column(row, "bfd_status").at("state") == "down")
-      add(from, "BFD says that " + tunnel + " is down");
+      add(from, "BFD reports that " + tunnel + " is down");
   }
 
   void judge_pair(const NodeSpec& from, const NodeSpec& to, const Tunnels& tunnels) {
@@ -159,8 +159,8 @@ class TunnelJudge {
       there.insert(remote_ip);
       if (std::ranges::find(wanted, remote_ip) != wanted.end()) continue;
       elsewhere = true;
-      add(from, "tunnel " + port + " to " + to.name + " leads to " + remote_ip + ", the file has " +
-                    join(wanted, ", "));
+      add(from, "tunnel " + port + " to " + to.name + " points to " + remote_ip +
+                    ", but the configuration has " + join(wanted, ", "));
     }
     for (const std::string& ip : wanted)
       if (!elsewhere && !there.contains(ip)) add(from, "br-int has no tunnel to " + to.name + " at " + ip);

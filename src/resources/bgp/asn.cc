@@ -22,7 +22,7 @@ class Asn : public Resource {
   std::vector<Probe> probes() const override { return {{kCluster, roster_look()}}; }
   std::optional<State> wanted() const override { return State{{"asn", number_}}; }
   std::vector<Need> needs() const override {
-    return {{listener_id(Database::northbound), "the northbound database is there"}};
+    return {{listener_id(Database::northbound), "the northbound database must exist first"}};
   }
 
   Observation observe(const Facts& facts) const override {
@@ -33,7 +33,7 @@ class Asn : public Resource {
   }
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "key", "give " + id().name + " AS " + std::to_string(number_));
+    Step step = make_step(change, "key", "assign AS " + std::to_string(number_) + " to " + id().name);
     const std::string key = kAsnPrefix + id().name;
     step.pool = kRows;
     step.actions.push_back(Transact{

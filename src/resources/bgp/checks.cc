@@ -7,6 +7,7 @@
 #include "resources/bgp/bgp.h"
 #include "resources/bgp/seen.h"
 #include "resources/context.h"
+#include "resources/host/apt.h"
 
 // What only the hosts can tell against `bgp`.
 
@@ -30,29 +31,27 @@ void refuse_bgp(const NodeSpec& node, const char* key, std::string why, std::str
 void check_versions(const NodeSpec& node, const Context& context, Diags& diags) {
   const std::string ovn = version_on(context.facts, node.name, "ovn-host");
   if (is_before(ovn, "25.03"))
-    refuse_bgp(node, "interfaces", node.name + " has OVN " + ovn + ", and BGP takes 25.03",
-               "upgrade first: `ovn` in [packages]", diags);
+    refuse_bgp(node, "interfaces", node.name + " has OVN " + ovn + ", but BGP needs 25.03 or later",
+               upgrade_advice("OVN", "ovn", context.desired.packages.ovn, "25.03", "bgp"), diags);
   const std::string package = bgp_package(node, context.facts);
   const std::string version = version_on(context.facts, node.name, package);
   if (const char* least = package == "frr" ? "8.4" : "2.0.12"; is_before(version, least))
-    refuse_bgp(
-        node, "daemon",
-        fmt::format("{} has {} {}, and kiln configures none before {}", node.name, package, version, least),
-        "upgrade it", diags);
+    refuse_bgp(node, "daemon",
+               fmt::format("{} has {} {}, but kiln needs {} or later", node.name, package, version, least),
+               "upgrade " + package + " on " + node.name, diags);
   for (const auto& [name, other] : context.desired.nodes)
     if (is_before(ovn, "26.03") && name != node.name && other.bgp.is_on() && other.bgp.vrf == node.bgp.vrf)
-      return refuse_bgp(
-          node, "vrf",
-          fmt::format(
-              "{} and {} both have table {}; in OVN {} that is their router's tunnel key, which no two share",
-              node.name, name, *node.bgp.vrf, ovn),
-          "give each a `vrf` of its own", diags);
+      return refuse_bgp(node, "vrf",
+                        fmt::format("{} and {} both use table {}; OVN {} also uses this number as the "
+                                    "router's tunnel key, which must be unique",
+                                    node.name, name, *node.bgp.vrf, ovn),
+                        "give each node a different `vrf`", diags);
 }
 
 void check_table(const NodeSpec& node, const VrfSeen& seen, const Facts& facts, Diags& diags) {
   if (!seen.possible)
-    refuse_bgp(node, "interfaces", "the kernel of " + node.name + " has no module vrf",
-               "install its modules; on Ubuntu, linux-modules-extra", diags);
+    refuse_bgp(node, "interfaces", "the kernel of " + node.name + " has no vrf module",
+               "install the kernel's extra modules (linux-modules-extra on Ubuntu)", diags);
   const std::string table = std::to_string(*node.bgp.vrf);
   const auto user = std::ranges::find(seen.tables, table, [](const auto& vrf) { return vrf.second; });
   // What is left in the table of a VRF that was deleted is kiln's own.
@@ -60,9 +59,9 @@ void check_table(const NodeSpec& node, const VrfSeen& seen, const Facts& facts, 
   const bool was_kilns = script && script->content.contains("links_up " + table + ' ');
   if (user == seen.tables.end() ? seen.is_used && !was_kilns : user->first != kVrf)
     refuse_bgp(node, "vrf",
-               fmt::format("routing table {} of {} is in use by {}", table, node.name,
+               fmt::format("routing table {} on {} is in use by {}", table, node.name,
                            user == seen.tables.end() ? "routes or a rule" : "VRF " + user->first),
-               "name a free one as `vrf`", diags);
+               "set `vrf` to an unused table number", diags);
 }
 
 void check_asns(const Context& context, Diags& diags) {
@@ -72,17 +71,17 @@ void check_asns(const Context& context, Diags& diags) {
   for (const auto& [name, number] : recorded)
     if (!numbers.contains(name) || numbers.at(name) != number)
       idle.push_back(fmt::format("{} holds {}", name, number));
-  const std::string free = "`ovn-nbctl remove NB_Global . external_ids kiln-asn-NODE` frees one";
+  const std::string free = "release a number with `ovn-nbctl remove NB_Global . external_ids kiln-asn-NODE`";
   for (const NodeSpec* node : bgp_nodes(context.desired)) {
     if (node->bgp.daemon != "none" && !numbers.contains(node->name))
       refuse_bgp(*node, "asn-range",
                  "`asn-range` has no number left for " + node->name +
                      (idle.empty() ? "" : "; unused: " + join(idle, ", ")),
-                 "widen it; " + free, diags);
+                 "widen the range, or " + free, diags);
     for (const auto& [name, number] : recorded)
       if (node->bgp.asn == number && name != node->name)
-        refuse_bgp(*node, "asn", fmt::format("AS {} was given to {}", number, name), "take another; " + free,
-                   diags);
+        refuse_bgp(*node, "asn", fmt::format("AS {} is already assigned to {}", number, name),
+                   "choose a different number, or " + free, diags);
   }
 }
 
@@ -99,8 +98,8 @@ std::string why_no_rbac(const Desired& desired, const std::vector<HostName>& cen
   for (const HostName& name : centrals)
     if (const std::string ovn = version_on(facts, name, "ovn-central");
         ovn == "25.03.0" || ovn == "25.03.1" || ovn == "25.09.0")
-      return "the role of OVN " + ovn + " on " + name +
-             " lets no chassis write the routes that it learns by BGP";
+      return "RBAC in OVN " + ovn + " on " + name +
+             " prevents a chassis from writing the routes that it learns through BGP";
   return "";
 }
 
@@ -110,7 +109,7 @@ void check_bgp_hosts(const Context& context, Diags& diags) {
     if (std::string why = why_no_rbac(context.desired, context.placement.centrals, context.facts);
         !why.empty())
       diags.error("bgp-not-possible", central.places.at("rbac"), std::move(why)).help =
-          "write rbac = \"auto\" until it is 25.03.2, 25.09.1 or later";
+          "set `rbac = \"auto\"` until OVN is upgraded to 25.03.2, 25.09.1 or later";
   for (const NodeSpec* node : bgp_nodes(context.desired)) {
     if (context.desired.scope.excludes(node->name)) continue;
     check_versions(*node, context, diags);

@@ -54,10 +54,10 @@ class BgpDaemon : public Resource {
   }
 
   std::vector<Need> needs() const override {
-    return {{asn_id(host()), "its number is written down first"},
-            {bgp_ports_id(host()), "its peers are behind them"},
-            {guard_id(host()), "it would take the change back"},
-            {bgp_daemon_id(host(), other()), "one daemon has the port"}};
+    return {{asn_id(host()), "the AS number is recorded first"},
+            {bgp_ports_id(host()), "the BGP daemon reaches its peers through these ports"},
+            {guard_id(host()), "a leftover rollback guard would undo the change"},
+            {bgp_daemon_id(host(), other()), "only one daemon can listen on the BGP port"}};
   }
 
   std::optional<State> wanted() const override {
@@ -72,13 +72,13 @@ class BgpDaemon : public Resource {
     for (const Probe& probe : probes())
       if (auto why = facts.unknown(host(), probe.look); why && probe.host == host()) return Unknown{*why};
     if (facts.absent(host(), package_))
-      return Unknown{"which version of " + package_.package + " it gets is known once that is installed"};
+      return Unknown{"the version of " + package_.package + " is known only after it is installed"};
     const BgpSeen seen = bgp_on(facts, host(), daemon_).value_or(BgpSeen{});
     if (facts.absent(host(), bgp_daemon_mark(daemon_))) {
       if (adopts_ || !routes_for_others(seen)) return Absent{};
-      return Foreign{
-          path_ + " on " + host() +
-          " is somebody's: `daemon = \"none\"` leaves it to him, `adopt = true` in [cluster] replaces it"};
+      return Foreign{path_ + " on " + host() +
+                     " is not managed by kiln: set `daemon = \"none\"` to keep it, or `adopt = true` in "
+                     "[cluster] to replace it"};
     }
     State state{{path_, each_line(seen.lines)}, {"mode", seen.file}};
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{unit_})) state[unit_] = unit->active_state;
@@ -161,9 +161,9 @@ class UnwantedBgpDaemon : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!successor_.empty() && facts.absent(host(), PackageLook{successor_}))
-      return hindered(Reason::unknown, "it goes on until " + successor_ + " is installed");
+      return hindered(Reason::unknown, "it keeps running until " + successor_ + " is installed");
     Step step = make_step(change, "release",
-                          "end the sessions of " + daemon_ + ", and give it its former configuration");
+                          "close the BGP sessions of " + daemon_ + " and restore its previous configuration");
     step.actions.push_back(ReleaseBgp{daemon_});
     step.risk = Risk::data_plane;
     return only(std::move(step));
@@ -210,7 +210,7 @@ std::set<std::string> warnings_of_bgp(const Context& context) {
     if (const std::string password = node->bgp.password.text();
         !password.empty() && node->bgp.daemon != "none")
       if (const auto why = context.facts.unknown(kController, SecretLook{password}))
-        warnings.insert("the password of BGP is neither compared nor changed: " + *why);
+        warnings.insert("the BGP password is neither compared nor changed: " + *why);
   warn_of_prefix_limits(context.desired, warnings);
   return warnings;
 }
@@ -229,7 +229,7 @@ void make_bgp_daemons(const Context& context, Resources& resources) {
           *node, daemon, successor, successor.empty() ? std::vector<Need>{} : earlier));
       if (!successor.empty())
         earlier = {{bgp_daemon_id(node->name, node->bgp.daemon),
-                    "one node after the other changes its daemon", true}};
+                    "nodes switch their BGP daemon one at a time", true}};
     }
 }
 

@@ -34,12 +34,13 @@ class BgpPorts : public Resource {
 
   std::vector<Need> needs() const override {
     if (links_.empty())
-      return {{bgp_daemon_id(host(), "bird"), "it says goodbye first"},
-              {bgp_daemon_id(host(), "frr"), "it says goodbye first"}};
-    std::vector<Need> needs{{vrf_id(host()), "it makes the veths"},
-                            {bridge_id(host(), kIntegrationBridge), "they become its ports"}};
+      return {{bgp_daemon_id(host(), "bird"), "the BGP daemon closes its sessions first"},
+              {bgp_daemon_id(host(), "frr"), "the BGP daemon closes its sessions first"}};
+    std::vector<Need> needs{
+        {vrf_id(host()), "the veths are created with the VRF"},
+        {bridge_id(host(), kIntegrationBridge), "the veths become ports of the integration bridge"}};
     for (const BgpLink& link : links_)
-      needs.push_back({bridge_id(host(), link.bridge), "a mapping names it"});
+      needs.push_back({bridge_id(host(), link.bridge), "a bridge mapping refers to the bridge"});
     return needs;
   }
 
@@ -72,8 +73,8 @@ class BgpPorts : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     Step step = make_step(change, "rows",
-                          links_.empty() ? "take veths and mappings of BGP out of Open vSwitch"
-                                         : "wire the links of BGP to OVN");
+                          links_.empty() ? "remove the BGP veths and mappings from Open vSwitch"
+                                         : "connect the BGP links to OVN");
     ovsdb::Transaction out;
     for (const auto& [name, port] : own_ports(facts))
       if (change.touches(name))

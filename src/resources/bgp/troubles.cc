@@ -27,19 +27,21 @@ RowsLook datapaths_look() {
 
 Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& session) {
   Trouble trouble{bgp_daemon_id(node.name, node.bgp.daemon), node.name,
-                  "the session on " + link.interface + " is not up, but " + session.state +
-                      (session.error.empty() ? "" : ": " + session.error),
-                  "see that the peer is up, and has the same password", Passing::after_steps};
+                  "the BGP session on " + link.interface + " is not established (state " + session.state +
+                      ')' + (session.error.empty() ? "" : ": " + session.error),
+                  "check that the peer is up and uses the same password", Passing::after_steps};
   if (session.is_over_limit()) {
     trouble.mend =
-        std::string("narrow `import`, or raise `max-prefixes`; once the peer sends less, ") +
+        std::string("narrow `import`, or raise `max-prefixes`; if the peer now sends fewer prefixes, run ") +
         (node.bgp.daemon == "bird" ? "`birdc enable all`" : "`vtysh -c 'clear bgp vrf kilnvrf *'`") +
-        " there";
+        " on that node";
     trouble.passing = Passing::by_hand;
   } else if (session.peer.empty()) {
-    trouble.seen =
-        "no peer has connected on " + link.interface + ", and " + node.name + " does not know its address";
-    trouble.mend += "; where it waits, too, name it in `peers`, or make it an interface neighbour there";
+    trouble.seen = "no peer has connected on " + link.interface + ", and " + node.name +
+                   " does not know the peer's address";
+    trouble.mend +=
+        "; if the peer is also passive, add its address to `peers`, or configure an interface neighbour on "
+        "the peer";
   }
   return trouble;
 }
@@ -74,13 +76,13 @@ void judge_next_hops(const NextHops& known, const HostName& host, const BgpLink&
   for (const auto& [veth, hop] : vrf.next_hops) {
     if (veth != link.veth) continue;
     if (!known.learned.contains({bgp_router(host), hop}))
-      troubles.push_back({vrf_id(host), host, "OVN has learned no route by " + hop + " on " + link.interface,
-                          "`kiln logs " + host + " ovn-controller` says why"});
+      troubles.push_back({vrf_id(host), host, "OVN has learned no route via " + hop + " on " + link.interface,
+                          "run `kiln logs " + host + " ovn-controller` to see why"});
     else if (!known.bound.contains({link.logical_switch, hop}))
-      troubles.push_back(
-          {vrf_id(host), host,
-           "OVN has no MAC_Binding of " + hop + " on " + link.interface + ", and drops what goes there",
-           "`systemctl restart kiln-bgp-links` there"});
+      troubles.push_back({vrf_id(host), host,
+                          "OVN has no MAC_Binding for " + hop + " on " + link.interface +
+                              ", so it drops traffic to that next hop",
+                          "run `systemctl restart kiln-bgp-links` on that node"});
   }
 }
 
@@ -94,8 +96,9 @@ void judge_advertised(const Context& context, const HostName& host, const VrfSee
         !address.contains('/') && row_of(context, *route) && !vrf.advertised.contains(address))
       return troubles.push_back(
           {vrf_id(host), host,
-           "ovn-controller has not put " + address + " into the VRF, so that it is not advertised",
-           "`ovn-appctl -t ovn-controller inc-engine/recompute` there; `kiln logs` says more"});
+           "ovn-controller has not added " + address + " to the VRF, so it is not advertised",
+           "run `ovn-appctl -t ovn-controller inc-engine/recompute` on that node; if the problem remains, "
+           "check `kiln logs`"});
 }
 
 /// Reports the prefixes that OVN has handed to the daemon and that no peer receives. A node without an
@@ -141,8 +144,9 @@ void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
         facts.seen(node->name, bgp_daemon_mark(node->bgp.daemon)) &&
         is_active(facts, node->name, node->bgp.daemon + ".service"))
       troubles.push_back({bgp_daemon_id(node->name, node->bgp.daemon), node->name,
-                          node->bgp.daemon + " runs, and speaks no BGP",
-                          "`journalctl -u " + node->bgp.daemon + "` there says why", Passing::after_steps});
+                          node->bgp.daemon + " is running but has no BGP sessions",
+                          "run `journalctl -u " + node->bgp.daemon + "` on that node to see why",
+                          Passing::after_steps});
     for (const BgpLink& link : bgp_links(context.desired.cluster.name, *node)) {
       if (bgp && !bgp->sessions.empty() && !bgp->of(link).is_established())
         troubles.push_back(trouble_of(*node, link, bgp->of(link)));

@@ -53,7 +53,9 @@ class Vrf : public Resource {
             {host(), FileLook{kBgpLinksPath}},
             {host(), FileLook{unit_path(kLinksUnit)}}};
   }
-  std::vector<Need> needs() const override { return {{packages_id(host()), "they bring ethtool"}}; }
+  std::vector<Need> needs() const override {
+    return {{packages_id(host()), "ethtool must be installed first"}};
+  }
 
   std::optional<State> wanted() const override {
     State state{
@@ -74,7 +76,8 @@ class Vrf : public Resource {
     if (facts.absent(host(), FileLook{kBgpLinksPath})) {
       for (const BgpLink& link : links_)
         if (const LinkSeen* veth = there->find_link(link.veth); veth && veth->mac != link.mac)
-          return Foreign{"interface " + link.veth + " on " + host() + " is there and is not kiln's"};
+          return Foreign{"interface " + link.veth + " on " + host() +
+                         " already exists and is not managed by kiln"};
       return Absent{};
     }
     const VrfSeen vrf = read_vrf(text->text);
@@ -96,7 +99,7 @@ class Vrf : public Resource {
   }
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "links", "the VRF for BGP, and its veths");
+    Step step = make_step(change, "links", "set up the BGP VRF and its veths");
     // Stopped first: a run that is killed leaves no new script that has not run.
     step.actions = {UnitAction{kLinksUnit, UnitVerb::stop}, WriteFile{kBgpLinksPath, script_, 0644},
                     WriteFile{unit_path(kLinksUnit), unit_, 0644}, UnitAction{kLinksUnit, UnitVerb::enable},
@@ -121,17 +124,18 @@ class UnwantedVrf : public Resource {
   Observation observe(const Facts&) const override { return State{{"vrf", std::string(kVrf)}}; }
 
   std::vector<Need> needs() const override {
-    std::vector<Need> needs{
-        {bgp_ports_id(host()), "its veths are in the switch"},
-        {{catalog::logical_router().name, bgp_router(host())}, "OVN writes into its table", true}};
+    std::vector<Need> needs{{bgp_ports_id(host()), "the veths are removed from Open vSwitch first"},
+                            {{catalog::logical_router().name, bgp_router(host())},
+                             "the router must stop writing to the VRF's table first",
+                             true}};
     for (const char* daemon : kBgpDaemons)
-      needs.push_back({bgp_daemon_id(host(), daemon), "it says goodbye first"});
+      needs.push_back({bgp_daemon_id(host(), daemon), "the BGP daemon closes its sessions first"});
     return needs;
   }
 
   /// The unit's last run takes the links away. The script goes last: by it a run that was killed is found.
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "remove the VRF for BGP, and its veths");
+    Step step = make_step(change, "remove", "delete the BGP VRF and its veths");
     step.actions = {
         UnitAction{kLinksUnit, UnitVerb::disable},
         UnitAction{kLinksUnit, UnitVerb::stop},

@@ -145,15 +145,16 @@ std::string why_somebody_is_shut_out(const Context& context, const Admitted& all
       if (const auto words = split(session, ' ');
           words.size() == 2 && is_out(number_in<int>(words[0]).value_or(0), words[1]))
         return fmt::format(
-            "{} has a session on port {} of {}, and would be shut out: end it, or add it to `clients` or "
-            "`chassis` in [firewall]",
+            "{} is connected to port {} of {} and would be blocked: close the connection, or add the address "
+            "to `clients` or `chassis` in [firewall]",
             words[1], words[0], central);
   if (!context.placement.centrals.empty() && context.facts.unknown(kCluster, encaps_look()))
-    return "the southbound has not said where tunnels come from";
+    return "cannot read the tunnel endpoints from the southbound database";
   for (const TunnelEnd& end : registered_ends(context.facts))
     if (is_out(end.port, end.ip) && !context.desired.dead.contains(end.chassis))
       return fmt::format(
-          "the tunnels of chassis {} come from {}, and would be shut out: add it to `chassis` in [firewall]",
+          "the tunnels of chassis {} come from {} and would be blocked: add the address to `chassis` in "
+          "[firewall]",
           end.chassis, end.ip);
   return "";
 }

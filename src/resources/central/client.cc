@@ -65,9 +65,10 @@ class Client : public Resource {
     for (const char* program : kPrograms)
       files_.push_back({wrapper_path(program), wrapper(context, resource, program), 0755});
     for (const Database database : {Database::northbound, Database::southbound})
-      for (Need& need : context.needs_of_members(database, "its endpoint list names every member"))
+      for (Need& need : context.needs_of_members(database, "the endpoint list names every database member"))
         needs_.push_back(std::move(need));
-    needs_.push_back({certificate_id(node.name, kClientName), "it connects with its certificate"});
+    needs_.push_back(
+        {certificate_id(node.name, kClientName), "the database connection needs a client certificate"});
   }
 
   std::vector<Probe> probes() const override {
@@ -90,15 +91,15 @@ class Client : public Resource {
       const auto* seen = facts.seen<FileSeen>(host(), FileLook{file.path});
       if (seen && seen->mode != file.mode) state[file.path] = std::string("other mode");
       if (seen && !is_ours(facts, host(), file.path, cluster_))
-        return Foreign{file.path + " on " + host() + " is there and is not kiln's: `mv " + file.path + ' ' +
-                       file.path + ".old` there moves it away, then `kiln apply` writes kiln's"};
+        return Foreign{file.path + " on " + host() + " already exists and is not managed by kiln: run `mv " +
+                       file.path + ' ' + file.path + ".old` on that node, then run `kiln apply` again"};
     }
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (change.touches(kEndpointsPath)) KILN_TRY(foreign_centrals_.check(host(), facts));
-    Step step = make_step(change, "write", "ovn-nbctl, ovn-sbctl and ovn-trace find the databases");
+    Step step = make_step(change, "write", "configure ovn-nbctl, ovn-sbctl and ovn-trace");
     for (const ManagedFile& file : files_)
       if (change.touches(file.path)) step.actions.push_back(WriteFile{file.path, file.content, file.mode});
     return only(std::move(step));
@@ -127,7 +128,7 @@ class UnwantedClient : public Resource {
     return State{{kEndpointsPath, std::string("current")}};
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    Step step = make_step(change, "remove", "ovn-nbctl, ovn-sbctl and ovn-trace are the package's again");
+    Step step = make_step(change, "remove", "remove the wrappers for ovn-nbctl, ovn-sbctl and ovn-trace");
     for (const char* program : kPrograms)
       if (is_ours(facts, host(), wrapper_path(program), cluster_))
         step.actions.push_back(RemoveFile{wrapper_path(program)});

@@ -87,8 +87,8 @@ TEST(Client, a_program_of_somebody_else_is_foreign) {
   bench.see("n1", kNbctl, file("#!/bin/sh\nexec docker exec ovn ovn-nbctl \"$@\"\n", 0755));
   EXPECT_EQ(
       bench.verdict(kId),
-      "foreign: /usr/local/bin/ovn-nbctl on n1 is there and is not kiln's: `mv /usr/local/bin/ovn-nbctl "
-      "/usr/local/bin/ovn-nbctl.old` there moves it away, then `kiln apply` writes kiln's");
+      "foreign: /usr/local/bin/ovn-nbctl on n1 already exists and is not managed by kiln: run `mv "
+      "/usr/local/bin/ovn-nbctl /usr/local/bin/ovn-nbctl.old` on that node, then run `kiln apply` again");
 }
 
 TEST(Client, a_program_of_another_cluster_of_kiln_is_foreign) {
@@ -134,7 +134,7 @@ TEST(Client, is_not_told_of_centrals_that_the_node_cannot_use) {
   pki::Workbench workbench;
   Bench bench = chassis_of_others(workbench.foreign_authority("kiln edge CA").certificate_pem, kId);
   EXPECT_TRUE(
-      bench.steps(kId).starts_with("refused: no central of [cluster] central-ips can be used from n1: "))
+      bench.steps(kId).starts_with("refused: no address in [cluster] central-ips is usable from n1: "))
       << bench.steps(kId);
 }
 

@@ -115,30 +115,30 @@ class DatabaseMember : public Resource {
 
   std::vector<Need> needs() const override {
     std::vector<Need> needs = {
-        {packages_id(host()), "ovn-central brings ovsdb-server's unit and the schema"},
-        {certificate_id(host(), certificate_name(database_)), "the server starts with its certificate"}};
-    if (lacks_trust_) needs.push_back({trust_id(host()), "the server starts with what it trusts"});
+        {packages_id(host()), "the ovn-central package provides the server's unit and the schema"},
+        {certificate_id(host(), certificate_name(database_)), "the database server needs its certificate"}};
+    if (lacks_trust_) needs.push_back({trust_id(host()), "the database server needs the trusted CA"});
     needs.insert(needs.end(), firewalls_.begin(), firewalls_.end());
     // Members that are down are started at once: they may need each other for a majority.
     if (members_.stopped.contains(host())) return needs;
     const bool member = members_.addresses.contains(host());
     for (const ResourceId& reach : reached_)
-      needs.push_back({reach, "its members will have to reach each other"});
+      needs.push_back({reach, "the members must be able to reach each other"});
     for (const ResourceId& stranger : strangers_)
-      needs.push_back({stranger, "servers of no node are let go first", member});
+      needs.push_back({stranger, "members that are not configured nodes are removed first", member});
     for (const ResourceId& dead : dead_)
-      needs.push_back({dead, "those that are dead are let go before others join", member});
+      needs.push_back({dead, "dead members are removed before new ones join", member});
     for (const std::string& stopped : members_.stopped)
-      needs.push_back({database_id(stopped, database_), "members that are down come first", member});
+      needs.push_back({database_id(stopped, database_), "stopped members are started first", member});
     if (!previous_.empty() && !members_.stopped.contains(previous_))
       needs.push_back({.resource = database_id(previous_, database_),
-                       .reason = "one RAFT membership change at a time",
+                       .reason = "RAFT allows one membership change at a time",
                        .order_only = member && !is_plain(),
                        .step = is_plain() ? kLeaveStep : ""});
     for (const auto& [other, address] : members_.addresses)
       if (is_plain() && other != host() && other != previous_ && is_plaintext(address))
         needs.push_back({.resource = database_id(other, database_),
-                         .reason = "it can speak TLS to who joins anew",
+                         .reason = "the other members must accept TLS before this one rejoins",
                          .order_only = true,
                          .step = kLeaveStep,
                          .until = kKeysStep,
@@ -159,19 +159,19 @@ class DatabaseMember : public Resource {
     }
     if (!file->clustered) return observe_standalone(*file, std::move(state));
     if (const auto other = other_addresses_.find(file->local_address); other != other_addresses_.end())
-      return Foreign{std::string(file_path(database_)) + " on " + host() + " is of the member at " +
+      return Foreign{std::string(file_path(database_)) + " on " + host() + " belongs to the member at " +
                      file->local_address + ", which is the address of " + other->second};
     if (members_.cluster_ids.size() > 1)
-      return Foreign{"the centrals hold " + std::to_string(members_.cluster_ids.size()) +
+      return Foreign{"the central nodes hold " + std::to_string(members_.cluster_ids.size()) +
                      " different clusters of " + std::string(schema_name(database_)) + ": " +
-                     list(members_.cluster_ids) + "; `kiln recover --db " +
+                     list(members_.cluster_ids) +
+                     "; if a recovery was interrupted, finish it with `kiln recover --db " +
                      std::string(short_name(database_)) +
-                     "` finishes a recovery that was cut short; else stop the servers of one and move its "
-                     "files away"};
+                     "`; otherwise stop the servers of one cluster and move their files away"};
     if (!members_.made_by_kiln)
       if (const std::string why = why_not_taken_over(facts); !why.empty())
         return Foreign{std::string(file_path(database_)) + " on " + host() +
-                       " is of a cluster that kiln did not make: " + why};
+                       " belongs to a cluster that kiln did not create: " + why};
     state["database"] = kClusteredAt + file->local_address;
     if (hands_over_) state[kLeads] = std::string(leads(facts) ? "yes" : "no");
     const bool left = members_.left.contains(host());
@@ -188,23 +188,24 @@ class DatabaseMember : public Resource {
     const auto* file = facts.seen<DatabaseFileSeen>(host(), DatabaseFileLook{database_});
     if (file && !file->refused.empty() && !members_.left.contains(host()))
       return fail(ErrorCode::precondition,
-                  "its server refuses its file (" + file->refused + "): it joins anew once " +
+                  "ovsdb-server rejects the database file (" + file->refused + "): the member rejoins once " +
                       std::string(schema_name(database_)) +
-                      " has a majority; without one that will come back, `kiln recover --db " +
+                      " has quorum; if quorum cannot be restored, run `kiln recover --db " +
                       std::string(short_name(database_)) + "`");
     const bool standalone = file && !file->clustered;
     if (standalone && !members_join() && !members_.unknown.empty())
-      return fail(ErrorCode::unreachable, members_.unknown.front() + " has not said whether it has " +
-                                              std::string(schema_name(database_)) +
-                                              "; one is made a cluster only when every node has answered");
+      return fail(ErrorCode::unreachable,
+                  members_.unknown.front() + " did not report whether it has " +
+                      std::string(schema_name(database_)) +
+                      "; a standalone database is converted to a cluster only when every node is reachable");
     if (!members_join() && !why_not_anew_.empty() && (!file || standalone))
       return hindered(Reason::seems_lost, why_not_anew_);
     // Whoever joins gets all of the database: without room it would be let go for nothing.
     if (const std::string why = why_no_room(facts, host()); !why.empty() && change.touches("database"))
-      return fail(ErrorCode::precondition, why + ": make room there first");
+      return fail(ErrorCode::precondition, why + ": free disk space on that node first");
     // Before the options: ovn-ctl(8) with options of a cluster drops a standalone database and joins.
     if (standalone) steps.push_back(members_join() ? put_aside_step(change) : adopt_step(change));
-    Step configure = make_step(change, "configure", "options of " + daemon_.unit);
+    Step configure = make_step(change, "configure", "configure " + daemon_.unit);
     configure.actions = daemon_.configure(change);
     add_step(steps, std::move(configure));
     const bool needs_keys = is_plain() && !is_alone() && change.touches(daemon_.arguments_path());
@@ -222,7 +223,8 @@ class DatabaseMember : public Resource {
       // The members still list a server at this address whose file is gone: nobody can take its place.
       if (members_.servers.contains(local_address_) && !members_.addresses.contains(host())) {
         if (facts.seen<RaftSeen>(host(), RaftLook{database_}))
-          return fail(ErrorCode::precondition, "its server runs without a file: stop it first");
+          return fail(ErrorCode::precondition,
+                      "the database server is running without its file: stop it first");
         KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, local_address_, quorum_));
         steps.push_back(std::move(kick));
       }
@@ -232,17 +234,15 @@ class DatabaseMember : public Resource {
       KILN_TRY_ASSIGN(Step enter, enter_cluster(change));
       steps.push_back(std::move(enter));
     }
-    Step run =
-        make_step(change, "start", "run " + std::string(schema_name(database_)) + " until it is connected");
+    Step run = make_step(change, "start", "start the " + std::string(schema_name(database_)) + " server");
     const std::string_view now = change.touches(kStatus) ? status(facts) : kWorks;
     const bool fails = now == kFailed;
     if (fails && !why_not_moved_.empty())
       return fail(ErrorCode::precondition,
-                  "its server has failed, and is restarted once the others are a "
-                  "majority that works: " +
+                  "the database server has failed, and is restarted only when the other members are healthy "
+                  "and have quorum: " +
                       why_not_moved_);
-    if (fails)
-      run.title = "restart the server of " + std::string(schema_name(database_)) + ", which has failed";
+    if (fails) run.title = "restart the failed " + std::string(schema_name(database_)) + " server";
     if (standalone) run.actions.push_back(UnitAction{daemon_.unit, UnitVerb::unmask});
     for (Action& action : daemon_.run(change))
       if (!standalone || !(action == Action(UnitAction{daemon_.unit, UnitVerb::unmask})))
@@ -278,15 +278,15 @@ class DatabaseMember : public Resource {
   /// Why a cluster of others stays as it is, or "". Its members are restarted with certificates of our
   /// authority one by one, and talk to those that are not yet: that authority has to be theirs.
   std::string why_not_taken_over(const Facts& facts) const {
-    if (!adopts_) return "`adopt = true` in [cluster] takes it over, with its rows";
+    if (!adopts_) return "set `adopt = true` in [cluster] to adopt it with its rows";
     if (is_plain() || is_alone()) return "";
     const auto authority = authority_->certificate();
     const Result<> trusted =
         authority ? check_served(facts, host(), served_, *authority) : std::unexpected(authority.error());
     if (trusted) return "";
-    return "its members would not trust kiln's (" + trusted.error().text() +
-           "): give [ca] the authority that they have (`mode = \"provided\"`), or make its rows standalone "
-           "(ovsdb-tool cluster-to-standalone)";
+    return "its members would not trust kiln's certificates (" + trusted.error().text() +
+           "): configure their CA in [ca] (`mode = \"provided\"`), or convert the database with `ovsdb-tool "
+           "cluster-to-standalone`";
   }
 
   bool is_plain() const {
@@ -300,7 +300,7 @@ class DatabaseMember : public Resource {
   Step keys_step(const Change& change) const {
     Step step = make_step(
         change, kKeysStep,
-        "restart " + std::string(schema_name(database_)) + " with key and certificate, still in plaintext");
+        "restart " + std::string(schema_name(database_)) + " with a key and certificate, still in plaintext");
 
     step.actions.push_back(UnitAction{daemon_.unit, UnitVerb::restart});
     step.gates.push_back({host(), DatabaseConnected{database_}, kAgreement});
@@ -316,13 +316,12 @@ class DatabaseMember : public Resource {
   Result<Step> anew_step(const Change& change, const Facts& facts) const {
     const auto* log = facts.seen<DatabaseLogSeen>(host(), DatabaseLogLook{database_});
     if (!log || log->members.size() != 1 || members_.cluster_ids.empty())
-      return fail(ErrorCode::precondition,
-                  "it is not known to be the only member: it takes `adopt = true`, and all members as nodes "
-                  "that answer");
-    Step step =
-        make_step(change, "recreate",
-                  "make " + std::string(schema_name(database_)) +
-                      " anew from its rows, with TLS: another cluster id, and its clients connect anew");
+      return fail(ErrorCode::precondition, std::string("cannot verify that this is the only member: ") +
+                                               (adopts_ ? "" : "set `adopt = true` in [cluster], and ") +
+                                               "make sure that every member is a configured, reachable node");
+    Step step = make_step(change, "recreate",
+                          "recreate " + std::string(schema_name(database_)) +
+                              " from its rows with TLS (the cluster id changes and clients reconnect)");
     step.actions = {
         UnitAction{daemon_.unit, UnitVerb::stop},
         RecreateDatabase{database_, *members_.cluster_ids.begin(), local_address_, election_timer_ms_}};
@@ -363,7 +362,8 @@ class DatabaseMember : public Resource {
     const std::string why =
         members_.addresses.size() < 2 ? "it is the only member" : members_.why_none_may_leave;
     if (!why.empty())
-      return fail(ErrorCode::precondition, host() + " does not hand over " + name + ": " + why);
+      return fail(ErrorCode::precondition,
+                  host() + " cannot transfer the leadership of " + name + ": " + why);
     return resources::hand_over_step(change, database_);
   }
 
@@ -373,20 +373,19 @@ class DatabaseMember : public Resource {
     const std::string name(schema_name(database_));
     const std::string& old = members_.addresses.at(host());
     if (members_.addresses.size() < 2 && is_plain())
-      return fail(ErrorCode::precondition,
-                  host() + " leaves plaintext once the other member has joined anew");
+      return fail(ErrorCode::precondition, host() + " switches to TLS after the other member has rejoined");
     if (members_.addresses.size() < 2)
-      return hindered(Reason::last_central, host() + " does not move to its new address: " + kOnlyCentral);
+      return hindered(Reason::last_central, host() + " cannot move to its new address: " + kOnlyCentral);
     if (members_.moved.front() != host() && !is_plain())
-      return fail(ErrorCode::precondition, "one member of " + name + " after the other moves: " +
-                                               members_.moved.front() + " is first");
+      return fail(ErrorCode::precondition,
+                  "the members of " + name + " move one at a time: " + members_.moved.front() + " is first");
     if (!why_not_moved_.empty())
-      return fail(ErrorCode::precondition, host() + " does not move to its new address: " + why_not_moved_);
+      return fail(ErrorCode::precondition, host() + " cannot move to its new address: " + why_not_moved_);
     const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database_});
     const bool leaves = raft && raft->works() && members_.servers.contains(old);
     if (!leaves) {
       // Nobody reaches it where it was, nor does it reach the others: they let it go.
-      Step stop = make_step(change, "stop", "stop the server of " + name + " that was at " + old);
+      Step stop = make_step(change, "stop", "stop the " + name + " server at its old address " + old);
       stop.guards.push_back(guard(others_than(old)));
       stop.actions.push_back(UnitAction{daemon_.unit, UnitVerb::stop});
       steps.push_back(std::move(stop));
@@ -397,7 +396,8 @@ class DatabaseMember : public Resource {
       steps.push_back(std::move(kick));
       return {};
     }
-    Step leave = make_step(change, kLeaveStep, "leave " + name + " at " + old + ", to join it anew");
+    Step leave =
+        make_step(change, kLeaveStep, "leave the " + name + " cluster at " + old + ", in order to rejoin");
     leave.guards.push_back(guard(others_than(old)));
     leave.actions.push_back(LeaveDatabase{database_});
     for (const auto& [node, address] : members_.addresses)
@@ -413,18 +413,18 @@ class DatabaseMember : public Resource {
   Observation observe_standalone(const DatabaseFileSeen& file, State state) const {
     const std::string name(schema_name(database_));
     const std::string where =
-        "a standalone database is in " + std::string(file_path(database_)) + " on " + host();
+        "a standalone database exists in " + std::string(file_path(database_)) + " on " + host();
     if (!adopts_)
-      return Foreign{where + ": `adopt = true` in [cluster] keeps its rows, moving it away starts empty"};
-    if (file.used && !members_.addresses.empty())
       return Foreign{
-          where + " and holds rows, and " + members_.addresses.begin()->first +
-          " is a member of a cluster already: rows of two databases cannot be put together; move it "
-          "away to join"};
+          where + ": set `adopt = true` in [cluster] to keep its rows, or move the file away to start empty"};
+    if (file.used && !members_.addresses.empty())
+      return Foreign{where + " and has rows, but " + members_.addresses.begin()->first +
+                     " is already a member of a cluster: two databases cannot be merged; move the file away "
+                     "to join the cluster"};
     if (file.used && members_.with_rows.size() > 1)
-      return Foreign{list(members_.with_rows) + " each hold a standalone " + name +
-                     " with rows: choose whose are kept, and move the others' " +
-                     std::string(file_path(database_)) + " away"};
+      return Foreign{list(members_.with_rows) + " each have a standalone " + name +
+                     " with rows: choose one to keep, and move " + std::string(file_path(database_)) +
+                     " away on the other nodes"};
     state["database"] = std::string(file.used ? "standalone, with rows" : "standalone, without rows");
     if (state[daemon_.unit] != AttributeValue("masked")) state.erase(daemon_.unit);
     return state;
@@ -447,13 +447,13 @@ class DatabaseMember : public Resource {
   }
 
   Step adopt_step(const Change& change) const {
-    Step step = make_step(
-        change, "adopt",
-        "make the standalone " + std::string(schema_name(database_)) + " a cluster of one, with its rows");
+    Step step = make_step(change, "adopt",
+                          "convert the standalone " + std::string(schema_name(database_)) +
+                              " to a one-member cluster, keeping its rows");
     step.guards.push_back({kCluster, nobody_, kAgreement});
     step.actions = hold();
     step.actions.push_back(AdoptDatabase{database_, local_address_, election_timer_ms_});
-    step.why.push_back("no other central holds rows; the old file stays in a folder beside it");
+    step.why.push_back("no other central node has rows; the old file is archived in a directory next to it");
     step.risk = Risk::quorum;
     step.irreversible = true;
     step.pool = raft_pool(database_);
@@ -461,8 +461,7 @@ class DatabaseMember : public Resource {
   }
 
   Step put_aside_step(const Change& change) const {
-    Step step = make_step(change, "retire",
-                          "put aside the standalone database that the package has made, without rows");
+    Step step = make_step(change, "retire", "archive the empty standalone database that the package created");
     step.actions = hold();
     step.actions.push_back(RetireDatabase{database_});
     step.risk = Risk::quorum;
@@ -473,10 +472,10 @@ class DatabaseMember : public Resource {
   Step retire_step(const Change& change, const DatabaseFileSeen& file) const {
     const bool is_refused = !file.refused.empty();
     Step step = make_step(change, "retire",
-                          is_refused ? "put aside the file that its server refuses"
-                                     : "put aside the file of a server that " +
-                                           std::string(schema_name(database_)) + " has let go");
-    if (is_refused) step.why.push_back("ovsdb-server says: " + file.refused);
+                          is_refused ? "archive the database file that ovsdb-server rejects"
+                                     : "archive the file of a server that was removed from the " +
+                                           std::string(schema_name(database_)) + " cluster");
+    if (is_refused) step.why.push_back("ovsdb-server reports: " + file.refused);
     step.guards.push_back(guard(without(quorum_, file)));
     step.actions = {UnitAction{daemon_.unit, UnitVerb::stop}};
     // It may have been tried until systemd gave up (systemd.unit(5), StartLimitBurst=).
@@ -508,17 +507,17 @@ class DatabaseMember : public Resource {
     if (!creates && !members_.why_lost.empty()) return fail(ErrorCode::precondition, members_.why_lost);
     if (members_.addresses.empty() && !members_.unknown.empty())
       return fail(ErrorCode::unreachable,
-                  members_.unknown.front() + " has not said whether it has " + name +
-                      "; one is created only when every node has answered and none has it");
+                  members_.unknown.front() + " did not report whether it has " + name +
+                      "; a database is created only when every node is reachable and none has it");
     Step step = make_step(change, creates ? "create" : "join",
-                          creates ? "create " + name + ", first member" : "join " + name);
+                          creates ? "create the " + name + " cluster" : "join the " + name + " cluster");
     step.guards.push_back(creates ? Gate{kCluster, nobody_, kAgreement} : guard(others_than(local_address_)));
     if (creates)
       step.actions.push_back(CreateDatabase{database_, local_address_, election_timer_ms_});
     else
       step.actions.push_back(JoinDatabase{database_, local_address_, remotes_});
-    step.why.push_back(creates ? "every node answered and none has a database"
-                               : "the cluster is there, or is made earlier in this plan");
+    step.why.push_back(creates ? "every node is reachable and none has a database"
+                               : "the cluster exists, or is created earlier in this plan");
     step.risk = creates ? Risk::none : Risk::quorum;
     step.irreversible = true;
     step.pool = raft_pool(database_);

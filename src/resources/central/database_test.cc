@@ -65,7 +65,7 @@ TEST(DatabaseMember, the_others_join_those_before_them_one_at_a_time) {
             "  write /etc/systemd/system/ovn-ovsdb-server-sb.service.d/50-kiln.conf\n"
             "  systemctl daemon-reload\n"
             "database/n3/sb:join (risk quorum, pool raft/sb, irreversible)\n"
-            "  only if OVN_Southbound with its members, all connected but ssl:192.0.2.13:6644\n"
+            "  only if OVN_Southbound has all its members connected except ssl:192.0.2.13:6644\n"
             "  join OVN_Southbound as ssl:192.0.2.13:6644 by way of ssl:192.0.2.11:6644 ssl:192.0.2.12:6644\n"
             "database/n3/sb:start (pool raft/sb)\n"
             "  start ovn-ovsdb-server-sb.service\n"
@@ -79,7 +79,7 @@ TEST(DatabaseMember, is_neither_made_nor_made_anew_on_a_full_disk) {
   host.free_bytes = (std::int64_t{64} << 20) - 1;
   bench.see("n3", HostLook{}, host);
   EXPECT_EQ(bench.steps({"database", "n3/sb"}),
-            "refused: 63 MiB are free below /var/lib/ovn: make room there first");
+            "refused: only 63 MiB are free in /var/lib/ovn: free disk space on that node first");
   ++host.free_bytes;
   bench.see("n3", HostLook{}, host);
   EXPECT_NE(bench.steps({"database", "n3/sb"}).find("  join OVN_Southbound"), std::string::npos);
@@ -116,8 +116,8 @@ TEST(DatabaseMember, none_is_created_while_a_central_has_not_answered) {
   bench.hide("n3", kFile);
   EXPECT_EQ(bench.verdict(kId), "absent");
   EXPECT_EQ(bench.steps(kId),
-            "refused: n3 has not said whether it has OVN_Northbound; one is created only when every node has "
-            "answered and none has it");
+            "refused: n3 did not report whether it has OVN_Northbound; a database is created only when every "
+            "node is reachable and none has it");
 }
 
 TEST(DatabaseMember, joins_what_is_there_though_a_central_does_not_answer) {
@@ -196,7 +196,7 @@ TEST(DatabaseMember, a_server_with_older_arguments_is_restarted_until_it_is_conn
   EXPECT_EQ(bench.verdict(kId).substr(0, 40), "ovn-ovsdb-server-nb.service arguments: {");
   EXPECT_EQ(bench.steps(kId),
             "database/n1/nb:start (risk quorum, pool raft/nb)\n"
-            "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.11:6643\n"
+            "  only if OVN_Northbound has all its members connected except ssl:192.0.2.11:6643\n"
             "  restart ovn-ovsdb-server-nb.service\n"
             "  until OVN_Northbound connected and caught up on n1\n");
 }
@@ -236,10 +236,9 @@ TEST(DatabaseMember, a_masked_server_is_unmasked_before_a_new_member_starts) {
 TEST(DatabaseMember, a_standalone_database_is_foreign_unless_the_file_says_adopt) {
   Bench bench = as_wanted();
   bench.see("n1", kFile, DatabaseFileSeen{});
-  EXPECT_EQ(
-      bench.verdict(kId),
-      "foreign: a standalone database is in /var/lib/ovn/ovnnb_db.db on n1: `adopt = true` in [cluster] "
-      "keeps its rows, moving it away starts empty");
+  EXPECT_EQ(bench.verdict(kId),
+            "foreign: a standalone database exists in /var/lib/ovn/ovnnb_db.db on n1: set `adopt = true` in "
+            "[cluster] to keep its rows, or move the file away to start empty");
 }
 
 DatabaseFileSeen standalone(bool used) {
@@ -265,22 +264,23 @@ TEST(DatabaseMember, a_standalone_database_becomes_a_cluster_before_it_gets_the_
   EXPECT_NE(bench.verdict(kId).find("database: standalone, with rows -> clustered at ssl:192.0.2.11:6643\n"),
             std::string::npos)
       << bench.verdict(kId);
-  EXPECT_EQ(bench.steps(kId),
-            "database/n1/nb:adopt (risk quorum, pool raft/nb, irreversible)\n"
-            "  only if no OVN_Northbound on any other host\n"
-            "  stop ovn-ovsdb-server-nb.service\n"
-            "  mask ovn-ovsdb-server-nb.service\n"
-            "  create OVN_Northbound at ssl:192.0.2.11:6643, with the rows of the standalone database there\n"
-            "database/n1/nb:configure\n"
-            "  write /etc/kiln/ovn-nb.env\n"
-            "  write " +
-                kDropIn.path +
-                "\n"
-                "  systemctl daemon-reload\n"
-                "database/n1/nb:start (risk quorum, pool raft/nb)\n"
-                "  unmask ovn-ovsdb-server-nb.service\n"
-                "  start ovn-ovsdb-server-nb.service\n"
-                "  until OVN_Northbound connected and caught up on n1\n");
+  EXPECT_EQ(
+      bench.steps(kId),
+      "database/n1/nb:adopt (risk quorum, pool raft/nb, irreversible)\n"
+      "  only if no OVN_Northbound on any other host\n"
+      "  stop ovn-ovsdb-server-nb.service\n"
+      "  mask ovn-ovsdb-server-nb.service\n"
+      "  create OVN_Northbound at ssl:192.0.2.11:6643, with the rows of the existing standalone database\n"
+      "database/n1/nb:configure\n"
+      "  write /etc/kiln/ovn-nb.env\n"
+      "  write " +
+          kDropIn.path +
+          "\n"
+          "  systemctl daemon-reload\n"
+          "database/n1/nb:start (risk quorum, pool raft/nb)\n"
+          "  unmask ovn-ovsdb-server-nb.service\n"
+          "  start ovn-ovsdb-server-nb.service\n"
+          "  until OVN_Northbound connected and caught up on n1\n");
 }
 
 TEST(DatabaseMember, those_without_rows_join_the_one_with_rows) {
@@ -290,7 +290,7 @@ TEST(DatabaseMember, those_without_rows_join_the_one_with_rows) {
       bench.steps(kId).starts_with("database/n1/nb:retire (risk quorum, pool raft/nb)\n"
                                    "  stop ovn-ovsdb-server-nb.service\n"
                                    "  mask ovn-ovsdb-server-nb.service\n"
-                                   "  move /var/lib/ovn/ovnnb_db.db to a folder beside it\n"
+                                   "  move /var/lib/ovn/ovnnb_db.db to an archive directory\n"
                                    "database/n1/nb:configure\n"))
       << bench.steps(kId);
   EXPECT_NE(
@@ -304,17 +304,17 @@ TEST(DatabaseMember, rows_on_two_nodes_are_nobodys_to_choose_from) {
   bench.see("n1", kFile, DatabaseFileSeen{});
   for (const char* node : {"n1", "n2"})
     EXPECT_EQ(bench.verdict({"database", std::string(node) + "/nb"}),
-              "foreign: n1, n2 each hold a standalone OVN_Northbound with rows: choose whose are kept, and "
-              "move the others' /var/lib/ovn/ovnnb_db.db away");
+              "foreign: n1, n2 each have a standalone OVN_Northbound with rows: choose one to keep, and move "
+              "/var/lib/ovn/ovnnb_db.db away on the other nodes");
 }
 
 TEST(DatabaseMember, rows_beside_a_cluster_are_not_dropped) {
   Bench bench = by_hand(2);
   bench.see("n1", kFile, member_at("ssl:192.0.2.11:6643"));
-  EXPECT_EQ(
-      bench.verdict({"database", "n2/nb"}),
-      "foreign: a standalone database is in /var/lib/ovn/ovnnb_db.db on n2 and holds rows, and n1 is a "
-      "member of a cluster already: rows of two databases cannot be put together; move it away to join");
+  EXPECT_EQ(bench.verdict({"database", "n2/nb"}),
+            "foreign: a standalone database exists in /var/lib/ovn/ovnnb_db.db on n2 and has rows, but n1 is "
+            "already a member of a cluster: two databases cannot be merged; move the file away to join the "
+            "cluster");
 }
 
 TEST(DatabaseMember, nothing_is_adopted_while_a_node_is_silent) {
@@ -365,9 +365,9 @@ TEST(DatabaseMember, a_cluster_of_others_is_taken_over_if_its_members_trust_kiln
   EXPECT_EQ(bench.verdict(kId).substr(0, 7), "/etc/ki");
   EXPECT_EQ(bench.steps(kId).find("refused"), std::string::npos);
   const std::string foreign =
-      "foreign: /var/lib/ovn/ovnnb_db.db on n1 is of a cluster that kiln did not make: ";
+      "foreign: /var/lib/ovn/ovnnb_db.db on n1 belongs to a cluster that kiln did not create: ";
   bench.desired.cluster.adopt = false;
-  EXPECT_EQ(bench.verdict(kId), foreign + "`adopt = true` in [cluster] takes it over, with its rows");
+  EXPECT_EQ(bench.verdict(kId), foreign + "set `adopt = true` in [cluster] to adopt it with its rows");
   // One member has kiln's options: it is being taken over.
   bench.see("n2", kEnvironment, file("x"));
   EXPECT_EQ(bench.verdict(kId).substr(0, 7), "/etc/ki");
@@ -376,9 +376,9 @@ TEST(DatabaseMember, a_cluster_of_others_is_taken_over_if_its_members_trust_kiln
 TEST(DatabaseMember, a_cluster_of_others_with_another_authority_stays_as_it_is) {
   pki::Workbench workbench;
   const std::string why =
-      "foreign: /var/lib/ovn/ovnnb_db.db on n1 is of a cluster that kiln did not make: its "
-      "members would not trust kiln's (";
-  const std::string choice = "give [ca] the authority that they have (`mode = \"provided\"`)";
+      "foreign: /var/lib/ovn/ovnnb_db.db on n1 belongs to a cluster that kiln did not create: its members "
+      "would not trust kiln's (";
+  const std::string choice = "configure their CA in [ca] (`mode = \"provided\"`)";
   for (const std::string& authority :
        {workbench.foreign_authority("kiln edge CA").certificate_pem, std::string()}) {
     Bench bench = with_a_cluster_of_others(authority);
@@ -397,14 +397,14 @@ TEST(DatabaseMember, a_member_at_the_address_of_another_node_is_foreign) {
   bench.desired.nodes["n2"].address = "192.0.2.12";
   bench.see("n1", kFile, member_at("ssl:192.0.2.12:6643"));
   EXPECT_EQ(bench.verdict(kId),
-            "foreign: /var/lib/ovn/ovnnb_db.db on n1 is of the member at ssl:192.0.2.12:6643, which is the "
-            "address of n2");
+            "foreign: /var/lib/ovn/ovnnb_db.db on n1 belongs to the member at ssl:192.0.2.12:6643, which is "
+            "the address of n2");
 }
 
 TEST(DatabaseMember, the_only_one_does_not_move_to_another_address) {
   Bench bench = as_wanted();
   bench.see("n1", kFile, member_at("ssl:192.0.2.99:6643"));
-  EXPECT_EQ(bench.steps(kId), "refused: n1 does not move to its new address: " + std::string(kOnlyCentral));
+  EXPECT_EQ(bench.steps(kId), "refused: n1 cannot move to its new address: " + std::string(kOnlyCentral));
 }
 
 TEST(DatabaseMember, members_of_different_clusters_are_foreign) {
@@ -412,10 +412,10 @@ TEST(DatabaseMember, members_of_different_clusters_are_foreign) {
   bench.see("n1", kFile, member_at("ssl:192.0.2.11:6643", "c1"));
   bench.see("n2", kFile, member_at("ssl:192.0.2.12:6643", "c2"));
   for (const char* node : {"n1", "n2"})
-    EXPECT_EQ(
-        bench.verdict({"database", std::string(node) + "/nb"}),
-        "foreign: the centrals hold 2 different clusters of OVN_Northbound: c1, c2; `kiln recover --db nb` "
-        "finishes a recovery that was cut short; else stop the servers of one and move its files away");
+    EXPECT_EQ(bench.verdict({"database", std::string(node) + "/nb"}),
+              "foreign: the central nodes hold 2 different clusters of OVN_Northbound: c1, c2; if a recovery "
+              "was interrupted, finish it with `kiln recover --db nb`; otherwise stop the servers of one "
+              "cluster and move their files away");
 }
 
 // Whether the running server is connected is the gate's concern and no attribute.

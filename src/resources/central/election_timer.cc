@@ -17,7 +17,8 @@ class Timer : public Resource {
       : Resource(election_timer_id(database), leader, context.desired.central.places.at("election-timer-ms")),
         database_(database),
         wanted_ms_(context.desired.central.election_timer_ms),
-        needs_(context.needs_of_members(database, "it is changed when all members are there")) {}
+        needs_(context.needs_of_members(database,
+                                        "the election timer is changed after all members have joined")) {}
 
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}}; }
   std::optional<State> wanted() const override { return State{{kTimer, wanted_ms_}}; }
@@ -27,14 +28,15 @@ class Timer : public Resource {
     if (auto why = facts.unknown(host(), RaftLook{database_})) return Unknown{*why};
     const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database_});
     if (!raft)
-      return Unknown{"no leader says which election timer " + std::string(schema_name(database_)) + " has"};
+      return Unknown{std::string(schema_name(database_)) +
+                     " has no leader that could report its election timer"};
     return State{{kTimer, raft->election_timer_ms}};
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database_});
     if (!raft || raft->election_timer_ms <= 0)
-      return fail(ErrorCode::failed, "its election timer is not known");
+      return fail(ErrorCode::failed, "the current election timer is unknown");
     return election_timer_steps(change, database_, host(), raft->election_timer_ms, wanted_ms_);
   }
 
@@ -52,8 +54,9 @@ std::vector<Step> election_timer_steps(const Change& change, Database database, 
   for (std::int64_t ms = from_ms; ms != to_ms;) {
     ms = std::min(2 * ms, to_ms);
     const std::string text = std::to_string(ms);
-    Step step = make_step(change, text,
-                          "election timer of " + std::string(schema_name(database)) + ": " + text + " ms");
+    Step step =
+        make_step(change, text,
+                  "set the election timer of " + std::string(schema_name(database)) + " to " + text + " ms");
     step.host = leader;
     step.actions.push_back(
         Appctl{std::string(control_path(database)),

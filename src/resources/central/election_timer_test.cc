@@ -29,7 +29,7 @@ std::string step(int ms) {
   return "election-timer/nb:" + text +
          " (risk control-plane, pool raft/nb)\n"
          "  appctl /run/ovn/ovnnb_db.ctl cluster/change-election-timer OVN_Northbound " +
-         text + "\n  until OVN_Northbound with an election timer of " + text + kGate;
+         text + "\n  until OVN_Northbound has an election timer of " + text + kGate;
 }
 
 TEST(ElectionTimer, as_wanted_is_no_change) {

@@ -94,7 +94,7 @@ class Firewall : public Resource {
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     if (!filter_.why_not.empty()) return fail(ErrorCode::precondition, filter_.why_not);
-    Step step = make_step(change, "load", "let to the ports of OVN only who needs them");
+    Step step = make_step(change, "load", "restrict access to the OVN ports");
     step.actions = {WriteFile{kRulesPath, rules_, 0644},
                     WriteFile{unit_path(kFirewallUnit), unit_, 0644},
                     WriteFile{drop_in_path(kNftablesUnit), drop_in_, 0644},
@@ -135,7 +135,7 @@ class UnwantedFirewall : public Resource {
 
   Observation observe(const Facts&) const override { return State{{kRulesPath, std::string("there")}}; }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "remove kiln's table of nftables");
+    Step step = make_step(change, "remove", "delete kiln's nftables table");
     step.actions = {UnitAction{kFirewallUnit, UnitVerb::disable},
                     UnitAction{kFirewallUnit, UnitVerb::stop},
                     RemoveFile{unit_path(kFirewallUnit)},
@@ -169,12 +169,13 @@ bool is_member(const Context& context, const HostName& node) {
 Filter filter_of(const Context& context, const Backend& backend, const HostName& node, const Admitted& all) {
   Filter filter{.admitted = {},
                 .why_not = {},
-                .needs = {{guard_id(node), "it would take the change back"}},
+                .needs = {{guard_id(node), "a leftover rollback guard would undo the change"}},
                 .probes = probes_of_sessions(node, context.desired.cluster.central_ips.empty())};
   if (context.desired.firewall.manage != backend.manage) {
     for (const Backend& other : kBackends)
       if (context.desired.firewall.manage == other.manage)
-        filter.needs.push_back({{other.kind, node}, "it takes over"});
+        filter.needs.push_back(
+            {{other.kind, node}, "the new firewall is loaded before the old one is removed"});
     return filter;
   }
   filter.admitted = admitted_to(context, node, all);
@@ -183,12 +184,13 @@ Filter filter_of(const Context& context, const Backend& backend, const HostName&
       !context.placement.centrals.empty())
     filter.admitted = all;
   if (filter.admitted.empty()) return filter;
-  filter.needs.push_back({packages_id(node), "they bring nft", true});
+  filter.needs.push_back({packages_id(node), "the firewall tools must be installed first", true});
   // Whoever waits for the centrals has been let in by all.
   if (context.placement.has(node, "central"))
     for (const NodeSpec* other : context.nodes_with("chassis"))
       if (!context.placement.has(other->name, "central"))
-        filter.needs.push_back({{backend.kind, other->name}, "tunnels are let in first", true});
+        filter.needs.push_back(
+            {{backend.kind, other->name}, "the chassis firewalls must allow the tunnels first", true});
   return filter;
 }
 
@@ -215,7 +217,8 @@ void make_filters(const Context& context, const Backend& backend, Resources& res
     if (filter.admitted.empty() && !context.facts.seen(node->name, FileLook{backend.path})) continue;
     if (filter.admitted.empty() && outlast_servers(context, node->name))
       for (const Database database : kClustered)
-        filter.needs.push_back({database_id(node->name, database), "the servers go first"});
+        filter.needs.push_back(
+            {database_id(node->name, database), "the database servers are removed before their firewall"});
     if (backend.path == std::string_view(kPolicyPath))
       resources.push_back(make_policy(context, *node, std::move(filter)));
     else if (filter.admitted.empty())
@@ -261,7 +264,7 @@ std::vector<Need> needs_of_firewalls(const Context& context) {
     for (const Backend& backend : kBackends) {
       const bool is_there = context.facts.seen(node, FileLook{backend.path});
       if ((is_there || context.desired.firewall.manage == backend.manage) && !outlast_servers(context, node))
-        needs.push_back({{backend.kind, node}, "it is let in first", !is_there});
+        needs.push_back({{backend.kind, node}, "the firewalls must allow the connection first", !is_there});
     }
   return needs;
 }

@@ -58,7 +58,7 @@ class Policy : public Resource {
     const auto* seen = facts.seen<TextSeen>(host(), FirewalldLook{});
     const std::vector<std::string> lines = split(seen ? seen->text : "", '\n');
     if (lines.empty())
-      return Foreign{"firewalld does not run on " + host() + ", and kiln starts no firewall of yours",
+      return Foreign{"firewalld is not running on " + host() + ", and kiln does not start it",
                      Reason::not_possible};
     if (!zone_.empty() && std::ranges::count(split(lines.front(), ' '), zone_) == 0)
       return Foreign{"firewalld on " + host() + " has no zone " + zone_ + "; it has " + lines.front(),
@@ -72,9 +72,8 @@ class Policy : public Resource {
   Steps steps(const Change& change, const Facts&, Random&) const override {
     if (!filter_.why_not.empty()) return fail(ErrorCode::precondition, filter_.why_not);
     const bool goes = filter_.admitted.empty();
-    Step step =
-        make_step(change, "load",
-                  goes ? "remove kiln's policy of firewalld" : "let to the ports of OVN only who needs them");
+    Step step = make_step(change, "load",
+                          goes ? "delete kiln's firewalld policy" : "restrict access to the OVN ports");
     step.actions = {LoadPolicy{kPolicyPath, goes ? "" : text_}};
     step.risk = Risk::control_plane;
     if (!goes) arm(step, {.unit = kFirewalld, .files = {kPolicyPath}, .links = {}, .within_s = 60});

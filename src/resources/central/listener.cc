@@ -31,7 +31,7 @@ class Listener : public Resource {
     if (const auto uuid = has_role_ && rows ? find(*rows) : std::nullopt)
       if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole)
         target_ = listen_target(context, database, ListenerRole::chassis);
-    needs_ = context.needs_of_members(database, "all members are there before clients may come");
+    needs_ = context.needs_of_members(database, "all members join before clients can connect");
     for (const NodeSpec* central : context.nodes_with("central")) {
       if (context.facts.unknown(central->name, DatabaseFileLook{database}) ||
           context.memberships.at(database).put_off.contains(central->name))
@@ -62,13 +62,13 @@ class Listener : public Resource {
     if (!uuid) return Absent{};
     const auto target = column(rows->rows().at(*uuid), "target").as_string().value_or("");
     if (target != target_ && !adopts_ && rows->owned(mark_).empty())
-      return Foreign{"the connection " + target + " has the port of " + target_ +
-                     ": `adopt = true` in [cluster] makes it this one, or delete it"};
+      return Foreign{"the connection " + target + " uses the same port as " + target_ +
+                     ": set `adopt = true` in [cluster] to adopt it, or delete it"};
     const ovsdb::Row& row = rows->rows().at(*uuid);
     if (rows->owned(mark_).size() > 1)
-      return Foreign{"more than one row of Connection holds the mark " + mark_};
+      return Foreign{"more than one row of Connection has the ownership mark " + mark_};
     const auto owner = column(row, "external_ids").at(kOwnerKey);
-    if (owner && *owner != mark_) return Foreign{"the connection " + target_ + " is of " + *owner};
+    if (owner && *owner != mark_) return Foreign{"the connection " + target_ + " belongs to " + *owner};
     State state{{"target", column(row, "target").as_string().value_or("")}};
     if (const auto probe = column(row, "inactivity_probe").as_integer()) state["inactivity_probe"] = *probe;
     // Of the southbound's alone (ovn-sb(5)): who comes by TLS may not write then, or only what a role may.

@@ -42,12 +42,13 @@ void judge_majority(const Context& context, Database database, Membership& membe
                                [&](const auto& member) { return member.second == server.address; });
   });
   if (static_cast<std::size_t>(there) * 2 <= newest->servers.size())
-    members.why_lost = name + " has lost its majority: " + std::to_string(there) + " of its " +
-                       std::to_string(newest->servers.size()) + " members are on nodes that answer";
+    members.why_lost = name + " has lost quorum: only " + std::to_string(there) + " of its " +
+                       std::to_string(newest->servers.size()) + " members are on reachable nodes";
   else if (std::ranges::all_of(members.addresses, [&](const auto& member) {
              return !context.facts.absent(member.first, RaftLook{database});  // one that hangs runs
            }))
-    members.why_no_leader = name + " has no leader now: its members elect one, or do not reach each other";
+    members.why_no_leader =
+        name + " has no leader: an election is in progress, or the members cannot reach each other";
 }
 
 /// Nothing is done on a host of which what the others rest on is not known (planner/planner.cc).
@@ -112,10 +113,10 @@ std::set<std::string> put_off(const Context& context, Database database, const M
 std::string why_all_stay(const Context& context, const Membership& members) {
   if (!members.why_none_may_leave.empty()) return members.why_none_may_leave;
   if (!members.put_off.empty())
-    return *members.put_off.begin() + " is to be a member first, and does not join now";
+    return *members.put_off.begin() + " must join the cluster first, and cannot join in this run";
   for (const std::string& node : context.desired.scope.but)
     if (context.desired.nodes.contains(node))
-      return node + " is left out of this run, and has to know first who stays";
+      return node + " is excluded from this run, and must get the new list of members first";
   return "";
 }
 
@@ -223,17 +224,17 @@ std::string why_none_may_leave(const Context& context, Database database, const 
                                const std::string& but) {
   const std::string name(schema_name(database));
   if (!members.unknown.empty())
-    return members.unknown.front() + " has not said whether it is a member of " + name;
+    return members.unknown.front() + " did not report whether it is a member of " + name;
   if (!members.strangers.empty())
-    return *members.strangers.begin() + " is a member of " + name + " and no node of the file";
+    return *members.strangers.begin() + " is a member of " + name + " but is not a configured node";
   if (members.cluster_ids.size() > 1) return "the nodes hold more than one cluster of " + name;
   for (const auto& [node, address] : members.addresses) {
     if (node == but) continue;
     const auto* raft = context.facts.seen<RaftSeen>(node, RaftLook{database});
-    if (!raft) return "the member of " + name + " on " + node + " does not run or does not answer";
+    if (!raft) return "the member of " + name + " on " + node + " is stopped or does not respond";
     if (!raft->is_member() && raft->status != "leaving cluster")
-      return "the member of " + name + " on " + node + " is " + raft->status;
-    if (!raft->knows_leader()) return "the member of " + name + " on " + node + " knows no leader";
+      return "the member of " + name + " on " + node + " has the status `" + raft->status + '`';
+    if (!raft->knows_leader()) return "the member of " + name + " on " + node + " sees no leader";
   }
   return "";
 }
@@ -337,7 +338,7 @@ Gate guard(QuorumKept quorum) {
 Step hand_over_step(const Change& change, Database database) {
   Step step =
       make_step(change, kHandOver,
-                "hand the leadership of " + std::string(schema_name(database)) + " to another member");
+                "transfer the leadership of " + std::string(schema_name(database)) + " to another member");
   step.actions.push_back(HandOver{database});
   step.gates.push_back({change.host, MemberFollows{database}, kAgreement});
   step.risk = Risk::control_plane;
@@ -349,14 +350,14 @@ Result<Step> kick_step(const Change& change, Database database, const Membership
                        const std::string& address, QuorumKept quorum) {
   const std::string name(schema_name(database));
   const auto server = members.servers.find(address);
-  if (server == members.servers.end()) return fail(ErrorCode::failed, address + " is no member of " + name);
+  if (server == members.servers.end())
+    return fail(ErrorCode::failed, address + " is not a member of " + name);
   if (!members.why_none_may_leave.empty())
     return fail(ErrorCode::precondition,
-                name + " does not let go of " + address + ": " + members.why_none_may_leave);
-  if (members.leader.empty())
-    return fail(ErrorCode::precondition, "no member of " + name + " says that it leads");
+                address + " cannot be removed from " + name + ": " + members.why_none_may_leave);
+  if (members.leader.empty()) return fail(ErrorCode::precondition, name + " has no leader");
   Step step =
-      make_step(change, "kick", "let " + name + " go on without " + address + ", which will not come back");
+      make_step(change, "kick", "remove the lost member " + address + " from the " + name + " cluster");
   step.host = members.leader;
   if (std::ranges::find(quorum.but, address) == quorum.but.end()) quorum.but.push_back(address);
   step.guards.push_back(guard(std::move(quorum)));

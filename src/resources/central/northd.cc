@@ -50,7 +50,8 @@ Need need_of_own(const Context& context, const NodeSpec& node, Database database
   const auto* server = context.facts.seen<UnitSeen>(node.name, UnitLook{std::string(server_unit(database))});
   const bool runs = server && server->active_state == "active" &&
                     context.memberships.at(database).addresses.contains(node.name);
-  return {database_id(node.name, database), "ovn-central.service starts the servers of its node", runs};
+  return {database_id(node.name, database), "ovn-central.service also starts the node's database servers",
+          runs};
 }
 
 constexpr const char* kProgram = "program";
@@ -84,30 +85,33 @@ class Northd : public Resource {
     for (const NodeSpec* central : context.nodes_with("central")) {
       if (central->drained()) continue;
       others_.push_back(central->name);
-      if (daemon_.drained) needs_.push_back({northd_id(central->name), "another is there to take over"});
+      if (daemon_.drained)
+        needs_.push_back({northd_id(central->name), "another ovn-northd must be ready to take over"});
     }
     // Joining first: the endpoint list that northd is given must not name a server that is not there.
     for (const Database database : {Database::northbound, Database::southbound}) {
-      for (Need& need : context.needs_of_members(database, "its endpoint list names every member"))
+      for (Need& need : context.needs_of_members(database, "the endpoint list names every database member"))
         if (need.resource != database_id(node.name, database)) needs_.push_back(std::move(need));
       needs_.push_back(need_of_own(context, node, database));
     }
     // Its port is there once their servers have been started anew.
     if (context.rbac && !uses_unrestricted(context.facts, node.name))
       for (const NodeSpec* central : context.nodes_with("central"))
-        needs_.push_back({database_id(central->name, Database::southbound), "it listens without a role"});
+        needs_.push_back({database_id(central->name, Database::southbound),
+                          "ovn-northd needs the southbound port without RBAC"});
     // Of a leader that leaves it knows nothing any more once it has its new arguments.
     for (const auto& [database, members] : context.memberships)
       if (!members.leader.empty() && !context.placement.has(members.leader, "central"))
         needs_.push_back({.resource = database_id(members.leader, database),
-                          .reason = "it finds the leader among those that stay",
+                          .reason = "ovn-northd must find the leader among the remaining members",
                           .order_only = true,
                           .step = "run",
                           .until = kHandOver,
                           .mutual = true});
-    needs_.push_back({listener_id(Database::northbound), "it connects by TLS"});
-    needs_.push_back({listener_id(Database::southbound), "it connects by TLS"});
-    needs_.push_back({certificate_id(node.name, kNorthdName), "it connects with its certificate"});
+    needs_.push_back({listener_id(Database::northbound), "the database must accept TLS connections first"});
+    needs_.push_back({listener_id(Database::southbound), "the database must accept TLS connections first"});
+    needs_.push_back(
+        {certificate_id(node.name, kNorthdName), "the database connection needs a client certificate"});
   }
 
   std::vector<Probe> probes() const override {
@@ -147,14 +151,14 @@ class Northd : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     if (turn_ == Turn::hold) return only(hold_step(change, facts));
-    Step configure = make_step(change, "configure", "options of " + daemon_.unit);
+    Step configure = make_step(change, "configure", "configure " + daemon_.unit);
     configure.actions = daemon_.configure(change);
     add_step(steps, std::move(configure));
     Step run = make_step(change, daemon_.drained ? "drain" : "run",
-                         daemon_.drained ? "stop ovn-northd, also after a reboot" : "run ovn-northd");
+                         daemon_.drained ? "stop and mask ovn-northd" : "start ovn-northd");
     run.actions = daemon_.run(change);
     if (turn_ == Turn::change) {
-      run.title = "run the ovn-northd of OVN " + release_;
+      run.title = "restart ovn-northd with OVN " + release_;
       run.actions = {UnitAction{kNorthdUnit, UnitVerb::unmask}, UnitAction{kNorthdUnit, UnitVerb::restart}};
     }
     if (!run.actions.empty() && daemon_.drained)
@@ -185,13 +189,14 @@ class Northd : public Resource {
       release_ = updates.begin()->second;
     if (!upgrade.goes_back(report))
       for (const auto& [database, served] : upgrade.served)
-        needs_.push_back({schema_id(database), "it cannot write to a database of the release before"});
-    needs_.push_back({packages_id(host()), "its packages bring the program"});
+        needs_.push_back(
+            {schema_id(database), "the new ovn-northd cannot write to a database with the old schema"});
+    needs_.push_back({packages_id(host()), "the packages provide the new ovn-northd"});
     if (!is_active(context.facts, host())) return;
     for (const NodeSpec* other : context.nodes_with("central"))
       // Two can both report active after a partition, and one in maintenance waits for this one.
       if (!is_active(context.facts, other->name) && !other->drained())
-        needs_.push_back({northd_id(other->name), "those that stand by go first", true});
+        needs_.push_back({northd_id(other->name), "standby instances are restarted first", true});
   }
 
   static bool is_active(const Facts& facts, const HostName& node) {
@@ -206,7 +211,7 @@ class Northd : public Resource {
 
   /// One that runs already writes nothing, and may keep from writing who could.
   Step hold_step(const Change& change, const Facts& facts) const {
-    Step step = make_step(change, "hold", "keep ovn-northd still until the databases are converted");
+    Step step = make_step(change, "hold", "mask ovn-northd until the databases are converted");
     if (report_of(host(), true, facts).northd == Program::installed)
       step.actions.push_back(UnitAction{kNorthdUnit, UnitVerb::stop});
     step.actions.push_back(UnitAction{kNorthdUnit, UnitVerb::mask});
@@ -230,7 +235,7 @@ class UnwantedNorthd : public Resource {
       : Resource(northd_id(node.name), node.name, place_of_services(node)),
         drop_in_(northd_daemon(context, node).drop_in()) {
     for (const NodeSpec* central : context.nodes_with("central"))
-      needs_.push_back({northd_id(central->name), "another is there to take over"});
+      needs_.push_back({northd_id(central->name), "another ovn-northd must be ready to take over"});
     if (needs_.empty() && !context.desired.safety.allow_last_central_removal) why_not_ = kLastCentral;
   }
   std::vector<Probe> probes() const override { return marks_of_northd(host()); }
@@ -247,7 +252,7 @@ class UnwantedNorthd : public Resource {
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!why_not_.empty()) return hindered(Reason::last_central, host() + ": " + why_not_);
-    Step step = make_step(change, "stop", "stop ovn-northd, and do not start it at boot");
+    Step step = make_step(change, "stop", "stop and disable ovn-northd");
     // Not ovn-central.service itself: that would stop the database servers, which have yet to leave.
     step.actions = {UnitAction{kCentralUnit, UnitVerb::disable}, UnitAction{kNorthdUnit, UnitVerb::stop}};
     if (is_masked(facts.seen<UnitSeen>(host(), UnitLook{kNorthdUnit})))  // it was in maintenance

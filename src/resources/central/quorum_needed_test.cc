@@ -41,7 +41,8 @@ std::string why_not(const Bench& bench, const ResourceId& id) {
 
 TEST(QuorumNeeded, nothing_is_written_while_members_elect_a_leader) {
   const Bench bench = electing();
-  const std::string why = " has no leader now: its members elect one, or do not reach each other";
+  const std::string why =
+      " has no leader: an election is in progress, or the members cannot reach each other";
   EXPECT_EQ(why_not(bench, client_id("n1")), "OVN_Northbound" + why);
   EXPECT_EQ(why_not(bench, listener_id(Database::southbound)), "OVN_Southbound" + why);
   EXPECT_EQ(why_not(bench, database_id("n1", Database::northbound)), "");
@@ -62,7 +63,7 @@ TEST(QuorumNeeded, members_that_are_cut_off_count_as_those_that_are_left) {
       bench.hide(node, DatabaseFileLook{database});
     }
   EXPECT_EQ(why_not(bench, client_id("n1")),
-            "OVN_Northbound has lost its majority: 1 of its 3 members are on nodes that answer");
+            "OVN_Northbound has lost quorum: only 1 of its 3 members are on reachable nodes");
 }
 
 }  // namespace

@@ -24,16 +24,17 @@ class Rbac : public Resource {
         mark_(context.mark(listener_id(Database::southbound))),
         open_target_(listen_target(context, Database::southbound)),
         restricted_target_(listen_target(context, Database::southbound, ListenerRole::chassis)) {
-    needs_.push_back({listener_id(Database::southbound), "it has the row"});
+    needs_.push_back({listener_id(Database::southbound), "the role is set on the listener's Connection row"});
     for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
       if (!node->stays()) continue;
       if (context.placement.has(node->name, "central"))
         probes_.push_back(
             {node->name, RoleLook{ssl_address(node->address, client_port(Database::southbound))}});
-      needs_.push_back({client_id(node->name), "the tools use the other port first", true});
+      needs_.push_back({client_id(node->name), "the client tools move to the port without RBAC first", true});
       if (context.placement.has(node->name, "central"))
         needs_.push_back(
-            {northd_id(node->name), "it uses the other port first, and writes what the role may"});
+            {northd_id(node->name),
+             "ovn-northd first moves to the port without RBAC and writes the role's permissions"});
     }
   }
 
@@ -54,7 +55,7 @@ class Rbac : public Resource {
     return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "role", "let each chassis write only its own rows");
+    Step step = make_step(change, "role", "enable RBAC so that each chassis can write only its own rows");
     const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, mark_}})}};
     if (change.touches(kNotHeeded))
       step.actions.push_back(

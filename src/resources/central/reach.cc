@@ -67,15 +67,15 @@ class Reach : public Resource {
     return State{{"ports", std::string("reached by the other centrals")}};
   }
   std::vector<Need> needs() const override {
-    std::vector<Need> needs = {{mark_id(host()), "whose host it is is said before anything is done to it"}};
+    std::vector<Need> needs = {{mark_id(host()), "a host is marked as managed before any other change"}};
     for (const PortsReached& other : others_) {
       needs.push_back({.resource = reach_id(other.node),
-                       .reason = "somebody listens there",
+                       .reason = "the other nodes must listen before their ports are tested",
                        .step = kTry,
                        .until = kListen,
                        .mutual = true});
       needs.push_back({.resource = reach_id(other.node),
-                       .reason = "the others have tried",
+                       .reason = "the other nodes must finish their port tests first",
                        .step = kClose,
                        .until = kTry,
                        .mutual = true});
@@ -89,13 +89,13 @@ class Reach : public Resource {
   }
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step listen = make_step(change, kListen, "listen on the ports of OVN's databases for a moment");
+    Step listen = make_step(change, kListen, "start a test listener on the database ports");
     listen.actions = {WriteFile{unit_path(kReachUnit), listener_text(cluster_, id(), ports_), 0644},
                       // One of a run before may be there, with other ports.
                       DaemonReload{}, UnitAction{kReachUnit, UnitVerb::stop},
                       UnitAction{kReachUnit, UnitVerb::start}};
     Step attempt = make_step(change, kTry, "");
-    Step close = make_step(change, kClose, "leave the ports to the databases");
+    Step close = make_step(change, kClose, "stop the test listener");
     close.actions = close_actions();
     for (const PortsReached& other : others_) attempt.gates.push_back({host(), other, kReached});
     std::vector<Step> steps;
@@ -124,7 +124,7 @@ class UnwantedReach : public Resource {
     return State{{look.path, std::string("there")}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, kClose, "leave the ports to the databases");
+    Step step = make_step(change, kClose, "stop the test listener");
     step.actions = close_actions();
     return only(std::move(step));
   }

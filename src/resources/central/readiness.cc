@@ -33,17 +33,19 @@ Readiness readiness_of(const Report& report, bool is_behind, bool is_reachable,
     one.why_not = "not ready";
     one.next = report.silent;
   } else if (!report.silent.empty()) {
-    one.why_not = "has not reported";
-    one.next = "bring it back, or `kiln apply --convert-without " + report.node + '`';
+    one.why_not = "unreachable";
+    one.next = "make the node reachable, or run `kiln apply --convert-without " + report.node + '`';
   } else if (packages.ovn.empty() || report.is_at(packages.ovn)) {
     const bool runs_older = report.controller == Program::older;
     if (!is_behind && !runs_older) return one;
-    one.why_not = runs_older ? "runs the ovn-controller of before" : "is older than others";
-    one.next =
-        runs_older ? "`systemctl restart ovn-controller` there" : "name their release as `ovn` in [packages]";
+    one.why_not = runs_older ? "runs the old ovn-controller" : "older than other nodes";
+    one.next = runs_older             ? "run `systemctl restart ovn-controller`"
+               : packages.ovn.empty() ? "set `ovn` in [packages] to the release of the other nodes"
+                                      : "install the version that the other nodes have, for example with "
+                                        "`updates = \"latest\"` in [packages]";
   } else {
     one.why_not = "lacks OVN " + packages.ovn;
-    one.next = packages.source == "none" ? "install it there" : "`kiln apply`";
+    one.next = packages.source == "none" ? "install OVN " + packages.ovn : "run `kiln apply`";
   }
   return one;
 }
@@ -77,18 +79,20 @@ std::vector<std::string> warnings_of_upgrade(const Context& context) {
       by_newest[newest].push_back(node);
   std::vector<std::string> warnings;
   for (const auto& [newest, nodes] : by_newest)
-    warnings.push_back(fmt::format(
-        "OVN's manual has the newest version of a release come before the next release, and {} is yet to "
-        "come to {}: with that release as `ovn` in [packages], `updates = \"latest\"` brings it",
-        newest, hosts_in_short(nodes)));
+    warnings.push_back(
+        fmt::format("OVN recommends updating to the latest version of a release before upgrading, and {} is "
+                    "not yet installed on {}: to install it, keep that release as `ovn` in [packages] and "
+                    "set `updates = \"latest\"`",
+                    newest, hosts_in_short(nodes)));
   for (const HostName& node : context.desired.rollout.canary)
     if (!upgrade.other.empty() && upgrade.of(node).central)
-      warnings.push_back(node + " does not go first, though it is a `canary` in [rollout]: centrals go last");
+      warnings.push_back(
+          node + " is a `canary` in [rollout] but is not upgraded first: central nodes are upgraded last");
   for (const HostName& node : context.desired.convert_without)
     warnings.push_back(
-        node + " is left behind: until an apply has upgraded it, its ovn-controller misses flows" +
+        node + " is skipped: its ovn-controller misses flows until a later apply upgrades it" +
         (context.placement.has(node, "central")
-             ? ", and servers of an Open vSwitch before 3.5 may not start with the converted databases"
+             ? ", and database servers older than Open vSwitch 3.5 may not start with the converted databases"
              : ""));
   return warnings;
 }

@@ -46,78 +46,78 @@ constexpr std::string_view kNews = "NEWS";
 // By component and release. Sentences are kiln's own.
 constexpr Note kNotes[] = {
     {kOfOvn, "22.06", "removed",
-     "`use_parallel_build` is ignored: `northd-threads` in [central] says how many threads ovn-northd has",
+     "`use_parallel_build` is ignored: set the number of ovn-northd threads with `northd-threads` in "
+     "[central]",
      kNews, Where::global_option, "use_parallel_build"},
-    {kOfOvn, "22.09", "removed", "groups of logical datapaths cannot be switched off any more", kNews,
+    {kOfOvn, "22.09", "removed", "logical datapath groups can no longer be disabled", kNews,
      Where::global_option, "use_logical_dp_groups"},
     {kOfOvn, "22.09", "removed",
-     "settings of a chassis are no longer copied to external_ids of its row in the southbound: programs find "
-     "them in other_config",
+     "chassis settings are no longer copied to external_ids of the southbound Chassis row: read them from "
+     "other_config",
      kNews},
     {kOfOvn, "22.12", "changed",
-     "every ovn-ic of all availability zones has to be upgraded before the interconnection's southbound is "
+     "ovn-ic must be upgraded in all availability zones before the interconnection southbound database is "
      "converted",
      kNews},
     {kOfOvn, "23.06", "changed",
-     "connections to a backend that leaves a load balancer go on; `ct_flush = true` in its options ends "
-     "them, as before",
+     "connections to a backend stay open after it is removed from a load balancer; set the option `ct_flush "
+     "= true` to close them as before",
      kNews, Where::balancer},
     {kOfOvn, "23.06", "changed",
-     "neighbour discovery, router discovery and multicast listener reports of IPv6 pass whatever ACLs say",
-     kNews, Where::match, "ip6"},
+     "IPv6 neighbour discovery, router discovery and multicast listener reports bypass all ACLs", kNews,
+     Where::match, "ip6"},
     {kOfOvn, "23.06", "changed",
-     "limits on a port's rate hold on the localnet port of its own switch alone, and no longer on tunnels",
+     "a port's rate limit applies only on the localnet port of its own switch, and no longer on tunnels",
      kNews, Where::port_option, "qos_"},
-    {kOfOvn, "23.09", "changed", "connections over a route with several next hops may take another one, once",
+    {kOfOvn, "23.09", "changed", "connections over an ECMP route may move to a different next hop once",
      kNews},
     {kOfOvn, "24.03", "removed",
-     "`ovn-openflow-probe-interval` is ignored: ovn-controller does not probe br-int any more", kNews,
+     "`ovn-openflow-probe-interval` is ignored: ovn-controller no longer probes br-int", kNews,
      Where::node_setting, "ovn-openflow-probe-interval"},
-    {kOfOvn, "24.09", "removed", "`ovn-set-local-ip` is ignored: tunnels always leave from the encap address",
-     kNews, Where::node_setting, "ovn-set-local-ip"},
+    {kOfOvn, "24.09", "removed",
+     "`ovn-set-local-ip` is ignored: tunnels always use the encap address as their source", kNews,
+     Where::node_setting, "ovn-set-local-ip"},
     {kOfOvn, "24.09", "changed",
-     "`ic-route-blacklist` is called `ic-route-denylist`; the old name still works", kNews,
+     "`ic-route-blacklist` is renamed to `ic-route-denylist`; the old name still works", kNews,
      Where::global_option, "ic-route-blacklist"},
     {kOfOvn, "25.03", "removed",
-     "`centralize_routing` of a router's port is ignored: OVN does it wherever it is needed", kNews},
+     "`centralize_routing` on a router port is ignored: OVN centralises routing wherever it is needed",
+     kNews},
     {kOfOvn, "25.03", "changed",
-     "the databases refuse TLS 1.0 and 1.1 unless `--ssl-protocols` has them, and from 25.09 on always",
+     "the databases reject TLS 1.0 and 1.1 unless `--ssl-protocols` lists them; from 25.09 they always "
+     "reject them",
      kNews},
     {kOfOvn,
      "25.03",
      "fault",
-     "an ovn-controller that connects with a role (RBAC) learns no routes: 25.03.2 and 25.09.1 are rid of it",
+     "an ovn-controller that connects with a role (RBAC) learns no routes; fixed in 25.03.2 and 25.09.1",
      "commit cfa3f06b3",
      Where::unseen,
      {},
      "26.03"},
     {kOfOvn, "25.09", "removed",
-     "there are no STT tunnels any more: every chassis needs `geneve` or `vxlan`, and the databases have to "
-     "be compacted after that, before they are converted",
+     "STT tunnels are removed: switch every chassis to `geneve` or `vxlan`, then compact the databases "
+     "before they are converted",
      kNews, Where::encap_type, "stt"},
     {kOfOvn, "25.09", "removed",
-     "`ovn-ofctrl-wait-before-clear` is ignored: ovn-controller finds out by itself how long old flows have "
-     "to stay",
-     kNews, Where::node_setting, "ovn-ofctrl-wait-before-clear"},
+     "`ovn-ofctrl-wait-before-clear` is ignored: ovn-controller determines how long to keep old flows", kNews,
+     Where::node_setting, "ovn-ofctrl-wait-before-clear"},
     {kOfOpenvswitch, "3.2", "changed",
-     "an ovsdb-server of before does not start with a database that was converted by this one", kNews},
+     "an older ovsdb-server does not start with a database that this release has converted", kNews},
     {kOfOpenvswitch, "3.4", "changed",
-     "tunnels of the kernel's datapath over IPv6 have UDP checksums, which takes processor time; "
-     "`csum=false` in their options leaves them out, as before",
+     "IPv6 tunnels of the kernel datapath use UDP checksums, which costs CPU time; set the option "
+     "`csum=false` to disable them as before",
      kNews, Where::encap_ip, ":"},
     {kOfOpenvswitch, "3.5", "changed",
-     "databases and OpenFlow refuse TLS 1.0 and 1.1 unless `--ssl-protocols` has them, and from 3.6 on "
-     "always",
+     "databases and OpenFlow reject TLS 1.0 and 1.1 unless `--ssl-protocols` lists them; from 3.6 they "
+     "always reject them",
      kNews},
-    {kOfOpenvswitch, "3.6", "removed", "there are no LISP and STT tunnels any more", kNews, Where::encap_type,
-     "stt"},
+    {kOfOpenvswitch, "3.6", "removed", "LISP and STT tunnels are removed", kNews, Where::encap_type, "stt"},
     {kOfOpenvswitch, "4.0", "removed",
-     "the kernel module of Open vSwitch's own source does not work any more, and tunnels want Linux 4.3 or "
-     "later",
+     "the out-of-tree Open vSwitch kernel module no longer works, and tunnels need Linux 4.3 or later",
      kNews},
     {kOfOpenvswitch, "4.0", "changed",
-     "ports of DPDK that are named by their MAC address want `dpdk-probe-at-init = true` in other_config",
-     kNews},
+     "DPDK ports that are identified by MAC address need `dpdk-probe-at-init = true` in other_config", kNews},
 };
 
 bool is_on_the_way(const Note& note, std::string_view from, std::string_view to) {
@@ -240,17 +240,16 @@ std::vector<ReleaseNote> release_notes(const Context& context) {
 
 std::string release_notes_page() {
   std::string text =
-      "# What can hurt on the way to another release\n\n"
-      "Made from the table in `src/resources/central/release_notes.cc`: a selection from the NEWS files of "
-      "OVN "
-      "and of Open vSwitch, from OVN 22.03 on, and faults that were found. Before an upgrade `kiln plan` "
-      "shows "
-      "what is on the way and touches the deployment, with the rows and options that it is about; "
-      "`kiln plan -v` shows all of it.\n";
+      "# OVN and Open vSwitch changes that affect upgrades\n\n"
+      "This is a selection from the NEWS files of OVN (since 22.03) and Open vSwitch, with known bugs.\n"
+      "Before an upgrade, `kiln plan` shows the notes that affect your deployment, with the rows and\n"
+      "options concerned. `kiln plan -v` shows all notes between the two releases.\n\n"
+      "This page is generated from `src/resources/central/release_notes.cc`.\n";
   std::string_view component;
   for (const Note& note : kNotes) {
     if (note.component != component)
-      text += fmt::format("\n## {}\n\n| release | | | source |\n|---|---|---|---|\n", note.component);
+      text +=
+          fmt::format("\n## {}\n\n| release | kind | note | source |\n|---|---|---|---|\n", note.component);
     component = note.component;
     text += fmt::format("| {} | {} | {} | {} |\n", note.since, note.kind, note.text, note.source);
   }

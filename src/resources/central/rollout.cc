@@ -17,7 +17,7 @@ constexpr const char* kOvn[] = {"ovn-common", "ovn-central", "ovn-host"};
 constexpr const char* kOpenvswitch = "openvswitch-common";
 
 /// An ovsdb-server of before this one does not start again with what a later one has written at a conversion
-/// (docs/explanation/upgrades.md).
+/// (docs/concepts/clusters.md).
 constexpr std::string_view kServerOfToday = "3.5";
 
 /// What a conversion writes beside the database's file: a copy, what that is converted to, and the server's
@@ -35,7 +35,7 @@ const Report* find(const std::vector<Report>& reports, const HostName& node) {
 
 /// Why this member does not understand the schema, or "".
 std::string why_not_understood(const Report& report, Database database, const std::string& schema) {
-  if (!report.silent.empty()) return report.node + " has not reported (" + report.silent + ')';
+  if (!report.silent.empty()) return report.node + " did not report its version (" + report.silent + ')';
   for (const Schemas* known : {&report.brings, &report.controls})
     if (const auto found = known->find(database); found != known->end() && is_older(found->second, schema))
       return report.node + " expects " + found->second;
@@ -50,10 +50,10 @@ std::string why_no_room(const std::vector<Report>& reports, Database database) {
     if (!report.central || report.free_bytes < 0 || file == report.bytes.end()) continue;
     const std::int64_t needed = kLeastRoom + kCopies * file->second;
     if (report.free_bytes < needed)
-      full.push_back(fmt::format("{} has {} MiB free below /var/lib/ovn and needs {}", report.node,
+      full.push_back(fmt::format("{} has {} MiB free in /var/lib/ovn and needs {} MiB", report.node,
                                  report.free_bytes >> 20, needed >> 20));
   }
-  return full.empty() ? "" : "there is no room for the conversion: " + join(full, ", ");
+  return full.empty() ? "" : "there is not enough disk space for the conversion: " + join(full, ", ");
 }
 
 }  // namespace
@@ -118,10 +118,10 @@ bool Report::is_at(std::string_view release) const {
 }
 
 std::string why_not_ready(const Report& report, std::string_view release) {
-  if (!report.silent.empty()) return report.node + " has not reported (" + report.silent + ')';
+  if (!report.silent.empty()) return report.node + " did not report its version (" + report.silent + ')';
   if (!report.is_at(release)) return report.node + " has OVN " + report.version();
   return report.controller == Program::older
-             ? "ovn-controller on " + report.node + " is of the release before"
+             ? "ovn-controller on " + report.node + " still runs the previous release"
              : "";
 }
 
@@ -143,7 +143,8 @@ std::string why_not_upgraded(const std::vector<Report>& reports, const HostName&
     if (std::string why = why_no_room(reports, database); !why.empty()) missing.push_back(std::move(why));
   if (std::string why = why_servers_differ(reports); !why.empty()) missing.push_back(std::move(why));
   if (missing.empty()) return "";
-  return "its ovn-northd is the last that can write to the databases as they are, and goes last: " +
+  return "this node is upgraded last, because it has the only ovn-northd that can still write to the "
+         "unconverted databases: " +
          join(missing, ", ");
 }
 
@@ -175,7 +176,7 @@ std::string why_not_converted(const std::vector<Report>& reports, Database datab
     std::string why = why_servers_differ(reports);
     return why.empty() ? why_no_room(reports, database) : why;
   }
-  return "not every member has reported schema " + schema + ": " + join(missing, ", ");
+  return "not every node supports schema " + schema + " yet: " + join(missing, ", ");
 }
 
 std::string why_servers_differ(const std::vector<Report>& reports) {
@@ -190,9 +191,9 @@ std::string why_servers_differ(const std::vector<Report>& reports) {
     for (const std::string& version : report.servers) add(" still runs ", version);
   }
   if (older.empty() || others.empty()) return "";
-  return "an ovsdb-server of Open vSwitch before " + std::string(kServerOfToday) +
-         " dies of what a later one writes: " + join(older, ", ") + "; " + join(others, ", ") +
-         "; with that release as `ovs` in [packages] all get it first";
+  return "an ovsdb-server older than Open vSwitch " + std::string(kServerOfToday) +
+         " crashes on data that a newer one writes: " + join(older, ", ") + "; " + join(others, ", ") +
+         "; all central nodes need the newer release first (`ovs` in [packages])";
 }
 
 bool is_ahead(const Schemas& known, const Schemas& served) {

@@ -37,10 +37,10 @@ class Schema : public Resource {
         leader_(context.memberships.at(database).leader),
         centrals_(upgrade_.centrals()),
         timer_ms_(context.desired.central.election_timer_ms),
-        needs_(context.needs_of_members(database, "every member serves it")) {
-    needs_.push_back({election_timer_id(database), "it is that of the file first", true});
+        needs_(context.needs_of_members(database, "every member must be running before the conversion")) {
+    needs_.push_back({election_timer_id(database), "the configured election timer is set first", true});
     for (const Report& report : upgrade_.reports) {
-      needs_.push_back({packages_id(report.node), "its packages bring the schema that it understands", true});
+      needs_.push_back({packages_id(report.node), "every node's packages must support the new schema", true});
       if (const auto file = report.bytes.find(database); file != report.bytes.end())
         bytes_ = std::max(bytes_, file->second);
     }
@@ -59,7 +59,7 @@ class Schema : public Resource {
   Observation observe(const Facts& facts) const override {
     if (std::string schema = served_schema(centrals_, database_, facts); !schema.empty())
       return State{{kSchema, std::move(schema)}};
-    return Unknown{"no member tells the schema of " + std::string(schema_name(database_))};
+    return Unknown{"no member reports the schema of " + std::string(schema_name(database_))};
   }
 
   Steps steps(const Change& change, const Facts&, Random&) const override {

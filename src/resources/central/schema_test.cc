@@ -70,11 +70,10 @@ TEST(Schema, may_take_longer_where_there_is_more_to_convert) {
 
 TEST(Schema, stays_where_a_server_has_no_room_for_the_conversion) {
   Bench bench = ready(400 * kMiB);
-  EXPECT_EQ(
-      bench.steps(kSb),
-      "refused: there is no room for the conversion: n1 has 1000 MiB free below /var/lib/ovn and needs 1264, "
-      "n2 has 1000 MiB free below /var/lib/ovn and needs 1264, "
-      "n3 has 1000 MiB free below /var/lib/ovn and needs 1264");
+  EXPECT_EQ(bench.steps(kSb),
+            "refused: there is not enough disk space for the conversion: n1 has 1000 MiB free in "
+            "/var/lib/ovn and needs 1264 MiB, n2 has 1000 MiB free in /var/lib/ovn and needs 1264 MiB, n3 "
+            "has 1000 MiB free in /var/lib/ovn and needs 1264 MiB");
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ std::string why_not_this_tls(const Context& context) {
     if (const auto* seen = context.facts.seen<PackageSeen>(probe.host, probe.look);
         seen && version_numbers(upstream_version(seen->version)) < std::vector{3, 5})
       return probe.host + " has Open vSwitch " + upstream_version(seen->version) +
-             ", and TLS 1.3 alone takes 3.5";
+             ", but allowing only TLS 1.3 needs 3.5 or later";
   return "";
 }
 

@@ -1,9 +1,12 @@
 #include "resources/central/trace.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/text.h"
+#include "model/silence.h"
 #include "resources/context.h"
+#include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
@@ -41,8 +44,8 @@ std::string remembered_member(const Context& context, Database database) {
   const auto& nodes = context.desired.nodes;
   for (const std::string& node : context.desired.remembered(database))
     if (const auto found = nodes.find(node); found == nodes.end() || found->second.former)
-      return "this machine's journal says that " + node + " became a member of " +
-             std::string(schema_name(database)) + ", and it is no node of the file";
+      return "the local journal records " + node + " as a member of " + std::string(schema_name(database)) +
+             ", but that node is not in the configuration";
   return "";
 }
 
@@ -52,15 +55,32 @@ std::string trace_of(const Context& context, Database database) {
   std::string trace = remembered_member(context, database);
   if (trace.empty()) trace = told_chassis(context);
   if (trace.empty() && database == Database::northbound && !roster(context.facts).empty())
-    trace = "its rows are served, and no node of the file has the file of a member";
+    trace = "the database is being served, but no configured node has a database file";
   return trace;
+}
+
+std::string warning_of_reinstalled_hosts(const Context& context) {
+  if (context.placement.centrals.empty()) return "";
+  std::set<HostName> reinstalled;
+  for (const auto& [database, members] : context.memberships) {
+    if (!members.empty() || !members.unknown.empty() || !why_not_made_anew(context, database).empty())
+      return "";
+    // A bring-up that was killed is in the journal too, but its hosts have their marks.
+    for (const std::string& node : context.desired.remembered(database))
+      if (context.facts.absent(node, FileLook{kMarkPath})) reinstalled.insert(node);
+  }
+  if (reinstalled.empty()) return "";
+  return "the local journal records an earlier deployment " + context.desired.cluster.name +
+         " with databases on " + hosts_in_short({reinstalled.begin(), reinstalled.end()}) +
+         ", but no trace of it is left there (reinstalled hosts?): this plan creates new databases; to "
+         "recover the old rows, run `kiln restore` with a backup afterwards";
 }
 
 std::string why_not_made_anew(const Context& context, Database database) {
   const std::string trace = context.desired.new_database ? "" : trace_of(context, database);
   if (trace.empty()) return "";
-  return "no new " + std::string(schema_name(database)) + " is made, as " + kMadeBefore + ": " + trace +
-         "; " + kPutBack;
+  return "no new " + std::string(schema_name(database)) + " is created, because " + kMadeBefore + ": " +
+         trace + "; " + kPutBack;
 }
 
 }  // namespace kiln::resources

@@ -1,9 +1,11 @@
 #include "resources/central/trace.h"
 
+#include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "resources/resource_for_test.h"
+#include "resources/resources.h"
 
 namespace kiln::resources::trace_test {
 namespace {
@@ -40,12 +42,11 @@ bool is_refused(Bench& bench, const ResourceId& id) {
 TEST(Trace, of_a_chassis_that_was_told_of_databases) {
   Bench bench = bare();
   see_chassis(bench, "n2", {{"ovn-remote", kElsewhere}});
-  EXPECT_EQ(
-      bench.steps(kNb),
-      "refused: no new OVN_Northbound is made, as this deployment has one already: n2 is a chassis of the "
-      "databases at ssl:192.0.2.1:6642; put the nodes that hold it back into the file (an include may "
-      "have lost some); if the old deployment is gone for good, for example because its hosts were "
-      "reinstalled, run `kiln apply --new-database`");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: no new OVN_Northbound is created, because this deployment already has one: n2 is a "
+            "chassis of the databases at ssl:192.0.2.1:6642; add the nodes that hold the database back to "
+            "the configuration (an included file may be missing); if the old deployment is gone for good, "
+            "for example because its hosts were reinstalled, run `kiln apply --new-database`");
   EXPECT_TRUE(is_refused(bench, kSb));
   bench.desired.new_database = true;
   EXPECT_FALSE(is_refused(bench, kNb));
@@ -89,6 +90,29 @@ TEST(Trace, of_rows_that_are_served_though_no_node_has_the_file) {
             RowsSeen({{row(1), {{"external_ids", ids({{"kiln-node-n1", "192.0.2.11"}})}}}}));
   EXPECT_TRUE(is_refused(bench, kNb));
   EXPECT_FALSE(is_refused(bench, kSb));
+}
+
+TEST(Trace, of_an_earlier_deployment_on_reinstalled_hosts_is_a_warning) {
+  Bench bench = bare();
+  const auto warning = [&] {
+    return warning_of_reinstalled_hosts(Context(bench.desired, bench.placement, bench.facts));
+  };
+  for (const char* node : {"n1", "n2"}) {
+    for (const Probe& probe : all_probes(bench.desired))
+      if (probe.host == node) bench.lack(node, probe.look);
+    bench.see(node, HostLook{}, HostSeen{});
+  }
+  EXPECT_EQ(warning(), "") << "a first deployment";
+  remember(bench, {"n1"});
+  EXPECT_EQ(warning(),
+            "the local journal records an earlier deployment edge with databases on n1, but no trace of it "
+            "is left there (reinstalled hosts?): this plan creates new databases; to recover the old rows, "
+            "run `kiln restore` with a backup afterwards");
+  remember(bench, {"n1", "n9"});
+  EXPECT_EQ(warning(), "") << "no database is created while n9 may have one";
+  remember(bench, {"n1"});
+  bench.see("n1", FileLook{kMarkPath}, file(file_header("edge", "mark/n1")));
+  EXPECT_EQ(warning(), "") << "a bring-up that was killed";
 }
 
 TEST(Trace, of_options_and_certificates_is_none) {

@@ -23,15 +23,15 @@ class UnwantedDatabase : public Resource {
         left_(members.left.contains(node.name)),
         survivors_(context.placement.centrals),
         quorum_(quorum_kept(context, database, members, {})) {
-    const std::string joined = "those that stay are members before this one leaves";
-    const std::string told = "it knows the members that stay before this one leaves";
+    const std::string joined = "the remaining members must be ready before a member leaves";
+    const std::string told = "clients get the new list of members before a member leaves";
     for (const std::string& central : survivors_) {
       needs_.push_back({database_id(central, database), joined});
       needs_.push_back(last(northd_id(central), told));
     }
     needs_.push_back({listener_id(database), joined});
-    needs_.push_back({election_timer_id(database), "one change of the cluster at a time", true});
-    needs_.push_back(last(northd_id(node.name), "an ovn-northd of another central has taken over"));
+    needs_.push_back({election_timer_id(database), "the cluster is changed one step at a time", true});
+    needs_.push_back(last(northd_id(node.name), "ovn-northd on another central node must take over first"));
     // A chassis that goes needs the southbound to take itself out of it; one that stays without a database is
     // told so after the last of them.
     for (const NodeSpec* other : context.desired.nodes_in_file_order()) {
@@ -39,12 +39,12 @@ class UnwantedDatabase : public Resource {
         needs_.push_back(last(chassis_id(other->name), told));
       needs_.push_back(last(client_id(other->name), told));
     }
-    if (before) needs_.push_back(last(*before, "one RAFT membership change at a time"));
+    if (before) needs_.push_back(last(*before, "RAFT allows one membership change at a time"));
     for (const std::string& address : members.strangers)
       needs_.push_back({stranger_id(context, members, address, database),
-                        "servers of no node are let go before others leave"});
+                        "members that are not configured nodes are removed first"});
     for (const auto& [name, dead] : context.desired.dead)
-      needs_.push_back({database_id(name, database), "those that are dead are let go before others leave"});
+      needs_.push_back({database_id(name, database), "dead members are removed before others leave"});
     const bool meant = context.desired.safety.allow_last_central_removal;
     if (!survivors_.empty())
       why_not_ = members.why_all_stay;
@@ -79,7 +79,7 @@ class UnwantedDatabase : public Resource {
     std::vector<Step> steps;
     if (!left_ && !why_not_.empty())
       return hindered(survivors_.empty() ? Reason::last_central : Reason::not_possible,
-                      host() + " does not leave " + name + ": " + why_not_);
+                      host() + " cannot leave " + name + ": " + why_not_);
     // It cannot be started to leave, and once its file is gone nothing here tells of its server.
     if (!file->refused.empty() && members_.servers.contains(file->local_address)) {
       KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, file->local_address, quorum_));
@@ -87,7 +87,7 @@ class UnwantedDatabase : public Resource {
     }
     if (!left_ && !survivors_.empty()) {
       if (members_.leader == host()) steps.push_back(hand_over_step(change, database_));
-      Step leave = make_step(change, kLeave, "leave " + name);
+      Step leave = make_step(change, kLeave, "leave the " + name + " cluster");
       QuorumKept others = quorum_;
       others.but = {file->local_address};
       leave.guards.push_back(guard(std::move(others)));
@@ -104,8 +104,8 @@ class UnwantedDatabase : public Resource {
     const bool last = !left_ && survivors_.empty();
     Step retire = make_step(
         change, "retire",
-        last ? "stop the last servers of " + name + " and put the file aside: no row of it is served any more"
-             : "stop its server and put the file of " + name + " aside");
+        last ? "stop the last " + name + " servers and archive the file (no rows are served afterwards)"
+             : "stop the " + name + " server and archive its file");
     retire.irreversible = last;
     if (!survivors_.empty()) retire.guards.push_back(guard(without(quorum_, *file)));
     if (last) retire.risk = Risk::quorum;
@@ -141,8 +141,7 @@ class UnwantedDatabase : public Resource {
 /// Whether the leader lists a server at the address; `more` says of which kind it is.
 Observation observe_listed(const Facts& facts, const HostName& leader, Database database,
                            const std::string& address, const std::string& more) {
-  if (leader.empty())
-    return Unknown{"no member of " + std::string(schema_name(database)) + " says that it leads"};
+  if (leader.empty()) return Unknown{std::string(schema_name(database)) + " has no leader"};
   if (auto why = facts.unknown(leader, RaftLook{database})) return Unknown{*why};
   const auto* raft = facts.seen<RaftSeen>(leader, RaftLook{database});
   const bool listed =
@@ -169,7 +168,7 @@ class DeadMember : public Resource {
       if (member.host.empty() && member.address != address_) quorum_.but.push_back(member.address);
     // Of one whose disk is empty its host says that no server runs.
     if (dead_) quorum_.silent = address_;
-    if (before) needs_.push_back({*before, "one RAFT membership change at a time"});
+    if (before) needs_.push_back({*before, "RAFT allows one membership change at a time"});
   }
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}, {node_, HostLook{}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -189,8 +188,10 @@ class DeadMember : public Resource {
                             return server.address == address_ && server.heard_within(patience_.count());
                           });
     if (is_heard)
-      kick.why.push_back(host() + " has just heard it: it is let go only once nobody has heard it for " +
-                         std::to_string(patience_.count() / 1000) + " s");
+      kick.why.push_back(
+          host() +
+          " has just received a message from this member; it is removed only after it has sent nothing for " +
+          std::to_string(patience_.count() / 1000) + " s");
     return only(std::move(kick));
   }
 
@@ -218,11 +219,12 @@ class Stranger : public Resource {
         members_(members),
         quorum_(
             quorum_kept(context, database, members, {members.strangers.begin(), members.strangers.end()})) {
-    if (before) needs_.push_back({*before, "one RAFT membership change at a time"});
+    if (before) needs_.push_back({*before, "RAFT allows one membership change at a time"});
     members_.strangers.clear();
     members_.why_none_may_leave = why_none_may_leave(context, database, members_, "");
     if (!members.made_by_kiln)
-      members_.why_none_may_leave = "kiln did not make this cluster: put the server's node into the file";
+      members_.why_none_may_leave =
+          "kiln did not create this cluster: add the server's node to the configuration";
   }
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -232,8 +234,8 @@ class Stranger : public Resource {
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, address_, quorum_));
-    kick.title = "let " + std::string(schema_name(database_)) + " go on without the server at " + address_ +
-                 ", which is of no node of the file";
+    kick.title = "remove " + address_ + ", which is not a configured node, from the " +
+                 std::string(schema_name(database_)) + " cluster";
     return only(std::move(kick));
   }
 

@@ -60,17 +60,17 @@ TEST(UnwantedDatabase, leaves_and_its_file_goes_last) {
   EXPECT_EQ(bench.verdict(kNb), "not wanted");
   EXPECT_EQ(bench.steps(kNb),
             "database/n3/nb:leave (risk quorum, pool raft/nb, irreversible)\n"
-            "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643\n"
+            "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643\n"
             "  leave OVN_Northbound\n"
-            "  until OVN_Northbound without ssl:192.0.2.13:6643 on n1\n"
-            "  until OVN_Northbound without ssl:192.0.2.13:6643 on n2\n"
+            "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n1\n"
+            "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n2\n"
             "database/n3/nb:retire\n"
-            "  only if OVN_Northbound without the server 0003\n"
+            "  only if OVN_Northbound no longer lists server 0003\n"
             "  stop ovn-ovsdb-server-nb.service\n"
             "  remove /etc/kiln/ovn-nb.env\n"
             "  remove /etc/systemd/system/ovn-ovsdb-server-nb.service.d/50-kiln.conf\n"
             "  systemctl daemon-reload\n"
-            "  move /var/lib/ovn/ovnnb_db.db to a folder beside it\n");
+            "  move /var/lib/ovn/ovnnb_db.db to an archive directory\n");
 }
 
 // In a split, or where an old machine comes back: its rows are others, unless kiln recover has replaced them.
@@ -105,7 +105,8 @@ TEST(UnwantedDatabase, one_that_was_about_to_join_has_nothing_to_leave) {
   for (const char* node : {"n1", "n2"})
     bench.see(node, RaftLook{Database::northbound}, well(Database::northbound, {1, 2}));
   EXPECT_EQ(bench.steps(kNb).find("leave"), std::string::npos);
-  EXPECT_NE(bench.steps(kNb).find("  only if OVN_Northbound without the server 0003\n"), std::string::npos);
+  EXPECT_NE(bench.steps(kNb).find("  only if OVN_Northbound no longer lists server 0003\n"),
+            std::string::npos);
 }
 
 // Ids are listed by four digits: one in 65,536 pairs of servers share them.
@@ -178,7 +179,7 @@ TEST(UnwantedDatabase, whose_server_refuses_its_file_is_let_go_by_the_others) {
   const std::string steps = bench.steps(kNb);
   EXPECT_TRUE(
       steps.starts_with("database/n3/nb:kick (risk quorum, pool raft/nb, irreversible)\n"
-                        "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643\n"
+                        "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643\n"
                         "  kick server 0003 of OVN_Northbound\n"))
       << steps;
   EXPECT_EQ(steps.find("leave OVN_Northbound"), std::string::npos) << steps;
@@ -200,24 +201,24 @@ TEST(UnwantedDatabase, nobody_leaves_while_a_member_is_not_well) {
   };
   const std::vector<Case> cases = {
       {[](Bench& bench) { bench.lack("n2", RaftLook{Database::northbound}); },
-       "the member of OVN_Northbound on n2 does not run or does not answer"},
+       "the member of OVN_Northbound on n2 is stopped or does not respond"},
       {[](Bench& bench) { bench.hide("n2", DatabaseFileLook{Database::northbound}); },
-       "n2 has not said whether it is a member of OVN_Northbound"},
+       "n2 did not report whether it is a member of OVN_Northbound"},
       {[](Bench& bench) {
          RaftSeen raft = well(Database::northbound, {1, 2, 3});
          raft.leader = "unknown";
          bench.see("n2", RaftLook{Database::northbound}, raft);
        },
-       "the member of OVN_Northbound on n2 knows no leader"},
+       "the member of OVN_Northbound on n2 sees no leader"},
       {[](Bench& bench) {
          bench.see("n1", RaftLook{Database::northbound}, well(Database::northbound, {1, 2, 3, 9}));
        },
-       "ssl:192.0.2.19:6643 is a member of OVN_Northbound and no node of the file"},
+       "ssl:192.0.2.19:6643 is a member of OVN_Northbound but is not a configured node"},
       {[](Bench& bench) { bench.placement.centrals.clear(); }, kLastCentral}};
   for (const Case& one : cases) {
     Bench bench = three();
     one.make(bench);
-    EXPECT_EQ(bench.steps(kNb), std::string("refused: n3 does not leave OVN_Northbound: ") + one.why);
+    EXPECT_EQ(bench.steps(kNb), std::string("refused: n3 cannot leave OVN_Northbound: ") + one.why);
   }
 }
 
@@ -256,11 +257,11 @@ Bench moved() {
 const std::string kOptions = "database/n3/nb:configure\n  write /etc/kiln/ovn-nb.env\n";
 const std::string kJoins =
     "database/n3/nb:retire\n"
-    "  only if OVN_Northbound without the server 0003\n"
+    "  only if OVN_Northbound no longer lists server 0003\n"
     "  stop ovn-ovsdb-server-nb.service\n"
-    "  move /var/lib/ovn/ovnnb_db.db to a folder beside it\n"
+    "  move /var/lib/ovn/ovnnb_db.db to an archive directory\n"
     "database/n3/nb:join (risk quorum, pool raft/nb, irreversible)\n"
-    "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.33:6643\n"
+    "  only if OVN_Northbound has all its members connected except ssl:192.0.2.33:6643\n"
     "  join OVN_Northbound as ssl:192.0.2.33:6643 by way of ssl:192.0.2.11:6643 ssl:192.0.2.12:6643\n"
     "database/n3/nb:start (risk quorum, pool raft/nb)\n"
     "  start ovn-ovsdb-server-nb.service\n"
@@ -275,10 +276,10 @@ TEST(MovedMember, leaves_at_the_old_address_and_joins_at_the_new_one) {
   EXPECT_EQ(bench.steps(kNb),
             kOptions +
                 "database/n3/nb:leave (risk quorum, pool raft/nb, irreversible)\n"
-                "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643\n"
+                "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643\n"
                 "  leave OVN_Northbound\n"
-                "  until OVN_Northbound without ssl:192.0.2.13:6643 on n1\n"
-                "  until OVN_Northbound without ssl:192.0.2.13:6643 on n2\n" +
+                "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n1\n"
+                "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n2\n" +
                 kJoins);
 }
 
@@ -290,29 +291,28 @@ TEST(MovedMember, that_reaches_nobody_any_more_is_let_go_by_its_id) {
   EXPECT_EQ(bench.steps(kNb),
             kOptions +
                 "database/n3/nb:stop\n"
-                "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643\n"
+                "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643\n"
                 "  stop ovn-ovsdb-server-nb.service\n"
                 "database/n3/nb:kick (risk quorum, pool raft/nb, irreversible)\n"
-                "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643\n"
+                "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643\n"
                 "  kick server 0003 of OVN_Northbound\n"
-                "  until OVN_Northbound without ssl:192.0.2.13:6643 on n1\n"
-                "  until OVN_Northbound without ssl:192.0.2.13:6643 on n2\n" +
+                "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n1\n"
+                "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n2\n" +
                 kJoins);
 }
 
 TEST(MovedMember, waits_while_another_is_down) {
   Bench bench = moved();
   bench.lack("n2", RaftLook{Database::northbound});
-  EXPECT_EQ(
-      bench.steps(kNb),
-      "refused: n3 does not move to its new address: the member of OVN_Northbound on n2 does not run or "
-      "does not answer");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: n3 cannot move to its new address: the member of OVN_Northbound on n2 is stopped or "
+            "does not respond");
 }
 
 TEST(MovedMember, waits_for_the_one_before_it) {
   Bench bench = moved();
   bench.desired.nodes["n2"].address = "192.0.2.32";
-  EXPECT_EQ(bench.steps(kNb), "refused: one member of OVN_Northbound after the other moves: n2 is first");
+  EXPECT_EQ(bench.steps(kNb), "refused: the members of OVN_Northbound move one at a time: n2 is first");
 }
 
 TEST(DeadMember, is_kicked_by_its_id_at_the_leader_and_the_others_confirm) {
@@ -321,11 +321,11 @@ TEST(DeadMember, is_kicked_by_its_id_at_the_leader_and_the_others_confirm) {
   EXPECT_EQ(bench.made(kNb).host(), "n1");
   EXPECT_EQ(bench.steps(kNb),
             "database/n3/nb:kick (risk quorum, pool raft/nb, irreversible)\n"
-            "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643, and nobody "
-            "hears ssl:192.0.2.13:6643\n"
+            "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643, and "
+            "ssl:192.0.2.13:6643 is unreachable\n"
             "  kick server 0003 of OVN_Northbound\n"
-            "  until OVN_Northbound without ssl:192.0.2.13:6643 on n1\n"
-            "  until OVN_Northbound without ssl:192.0.2.13:6643 on n2\n");
+            "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n1\n"
+            "  until OVN_Northbound no longer lists ssl:192.0.2.13:6643 on n2\n");
   EXPECT_EQ(bench.needs(kSb), "database/n3/nb\n");
 }
 
@@ -340,7 +340,9 @@ TEST(DeadMember, that_the_leader_has_just_heard_is_said_to_be_waited_for) {
   bench.see("n1", RaftLook{Database::northbound}, leader);
   const std::vector<std::string> why = bench.planned(kNb).front().why;
   ASSERT_EQ(why.size(), before.size() + 1);
-  EXPECT_EQ(why.back(), "n1 has just heard it: it is let go only once nobody has heard it for 8 s");
+  EXPECT_EQ(why.back(),
+            "n1 has just received a message from this member; it is removed only after it has sent nothing "
+            "for 8 s");
   leader.servers.back().last_message_ms = 8001;
   bench.see("n1", RaftLook{Database::northbound}, leader);
   EXPECT_EQ(bench.planned(kNb).front().why, before);
@@ -349,16 +351,16 @@ TEST(DeadMember, that_the_leader_has_just_heard_is_said_to_be_waited_for) {
 TEST(DeadMember, is_not_kicked_while_it_answers) {
   Bench bench = with_a_dead_node();
   bench.see("n3", HostLook{}, HostSeen{});
-  EXPECT_EQ(bench.steps(kNb), "refused: n3 answers, so it is not dead: `state = \"absent\"` lets it leave");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: n3 is marked dead but is reachable: set `state = \"absent\"` to remove it");
 }
 
 TEST(DeadMember, is_not_kicked_while_another_member_is_down) {
   Bench bench = with_a_dead_node();
   bench.lack("n2", RaftLook{Database::northbound});
-  EXPECT_EQ(
-      bench.steps(kNb),
-      "refused: OVN_Northbound does not let go of ssl:192.0.2.13:6643: the member of OVN_Northbound on n2 "
-      "does not run or does not answer");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: ssl:192.0.2.13:6643 cannot be removed from OVN_Northbound: the member of "
+            "OVN_Northbound on n2 is stopped or does not respond");
 }
 
 TEST(DeadMember, that_nobody_lists_is_gone) {
@@ -402,7 +404,7 @@ TEST(DatabaseMember, on_an_empty_disk_the_old_server_is_let_go_before_the_new_on
   EXPECT_LT(kick, join) << steps;
   // While it runs nobody knows what it holds in memory.
   bench.see("n3", RaftLook{Database::northbound}, well(Database::northbound, {1, 2, 3}));
-  EXPECT_EQ(bench.steps(kNb), "refused: its server runs without a file: stop it first");
+  EXPECT_EQ(bench.steps(kNb), "refused: the database server is running without its file: stop it first");
 }
 
 // It was kicked while it was down, and has come back.
@@ -420,9 +422,9 @@ TEST(DatabaseMember, that_was_let_go_puts_its_file_aside_and_joins_again) {
   bench.see("n3", RaftLook{Database::northbound}, alone);
   const std::string steps = bench.steps(kNb);
   EXPECT_NE(steps.find("database/n3/nb:retire\n"
-                       "  only if OVN_Northbound without the server 0003\n"
+                       "  only if OVN_Northbound no longer lists server 0003\n"
                        "  stop ovn-ovsdb-server-nb.service\n"
-                       "  move /var/lib/ovn/ovnnb_db.db to a folder beside it\n"
+                       "  move /var/lib/ovn/ovnnb_db.db to an archive directory\n"
                        "database/n3/nb:join"),
             std::string::npos)
       << steps;
@@ -436,15 +438,15 @@ TEST(DatabaseMember, whose_server_refuses_its_file_joins_anew_while_a_majority_i
   bench.see("n3", DatabaseFileLook{Database::northbound}, file);
   const std::string steps = bench.steps(kNb);
   EXPECT_NE(steps.find("database/n3/nb:kick (risk quorum, pool raft/nb, irreversible)\n"
-                       "  only if OVN_Northbound with its members, all connected but ssl:192.0.2.13:6643\n"
+                       "  only if OVN_Northbound has all its members connected except ssl:192.0.2.13:6643\n"
                        "  kick server 0003 of OVN_Northbound\n"),
             std::string::npos)
       << steps;
   EXPECT_NE(steps.find("database/n3/nb:retire\n"
-                       "  only if OVN_Northbound without the server 0003\n"
+                       "  only if OVN_Northbound no longer lists server 0003\n"
                        "  stop ovn-ovsdb-server-nb.service\n"
                        "  reset-failed ovn-ovsdb-server-nb.service\n"
-                       "  move /var/lib/ovn/ovnnb_db.db to a folder beside it\n"
+                       "  move /var/lib/ovn/ovnnb_db.db to an archive directory\n"
                        "database/n3/nb:join"),
             std::string::npos)
       << steps;
@@ -452,8 +454,8 @@ TEST(DatabaseMember, whose_server_refuses_its_file_joins_anew_while_a_majority_i
   // n1 may go on for a while as if it still led a majority.
   bench.lack("n2", RaftLook{Database::northbound});
   const std::string without =
-      "refused: its server refuses its file (record 41 attempts to truncate log): it joins anew once "
-      "OVN_Northbound has a majority; without one that will come back, `kiln recover --db nb`";
+      "refused: ovsdb-server rejects the database file (record 41 attempts to truncate log): the member "
+      "rejoins once OVN_Northbound has quorum; if quorum cannot be restored, run `kiln recover --db nb`";
   EXPECT_EQ(bench.steps(kNb), without);
   bench.lack("n1", RaftLook{Database::northbound});
   EXPECT_EQ(bench.steps(kNb), without);
@@ -546,10 +548,9 @@ TEST(Endpoints, go_on_naming_a_central_that_does_not_answer) {
 TEST(UnwantedDatabase, stays_while_somebody_is_left_out_who_has_to_know_who_stays) {
   Bench bench = moving();
   bench.desired.scope.but = {"n5"};
-  EXPECT_EQ(
-      bench.steps(kNb),
-      "refused: n3 does not leave OVN_Northbound: n5 is left out of this run, and has to know first who "
-      "stays");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: n3 cannot leave OVN_Northbound: n5 is excluded from this run, and must get the new "
+            "list of members first");
 }
 
 // ovn-central.service starts the servers too, and one of them may have a file that nobody is to touch.

@@ -33,7 +33,7 @@ std::vector<int> next_with_long_term_support(const std::vector<int>& release) {
 enum class Voucher { ovn, ovn_for_more, kiln, nobody };
 
 /// OVN's documentation, "OVN Upgrades": from a release with long-term support to the next, and to those
-/// between the two; from any other to the next that has it. docs/explanation/upgrades.md has what was
+/// between the two; from any other to the next that has it. docs/concepts/clusters.md has what was
 /// measured.
 Voucher voucher_of(const std::vector<int>& from, const std::vector<int>& to) {
   const std::vector<int> next = next_with_long_term_support(from);
@@ -46,16 +46,17 @@ Voucher voucher_of(const std::vector<int>& from, const std::vector<int>& to) {
 std::optional<Soaking> soaking_on(const Context& context, const Report& report, const std::string& release) {
   const NodeSpec& node = context.node(report.node);
   if (!context.placement.has(node.name, "chassis") || node.drained()) return std::nullopt;
-  if (!report.silent.empty()) return Soaking{node.name + " has not reported (" + report.silent + ')'};
-  if (!report.is_at(release)) return Soaking{node.name + " has yet to get it"};
+  if (!report.silent.empty())
+    return Soaking{node.name + " did not report its version (" + report.silent + ')'};
+  if (!report.is_at(release)) return Soaking{node.name + " is not upgraded yet"};
   const auto* status = context.facts.seen<TextSeen>(node.name, connection_status_look());
   if (!status || trim(status->text) != "connected")
-    return Soaking{"ovn-controller of " + node.name + " is not connected"};
+    return Soaking{"ovn-controller on " + node.name + " is not connected"};
   const std::optional<Duration> runs = runs_for(context.facts, node.name, kControllerUnit);
-  if (!runs) return Soaking{"nobody knows for how long ovn-controller of " + node.name + " has run"};
+  if (!runs) return Soaking{"the uptime of ovn-controller on " + node.name + " is unknown"};
   const Duration left = read_time_span(context.desired.rollout.soak).value_or(Duration{}) - *runs;
   if (left <= Duration{}) return std::nullopt;
-  return Soaking{fmt::format("{} has run it for {} of {}: apply again in {}", node.name,
+  return Soaking{fmt::format("{} has run it for {} of {}: run `kiln apply` again in {}", node.name,
                              time_span_text(*runs), context.desired.rollout.soak, time_span_text(left)),
                  left};
 }
@@ -75,8 +76,9 @@ std::string why_it_soaks(const Upgrade& upgrade, const Report& node, const std::
     if (!longest || soaks.left > longest->left) longest = &soaks;
   }
   if (!longest) return "";
-  return fmt::format("those before it have to run OVN {} well for a while (`soak` in [rollout]), and {}",
-                     upgrade.release, longest->why);
+  return fmt::format(
+      "the nodes upgraded earlier must first run OVN {} for the soak time (`soak` in [rollout]), and {}",
+      upgrade.release, longest->why);
 }
 
 /// One that fails, or does not answer, is what the others are to be kept from.
@@ -85,7 +87,7 @@ std::string why_canaries_first(const Upgrade& upgrade, const Report& node, const
   for (const Report& each : then)
     if (upgrade.canaries.contains(each.node))
       if (const std::string why = why_not_ready(each, upgrade.release); !why.empty())
-        return "`canary` in [rollout] goes first, and " + why;
+        return "the `canary` nodes in [rollout] are upgraded first, and " + why;
   return "";
 }
 
@@ -106,12 +108,11 @@ Hindrance why_put_off(const Context& context, const Upgrade& upgrade, const Repo
   if (upgrade.goes_back(node)) {
     if (upgrade.has_databases && !is_ahead(node.brings, served) && !is_ahead(node.controls, served))
       return {Reason::not_possible,
-              fmt::format("the databases have the schema of OVN {}: nothing converts "
-                          "them back, and OVN {} would miss what "
-                          "they hold; the way back is a deployment that is made anew, "
-                          "and `kiln restore` of the backup from "
-                          "before the conversion: see first that apt on the hosts has that release",
-                          node.version(), upgrade.release)};
+              fmt::format(
+                  "the databases have the schema of OVN {} and cannot be converted back, so OVN {} would "
+                  "miss data in them; to downgrade, check that apt on the hosts has that release, recreate "
+                  "the deployment, and run `kiln restore` with the backup from before the conversion",
+                  node.version(), upgrade.release)};
     return {Reason::not_possible, why_refused(context, node)};
   }
   std::string why;
@@ -132,8 +133,9 @@ void count_places(const RolloutSpec& rollout, Upgrade& upgrade) {
   upgrade.places = std::max<std::ptrdiff_t>(1, all - std::ssize(silent));
   upgrade.batch = {.depth = rollout.batch, .max_failed = rollout.max_failed};
   if (rollout.max_unavailable && std::ssize(silent) >= all)
-    upgrade.why_no_place = fmt::format("`max-unavailable` in [rollout] is {}, and nothing is heard of {}",
-                                       all, hosts_in_short(silent));
+    upgrade.why_no_place =
+        fmt::format("`max-unavailable` in [rollout] is {}, and these nodes are already unavailable: {}", all,
+                    hosts_in_short(silent));
 }
 
 /// Whoever is put off stays as it is for those that come after it.
@@ -208,10 +210,11 @@ bool Upgrade::goes_on() const {
 std::string Upgrade::why_not_converted(Database database) const {
   if (!other.empty())
     return fmt::format(
-        "every member reports first, and OVN {} has yet to come to {}; then the databases are "
-        "backed up and converted, for good",
+        "OVN {} must first be installed on {}; then the databases are backed up and converted, which cannot "
+        "be undone",
         release, join(other, ", "));
-  if (is_of_some) return "this run is not about all nodes: the next one that is converts it";
+  if (is_of_some)
+    return "this run covers only some nodes: the next run that covers all nodes converts the database";
   return resources::why_not_converted(reports, database, next_schema(reports, database, served.at(database)));
 }
 
@@ -286,17 +289,17 @@ std::vector<Probe> probes_of_upgrade(const Desired& desired, const Placement& pl
 std::string title_of_upgrade(const std::string& from, const std::string& to) {
   const std::vector<int> begin = release_of(from);
   const std::vector<int> end = release_of(to);
-  if (end < begin) return fmt::format("go back from OVN {} to {}", from, to);
+  if (end < begin) return fmt::format("downgrade OVN {} to {}", from, to);
   const char* who = "";
   switch (voucher_of(begin, end)) {
     case Voucher::ovn:
       who = "supported by OVN";
       break;
     case Voucher::ovn_for_more:
-      who = "part of a way that OVN supports";
+      who = "part of an upgrade path that OVN supports";
       break;
     case Voucher::kiln:
-      who = "measured by kiln, not supported by OVN";
+      who = "tested with kiln, not supported by OVN";
       break;
     case Voucher::nobody:
       who = "UNSUPPORTED BY OVN";
@@ -311,8 +314,8 @@ std::string why_unsupported(const std::string& from, const std::string& to) {
   if (end < begin || voucher_of(begin, end) != Voucher::nobody) return "";
   const std::vector<int> next = next_with_long_term_support(begin);
   return fmt::format(
-      "UNSUPPORTED BY OVN: from {} it supports the way to {}.{:02}, the next release with long-term support, "
-      "and no further; `allow-unsupported-path = true` in [rollout] goes to {} all the same",
+      "UNSUPPORTED BY OVN: from {}, OVN supports upgrades only up to {}.{:02}, the next long-term support "
+      "release; set `allow-unsupported-path = true` in [rollout] to upgrade to {} anyway",
       from, next[0], next[1], to);
 }
 
@@ -333,13 +336,12 @@ void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles
   for (const HostName& node : waited_for) without += " --convert-without " + node;
   troubles.push_back(
       {northd_id(back), kCluster,
-       "no ovn-northd that answers can write to the databases before they are converted: what is new in them "
-       "does not get to the chassis",
-       fmt::format(
-           "`kiln apply{}` converts them: there is no way back then, and what it leaves behind misses "
-           "flows until it is upgraded. Or one central goes back, and is upgraded anew later: with the "
-           "release of before as `ovn` in [packages], `kiln apply --node {}`",
-           without, back),
+       "no reachable ovn-northd can write to the databases until they are converted, so new changes do not "
+       "reach the chassis",
+       fmt::format("run `kiln apply{}` to convert them; this cannot be undone, and the skipped nodes miss "
+                   "flows until they are upgraded. Or downgrade one central node for now: set `ovn` in "
+                   "[packages] to the previous release and run `kiln apply --node {}`",
+                   without, back),
        Passing::by_hand});
 }
 

@@ -56,11 +56,12 @@ std::string refusal_in(const std::string& simulation, const std::string& what, c
     return reason.find("was not found") != std::string::npos || reason.starts_with("Unable to locate");
   });
   if (missing == reasons.end())
-    return "apt-get there does not bring " + what + ": " +
+    return "apt-get on that node cannot install " + what + ": " +
            (reasons.empty() ? std::string(trim(simulation)) : join(reasons, "; "));
-  return "apt-get there has no " + what +
-         (spec.source == "files" ? ": it has to be among the packages in `files`, which kiln brings first ("
-                                 : ": add a source that does, and run `apt-get update` (") +
+  return "apt-get on that node cannot find " + what +
+         (spec.source == "files"
+              ? ": check that its packages are in `files`, which kiln copies to the node first ("
+              : ": add an apt source that has it, and run `apt-get update` (") +
          *missing + ')';
 }
 
@@ -85,6 +86,15 @@ std::string as_wanted(const std::string& package, const PackagesSpec& spec) {
   const std::string release = is_of_ovn(package) ? spec.ovn : is_of_openvswitch(package) ? spec.ovs : "";
   if (release.empty()) return package;
   return package + '=' + release + (version_numbers(release).size() < 3 ? ".*" : "-*");
+}
+
+std::string upgrade_advice(const std::string& product, const std::string& key, const std::string& configured,
+                           const std::string& least, const std::string& setting) {
+  if (!configured.empty() && version_numbers(configured) >= version_numbers(least))
+    return fmt::format("upgrade to {} {} first: apply the configuration without `{}`, then add it again",
+                       product, configured, setting);
+  return fmt::format("upgrade {} first: set `{}` in [packages] to {} or later, and apply without `{}`",
+                     product, key, least, setting);
 }
 
 UpgradeLook ovn_upgrade_look(const PackagesSpec& spec) {
@@ -128,14 +138,14 @@ Result<std::vector<std::string>> changed_besides(const Facts& facts, const HostN
                                                  const UpgradeLook& look, const std::string& what,
                                                  const PackagesSpec& spec) {
   if (auto why = facts.unknown(host, look))
-    return fail(ErrorCode::unreachable, "what apt-get would do there is not known: " + *why);
+    return fail(ErrorCode::unreachable, "cannot simulate the upgrade with apt-get on that node: " + *why);
   const auto* said = facts.seen<TextSeen>(host, look);
   std::vector<std::string> others = others_in(said ? chosen_simulation(*said, spec) : "");
   if (!others.empty() && !spec.allow_dependencies)
-    return fail(
-        ErrorCode::precondition,
-        fmt::format("{} would change with it: {}; `allow-dependencies = true` in [packages] lets them",
-                    count_of(others.size(), "package of others", "packages of others"), join(others, ", ")));
+    return fail(ErrorCode::precondition,
+                fmt::format("the upgrade would also change {}: {}; set `allow-dependencies = true` in "
+                            "[packages] to allow this",
+                            count_of(others.size(), "other package", "other packages"), join(others, ", ")));
   if (said && said->text.find("\nInst ") == std::string::npos && !said->text.starts_with("Inst "))
     return fail(ErrorCode::precondition, refusal_in(said->text, what, spec));
   return others;
@@ -143,8 +153,8 @@ Result<std::vector<std::string>> changed_besides(const Facts& facts, const HostN
 
 void tell_of_others(Step& step, const std::vector<std::string>& others) {
   if (others.empty()) return;
-  step.title += ", and " + count_of(others.size(), "package of others", "packages of others");
-  step.why.push_back("changes with it: " + join(others, ", "));
+  step.title += ", and " + count_of(others.size(), "other package", "other packages");
+  step.why.push_back("the upgrade also changes " + join(others, ", "));
 }
 
 std::string newest_of_release(const Facts& facts, const HostName& host, const PackagesSpec& spec) {

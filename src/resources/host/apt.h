@@ -25,6 +25,11 @@ bool is_of_openvswitch(const std::string& package);
 /// "ovn-host=25.03.0-*".
 std::string as_wanted(const std::string& package, const PackagesSpec& spec);
 
+/// The help for a setting that needs release `least` of a product. `key` is the product's key in [packages]
+/// and `configured` its value. If that release is new enough already, the advice is to apply it without
+/// `setting` first.
+std::string upgrade_advice(const std::string& product, const std::string& key, const std::string& configured,
+                           const std::string& least, const std::string& setting);
 /// What would change with the packages of OVN, or of Open vSwitch, that a node has: whatever it runs.
 UpgradeLook ovn_upgrade_look(const PackagesSpec& spec);
 UpgradeLook openvswitch_upgrade_look(const PackagesSpec& spec);

@@ -72,28 +72,28 @@ std::string why_elsewhere(const Others& others, const std::string& dir, const Fi
   const std::string made_at = authority_record(facts);
   const bool one = others.hosts.size() == 1;
   std::string text = join(names, ", ") + (one ? " trusts" : " trust") +
-                     " the authority with the SHA-256 fingerprint " + others.fingerprint +
-                     (made_at.empty() ? "" : ", made at " + made_at) + ", and " + dir;
+                     " the CA with the SHA-256 fingerprint " + others.fingerprint +
+                     (made_at.empty() ? "" : ", created at " + made_at) + ", but " + dir;
   if (in_dir.empty())
     text += own ? " has a ca.pem that cannot be read" : " has no ca.pem";
   else
-    text += " has another one, " + in_dir.front().fingerprint;
+    text += " has a different CA, " + in_dir.front().fingerprint;
   if (facts.seen(kController, kept_authority_look(dir)))
     text += " (earlier CAs are kept there as ca.pem.kept-N and ca.key.kept-N)";
-  return text + ": " + kSignsNothing + "; bring its ca.pem and ca.key to " + dir +
-         ", or replace it: kiln apply --new-authority";
+  return text + ": " + kSignsNothing + "; copy the trusted CA's ca.pem and ca.key to " + dir +
+         ", or replace the CA with `kiln apply --new-authority`";
 }
 
 /// Why it cannot sign, though it is in [ca] dir; or nothing is there and kiln may make nothing.
 std::string why_not_ready(const CaSpec& ca, const FileSeen* own, const Facts& facts) {
   if (!own)
     return !ca.is_kilns()
-               ? "`[ca] mode` is " + ca.mode + ", and " + ca.dir + " has no ca.pem: " + kSignsNothing
+               ? "`[ca] mode` is " + ca.mode + ", but " + ca.dir + " has no ca.pem: " + kSignsNothing
                : "";
   if (ca.is_external() || !facts.absent(kController, authority_key_look(ca))) return "";
   return ca.dir + " has ca.pem but no ca.key: " + kSignsNothing +
-         "; put the key back, or, if it is lost, move ca.pem away and replace the authority: kiln apply "
-         "--new-authority";
+         "; restore the key, or, if it is lost, move ca.pem away and replace the CA with `kiln apply "
+         "--new-authority`";
 }
 
 /// Of what hosts trust besides the authority in [ca] dir.
@@ -216,7 +216,7 @@ std::string why_not_without(const Desired& desired, const Facts& facts) {
       members = std::max(members, raft->servers.size());
     }
   if (2 * answering > members || !desired.cluster.central_ips.empty()) return "";
-  return "the centrals that answer are no majority: " + std::string(kSignsNothing);
+  return "the reachable central nodes have no quorum: " + std::string(kSignsNothing);
 }
 
 /// Why the one that hosts trust is not replaced now, though somebody wants it, or "".
@@ -225,19 +225,19 @@ std::string why_not_replaced(const Desired& desired, const Facts& facts, const F
   if (const Certificates ours = trusted_in(own);
       desired.ca.is_kilns() && !ours.empty() &&
       ours.front().not_before < certificates_in(most.pem).front().not_before)
-    return "the authority in " + desired.ca.dir +
-           " is older than the one that the hosts trust, and may have been replaced for a reason: " +
-           kSignsNothing + "; `git pull`, or move its ca.pem away for a new one";
+    return "the CA in " + desired.ca.dir +
+           " is older than the CA that the hosts trust, and may have been replaced on purpose: " +
+           kSignsNothing + "; run `git pull`, or move its ca.pem away to create a new CA";
   if (const std::string why = why_not_without(desired, facts); !why.empty()) return why;
   if (!silent.empty())
-    return silent + " has not said whom it trusts, and would be cut off: " + kSignsNothing +
-           "; bring it back before --new-authority";
+    return silent + " did not report which CA it trusts, and would be cut off: " + kSignsNothing +
+           "; make it reachable before you replace the CA";
   if (std::string unready = why_not_ready(desired.ca, own, facts); !unready.empty()) return unready;
   if (const std::string unfit = own ? why_unfit(own->content, desired, facts) : ""; !unfit.empty())
     return authority_look(desired.ca).path + ": " + unfit + ": " + kSignsNothing;
   if (besides.any_of_most()) return "";
-  return "no authority is trusted by more than half of the hosts: " + std::string(kSignsNothing) + "; put " +
-         kTrustPath + " right on those where it was changed";
+  return "no CA is trusted by more than half of the hosts: " + std::string(kSignsNothing) + "; restore " +
+         kTrustPath + " on the hosts where it was changed";
 }
 
 /// At a third of its life, or before it would cut a leaf short. Whoever comes with a ca.pem from before a
@@ -270,8 +270,13 @@ std::optional<RenewAuthority> renewal_of(const Desired& desired, const Facts& fa
 }  // namespace
 
 Result<pki::Certificate> KnownAuthority::certificate() const {
-  if (pem.empty()) return fail(ErrorCode::not_found, "there is no authority in [ca] dir yet");
+  if (pem.empty()) return fail(ErrorCode::not_found, "there is no CA in [ca] dir yet");
   return pki::read_certificate(pem);
+}
+
+std::vector<pki::Certificate> KnownAuthority::being_replaced_on(const HostName& host) const {
+  const auto found = also.find(host);
+  return found == also.end() ? Certificates{} : certificates_in(found->second);
 }
 
 FileLook authority_look(const CaSpec& ca) {
@@ -347,8 +352,7 @@ std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& fac
   if (!certificates) return certificates.error().text();
   const auto* here = facts.seen<HostSeen>(kController, HostLook{});
   for (const pki::Certificate& certificate : *certificates) {
-    if (!certificate.is_authority)
-      return '`' + certificate.shape.common_name + "` is not the certificate of an authority";
+    if (!certificate.is_authority) return '`' + certificate.shape.common_name + "` is not a CA certificate";
     if (!here) continue;
     if (const Result<> valid = pki::valid_at(certificate, TimePoint{Duration{here->time_ms}}); !valid)
       return valid.error().text();
@@ -357,8 +361,9 @@ std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& fac
   if (!above) return above.error().text();
   if (*above == 0 || ca.shared_root) return "";
   return '`' + certificates->front().shape.common_name +
-         "` is an intermediate, and Open vSwitch checks nothing but the chain: any certificate under its "
-         "root may connect, of other intermediates too (`shared-root = true` in [ca] accepts that)";
+         "` is an intermediate CA, and Open vSwitch verifies only the chain, so any certificate under the "
+         "same root could connect, even from another intermediate (set `shared-root = true` in [ca] to "
+         "accept this)";
 }
 
 }  // namespace kiln::resources

@@ -14,7 +14,10 @@
 namespace kiln::resources {
 
 /// Part of why a change is put off that needs a signature, or would change what a host trusts.
-inline constexpr const char* kSignsNothing = "nothing is signed, and nobody's trust is changed";
+inline constexpr const char* kSignsNothing = "kiln issues no certificates and changes no trusted CA";
+
+/// The value that a plan shows for a trusted CA or an issuer that the current rotation replaces.
+inline constexpr const char* kReplacedAuthority = "the CA being replaced";
 
 /// The deployment's authority, as `[ca] dir` and the hosts show it.
 struct KnownAuthority {
@@ -38,6 +41,8 @@ struct KnownAuthority {
   /// `pem` is that one.
   std::optional<RenewAuthority> renewal;
 
+  /// The CAs that the host keeps trusting only until the current rotation ends.
+  std::vector<pki::Certificate> being_replaced_on(const HostName& host) const;
   bool rotates() const { return replaces || !also.empty(); }
   bool is_new_to_some() const { return rotates() || unknown_to_some; }
   /// The one that issues; not_found where there is none.

@@ -46,11 +46,11 @@ TEST_F(AnotherAuthority, is_lacking_in_a_folder_that_has_none) {
   bench_.lack(kController, authority_look(bench_.desired.ca));
   const KnownAuthority found = known();
   EXPECT_EQ(found.pem, edge_) << "status and doctor go on with it";
-  EXPECT_EQ(found.elsewhere,
-            "n1, n2, n3 trust the authority with the SHA-256 fingerprint " +
-                pki::read_certificate(edge_)->fingerprint +
-                ", and /home/me/pki has no ca.pem: nothing is signed, and nobody's trust is changed; bring "
-                "its ca.pem and ca.key to /home/me/pki, or replace it: kiln apply --new-authority");
+  EXPECT_EQ(found.elsewhere, "n1, n2, n3 trust the CA with the SHA-256 fingerprint " +
+                                 pki::read_certificate(edge_)->fingerprint +
+                                 ", but /home/me/pki has no ca.pem: kiln issues no certificates and changes "
+                                 "no trusted CA; copy the trusted CA's ca.pem and ca.key to /home/me/pki, or "
+                                 "replace the CA with `kiln apply --new-authority`");
 }
 
 TEST_F(AnotherAuthority, may_be_on_a_host_that_has_not_answered) {
@@ -58,16 +58,16 @@ TEST_F(AnotherAuthority, may_be_on_a_host_that_has_not_answered) {
   EXPECT_EQ(known().silent, "") << "others trust the one that is here";
   bench_.lack("n2", kTrusted);
   bench_.lack("n3", kTrusted);
-  EXPECT_EQ(bench_.steps(trust_id("n2")).find("refused: n1 has not said whom it trusts"), 0U)
+  EXPECT_EQ(bench_.steps(trust_id("n2")).find("refused: n1 did not report which CA it trusts"), 0U)
       << bench_.steps(trust_id("n2"));
 }
 
 TEST_F(AnotherAuthority, is_lacking_in_a_folder_that_has_one_of_its_own) {
   bench_.see(kController, authority_look(bench_.desired.ca), file(other_));
   EXPECT_EQ(known().pem, edge_);
-  EXPECT_NE(
-      known().elsewhere.find("/home/me/pki has another one, " + pki::read_certificate(other_)->fingerprint),
-      std::string::npos)
+  EXPECT_NE(known().elsewhere.find("/home/me/pki has a different CA, " +
+                                   pki::read_certificate(other_)->fingerprint),
+            std::string::npos)
       << known().elsewhere;
   EXPECT_EQ(bench_.find(authority_id("edge")), nullptr) << "it is not made anew";
   EXPECT_EQ(bench_.verdict(trust_id("n1")), "as wanted");
@@ -88,8 +88,8 @@ TEST_F(AnotherAuthority, is_as_good_as_lacking_where_its_key_was_not_brought) {
   bench_.lack(kController, authority_key_look(bench_.desired.ca));
   EXPECT_EQ(
       known().elsewhere,
-      "/home/me/pki has ca.pem but no ca.key: nothing is signed, and nobody's trust is changed; put the key "
-      "back, or, if it is lost, move ca.pem away and replace the authority: kiln apply --new-authority");
+      "/home/me/pki has ca.pem but no ca.key: kiln issues no certificates and changes no trusted CA; restore "
+      "the key, or, if it is lost, move ca.pem away and replace the CA with `kiln apply --new-authority`");
   EXPECT_EQ(bench_.find(authority_id("edge")), nullptr) << "nothing is wrong while nothing has to be signed";
   EXPECT_EQ(bench_.verdict(trust_id("n1")), "as wanted");
 }
@@ -116,7 +116,7 @@ class NewAuthority : public AnotherAuthority {
 TEST_F(NewAuthority, is_trusted_beside_the_old_one_before_anybody_has_a_certificate_of_it) {
   EXPECT_EQ(known().elsewhere, "");
   EXPECT_EQ(known().pem, other_);
-  EXPECT_EQ(bench_.verdict(trust_id("n2")), "trusted authority: another authority -> " + both() + '\n');
+  EXPECT_EQ(bench_.verdict(trust_id("n2")), "trusted authority: the CA being replaced -> " + both() + '\n');
   const std::vector<Step> steps = bench_.planned(trust_id("n2"));
   EXPECT_EQ(steps.front().risk, Risk::quorum);
   EXPECT_EQ(std::get<WriteTrust>(steps.front().actions.front()).also, edge_);
@@ -127,11 +127,22 @@ TEST_F(NewAuthority, is_trusted_beside_the_old_one_before_anybody_has_a_certific
         << node;
 }
 
+TEST_F(NewAuthority, names_the_issuer_of_the_current_certificates_as_the_ca_being_replaced) {
+  HostSeen host;
+  host.time_ms = std::chrono::duration_cast<Duration>(pki::kNow.time_since_epoch()).count();
+  bench_.see("n1", HostLook{}, host);
+  bench_.see("n1", FileLook{key_path(kControllerName), false}, file("", 0600));
+  const std::string verdict = bench_.verdict(certificate_id("n1", kControllerName));
+  EXPECT_TRUE(verdict.contains("issuer: the CA being replaced -> the authority of edge\n")) << verdict;
+  EXPECT_EQ(bench_.planned(trust_id("n1")).front().title,
+            "trust both the new CA of edge and the CA being replaced");
+}
+
 TEST_F(NewAuthority, waits_for_every_node) {
   bench_.hide("n3", kTrusted);
   EXPECT_EQ(known().elsewhere,
-            "n3 has not said whom it trusts, and would be cut off: nothing is signed, and nobody's trust is "
-            "changed; bring it back before --new-authority");
+            "n3 did not report which CA it trusts, and would be cut off: kiln issues no certificates and "
+            "changes no trusted CA; make it reachable before you replace the CA");
   EXPECT_EQ(known().pem, edge_);
 }
 
@@ -142,7 +153,7 @@ TEST_F(NewAuthority, goes_on_without_being_asked_again_once_most_hosts_trust_it)
   trust("n2", other_ + edge_);
   EXPECT_EQ(known().elsewhere, "");
   EXPECT_EQ(bench_.verdict(trust_id("n1")), "as wanted");
-  EXPECT_EQ(bench_.verdict(trust_id("n3")), "trusted authority: another authority -> " + both() + '\n');
+  EXPECT_EQ(bench_.verdict(trust_id("n3")), "trusted authority: the CA being replaced -> " + both() + '\n');
 }
 
 TEST_F(NewAuthority, is_trusted_alone_when_no_certificate_is_of_the_old_one) {
@@ -160,7 +171,7 @@ TEST_F(NewAuthority, is_not_taken_back_from_the_folder_of_the_old_one) {
   bench_.desired.new_authority = false;
   bench_.see(kController, authority_look(bench_.desired.ca), file(edge_));
   for (const char* node : {"n1", "n2"}) trust(node, other_ + edge_);
-  EXPECT_NE(known().elsewhere.find("n1, n2 trust the authority with the SHA-256 fingerprint " +
+  EXPECT_NE(known().elsewhere.find("n1, n2 trust the CA with the SHA-256 fingerprint " +
                                    pki::read_certificate(other_)->fingerprint),
             std::string::npos)
       << known().elsewhere;
@@ -186,10 +197,9 @@ TEST_F(NewAuthority, spreads_nothing_that_one_host_alone_trusts) {
   EXPECT_EQ(found.elsewhere, "");
   for (const char* node : {"n1", "n2", "n3"}) EXPECT_EQ(found.also.at(node), edge_) << node;
   bench_.lack("n1", kTrusted);
-  EXPECT_EQ(
-      known().elsewhere,
-      "no authority is trusted by more than half of the hosts: nothing is signed, and nobody's trust is "
-      "changed; put /etc/kiln/pki/ca.pem right on those where it was changed");
+  EXPECT_EQ(known().elsewhere,
+            "no CA is trusted by more than half of the hosts: kiln issues no certificates and changes no "
+            "trusted CA; restore /etc/kiln/pki/ca.pem on the hosts where it was changed");
 }
 
 TEST_F(NewAuthority, is_not_begun_without_its_key_or_with_what_is_none) {
@@ -198,8 +208,7 @@ TEST_F(NewAuthority, is_not_begun_without_its_key_or_with_what_is_none) {
   EXPECT_EQ(known().pem, edge_);
   bench_.see(kController, authority_key_look(bench_.desired.ca), file("", 0600));
   bench_.see(kController, authority_look(bench_.desired.ca), file(leaf_));
-  EXPECT_NE(known().elsewhere.find("is not the certificate of an authority"), std::string::npos)
-      << known().elsewhere;
+  EXPECT_NE(known().elsewhere.find("is not a CA certificate"), std::string::npos) << known().elsewhere;
 }
 
 TEST_F(NewAuthority, of_one_host_is_nobody_elses) {
@@ -242,7 +251,7 @@ TEST_F(AnotherAuthority, is_named_with_the_place_that_the_northbound_remembers) 
   bench_.lack(kController, authority_look(bench_.desired.ca));
   bench_.see(kCluster, roster_look(),
              RowsSeen({{row(1), {{"external_ids", ids({{"kiln-authority", "laptop:/home/she/pki"}})}}}}));
-  EXPECT_NE(known().elsewhere.find(", made at laptop:/home/she/pki, and /home/me/pki has no ca.pem"),
+  EXPECT_NE(known().elsewhere.find(", created at laptop:/home/she/pki, but /home/me/pki has no ca.pem"),
             std::string::npos)
       << known().elsewhere;
 }

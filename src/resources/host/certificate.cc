@@ -96,12 +96,12 @@ class CertificateResource : public Resource {
 
   std::vector<Need> needs() const override {
     std::vector<Need> needs{
-        {packages_id(host()), "openssl makes the key"},
-        {authority_id(cluster_), "it signs the certificate"},
-        {trust_id(host()), "a daemon loads what it trusts together with its certificate"}};
+        {packages_id(host()), "generating the key needs openssl"},
+        {authority_id(cluster_), "the CA signs the certificate"},
+        {trust_id(host()), "a daemon loads the trusted CA together with its certificate"}};
     // Whoever it is shown to has to know its authority.
     if (authority_->is_new_to_some())
-      needs.push_back({trust_id(kCluster), "everybody trusts the new authority"});
+      needs.push_back({trust_id(kCluster), "every node must trust the new CA first"});
     return needs;
   }
 
@@ -119,7 +119,7 @@ class CertificateResource : public Resource {
         wrong && std::ranges::count(split(wrong->text, '\n'), certificate_directory(daemon_)) > 0)
       state["key.pem"] = std::string("not of its certificate");
     const auto* seen_host = facts.seen<HostSeen>(host(), HostLook{});
-    if (!seen_host) return Unknown{host() + " has not told its time"};
+    if (!seen_host) return Unknown{host() + " did not report its time"};
     const TimePoint now{Duration{seen_host->time_ms}};
     state[kRenewal] = renewal(*certificate, now);
     state["issuer"] =
@@ -130,7 +130,7 @@ class CertificateResource : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     Step step = make_step(change, "issue",
-                          "issue the certificate of " + daemon_ + " (" + usage_names(shape_.usages) + ")");
+                          "issue a certificate for " + daemon_ + " (" + usage_names(shape_.usages) + ")");
     step.actions.push_back(IssueCertificate{
         .directory = certificate_directory(daemon_),
         .shape = shape_,
@@ -172,11 +172,13 @@ class CertificateResource : public Resource {
   }
 
   std::string issuer(const pki::Certificate& certificate, TimePoint now) const {
-    const auto authority = authority_->certificate();
-    if (!authority) return "another authority";
-    const Result<> issued =
-        pki::verify_issued_by(certificate, *authority, std::min(now, certificate.not_after));
-    return issued ? "the authority of " + cluster_ : "another authority";
+    const auto has_issued = [&](const pki::Certificate& authority) {
+      return pki::verify_issued_by(certificate, authority, std::min(now, certificate.not_after)).has_value();
+    };
+    if (const auto authority = authority_->certificate(); authority && has_issued(*authority))
+      return "the authority of " + cluster_;
+    return std::ranges::any_of(authority_->being_replaced_on(host()), has_issued) ? kReplacedAuthority
+                                                                                  : "another authority";
   }
 
   std::string daemon_;
@@ -198,7 +200,7 @@ class UnwantedCertificate : public Resource {
   std::vector<Probe> probes() const override { return {{host(), FileLook{certificate_path(daemon_)}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
-    const std::string reason = "the daemon is gone before its certificate";
+    const std::string reason = "a daemon is removed before its certificate";
     return {{database_id(host(), Database::northbound), reason},
             {database_id(host(), Database::southbound), reason},
             {northd_id(host()), reason},
@@ -213,7 +215,7 @@ class UnwantedCertificate : public Resource {
     return State{{"certificate", daemon_}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "remove key and certificate of " + daemon_);
+    Step step = make_step(change, "remove", "delete the key and certificate of " + daemon_);
     step.actions.push_back(RemoveCertificate{certificate_directory(daemon_)});
     return only(std::move(step));
   }
@@ -314,12 +316,12 @@ std::vector<std::string> warnings_of_certificates(const Context& context) {
     if (!std::ranges::binary_search(shape.dns_names, pki::kChassisName)) unnamed.push_back(node->name);
     if (shape.usages != std::vector{pki::Usage::client})
       warnings.push_back("the certificate of chassis " + node->name +
-                         " is not for clientAuth alone: with its key one can pose as a database");
+                         " is not limited to clientAuth, so its key could be used to impersonate a database");
   }
   if (!unnamed.empty())
-    warnings.push_back("the northbound lets in the certificate that the chassis has on " +
-                       hosts_in_short(unnamed) + ", as it lacks the name " + pki::kChassisName +
-                       "; once it is replaced, `kiln ca rotate` makes copies of it worthless");
+    warnings.push_back("the northbound database accepts the chassis certificate on " +
+                       hosts_in_short(unnamed) + ", because it lacks the name " + pki::kChassisName +
+                       "; after it is reissued, run `kiln ca rotate` to invalidate any copies");
   return warnings;
 }
 

@@ -144,7 +144,7 @@ class Logging : public Resource {
     return state;
   }
   std::vector<Need> needs() const override {
-    return {{runner_of(daemon_, host()), "a daemon that runs is told"}};
+    return {{runner_of(daemon_, host()), "log levels are set on the running daemon"}};
   }
 
   Observation observe(const Facts& facts) const override {
@@ -176,7 +176,7 @@ class Logging : public Resource {
     const auto* list = facts.seen<TextSeen>(host(), list_look(daemon_));
     const Listed modules = list ? listed(list->text) : Listed{};
     if (list) KILN_TRY(check_modules(modules));
-    Step step = make_step(change, "levels", "what " + std::string(daemon_.name) + " logs");
+    Step step = make_step(change, "levels", "set the log levels of " + std::string(daemon_.name));
     const std::vector<LogLevel> taken = taken_back(facts, modules);
     // The file that tells what was set goes after it is taken back, and stands before anything is set.
     if (!taken.empty()) step.actions.push_back(set_levels(daemon_, taken));
@@ -199,8 +199,8 @@ class Logging : public Resource {
       if (level.module == kAnyModule || modules.contains(level.module)) continue;
       const std::vector<std::string> near = near_names(level.module, names);
       return fail(ErrorCode::precondition,
-                  std::string(daemon_.name) + " of " + host() + " has no module `" + level.module +
-                      "` (vlog/list)" + (near.empty() ? "" : "; a similar name: `" + near.front() + '`'));
+                  std::string(daemon_.name) + " on " + host() + " has no log module `" + level.module +
+                      "` (vlog/list)" + (near.empty() ? "" : "; did you mean `" + near.front() + "`?"));
     }
     return {};
   }
@@ -243,7 +243,7 @@ class UnwantedLogging : public Resource {
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
     if (!stays_) return {};
-    return {{runner_of(daemon_, host()), "a daemon that runs is told", true}};
+    return {{runner_of(daemon_, host()), "log levels are set on the running daemon", true}};
   }
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
@@ -254,8 +254,7 @@ class UnwantedLogging : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    Step step =
-        make_step(change, "levels", "what " + std::string(daemon_.name) + " logs, as its package has it");
+    Step step = make_step(change, "levels", "reset the log levels of " + std::string(daemon_.name));
     const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{std::string(daemon_.unit)});
     const auto* file = facts.seen<FileSeen>(host(), FileLook{path_});
     // One that leaves its host is stopped all the same.

@@ -151,7 +151,7 @@ TEST(Logging, a_module_that_the_daemon_does_not_have_is_put_off_with_a_name_like
   bench.lack_all(kController);
   bench.see("n1", kList, listed());
   EXPECT_EQ(bench.steps(kController),
-            "refused: ovn-controller of n1 has no module `pinctl` (vlog/list); a similar name: `pinctrl`");
+            "refused: ovn-controller on n1 has no log module `pinctl` (vlog/list); did you mean `pinctrl`?");
 }
 
 TEST(Logging, a_daemon_that_is_yet_to_start_is_told_once_it_runs) {

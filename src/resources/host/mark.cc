@@ -53,7 +53,7 @@ class Mark : public Resource {
         deployment_(context.identity.id) {
     const NotedFirst first = noted_first(context, node.name);
     if (first != NotedFirst::no)
-      needs_.push_back({node_id(node.name), "the deployment knows of it before anything is done there",
+      needs_.push_back({node_id(node.name), "a node is added to the node roster before its host is changed",
                         first == NotedFirst::yes});
   }
 
@@ -66,14 +66,15 @@ class Mark : public Resource {
     if (!file) return Absent{};
     const std::string cluster = cluster_of(file);
     if (cluster != cluster_)
-      return Foreign{std::string(kMarkPath) + " is " +
-                     (cluster.empty() ? "not kiln's, or was changed: if " + host() +
-                                            " is this deployment's, remove it there, and kiln writes it anew"
-                                      : "of " + cluster)};
+      return Foreign{std::string(kMarkPath) +
+                     (cluster.empty()
+                          ? " was edited or was not written by kiln: if " + host() +
+                                " belongs to this deployment, delete the file and kiln recreates it"
+                          : " belongs to the deployment " + cluster)};
     return State{{kMarkAttribute, id_in(file)}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "write", "mark " + host() + " as a host of " + cluster_);
+    Step step = make_step(change, "write", "mark the host as managed by " + cluster_);
     step.actions.push_back(WriteFile{
         kMarkPath, file_header(cluster_, id().text()) + std::string(kIdVariable) + deployment_ + '\n', 0644});
     return only(std::move(step));
@@ -94,7 +95,7 @@ class UnwantedMark : public Resource {
   std::vector<Probe> probes() const override { return {{host(), FileLook{kMarkPath}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
-    const std::string reason = "it goes last";
+    const std::string reason = "the host's ownership mark is removed last";
     return {{trust_id(host()), reason},
             {packages_id(host()), reason},
             {openvswitch_id(host()), reason},
@@ -106,7 +107,7 @@ class UnwantedMark : public Resource {
     return file ? Observation(State{{kMarkAttribute, id_in(file)}}) : Observation(Absent{});
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "take the mark from " + host());
+    Step step = make_step(change, "remove", "remove the host's ownership mark");
     step.actions = {RemoveFile{kAppliedPath}, RemoveFile{kMarkPath}};
     return only(std::move(step));
   }

@@ -45,7 +45,7 @@ TEST(Mark, of_another_deployment_is_not_touched) {
   Bench bench(2);
   bench.see("n1", kMark, file(marked_as(kTwo, "core")));
   bench.see("n2", kMark, file(marked_as(kOne)));
-  EXPECT_EQ(bench.verdict(mark_id("n1")), "foreign: /etc/kiln/deployment is of core");
+  EXPECT_EQ(bench.verdict(mark_id("n1")), "foreign: /etc/kiln/deployment belongs to the deployment core");
   EXPECT_EQ(other_owner(bench.desired, "n1", bench.facts).cluster, "core");
   EXPECT_EQ(other_owner(bench.desired, "n2", bench.facts).cluster, "");
   EXPECT_EQ(identity(bench.desired, bench.facts).found.size(), 1U) << "its uuid is no matter";
@@ -60,7 +60,7 @@ TEST(Mark, two_of_one_name_are_told) {
   check_against_hosts(bench.desired, bench.facts, diags);
   ASSERT_EQ(diags.size(), 1U);
   EXPECT_EQ(diags.all().front().slug, "two-deployments");
-  EXPECT_EQ(diags.all().front().notes.front().text, "n1, the northbound: " + kOne);
+  EXPECT_EQ(diags.all().front().notes.front().text, "n1, the northbound database: " + kOne);
   EXPECT_EQ(diags.all().front().notes.back().text, "n2: " + kTwo);
 }
 

@@ -44,7 +44,7 @@ class Modes : public Resource {
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step =
-        make_step(change, "set", "close " + count_of(files_.size(), "file", "files") + " to other users");
+        make_step(change, "set", "restrict the permissions of " + count_of(files_.size(), "file", "files"));
     for (const TooOpen& file : files_) step.actions.push_back(file.right);
     return only(std::move(step));
   }

@@ -53,8 +53,9 @@ std::string why_canaries_soak(const Context& context, const HostName& node) {
     const Duration runs =
         has_it ? runs_for(context.facts, canary, kSwitchUnit).value_or(Duration{}) : Duration{};
     if (runs < *soak)
-      return fmt::format("Open vSwitch {} has to run on {} first (`soak` in [rollout]): apply again in {}",
-                         release, canary, time_span_text(*soak - runs));
+      return fmt::format(
+          "Open vSwitch {} must run on {} first (`soak` in [rollout]): run `kiln apply` again in {}", release,
+          canary, time_span_text(*soak - runs));
   }
   return "";
 }
@@ -73,19 +74,19 @@ class OpenVswitchPackage : public Resource {
     if (has_session(context.facts, node.name, node.bgp.daemon)) bgp_daemon_ = node.bgp.daemon;
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();
-    needs_.push_back({packages_id(node.name), "OVN's packages come first", differ});
+    needs_.push_back({packages_id(node.name), "the OVN packages are upgraded first", differ});
     for (const auto& [database, served] : turns.served)
       needs_.push_back({schema_id(database), "the databases are converted first", differ});
     for (const ResourceId& id : {openvswitch_id(node.name), northd_id(node.name), chassis_id(node.name)})
-      needs_.push_back({id, "nobody else changes the node's daemons meanwhile", true});
+      needs_.push_back({id, "the node's daemons must not change during the upgrade", true});
     for (const auto& [name, bridge] : node.bridges)
       if (!bridge.port.empty() || !bridge.address.empty()) bridge_units_.push_back(bridge_unit(name));
     for (const auto& [name, workload] : context.desired.workloads)
       if (workload.node == node.name)
-        needs_.push_back({workload_id(name), "nobody else changes the node's ports meanwhile", true});
+        needs_.push_back({workload_id(name), "the node's ports must not change during the upgrade", true});
     for (const HostName& earlier : turns.before(node.name))
-      needs_.push_back(
-          {openvswitch_package_id(earlier), "one after the other, so that the others go on", true});
+      needs_.push_back({openvswitch_package_id(earlier),
+                        "nodes are upgraded in turn so that the others keep running", true});
     for (const auto& [database, members] : context.memberships) {
       const auto own = members.addresses.find(node.name);
       if (own == members.addresses.end()) continue;
@@ -120,7 +121,7 @@ class OpenVswitchPackage : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (is_left_behind_) return hindered(Reason::left_out, "this run leaves it behind");
+    if (is_left_behind_) return hindered(Reason::left_out, "--convert-without skips this node");
     if (!why_it_waits_.empty()) return hindered(Reason::gate_closed, why_it_waits_);
     if (!why_not_.empty()) return fail(ErrorCode::precondition, why_not_);
     std::vector<Step> steps;
@@ -162,12 +163,14 @@ class OpenVswitchPackage : public Resource {
   Result<Step> upgrade_step(const Change& change, const Facts& facts) const {
     const std::string from = installed(facts);
     if (spec_.source == "none")
-      return fail(ErrorCode::failed, host() + " has Open vSwitch " + from +
-                                         ", and `[packages] source` is none: whoever installs packages "
-                                         "there brings it");
+      return fail(
+          ErrorCode::failed,
+          host() + " has Open vSwitch " + from +
+              ", and `[packages] source` is none: install the configured release on that node yourself");
     if (update_.empty() && version_numbers(spec_.ovs) < version_numbers(from))
-      return fail(ErrorCode::precondition, "Open vSwitch " + from + " does not go back to " + spec_.ovs +
-                                               ": an older ovsdb-server may not read what it has written");
+      return fail(ErrorCode::precondition,
+                  "Open vSwitch " + from + " cannot be downgraded to " + spec_.ovs +
+                      ": an older ovsdb-server may be unable to read its database files");
     const UpgradeLook look = openvswitch_upgrade_look(spec_);
     KILN_TRY_ASSIGN(const std::vector<std::string> others,
                     changed_besides(facts, host(), look, "Open vSwitch " + spec_.ovs, spec_));
@@ -187,7 +190,7 @@ class OpenVswitchPackage : public Resource {
 
   /// The kernel's datapath forwards meanwhile; that in userspace is away for less than a second.
   Step reload_step(const Change& change) const {
-    Step step = make_step(change, "reload", "run Open vSwitch " + spec_.ovs + ", with the flows that it has");
+    Step step = make_step(change, "reload", "restart into Open vSwitch " + spec_.ovs + ", keeping the flows");
     step.actions.push_back(UnitAction{kOpenVswitchUnit, UnitVerb::reload});
     // They are bound to ovs-vswitchd, and stop with the one of before.
     for (const std::string& unit : bridge_units_) step.actions.push_back(UnitAction{unit, UnitVerb::start});
@@ -200,9 +203,9 @@ class OpenVswitchPackage : public Resource {
 
   Step server_step(const Change& change, Database database, const QuorumKept& quorum) const {
     const std::string unit(server_unit(database));
-    Step step = make_step(
-        change, std::string(short_name(database)),
-        "run " + std::string(schema_name(database)) + " by the ovsdb-server of Open vSwitch " + spec_.ovs);
+    Step step = make_step(change, std::string(short_name(database)),
+                          "restart " + std::string(schema_name(database)) +
+                              " with the ovsdb-server of Open vSwitch " + spec_.ovs);
     step.guards.push_back(guard(quorum));
     // Who leads by then is not known yet: one that follows has nothing to hand over.
     if (quorum.members.size() > 1) step.actions.push_back(HandOver{database});

@@ -50,7 +50,7 @@ TEST(OpenVswitchPackage, is_upgraded_and_then_run_with_its_flows) {
   EXPECT_EQ(bench.verdict(kId), "package openvswitch-common: 3.1.0 -> 3.5\n");
   EXPECT_EQ(bench.steps(kId),
             "openvswitch-package/n1:upgrade (pool rollout)\n"
-            "  only if dpkg's lock free\n"
+            "  only if the dpkg lock is free\n"
             "  install openvswitch-common=3.5.* openvswitch-switch=3.5.*\n"
             "openvswitch-package/n1:reload (risk data-plane, pool rollout)\n"
             "  reload openvswitch-switch.service\n"
@@ -70,16 +70,16 @@ TEST(OpenVswitchPackage, a_daemon_of_before_is_started_anew) {
 
 TEST(OpenVswitchPackage, does_not_go_back) {
   EXPECT_EQ(with("4.0.0-2").steps(kId),
-            "refused: Open vSwitch 4.0.0 does not go back to 3.5: an older ovsdb-server may not read what it "
-            "has written");
+            "refused: Open vSwitch 4.0.0 cannot be downgraded to 3.5: an older ovsdb-server may be unable to "
+            "read its database files");
 }
 
 TEST(OpenVswitchPackage, is_for_others_to_install_where_kiln_does_not) {
   Bench bench = with("3.1.0-2");
   bench.desired.packages.source = "none";
   EXPECT_EQ(bench.steps(kId),
-            "refused: n1 has Open vSwitch 3.1.0, and `[packages] source` is none: whoever installs packages "
-            "there brings it");
+            "refused: n1 has Open vSwitch 3.1.0, and `[packages] source` is none: install the configured "
+            "release on that node yourself");
 }
 
 TEST(OpenVswitchPackage, is_unknown_while_any_fact_is) {

@@ -25,7 +25,7 @@ class OwnCertificate : public Resource {
         trusted_(pki::bundle(context.authority->pem, context.desired.ca.anchors)),
         authority_look_(authority_look(context.desired.ca)) {
     for (const HostName& central : context.placement.centrals)
-      needs_.push_back({trust_id(central), "its authority is trusted first", true});
+      needs_.push_back({trust_id(central), "the central nodes must trust the certificate's CA first", true});
   }
 
   std::vector<Probe> probes() const override {
@@ -45,9 +45,9 @@ class OwnCertificate : public Resource {
     for (const Probe& probe : probes())
       if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
     if (const Result<> fit = check(facts); !fit)
-      return Foreign{
-          own_.certificate + " on " + host() + ": " + fit.error().text() + "; it is yours to replace",
-          Reason::cannot_sign};
+      return Foreign{own_.certificate + " on " + host() + ": " + fit.error().text() +
+                         "; replace it yourself, because kiln does not issue this certificate",
+                     Reason::cannot_sign};
     const auto* in_use = facts.seen<FileSeen>(host(), FileLook{certificate_path(daemon_)});
     if (!in_use) return Absent{};
     const auto* origin = facts.seen<FileSeen>(host(), origin_look(daemon_));
@@ -58,7 +58,7 @@ class OwnCertificate : public Resource {
   }
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "link", "give " + daemon_ + " the certificate " + own_.certificate);
+    Step step = make_step(change, "link", "use the certificate " + own_.certificate + " for " + daemon_);
     step.actions.push_back(LinkCertificate{certificate_directory(daemon_), own_.key, own_.certificate});
     step.risk = Risk::control_plane;
     return only(std::move(step));
@@ -69,27 +69,27 @@ class OwnCertificate : public Resource {
   Result<> check(const Facts& facts) const {
     const auto* file = facts.seen<FileSeen>(host(), FileLook{own_.certificate});
     const auto* there = facts.seen<HostSeen>(host(), HostLook{});
-    if (!file || !there) return fail(ErrorCode::not_found, "it is not there");
+    if (!file || !there) return fail(ErrorCode::not_found, "the file does not exist");
     const auto* key = facts.seen<FileSeen>(host(), FileLook{own_.key, false});
     if (!key || (key->mode & 07U) != 0)
-      return fail(ErrorCode::denied, own_.key + (key ? " is open to all users" : " is not there"));
+      return fail(ErrorCode::denied, own_.key + (key ? " is accessible to all users" : " does not exist"));
     KILN_TRY_ASSIGN(const pki::Certificate leaf, pki::read_certificate(file->content));
     const TimePoint now{Duration{there->time_ms}};
     KILN_TRY(pki::valid_at(leaf, now));
     if (std::ranges::none_of(certificates_in(trusted_), [&](const auto& one) {
           return pki::verify_issued_by(leaf, one, now).has_value();
         }))
-      return fail(ErrorCode::denied,
-                  "it is of " + leaf.issuer_name + ", which is neither the authority nor in `trust` of [ca]");
+      return fail(ErrorCode::denied, "it was issued by " + leaf.issuer_name +
+                                         ", which is neither the deployment's CA nor listed in [ca] `trust`");
     if (!leaf.shape.usages.empty() && !std::ranges::includes(leaf.shape.usages, shape_.usages))
       return fail(ErrorCode::denied, "its extended key usage is too narrow for " + daemon_);
     for (const pki::Usage usage : shape_.usages)
       if (const Result<> accepted = pki::verify_for_tls(file->content, trusted_, usage, now); !accepted)
         return fail(ErrorCode::denied, "TLS would reject it: " + accepted.error().text());
     if (daemon_ == kControllerName && leaf.shape.common_name != shape_.common_name)
-      return fail(ErrorCode::denied, "its common name is not that of the chassis, " + shape_.common_name);
+      return fail(ErrorCode::denied, "its common name must be the chassis name, " + shape_.common_name);
     if (daemon_ != kControllerName && std::ranges::binary_search(leaf.shape.dns_names, pki::kChassisName))
-      return fail(ErrorCode::denied, "it is that of a chassis");
+      return fail(ErrorCode::denied, "it is a chassis certificate");
     return {};
   }
 
@@ -98,7 +98,7 @@ class OwnCertificate : public Resource {
   pki::CertificateShape shape_;
   std::string trusted_;
   FileLook authority_look_;
-  std::vector<Need> needs_{{trust_id(host()), "a daemon loads what it trusts together with its certificate"}};
+  std::vector<Need> needs_{{trust_id(host()), "a daemon loads the trusted CA together with its certificate"}};
 };
 
 }  // namespace

@@ -40,7 +40,7 @@ class PackageFiles : public Resource {
 
   std::vector<Probe> probes() const override { return {{host(), FileLook{kSourcesPath}}}; }
   std::vector<Need> needs() const override {
-    return {{mark_id(host()), "whose host it is is said before anything is done to it"}};
+    return {{mark_id(host()), "a host is marked as managed before any other change"}};
   }
   std::optional<State> wanted() const override {
     State state;
@@ -56,7 +56,7 @@ class PackageFiles : public Resource {
   Steps steps(const Change& change, const Facts&, Random&) const override {
     std::vector<std::string> names;
     for (const PackageFile& file : files_) names.push_back(file.name);
-    Step step = make_step(change, "copy", "let apt find " + join(names, ", "));
+    Step step = make_step(change, "copy", "copy package files to the host: " + join(names, ", "));
     step.guards.push_back({host(), PackagesFree{}, kOthersAtWork});
     std::string sources = header_;
     for (const PackageFile& file : files_) {
@@ -90,7 +90,7 @@ class UnwantedPackageFiles : public Resource {
     return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    Step step = make_step(change, "remove", "remove the packages that kiln has brought");
+    Step step = make_step(change, "remove", "delete the copied package files");
     for (const auto& [package, sha256] : packages_there(facts, host()))
       step.actions.push_back(RemoveFile{path_of(package)});
     for (const char* index : {"Packages", "Release"}) step.actions.push_back(RemoveFile{path_of(index)});

@@ -32,10 +32,12 @@ class Packages : public Resource {
   }
 
   std::vector<Need> needs() const override {
-    std::vector<Need> needs = {{mark_id(host()), "whose host it is is said before anything is done to it"}};
-    if (!spec_.brought.empty()) needs.push_back({package_files_id(host()), "apt finds them there"});
+    std::vector<Need> needs = {{mark_id(host()), "a host is marked as managed before any other change"}};
+    if (!spec_.brought.empty())
+      needs.push_back({package_files_id(host()), "apt installs from the copied package files"});
     for (const HostName& earlier : after_)
-      needs.push_back({packages_id(earlier), "one after the other, so that the others go on", true});
+      needs.push_back(
+          {packages_id(earlier), "nodes are upgraded in turn so that the others keep running", true});
     return needs;
   }
 
@@ -87,17 +89,17 @@ class Packages : public Resource {
       if (!change.touches(path_of(package))) continue;
       const auto* seen = facts.seen<PackageSeen>(host(), PackageLook{package});
       if (spec_.source == "none")
-        return fail(ErrorCode::failed,
-                    (seen ? host() + " has " + package + ' ' + seen->version : host() + " lacks " + package) +
-                        ", and `[packages] source` is none: whoever installs packages there "
-                        "brings it");
+        return fail(
+            ErrorCode::failed,
+            (seen ? host() + " has " + package + ' ' + seen->version : host() + " lacks " + package) +
+                ", and `[packages] source` is none: install the required package on that node yourself");
       upgrades = upgrades || seen;
       missing.push_back(as_updated(package, updates_, spec_));
     }
     if (upgrades) return upgrade(change, facts, std::move(missing));
     Step step = make_step(change, "install",
-                          missing.empty() ? "keep the packages' daemons from making a database"
-                                          : "install packages, their daemons held back");
+                          missing.empty() ? "stop the packaged units from creating a database"
+                                          : "install packages without starting their daemons");
     step.risk = Risk::none;
     step.deadline = Duration{600000};
     for (const auto& [path, content] : conditions_)
@@ -125,7 +127,7 @@ class Packages : public Resource {
     const bool is_central = upgrade.has_databases && context.placement.has(node.name, "central");
     comes_between_ = is_central && upgrade.goes_on();
     if (context.desired.convert_without.contains(node.name))
-      why_not_.emplace(Reason::left_out, "this run leaves it behind");
+      why_not_.emplace(Reason::left_out, "--convert-without skips this node");
     if (std::ranges::find(upgrade.order, node.name) == upgrade.order.end()) return;
     after_ = upgrade.before(node.name);
     batch_ = upgrade.batch;
@@ -234,7 +236,7 @@ class UnwantedConditions : public Resource {
   std::vector<Probe> probes() const override { return marks_of_packages(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
-    const std::string reason = "the databases are gone before what guards them";
+    const std::string reason = "the databases are removed before the drop-ins of their units";
     return {{northd_id(host()), reason},
             {database_id(host(), Database::northbound), reason},
             {database_id(host(), Database::southbound), reason}};
@@ -246,7 +248,7 @@ class UnwantedConditions : public Resource {
     return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    Step step = make_step(change, "release", "leave the packages to themselves");
+    Step step = make_step(change, "release", "remove kiln's drop-ins from the database units");
     for (const auto& [left, how] : remains(facts, host()))
       if (attribute_kind(left) == AttributeKind::file) step.actions.push_back(RemoveFile{left});
     step.actions.push_back(DaemonReload{});

@@ -128,13 +128,13 @@ TEST(Packages, an_upgrade_changes_packages_of_others_only_if_it_may) {
             TextSeen{"Reading…\nInst libc6 [2.36] (2.41 x)\nRemv libssl3 [3.0]\nInst ovn-host [24.09.1-1] "
                      "(25.03.0-1 x)\n"});
   EXPECT_EQ(bench.steps(kId),
-            "refused: 2 packages of others would change with it: libc6, libssl3; "
-            "`allow-dependencies = true` in [packages] lets them");
+            "refused: the upgrade would also change 2 other packages: libc6, libssl3; set "
+            "`allow-dependencies = true` in [packages] to allow this");
   bench.desired.packages.allow_dependencies = true;
   EXPECT_EQ(installed(bench), (std::vector<std::string>{"ovn-host=25.03.*", "ovn-common=25.03.*"}));
   const Step step = bench.planned(kId).front();
-  EXPECT_TRUE(step.title.ends_with(", and 2 packages of others")) << step.title;
-  EXPECT_EQ(step.why.back(), "changes with it: libc6, libssl3");
+  EXPECT_TRUE(step.title.ends_with(", and 2 other packages")) << step.title;
+  EXPECT_EQ(step.why.back(), "the upgrade also changes libc6, libssl3");
 }
 
 TEST(Packages, why_apt_refuses_is_told_without_what_it_says_on_the_way) {
@@ -146,16 +146,15 @@ TEST(Packages, why_apt_refuses_is_told_without_what_it_says_on_the_way) {
             TextSeen{begin + "E: Version '25.03.*' for 'ovn-host' was not found\n"
                              "E: Version '25.03.*' for 'ovn-common' was not found\n"});
   EXPECT_EQ(bench.steps(kId),
-            "refused: apt-get there has no OVN 25.03: add a source that does, and run `apt-get update` "
-            "(Version '25.03.*' for 'ovn-host' was not found)");
+            "refused: apt-get on that node cannot find OVN 25.03: add an apt source that has it, and run "
+            "`apt-get update` (Version '25.03.*' for 'ovn-host' was not found)");
   bench.see("n1", kUpgrade,
             TextSeen{begin + "The following packages have unmet dependencies:\n"
                              " ovn-host : Depends: libc6 (>= 2.38) but 2.36-9 is to be installed\n"
                              "E: Unable to correct problems, you have held broken packages.\n"});
-  EXPECT_EQ(
-      bench.steps(kId),
-      "refused: apt-get there does not bring OVN 25.03: ovn-host : Depends: libc6 (>= 2.38) but 2.36-9 is "
-      "to be installed; Unable to correct problems, you have held broken packages.");
+  EXPECT_EQ(bench.steps(kId),
+            "refused: apt-get on that node cannot install OVN 25.03: ovn-host : Depends: libc6 (>= 2.38) but "
+            "2.36-9 is to be installed; Unable to correct problems, you have held broken packages.");
 }
 
 TEST(Packages, a_newer_version_of_the_release_comes_if_the_file_lets_it) {
@@ -203,8 +202,8 @@ TEST(Packages, a_missing_one_is_an_error_where_kiln_does_not_install) {
   EXPECT_EQ(bench.verdict(kId), "as wanted");
   bench.lack("n1", PackageLook{"ovn-host"});
   EXPECT_EQ(bench.steps(kId),
-            "refused: n1 lacks ovn-host, and `[packages] source` is none: "
-            "whoever installs packages there brings it");
+            "refused: n1 lacks ovn-host, and `[packages] source` is none: install the required package on "
+            "that node yourself");
 }
 
 TEST(Packages, units_that_a_killed_installation_holds_are_let_go) {

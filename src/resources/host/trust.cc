@@ -55,8 +55,8 @@ class AuthorityResource : public Resource {
     if (renewal_ && !change.touches("key")) {
       Step step = make_step(change, "renew",
                             renewal_->renewed.empty()
-                                ? "renew the authority in " + ca_.dir + ", with its own key"
-                                : "take the authority's renewed certificate from the hosts into " + ca_.dir);
+                                ? "renew the CA certificate in " + ca_.dir + ", keeping its key"
+                                : "copy the renewed CA certificate from the hosts to " + ca_.dir);
       step.actions.push_back(*renewal_);
       return only(std::move(step));
     }
@@ -65,11 +65,10 @@ class AuthorityResource : public Resource {
     if (!ca_.is_kilns())
       return fail(ErrorCode::failed, "`[ca] mode` is provided, but " + ca_.dir + " lacks ca.pem or ca.key");
     if (change.verb == Verb::update && change.touches("key"))
-      return fail(ErrorCode::failed,
-                  ca_.dir +
-                      " has ca.pem but no ca.key: put the key back; a new authority would cut "
-                      "off every daemon that trusts this one");
-    Step step = make_step(change, "create", "create the certificate authority in " + ca_.dir);
+      return fail(ErrorCode::failed, ca_.dir +
+                                         " has ca.pem but no ca.key: restore the key; a new CA would "
+                                         "disconnect every daemon that trusts this one");
+    Step step = make_step(change, "create", "create the CA in " + ca_.dir);
     step.actions.push_back(CreateAuthority{.name = cluster_, .lifetime_days = ca_.lifetime_days});
     return only(std::move(step));
   }
@@ -115,8 +114,8 @@ class Trust : public Resource {
     return State{{"trusted authority", with_others(cluster_, certificates_in(also_))}};
   }
   std::vector<Need> needs() const override {
-    return {{packages_id(host()), "the packages bring openssl"},
-            {authority_id(cluster_), "its certificate is what is written"}};
+    return {{packages_id(host()), "openssl must be installed first"},
+            {authority_id(cluster_), "the CA certificate must exist first"}};
   }
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
@@ -138,15 +137,14 @@ class Trust : public Resource {
   Steps steps(const Change& change, const Facts&, Random&) const override {
     if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     if (!authority_->silent.empty())
-      return fail(
-          ErrorCode::unreachable,
-          authority_->silent +
-              " has not said whom it trusts, and no host trusts this authority yet: bring it back; one that "
-              "was never there is left out of the file for now");
-    Step step = make_step(
-        change, "write",
-        "trust the authority of " + cluster_ +
-            (!authority_->also.contains(host()) ? "" : ", and the one that signed the certificates of now"));
+      return fail(ErrorCode::unreachable,
+                  authority_->silent +
+                      " did not report which CA it trusts, and no host trusts this CA yet: make it "
+                      "reachable, or remove it from the configuration for now if it was never deployed");
+    Step step = make_step(change, "write",
+                          authority_->also.contains(host())
+                              ? "trust both the new CA of " + cluster_ + " and the CA being replaced"
+                              : "trust the CA of " + cluster_);
     step.guards = handshakes_;
     // The other one tells how far a replacement has come.
     if (serves_) step.actions.push_back(WriteTrust{kNorthboundTrustPath, also_, true});
@@ -165,6 +163,12 @@ class Trust : public Resource {
            (authority_->renewal && authority_->renewal->renewed.empty());
   }
 
+  bool trusts_new_authority(const std::vector<pki::Certificate>& trusted) const {
+    const auto authority = authority_->certificate();
+    return authority &&
+           std::ranges::count(trusted, authority->fingerprint, &pki::Certificate::fingerprint) > 0;
+  }
+
   std::string told(const std::string& trusted) const {
     // Without a local CA, `pem` is the file of most hosts, which already includes the other trusted CAs.
     const bool is_included = !authority_->elsewhere.empty() && authority_->pem.ends_with(also_);
@@ -174,6 +178,11 @@ class Trust : public Resource {
       return with_others(cluster_, certificates_in(also_));
     if (!pki::has_same_certificates(trusted, pki::normalised(trusted))) return "another authority";
     std::vector<pki::Certificate> others = certificates_in(trusted);
+    if (!others.empty() &&
+        std::ranges::count(authority_->being_replaced_on(host()), others.front().fingerprint,
+                           &pki::Certificate::fingerprint) > 0 &&
+        !trusts_new_authority(others))
+      return kReplacedAuthority;
     for (const pki::Certificate& own : certificates_in(authority_->pem))
       if (std::erase_if(others, [&](const auto& other) { return other.fingerprint == own.fingerprint; }) == 0)
         return "another authority";
@@ -200,7 +209,7 @@ class UnwantedTrust : public Resource {
     std::vector<Need> needs;
     for (const auto& holders : {daemons_with_certificate(), clients_})
       for (const std::string& daemon : holders)
-        needs.push_back({certificate_id(host(), daemon), "it goes after the certificates"});
+        needs.push_back({certificate_id(host(), daemon), "the trusted CA is removed after the certificates"});
     return needs;
   }
   Observation observe(const Facts& facts) const override {
@@ -209,7 +218,7 @@ class UnwantedTrust : public Resource {
     return State{{"trusted authority", std::string("one")}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "trust nobody");
+    Step step = make_step(change, "remove", "remove the trusted CA");
     step.actions = {RemoveFile{kNorthboundTrustPath}, RemoveFile{kTrustPath}};
     return only(std::move(step));
   }
@@ -236,7 +245,8 @@ void make_trust(const Context& context, Resources& resources) {
   std::erase_if(
       all, [&](const Resource* one) { return is_left_behind(context.desired, context.facts, one->host()); });
   if (context.authority->is_new_to_some())
-    resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority", std::move(all)));
+    resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority",
+                                     "wait until every node trusts the new CA", std::move(all)));
 }
 
 }  // namespace kiln::resources

@@ -52,10 +52,9 @@ TEST(Authority, a_lost_key_is_never_replaced) {
   bench.lack(kController, kKey);
   bench.lack("n1", kTrusted);
   EXPECT_EQ(bench.verdict(kAuthority), "key: not there -> there\n");
-  EXPECT_EQ(
-      bench.steps(kAuthority),
-      "refused: /home/me/pki has ca.pem but no ca.key: put the key back; a new authority would cut off every "
-      "daemon that trusts this one");
+  EXPECT_EQ(bench.steps(kAuthority),
+            "refused: /home/me/pki has ca.pem but no ca.key: restore the key; a new CA would disconnect "
+            "every daemon that trusts this one");
 }
 
 TEST(Authority, a_key_that_a_killed_run_left_is_not_an_authority_yet) {
@@ -78,10 +77,9 @@ TEST(Authority, what_is_no_certificate_of_an_authority_is_foreign) {
   for (const char* text : {"", "not PEM", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"})
     EXPECT_TRUE(with_certificate(text).verdict(kAuthority).starts_with("foreign: /home/me/pki/ca.pem: "))
         << text;
-  EXPECT_EQ(
-      with_certificate(leaf()).verdict(kAuthority),
-      "foreign: /home/me/pki/ca.pem: `n1` is not the certificate of an authority: nothing is signed, and "
-      "nobody's trust is changed");
+  EXPECT_EQ(with_certificate(leaf()).verdict(kAuthority),
+            "foreign: /home/me/pki/ca.pem: `n1` is not a CA certificate: kiln issues no certificates and "
+            "changes no trusted CA");
 }
 
 TEST(Authority, is_unknown_while_either_file_is) {
@@ -101,10 +99,10 @@ TEST(Trust, is_written_where_there_is_none) {
   Bench bench = with_authority();
   bench.lack("n1", kTrusted);
   EXPECT_EQ(bench.verdict(kTrust), "absent");
-  EXPECT_EQ(
-      bench.steps(kTrust),
-      "trust/n1:write (risk control-plane)\n  write the authority's certificate to "
-      "/etc/kiln/pki/ca-without-chassis.pem\n  write the authority's certificate to /etc/kiln/pki/ca.pem\n");
+  EXPECT_EQ(bench.steps(kTrust),
+            "trust/n1:write (risk control-plane)\n"
+            "  write the CA certificate to /etc/kiln/pki/ca-without-chassis.pem\n"
+            "  write the CA certificate to /etc/kiln/pki/ca.pem\n");
 }
 
 TEST(Trust, as_wanted_is_no_change) {
@@ -116,10 +114,10 @@ TEST(Trust, another_text_of_the_same_authority_is_replaced) {
   Bench bench = with_authority();
   bench.see("n1", kTrusted, file(pki::edge_authority().certificate_pem + "more\n"));
   EXPECT_EQ(bench.verdict(kTrust), difference);
-  EXPECT_EQ(
-      bench.steps(kTrust),
-      "trust/n1:write (risk control-plane)\n  write the authority's certificate to "
-      "/etc/kiln/pki/ca-without-chassis.pem\n  write the authority's certificate to /etc/kiln/pki/ca.pem\n");
+  EXPECT_EQ(bench.steps(kTrust),
+            "trust/n1:write (risk control-plane)\n"
+            "  write the CA certificate to /etc/kiln/pki/ca-without-chassis.pem\n"
+            "  write the CA certificate to /etc/kiln/pki/ca.pem\n");
 }
 
 TEST(Trust, is_unknown_while_either_file_is) {

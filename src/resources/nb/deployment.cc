@@ -67,7 +67,7 @@ class Deployment : public Resource {
 
   std::vector<Probe> probes() const override { return probes_; }
   std::vector<Need> needs() const override {
-    return {{listener_id(Database::northbound), "the northbound database is there"}};
+    return {{listener_id(Database::northbound), "the northbound database must exist first"}};
   }
   std::optional<State> wanted() const override {
     State state;
@@ -89,10 +89,11 @@ class Deployment : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!lost_.empty())
       return hindered(Reason::seems_lost,
-                      "include of " + join(lost_, ", ") + " " + kLostFiles +
-                          ": bring the files back; if it is meant to be empty: kiln apply" + allowing_);
+                      "the include pattern " + join(lost_, ", ") + " " + kLostFiles +
+                          ": restore the files, or allow the pattern to match nothing: kiln apply" +
+                          allowing_);
     Step step = make_step(change, "keys",
-                          is_only_commit(change) ? "record commit" : "remember what the deployment is");
+                          is_only_commit(change) ? "record the commit" : "record the deployment's metadata");
     step.pool = kRows;
     std::vector<ovsdb::Mutation> mutations;
     for (const auto& [key, value] : keys_) {
@@ -196,16 +197,16 @@ std::string why_older(const Desired& desired, const Facts& facts) {
                            (facts.unknown(kCluster, roster_look())
                                 ? " (as the nodes record; the northbound database cannot be read)"
                                 : "") +
-                           ", and the file is of " + desired.revision;
+                           ", and the configuration is at " + desired.revision;
   const std::string patches = key_of(facts, kCommitPatchesKey).value_or("");
   switch (desired.descent(patches.empty() ? live : live + ' ' + patches)) {
     case Descent::same:
     case Descent::newer:
       return "";
     case Descent::older:
-      return both + ", which is older: `git pull`" + kAllowOlder;
+      return both + ", which is older: run `git pull`" + kAllowOlder;
     case Descent::apart:
-      return both + ", which does not contain its changes: `git pull`, merge it, or rebase onto it" +
+      return both + ", which does not contain its changes: run `git pull`, merge it, or rebase onto it" +
              kAllowOlder;
     case Descent::unknown:
       break;
@@ -239,9 +240,9 @@ std::vector<std::string> shrunk_includes(const Desired& desired, const Facts& fa
   for (const auto& [pattern, before] : include_record(facts)) {
     const auto now = desired.includes.find(pattern);
     if (now == desired.includes.end() || now->second == 0 || now->second >= before) continue;
-    lines.push_back("include of `" + pattern + "` matches " + count_of(now->second, "file", "files") +
-                    ", and " + std::to_string(before) +
-                    " when the file was last applied: what the others had goes");
+    lines.push_back("the include pattern `" + pattern + "` matches " +
+                    count_of(now->second, "file", "files") + ", but matched " + std::to_string(before) +
+                    " at the last apply: everything that the missing files defined will be deleted");
   }
   return lines;
 }

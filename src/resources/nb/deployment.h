@@ -41,7 +41,7 @@ std::string why_not_compared(const Desired& desired, const Facts& facts);
 
 /// Why the files are not to be applied where newer ones have been: they would take away what those have made.
 /// It ends with kAllowOlder. "" where they are newer, where either is in no commit, and where it is meant.
-inline constexpr const char* kAllowOlder = "; if it is meant: --allow-older";
+inline constexpr const char* kAllowOlder = "; to apply it anyway, pass --allow-older";
 std::string why_older(const Desired& desired, const Facts& facts);
 
 /// Nothing changes but the commit that is remembered.
@@ -55,6 +55,6 @@ std::map<std::string, std::size_t> include_record(const Facts& facts);
 std::vector<std::string> shrunk_includes(const Desired& desired, const Facts& facts);
 
 /// Part of why a file whose include has lost all files is not applied.
-inline constexpr const char* kLostFiles = "matched when the file was last applied, and matches no file now";
+inline constexpr const char* kLostFiles = "matched files at the last apply, but matches none now";
 
 }  // namespace kiln::resources

@@ -72,9 +72,10 @@ TEST(Deployment, a_pattern_that_matches_fewer_files_is_told) {
   Bench bench;
   see_keys(bench, {{"kiln-include-nets/*.toml", "2"}, {"kiln-include-more/*.toml", "1"}});
   bench.desired.includes = {{"nets/*.toml", 1}, {"more/*.toml", 1}, {"new/*.toml", 1}};
-  EXPECT_EQ(shrunk_includes(bench.desired, bench.facts),
-            std::vector<std::string>{"include of `nets/*.toml` matches 1 file, and 2 when the file was last "
-                                     "applied: what the others had goes"});
+  EXPECT_EQ(
+      shrunk_includes(bench.desired, bench.facts),
+      std::vector<std::string>{"the include pattern `nets/*.toml` matches 1 file, but matched 2 at the last "
+                               "apply: everything that the missing files defined will be deleted"});
   bench.desired.includes["nets/*.toml"] = 0;  // that is refused
   EXPECT_TRUE(shrunk_includes(bench.desired, bench.facts).empty());
 }
@@ -83,11 +84,10 @@ TEST(Deployment, a_pattern_that_matched_and_no_longer_does_is_refused_unless_it_
   Bench bench;
   see_keys(bench, {{"kiln-include-nets/*.toml", "2"}});
   bench.desired.includes = {{"nets/*.toml", 0}};
-  EXPECT_EQ(
-      bench.steps(kDeployment),
-      "refused: include of `nets/*.toml` (2 files) matched when the file was last applied, and matches no "
-      "file now: bring the files back; if it is meant to be empty: kiln apply --allow-empty-include "
-      "'nets/*.toml'");
+  EXPECT_EQ(bench.steps(kDeployment),
+            "refused: the include pattern `nets/*.toml` (2 files) matched files at the last apply, but "
+            "matches none now: restore the files, or allow the pattern to match nothing: kiln apply "
+            "--allow-empty-include 'nets/*.toml'");
   bench.desired.allowed_empty_includes = {"nets/*.toml"};
   EXPECT_EQ(bench.steps(kDeployment),
             "deployment/edge:keys (pool rows)\n"
@@ -99,11 +99,10 @@ TEST(Deployment, a_pattern_that_is_written_in_anothers_place_and_matches_nothing
   Bench bench;
   see_keys(bench, {{"kiln-include-nets/*.toml", "2"}});
   bench.desired.includes = {{"net/*.toml", 0}};
-  EXPECT_EQ(
-      bench.steps(kDeployment),
-      "refused: include of `nets/*.toml` (2 files, now written `net/*.toml`) matched when the file was last "
-      "applied, and matches no file now: bring the files back; if it is meant to be empty: kiln apply "
-      "--allow-empty-include 'net/*.toml'");
+  EXPECT_EQ(bench.steps(kDeployment),
+            "refused: the include pattern `nets/*.toml` (2 files, now written `net/*.toml`) matched files at "
+            "the last apply, but matches none now: restore the files, or allow the pattern to match nothing: "
+            "kiln apply --allow-empty-include 'net/*.toml'");
   bench.desired.includes = {{"networks/*.toml", 2}};
   EXPECT_EQ(bench.steps(kDeployment).find("refused"), std::string::npos);
 }
@@ -125,7 +124,7 @@ TEST(Deployment, an_older_commit_is_not_wanted_unless_it_is_meant) {
   see_keys(bench, {{"kiln-commit", "0123456789ab-dirty"}});
   bench.desired.revision = "cccccccccccc";
   for (const auto& [descent, says] :
-       std::map<Descent, std::string>{{Descent::older, "which is older: `git pull`"},
+       std::map<Descent, std::string>{{Descent::older, "which is older: run `git pull`"},
                                       {Descent::apart, "merge it, or rebase onto it"},
                                       {Descent::unknown, "`git fetch --unshallow`"}}) {
     bench.desired.descent = [descent](const std::string&) { return descent; };

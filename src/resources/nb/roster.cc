@@ -35,13 +35,14 @@ class Node : public Resource {
         places_(node.places) {
     const auto seen = entry_for(context.facts, node.name);
     if (noted_first(context, node.name) == NotedFirst::no)
-      needs_.push_back({listener_id(Database::northbound), "the northbound database is there"});
+      needs_.push_back({listener_id(Database::northbound), "the northbound database must exist first"});
     undo_ssh_ = seen && !seen->ssh.empty();
     if (!seen || seen->address == entry_.address) return;
     // Until its members have moved, the old address is what tells that they have to.
     for (const Database database : {Database::northbound, Database::southbound})
-      needs_.push_back({database_id(node.name, database), "what was at the old address is there no more"});
-    needs_.push_back({chassis_id(node.name), "its tunnels have moved"});
+      needs_.push_back(
+          {database_id(node.name, database), "the database members move to the new address first"});
+    needs_.push_back({chassis_id(node.name), "the tunnels move to the new address first"});
   }
 
   std::vector<Probe> probes() const override { return {{kCluster, roster_look()}}; }
@@ -54,7 +55,7 @@ class Node : public Resource {
 
   Observation observe(const Facts& facts) const override {
     if (!after_.empty())
-      return Foreign{after_ + " is on its machine and leaves first; " + id().name + " comes after that"};
+      return Foreign{after_ + " uses the same machine and must be removed before " + id().name + " is added"};
     if (auto why = facts.unknown(kCluster, roster_look())) return Unknown{*why};
     const auto seen = entry_for(facts, id().name);
     if (!seen) return Absent{};
@@ -62,7 +63,7 @@ class Node : public Resource {
   }
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "key", "remember where " + id().name + " is");
+    Step step = make_step(change, "key", "record " + id().name + " in the node roster");
     step.pool = kRows;
     ovsdb::Mutation insert{"external_ids", "insert",
                            ovsdb::Value::string_map({{kRosterPrefix + id().name, entry_.text()}})};
@@ -120,7 +121,7 @@ class UnwantedNode : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (const std::string why = why_not_dead(facts, node_.name); node_.state == "dead" && !why.empty())
       return fail(ErrorCode::precondition, why);
-    Step step = make_step(change, "key", "forget " + node_.name + ": nothing of it is left");
+    Step step = make_step(change, "key", "delete " + node_.name + " from the node roster");
     step.actions.push_back(Transact{Database::northbound, {take_key(node_.name)}});
     return only(std::move(step));
   }
@@ -137,7 +138,7 @@ std::vector<Need> all_of(const std::string& node, const Resources& resources) {
   std::vector<Need> needs;
   for (const auto& resource : resources)
     if (resource->host() == node || elsewhere.contains(resource->id()))
-      needs.push_back({resource->id(), "it is forgotten when nothing of it is left"});
+      needs.push_back({resource->id(), "a node leaves the node roster after all its resources are removed"});
   return needs;
 }
 

@@ -89,7 +89,7 @@ TEST(Node, that_leaves_is_forgotten_after_all_that_is_of_it) {
   Bench bench = with_n2_leaving();
   bench.see("n2", FileLook{"/etc/kiln/ovn-controller.env"}, file("x"));
   EXPECT_EQ(bench.needs(node_id("n2")), "trust/n2\nchassis/n2\n");
-  EXPECT_EQ(bench.verdict(node_id("n2")), "unknown: host: not looked at");
+  EXPECT_EQ(bench.verdict(node_id("n2")), "unknown: host: not inspected");
 }
 
 TEST(Node, that_leaves_and_does_not_answer_is_not_forgotten) {
@@ -113,7 +113,7 @@ TEST(Node, waits_for_the_one_that_is_on_its_machine) {
   bench.placement.services.erase("n2");
   bench.placement.centrals = {"n1"};
   EXPECT_EQ(bench.verdict(node_id("n2")),
-            "foreign: n4 is on its machine and leaves first; n2 comes after that");
+            "foreign: n4 uses the same machine and must be removed before n2 is added");
 }
 
 TEST(Node, is_nobodys_affair_where_the_databases_are_of_others) {

@@ -69,8 +69,8 @@ std::vector<ovsdb::Mutation> set_mark(const Change& change, const std::string& m
 
 std::string protection(const ovsdb::Row& row) {
   if (column(row, "external_ids").at(kProtectKey) != "true") return "";
-  return "it is protected, and the file no longer has it: put its block back with `protect = false`, apply, "
-         "then delete the block";
+  return "it is protected but no longer in the configuration: to delete it, add it back with `protect = "
+         "false`, apply, then remove it again";
 }
 
 ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys) {

@@ -31,14 +31,16 @@ class Bridge : public Resource {
         mark_(context.mark(id())),
         cluster_(context.desired.cluster.name),
         adopts_(context.desired.cluster.adopt),
-        needs_{{openvswitch_id(host()), "Open vSwitch makes the bridge"}} {
+        needs_{{openvswitch_id(host()), "Open vSwitch must be running to create the bridge"}} {
     if (context.facts.seen(host(), FileLook{kGuardPath}))
-      needs_.push_back({guard_id(host()), "it would take the change back"});
+      needs_.push_back({guard_id(host()), "a leftover rollback guard would undo the change"});
     for (const auto& [name, row] : unwanted_bridges(context, node)) {
       if (!hands_over(context.facts, host(), row, spec_)) continue;
       before_.push_back(name);
       // One that cannot go, such as for a port of somebody's, keeps what it has.
-      needs_.push_back({.resource = bridge_id(host(), name), .reason = "it hands over", .mutual = true});
+      needs_.push_back({.resource = bridge_id(host(), name),
+                        .reason = "the old bridge hands over its port and address",
+                        .mutual = true});
     }
   }
 
@@ -77,10 +79,12 @@ class Bridge : public Resource {
       const auto mark = column(bridge, "external_ids").at(kOwnerKey);
       // ovn-controller makes the integration bridge if it comes first: the same thing, so it is adopted.
       if (mark && mark != mark_)
-        return Foreign{"bridge " + spec_.name + " on " + host() + " is there and is not kiln's"};
-      if (!mark && !integration_ && !adopts_)
         return Foreign{"bridge " + spec_.name + " on " + host() +
-                       " is there and is not kiln's: `adopt = true` in [cluster] makes it kiln's"};
+                       " already exists and is not managed by kiln"};
+      if (!mark && !integration_ && !adopts_)
+        return Foreign{
+            "bridge " + spec_.name + " on " + host() +
+            " already exists and is not managed by kiln: set `adopt = true` in [cluster] to adopt it"};
       if (mark) state[kOwnerKey] = *mark;
       const std::string datapath = column(bridge, "datapath_type").as_string().value_or("");
       state["datapath_type"] = datapath.empty() ? "system" : datapath;
@@ -104,7 +108,7 @@ class Bridge : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     const std::optional<Holder> holder = holder_of_port(facts);
-    Step rows = make_step(change, "rows", rows_title(holder));
+    Step rows = make_step(change, "rows", rows_title(change, holder));
     ovsdb::Transaction transaction = row_operations(change, facts);
     const bool told = !transaction.empty();
     if (told) rows.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
@@ -115,9 +119,9 @@ class Bridge : public Resource {
     add_step(steps, std::move(rows));
     if (integration_) return steps;
     if (const std::string old = old_address(facts); !old.empty() && is_way_in(facts, old))
-      return fail(ErrorCode::precondition, old + " of " + spec_.name +
-                                               " is the address by which kiln reaches " + host() +
-                                               ": give the node another one first");
+      return fail(ErrorCode::precondition, old + " on " + spec_.name +
+                                               " is the address at which kiln reaches " + host() +
+                                               ": give the node a different address first");
     add_step(steps, address_step(change, facts));
     return steps;
   }
@@ -270,10 +274,10 @@ class Bridge : public Resource {
     return std::nullopt;
   }
 
-  std::string rows_title(const std::optional<Holder>& holder) const {
-    if (integration_) return "the integration bridge";
-    const std::string title = "bridge " + spec_.name;
-    return holder ? title + " takes " + spec_.port + " from " + holder->name : title;
+  std::string rows_title(const Change& change, const std::optional<Holder>& holder) const {
+    if (holder && !integration_)
+      return "move " + spec_.port + " from " + holder->name + " to bridge " + spec_.name;
+    return (change.verb == Verb::create ? "create bridge " : "update bridge ") + spec_.name;
   }
 
   std::map<std::string, std::string> mark() const { return {{kOwnerKey, mark_}}; }
@@ -363,9 +367,9 @@ class Bridge : public Resource {
   }
 
   std::string address_title(const std::string& old) const {
-    if (!spec_.address.empty()) return spec_.address + " on " + spec_.name;
-    if (!needs_unit() || !old.empty()) return "no address on " + spec_.name;
-    return "bring up " + spec_.port + " in " + spec_.name;
+    if (!spec_.address.empty()) return "set the address of " + spec_.name;
+    if (!needs_unit() || !old.empty()) return "remove the address of " + spec_.name;
+    return "bring up " + spec_.port + " on " + spec_.name;
   }
 
   /// The address that was goes first: as long as the unit tells of it, a run that was killed is finished.

@@ -253,9 +253,9 @@ TEST(Bridge, an_address_of_another_prefix_length_or_none_differs) {
 }
 
 TEST(Bridge, somebody_elses_is_foreign) {
-  const std::string why = "foreign: bridge br-phys on n1 is there and is not kiln's";
+  const std::string why = "foreign: bridge br-phys on n1 already exists and is not managed by kiln";
   EXPECT_EQ(with_bridge("external_ids", ids({{"made-by", "alice"}})).verdict(kId),
-            why + ": `adopt = true` in [cluster] makes it kiln's");
+            why + ": set `adopt = true` in [cluster] to adopt it");
   EXPECT_EQ(with_bridge("external_ids", ids({{kOwnerKey, "other:bridge/n1/br-phys"}})).verdict(kId), why);
   EXPECT_EQ(with_bridge("external_ids", ids({{kOwnerKey, ""}})).verdict(kId), why);
 }
@@ -266,7 +266,7 @@ TEST(Bridge, one_that_is_nobodys_gets_the_mark_where_the_file_says_adopt) {
   EXPECT_EQ(bench.verdict(kId), std::string(kOwnerKey) + ": not there -> edge:bridge/n1/br-phys\n");
   Bench other = with_bridge("external_ids", ids({{kOwnerKey, "other:bridge/n1/br-phys"}}));
   other.desired.cluster.adopt = true;
-  EXPECT_EQ(other.verdict(kId), "foreign: bridge br-phys on n1 is there and is not kiln's");
+  EXPECT_EQ(other.verdict(kId), "foreign: bridge br-phys on n1 already exists and is not managed by kiln");
 }
 
 /// The host as the file of before made it, and another address, or neither that nor a port, in the file of
@@ -285,7 +285,7 @@ TEST(Bridge, an_address_that_changes_takes_the_old_one_off_the_link_first) {
   EXPECT_EQ(bench.verdict(kId),
             kUnitFile.path + ": differs -> current\naddress: 10.0.1.11/24 -> 10.0.1.12/24\n");
   EXPECT_EQ(bench.steps(kId),
-            "bridge/n1/br-phys:address (risk data-plane)\n  take 10.0.1.11/24 off br-phys\n  write " +
+            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n  write " +
                 kUnitFile.path +
                 "\n  systemctl daemon-reload\n  restart kiln-bridge-br-phys.service\n"
                 "  until kiln-bridge-br-phys.service active on n1\n");
@@ -303,7 +303,7 @@ TEST(Bridge, an_address_that_leaves_the_file_leaves_the_link_and_takes_its_unit_
                                     "kiln-bridge-br-phys.service: active -> not wanted\n"
                                     "kiln-bridge-br-phys.service at boot: enabled -> not wanted\n");
   EXPECT_EQ(bench.steps(kId),
-            "bridge/n1/br-phys:address (risk data-plane)\n  take 10.0.1.11/24 off br-phys\n"
+            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n"
             "  disable kiln-bridge-br-phys.service\n  stop kiln-bridge-br-phys.service\n"
             "  remove " +
                 kUnitFile.path + "\n  systemctl daemon-reload\n");
@@ -322,10 +322,9 @@ TEST(Bridge, the_address_by_which_kiln_reaches_the_node_is_not_taken) {
   HostSeen host = host_with({"10.0.1.11/24"});
   host.ssh_address = "10.0.1.11";
   bench.see("n1", HostLook{}, host);
-  EXPECT_EQ(
-      bench.steps(kId),
-      "refused: 10.0.1.11/24 of br-phys is the address by which kiln reaches n1: give the node another one "
-      "first");
+  EXPECT_EQ(bench.steps(kId),
+            "refused: 10.0.1.11/24 on br-phys is the address at which kiln reaches n1: give the node a "
+            "different address first");
 }
 
 // Nobody else brings the port up, after a reboot neither.
@@ -343,7 +342,7 @@ TEST(Bridge, with_a_port_and_no_address_has_a_unit_that_brings_the_port_up) {
   bench = as_wanted();
   bench.desired.nodes["n1"].bridges["br-phys"].address = "";
   EXPECT_EQ(bench.steps(kId),
-            "bridge/n1/br-phys:address (risk data-plane)\n  take 10.0.1.11/24 off br-phys\n  write " +
+            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n  write " +
                 kUnitFile.path +
                 "\n  systemctl daemon-reload\n  restart kiln-bridge-br-phys.service\n"
                 "  until kiln-bridge-br-phys.service active on n1\n");
@@ -352,7 +351,7 @@ TEST(Bridge, with_a_port_and_no_address_has_a_unit_that_brings_the_port_up) {
   EXPECT_EQ(bench.verdict(kId), "as wanted") << "an address on it is somebody's";
   bench.lack("n1", kUnitFile);
   bench.lack("n1", kUnit);
-  EXPECT_EQ(bench.planned(kId).back().title, "bring up eth2 in br-phys");
+  EXPECT_EQ(bench.planned(kId).back().title, "bring up eth2 on br-phys");
 }
 
 // Its MAC may be another than that of the bridge which had the address before.
@@ -402,9 +401,10 @@ TEST(Bridge, takes_port_and_address_over_from_the_one_that_it_was) {
   EXPECT_NE(steps.find("    mutate Bridge #5: ports delete #7\n" + std::string(kInsertPort)),
             std::string::npos)
       << steps;
-  EXPECT_NE(steps.find("  take 10.0.1.11/24 off br-old\n  write " + kUnitFile.path + '\n'), std::string::npos)
+  EXPECT_NE(steps.find("  remove 10.0.1.11/24 from br-old\n  write " + kUnitFile.path + '\n'),
+            std::string::npos)
       << steps;
-  EXPECT_EQ(bench.planned(kId).front().title, "bridge br-phys takes eth2 from br-old");
+  EXPECT_EQ(bench.planned(kId).front().title, "move eth2 from br-old to bridge br-phys");
   EXPECT_EQ(bench.needs(kId), "openvswitch/n1\nbridge/n1/br-old\n");
   EXPECT_EQ(bench.needs(old), "chassis/n1\nbridge/n1/br-phys\n");
 }
@@ -421,8 +421,8 @@ TEST(Bridge, is_not_renamed_while_kiln_comes_by_its_address) {
   host.ssh_address = "10.0.1.11";
   bench.see("n1", HostLook{}, host);
   EXPECT_EQ(bench.steps({"bridge", "n1/br-old"}),
-            "refused: br-old has 10.0.1.11, the address by which kiln reaches n1: give the node another one "
-            "first");
+            "refused: br-old has 10.0.1.11, the address at which kiln reaches n1: give the node a different "
+            "address first");
 }
 
 TEST(Bridge, without_address_and_port_needs_no_unit) {

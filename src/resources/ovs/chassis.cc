@@ -73,14 +73,14 @@ class Chassis : public Resource {
     const std::string before = external_id(context.facts, "ovn-remote");
     moves_ = !before.empty() && context.is_at_a_node(before) != foreign_centrals_.empty();
     named_like_another_ = context.desired.nodes.contains(external_id(context.facts, kSystemId));
-    needs_ = context.needs_of_members(Database::southbound, "ovn-remote names every member");
+    needs_ = context.needs_of_members(Database::southbound, "ovn-remote lists every southbound member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
-    needs_.push_back({listener_id(Database::southbound), "it connects by TLS"});
+    needs_.push_back({listener_id(Database::southbound), "the database must accept TLS connections first"});
     needs_.push_back(
-        {certificate_id(node.name, kControllerName), "files are there before ovn-remote is set"});
-    needs_.push_back({bridge_id(node.name, "br-int"), "it programs the integration bridge"});
+        {certificate_id(node.name, kControllerName), "the certificate must exist before ovn-remote is set"});
+    needs_.push_back({bridge_id(node.name, "br-int"), "ovn-controller needs the integration bridge"});
     for (const auto& [name, bridge] : node.bridges)
-      needs_.push_back({bridge_id(node.name, name), "the tunnel endpoint is there first"});
+      needs_.push_back({bridge_id(node.name, name), "the tunnel endpoint must exist first"});
   }
 
   std::vector<Probe> probes() const override {
@@ -140,7 +140,7 @@ class Chassis : public Resource {
     std::vector<Step> steps;
     const std::string other = change.verb == Verb::replace ? external_id(facts, kSystemId) : "";
     if (!other.empty()) steps = leave_as(other, change, facts);
-    Step configure = make_step(change, "configure", "options of " + daemon_.unit);
+    Step configure = make_step(change, "configure", "configure " + daemon_.unit);
     configure.actions = daemon_.configure(change);
     add_step(steps, std::move(configure));
 
@@ -148,13 +148,12 @@ class Chassis : public Resource {
     // them out (ovn-controller(8), exit).
     const bool leaves = moves_ && change.touches(kKeyPrefix + "ovn-remote");
     Step leave = make_step(change, "leave",
-                           "stop ovn-controller, which takes itself out of the southbound of "
-                           "another deployment");
+                           "stop ovn-controller to unregister it from its previous southbound database");
     if (leaves) leave.actions.push_back(UnitAction{kControllerUnit, UnitVerb::stop});
     leave.risk = Risk::data_plane;
     add_step(steps, std::move(leave));
 
-    Step keys = make_step(change, "external-ids", "tell ovn-controller who and where it is");
+    Step keys = make_step(change, "external-ids", "set the external_ids for ovn-controller");
     ovsdb::Transaction transaction = set_keys(change);
     if (change.touches(kCard))
       transaction.emplace_back(set_serial_number(external_id(facts, kCmsOptions), *card_));
@@ -167,7 +166,7 @@ class Chassis : public Resource {
       add_drain(change, facts, steps);
       return steps;
     }
-    Step run = make_step(change, "run", "run ovn-controller");
+    Step run = make_step(change, "run", "start ovn-controller");
     run.actions = daemon_.run(change);
     // The package's way to stop it takes tunnels and rows along (ovn-controller(8), exit).
     if (!leaves && other.empty() &&
@@ -213,7 +212,7 @@ class Chassis : public Resource {
   /// Its exit takes its rows out of the southbound (ovn-controller(8), exit), by which its peers and the
   /// other chassis of its gateways know. What it was told stays.
   void add_drain(const Change& change, const Facts& facts, std::vector<Step>& steps) const {
-    Step drain = make_step(change, "drain", "stop ovn-controller, also after a reboot");
+    Step drain = make_step(change, "drain", "stop and mask ovn-controller");
     drain.actions = daemon_.run(change);
     if (change.touches(at_boot(kHostUnit))) drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
     if (change.touches(kHostUnit)) drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::start});

@@ -340,10 +340,10 @@ TEST(Chassis, are_not_sent_to_centrals_that_they_would_not_trust) {
   pki::Workbench workbench;
   Bench bench = with_centrals_of_others(workbench.foreign_authority("kiln edge CA").certificate_pem);
   const std::string why =
-      "refused: no central of [cluster] central-ips can be used from n1: "
-      "ssl:203.0.113.1:6642: nobody answers with TLS there; ssl:[2001:db8::2]:6642: ";
+      "refused: no address in [cluster] central-ips is usable from n1: ssl:203.0.113.1:6642: no TLS server "
+      "responds at that address; ssl:[2001:db8::2]:6642: ";
   EXPECT_EQ(bench.steps(kId).substr(0, why.size()), why);
-  EXPECT_EQ(with_centrals_of_others("").steps(kId), "refused: there is no authority in [ca] dir yet");
+  EXPECT_EQ(with_centrals_of_others("").steps(kId), "refused: there is no CA in [ca] dir yet");
 }
 
 // Else their Chassis row would stay in a southbound that kiln cannot write.

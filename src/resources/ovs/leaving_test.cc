@@ -116,7 +116,7 @@ TEST(UnwantedBridge, with_ports_of_somebody_else_stays) {
   Bench bench = leaving();
   see_ports(bench, {{row(6), {{"name", "vnet0"}, {"external_ids", ids({})}}}});
   EXPECT_EQ(bench.verdict(kBridge),
-            "foreign: bridge br-int on n2 has ports that are not kiln's: vnet0; take them out first");
+            "foreign: bridge br-int on n2 has unmanaged ports: vnet0; remove them first");
 }
 
 TEST(UnwantedBridge, of_the_file_goes_when_the_file_no_longer_has_it) {
@@ -146,7 +146,8 @@ TEST(UnwantedOpenVswitch, with_a_bridge_of_somebody_else_goes_on) {
   Bench bench = leaving();
   bench.see("n2", HostLook{}, HostSeen{});
   bench.see_rows("n2", Database::open_vswitch, "Bridge", {{row(3), {{"name", "br-ex"}}}});
-  EXPECT_EQ(bench.verdict(kSwitch), "foreign: bridge br-ex on n2 is not kiln's, so Open vSwitch goes on");
+  EXPECT_EQ(bench.verdict(kSwitch),
+            "foreign: bridge br-ex on n2 is not managed by kiln, so Open vSwitch keeps running");
 }
 
 TEST(UnwantedOpenVswitch, that_kiln_has_not_made_run_is_not_kilns) {
@@ -218,7 +219,7 @@ TEST(DeadChassis, is_taken_out_of_the_southbound_unless_it_answers) {
             "    delete Chassis_Private #2\n");
   bench.see("n2", HostLook{}, HostSeen{});
   EXPECT_EQ(bench.steps(kChassis),
-            "refused: n2 answers, so it is not dead: `state = \"absent\"` lets it leave");
+            "refused: n2 is marked dead but is reachable: set `state = \"absent\"` to remove it");
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ class OpenVswitch : public Resource {
     return state;
   }
   std::vector<Need> needs() const override {
-    return {{packages_id(host()), "openvswitch-switch brings the daemons"}};
+    return {{packages_id(host()), "the openvswitch-switch package provides the daemons"}};
   }
 
   Observation observe(const Facts& facts) const override {
@@ -58,13 +58,13 @@ class OpenVswitch : public Resource {
 
   Steps steps(const Change& change, const Facts&, Random&) const override {
     std::vector<Step> steps;
-    Step name = make_step(change, "system-id", "name the chassis " + system_id_);
+    Step name = make_step(change, "system-id", "set the chassis name (system-id)");
     if (change.touches(kSwitchMarkPath)) name.actions.push_back(WriteFile{kSwitchMarkPath, mark_, 0644});
     if (change.touches(kSystemIdPath))
       name.actions.push_back(WriteFile{kSystemIdPath, system_id_ + '\n', 0644});
     add_step(steps, std::move(name));
 
-    Step run = make_step(change, "run", "run Open vSwitch");
+    Step run = make_step(change, "run", "start Open vSwitch");
     if (change.touches(at_boot(kOpenVswitchUnit)))
       run.actions.push_back(UnitAction{kOpenVswitchUnit, UnitVerb::enable});
     // The oneshot may be active while a daemon of it is not: start each.
@@ -88,11 +88,11 @@ class UnwantedOpenVswitch : public Resource {
   UnwantedOpenVswitch(const Context& context, const NodeSpec& node)
       : Resource(openvswitch_id(node.name), node.name, place_of_services(node)),
         cluster_(context.desired.cluster.name) {
-    needs_.push_back({chassis_id(node.name), "ovn-controller goes before the switch that it works on"});
+    needs_.push_back({chassis_id(node.name), "ovn-controller is stopped before Open vSwitch"});
     for (const auto& [bridge, row] : unwanted_bridges(context, node))
-      needs_.push_back({bridge_id(node.name, bridge), "the datapath is given back first"});
+      needs_.push_back({bridge_id(node.name, bridge), "bridges are deleted before Open vSwitch stops"});
     for (ResourceId& id : unwanted_workloads(context, node.name))
-      needs_.push_back({std::move(id), "its port is in the switch"});
+      needs_.push_back({std::move(id), "workload ports are deleted before Open vSwitch stops"});
   }
   std::vector<Probe> probes() const override { return marks_of_openvswitch(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -106,7 +106,7 @@ class UnwantedOpenVswitch : public Resource {
       for (const auto& [uuid, row] : bridges->rows())
         if (!is_of(row, cluster_))
           return Foreign{"bridge " + column(row, "name").as_string().value_or("") + " on " + host() +
-                         " is not kiln's, so Open vSwitch goes on"};
+                         " is not managed by kiln, so Open vSwitch keeps running"};
     State state;
     for (const char* unit : {kOpenVswitchUnit, kSwitchServerUnit, kSwitchUnit})
       if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit})) state[unit] = seen->active_state;
@@ -122,7 +122,7 @@ class UnwantedOpenVswitch : public Resource {
     if (unwanted_link_remains(facts))
       wait.gates.push_back({host(), LinkGone{kIntegrationBridge}, Duration{20000}});
     add_step(steps, std::move(wait));
-    Step step = make_step(change, "stop", "stop Open vSwitch, and do not start it at boot");
+    Step step = make_step(change, "stop", "stop and disable Open vSwitch");
     step.actions = {UnitAction{kOpenVswitchUnit, UnitVerb::disable},
                     UnitAction{kSwitchUnit, UnitVerb::stop},
                     UnitAction{kSwitchServerUnit, UnitVerb::stop},

@@ -48,7 +48,7 @@ std::map<std::string, std::string> ports_out_of_reach(const Context& context) {
   for (const auto& [host, node] : context.desired.nodes)
     for (const std::string& name : plugged_on(context, host))
       if (context.desired.scope.excludes(host))
-        held.emplace(name, name + " is on " + host + ", which is left out of this run");
+        held.emplace(name, name + " is on " + host + ", which is excluded from this run");
       else
         within_reach.insert(name);
   const std::vector<Silent> silent = silent_hosts(context);
@@ -57,7 +57,8 @@ std::map<std::string, std::string> ports_out_of_reach(const Context& context) {
   for (const auto& [uuid, row] : ports->rows()) {
     const std::string name = column(row, "name").as_string().value_or("");
     if (column(row, "up").as_bool().value_or(false) && !within_reach.contains(name))
-      held.emplace(name, name + " is up, and " + silent.front().name + " has not said whether it runs there");
+      held.emplace(name, name + " is up, and " + silent.front().name +
+                             " did not report whether the port is bound there");
   }
   return held;
 }
@@ -69,8 +70,8 @@ PortsInUse find_ports_in_use(const Context& context) {
     if (left_out || context.facts.unknown(workload.node, HostLook{}))
       in_use.names_kept.emplace(workload.port,
                                 name + " would lose its port: " + workload.node +
-                                    (left_out ? " is left out of this run" : " has not answered") +
-                                    ", and has to learn the port's new name");
+                                    (left_out ? " is excluded from this run" : " is unreachable") +
+                                    " and cannot get the port's new name");
   }
   return in_use;
 }

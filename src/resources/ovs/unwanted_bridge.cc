@@ -24,15 +24,16 @@ class UnwantedBridge : public Resource {
         name_(name),
         row_(row),
         cluster_(context.desired.cluster.name) {
-    needs_.push_back({chassis_id(node.name), "ovn-controller no longer works with it"});
+    needs_.push_back({chassis_id(node.name), "ovn-controller must stop using the bridge first"});
     if (context.facts.seen(node.name, FileLook{kBgpLinksPath}))
-      needs_.push_back({bgp_ports_id(node.name), "no mapping names it any more"});
+      needs_.push_back({bgp_ports_id(node.name), "the bridge is removed from the bridge mappings first"});
     for (ResourceId& id : unwanted_workloads(context, node.name))
-      needs_.push_back({std::move(id), "its ports go first"});
+      needs_.push_back({std::move(id), "the bridge's ports are deleted first"});
     if (!context.placement.has(node.name, "switch")) return;  // nobody takes anything over
     for (const auto& [other, bridge] : node.bridges)
       if (hands_over(context.facts, node.name, row, bridge))
-        needs_.push_back({bridge_id(node.name, other), "it takes over port and address"});
+        needs_.push_back(
+            {bridge_id(node.name, other), "the new bridge takes over the port and address first"});
   }
 
   std::vector<Probe> probes() const override {
@@ -52,8 +53,8 @@ class UnwantedBridge : public Resource {
     const ovsdb::Row& bridge = bridges->rows().at(row_);
     if (const auto* ports = facts.seen<RowsSeen>(host(), ports_look()))
       if (const auto others = foreign_ports(*ports, bridge, cluster_); !others.empty())
-        return Foreign{"bridge " + name_ + " on " + host() +
-                       " has ports that are not kiln's: " + join(others, ", ") + "; take them out first"};
+        return Foreign{"bridge " + name_ + " on " + host() + " has unmanaged ports: " + join(others, ", ") +
+                       "; remove them first"};
     return State{{"bridge", name_}};
   }
 
@@ -61,9 +62,9 @@ class UnwantedBridge : public Resource {
     if (const auto* seen = facts.seen<HostSeen>(host(), HostLook{}))
       if (seen->links_below(seen->ssh_address).contains(name_))
         return fail(ErrorCode::precondition, name_ + " has " + seen->ssh_address +
-                                                 ", the address by which kiln reaches " + host() +
-                                                 ": give the node another one first");
-    Step step = make_step(change, "remove", "remove bridge " + name_);
+                                                 ", the address at which kiln reaches " + host() +
+                                                 ": give the node a different address first");
+    Step step = make_step(change, "remove", "delete bridge " + name_);
     const std::string unit = bridge_unit(name_);
     // A daemon that is down would leave the bridge in the kernel.
     const auto* daemon = facts.seen<UnitSeen>(host(), UnitLook{kSwitchUnit});

@@ -39,9 +39,10 @@ class UnwantedChassis : public Resource {
   UnwantedChassis(const Context& context, const NodeSpec& node)
       : Resource(chassis_id(node.name), node.name, place_of_services(node)),
         has_rows_(context.desired.cluster.central_ips.empty() && !context.placement.centrals.empty()) {
-    needs_ = context.needs_of_members(Database::southbound, "its rows are taken out of the southbound");
+    needs_ = context.needs_of_members(Database::southbound,
+                                      "deleting the chassis rows needs the southbound database");
     for (ResourceId& id : unwanted_workloads(context, node.name))
-      needs_.push_back({std::move(id), "its ports are let go by the ovn-controller that holds them"});
+      needs_.push_back({std::move(id), "ovn-controller must release its ports before it stops"});
   }
 
   std::vector<Probe> probes() const override {
@@ -68,7 +69,7 @@ class UnwantedChassis : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
-    Step exit = make_step(change, "exit", "stop ovn-controller, and do not start it at boot");
+    Step exit = make_step(change, "exit", "stop and disable ovn-controller");
     exit.actions = {UnitAction{kHostUnit, UnitVerb::disable}, UnitAction{kControllerUnit, UnitVerb::stop}};
     if (is_masked(facts.seen<UnitSeen>(host(), UnitLook{kControllerUnit})))  // it was in maintenance
       exit.actions.push_back(UnitAction{kControllerUnit, UnitVerb::unmask});
@@ -76,7 +77,7 @@ class UnwantedChassis : public Resource {
     exit.risk = Risk::data_plane;
     steps.push_back(std::move(exit));
     if (has_rows_) add_step(steps, forget_step(change, facts, host()));
-    Step clean = make_step(change, "clean", "take back what ovn-controller was told");
+    Step clean = make_step(change, "clean", "remove the settings of ovn-controller");
     if (ovsdb::Transaction keys = take_keys(facts); !keys.empty())
       clean.actions.push_back(Transact{Database::open_vswitch, std::move(keys)});
     // The environment file goes last: it marks what is to be done.
@@ -119,7 +120,8 @@ class DeadChassis : public Resource {
   std::optional<State> wanted() const override { return std::nullopt; }
   /// Those who let its servers go have not heard them; of a chassis alone nobody could tell.
   std::vector<Need> needs() const override {
-    const std::string reason = "its servers are let go first, by members that do not hear them";
+    const std::string reason =
+        "the dead node's database members are removed first, which confirms that it is down";
     return {{database_id(node_, Database::northbound), reason},
             {database_id(node_, Database::southbound), reason}};
   }
@@ -146,8 +148,8 @@ class ChassisOfNone : public Resource {
   ChassisOfNone(const Context& context, const NodeSpec& node)
       : Resource(chassis_id(node.name), node.name, place_of_services(node)) {
     for (const NodeSpec* other : context.desired.nodes_in_file_order())
-      needs_.push_back(
-          {database_id(other->name, Database::southbound), "it is told of the databases to the last"});
+      needs_.push_back({database_id(other->name, Database::southbound),
+                        "ovn-remote is cleared only after the databases are removed"});
   }
   static bool is_told(const Facts& facts, const HostName& host) {
     const ovsdb::Value* external_ids = switch_external_ids(facts, host);
@@ -164,7 +166,7 @@ class ChassisOfNone : public Resource {
     return State{{kRemote, remote.value_or("of no database")}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "external-ids", "tell ovn-controller of no database");
+    Step step = make_step(change, "external-ids", "clear ovn-remote");
     step.actions.push_back(Transact{
         Database::open_vswitch,
         {ovsdb::Mutate{
@@ -188,7 +190,7 @@ bool is_registered(const Facts& facts, const std::string& chassis) {
 }  // namespace
 
 Step forget_step(const Change& change, const Facts& facts, const std::string& chassis) {
-  Step step = make_step(change, "forget", "take chassis " + chassis + " out of OVN_Southbound");
+  Step step = make_step(change, "forget", "delete chassis " + chassis + " from OVN_Southbound");
   step.host = kCluster;
   if (ovsdb::Transaction rows = forget(facts, chassis); !rows.empty())
     step.actions.push_back(Transact{Database::southbound, std::move(rows)});

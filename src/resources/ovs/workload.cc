@@ -58,9 +58,9 @@ class Workload : public Resource {
         adopts_(context.desired.cluster.adopt),
         elsewhere_(std::move(elsewhere)),
         needs_(elsewhere_.lets_go) {
-    needs_.push_back({row_id(port), "it is wired to this port"});
+    needs_.push_back({row_id(port), "the workload needs its logical switch port"});
     needs_.push_back({chassis_id(spec.node), "ovn-controller binds the port"});
-    needs_.push_back({northd_id_of_any(context), "northd makes the port's flows", true});
+    needs_.push_back({northd_id_of_any(context), "ovn-northd creates the port's flows", true});
   }
 
   std::vector<Probe> probes() const override {
@@ -99,32 +99,33 @@ class Workload : public Resource {
         const ovsdb::Value& ids = column(rows->rows().at(named->second), "external_ids");
         if (ids.at(kOwnerKey) != mark_)
           return Foreign{"interface " + workload_link(spec_.name) + " on " + host() +
-                         " is there and is not kiln's"};
+                         " already exists and is not managed by kiln"};
         if (const auto iface_id = ids.at("iface-id")) state["iface-id"] = *iface_id;
       }
     }
     if (const ovsdb::Row* port = port_row(facts); port || !state.empty()) {
       if (!elsewhere_.out_of_reach.empty() && state["iface-id"] != AttributeValue(port_))
-        return Unknown{elsewhere_.out_of_reach + ": two hosts would take the port from each other"};
+        return Unknown{elsewhere_.out_of_reach + ": two hosts would compete for the port"};
       state["protect"] = port && !protection(*port).empty();
       if (port) add_port_columns_seen(*port, kPortPrefix, state);
       return state;
     }
     if (!adopts_ && facts.seen<NamespaceSeen>(host(), NamespaceLook{spec_.name}))
-      return Foreign{
-          "a network namespace " + spec_.name + " is on " + host() +
-          " and is not kiln's: give the workload another name, or `adopt = true` in [cluster] takes it"};
+      return Foreign{"network namespace " + spec_.name + " already exists on " + host() +
+                     " and is not managed by kiln: rename the workload, or set `adopt = true` in [cluster] "
+                     "to adopt the namespace"};
     for (const Silent& other : elsewhere_.silent)
       if (other.name != host() && (other.starts || (!elsewhere_.runs && may_be_up(facts))))
-        return Unknown{port_ + " is up or may be, and " + other.name +
-                       " has not said whether it runs there: two hosts would take the port from each other"};
+        return Unknown{
+            port_ + " may be up, and " + other.name +
+            " did not report whether the port is bound there: two hosts would compete for the port"};
     return Absent{};
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const std::string path = unit_path(unit());
     std::vector<Step> steps;
-    Step link = make_step(change, kMakeStep, "network namespace " + spec_.name);
+    Step link = make_step(change, kMakeStep, "set up network namespace " + spec_.name);
     // The unit as it was tells which address goes: it ends with that before there is another.
     if (spec_.ip.empty() && change.touches("address"))
       link.actions.push_back(UnitAction{unit(), UnitVerb::stop});
@@ -144,7 +145,7 @@ class Workload : public Resource {
     add_step(steps, std::move(link));
 
     // The binding follows iface-id at once, so it is written when MAC and address are right.
-    Step wire = make_step(change, kPlugStep, "wire " + spec_.name + " to " + port_);
+    Step wire = make_step(change, kPlugStep, "connect " + spec_.name + " to port " + port_);
     if (change.touches("iface-id")) wire.actions.push_back(Transact{Database::open_vswitch, plug(facts)});
     const auto* ports = facts.seen<RowsSeen>(host(), ports_look());
     const auto owned = ports ? ports->owned(mark_) : std::vector<Uuid>{};
@@ -329,7 +330,7 @@ class UnwantedWorkload : public Resource {
     if (next_.empty()) return {};
     // One that moves stays where it is while it cannot come to its new place.
     return {{.resource = workload_id(next_),
-             .reason = "its new place is ready before it leaves the old one",
+             .reason = "the new namespace is prepared before the old one releases the port",
              .order_only = !moves_,
              .step = kReleaseStep,
              .until = kMakeStep,
@@ -351,7 +352,7 @@ class UnwantedWorkload : public Resource {
     release.risk = Risk::data_plane;
     release.actions = {UnitAction{workload_unit(name_), UnitVerb::disable},
                        UnitAction{workload_unit(name_), UnitVerb::stop}};
-    Step step = make_step(change, "remove", "remove workload " + name_);
+    Step step = make_step(change, "remove", "delete workload " + name_);
     step.actions = {RemoveFile{unit_path(workload_unit(name_))}, DaemonReload{}};
     const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look());
     for (const auto& [uuid, row] : bridges ? bridges->rows() : ovsdb::Table{}) {
@@ -417,7 +418,7 @@ void make_unwanted_workloads(const Context& context, const HostName& node,
     for (const std::string& workload : next)
       elsewhere[workload].lets_go.push_back(
           {.resource = lost->id(),
-           .reason = "two hosts with one iface-id would take the port from each other",
+           .reason = "two hosts with the same iface-id would compete for the port",
            .step = kPlugStep,
            .until = kReleaseStep});
     resources.push_back(std::move(lost));

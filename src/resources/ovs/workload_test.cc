@@ -208,14 +208,15 @@ TEST(Workload, an_interface_of_somebody_else_is_foreign) {
        std::vector<std::map<std::string, std::string>>{{}, {{kOwnerKey, "other:workload/vm1"}}}) {
     Bench bench = as_wanted();
     bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(3), interface_row(external_ids)}});
-    EXPECT_EQ(bench.verdict(kId), "foreign: interface w-vm1 on n1 is there and is not kiln's");
+    EXPECT_EQ(bench.verdict(kId), "foreign: interface w-vm1 on n1 already exists and is not managed by kiln");
   }
 }
 
 TEST(Workload, a_namespace_of_somebody_else_is_foreign_unless_the_file_says_adopt) {
   Bench bench = nothing();
   bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:99", 1500, {"192.0.2.9/24"}));
-  EXPECT_TRUE(bench.verdict(kId).starts_with("foreign: a network namespace vm1 is on n1 and is not kiln's"))
+  EXPECT_TRUE(bench.verdict(kId).starts_with(
+      "foreign: network namespace vm1 already exists on n1 and is not managed by kiln"))
       << bench.verdict(kId);
   bench.desired.cluster.adopt = true;
   EXPECT_NE(bench.verdict(kId).find("mac: 02:ac:10:ff:00:99 -> 02:ac:10:ff:00:0b"), std::string::npos)
@@ -237,7 +238,7 @@ TEST(Workload, is_not_made_while_its_port_may_be_bound_on_a_host_that_does_not_a
   EXPECT_EQ(bench.verdict(kId), "absent");
   port["up"] = true;
   bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port", {{row(8), port}});
-  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 is up or may be, and n2 has not said"))
+  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 may be up, and n2 did not report"))
       << bench.verdict(kId);
 }
 
@@ -255,10 +256,9 @@ TEST(Workload, takes_no_other_port_that_may_be_bound_on_a_host_that_does_not_ans
       << bench.verdict(kId);
   port["up"] = true;
   bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port", {{row(8), port}});
-  EXPECT_EQ(
-      bench.verdict(kId),
-      "unknown: ls1-vm1 is up, and n2 has not said whether it runs there: two hosts would take the port from "
-      "each other");
+  EXPECT_EQ(bench.verdict(kId),
+            "unknown: ls1-vm1 is up, and n2 did not report whether the port is bound there: two hosts would "
+            "compete for the port");
   bench.lack("n2", bench.rows_look(Database::open_vswitch, "Port"));
   EXPECT_NE(bench.verdict(kId).find("iface-id: "), std::string::npos) << bench.verdict(kId);
   bench.see_rows("n2", Database::open_vswitch, "Interface",
@@ -266,8 +266,7 @@ TEST(Workload, takes_no_other_port_that_may_be_bound_on_a_host_that_does_not_ans
   bench.desired.scope.but = {"n2"};
   EXPECT_EQ(
       bench.verdict(kId),
-      "unknown: ls1-vm1 is on n2, which is left out of this run: two hosts would take the port from each "
-      "other");
+      "unknown: ls1-vm1 is on n2, which is excluded from this run: two hosts would compete for the port");
 }
 
 // Else one host that is off would keep all others' workloads where they are.
@@ -280,7 +279,7 @@ TEST(Workload, that_moves_is_known_to_be_where_it_runs_though_another_host_does_
   bench.see_rows("n2", Database::open_vswitch, "Interface",
                  {{row(3), {{"name", "w-vm1"}, {"external_ids", marked}}}});
   bench.hide("n3", bench.rows_look(Database::open_vswitch, "Port"));
-  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 is up or may be, and n3")) << "n2 has no link";
+  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 may be up, and n3")) << "n2 has no link";
   HostSeen host;
   host.links = {{"w-vm1", "", true, 1400, {}}};
   bench.see("n2", HostLook{}, host);
@@ -299,7 +298,7 @@ TEST(Workload, is_not_made_while_a_host_that_the_plan_starts_may_hold_it) {
   bench.lack("n2", FileLook{kMarkPath});
   EXPECT_EQ(bench.verdict(kId), "absent") << "n2 is of no deployment, as after `kiln destroy`";
   bench.see("n2", FileLook{kMarkPath}, FileSeen{});
-  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 is up or may be, and n2 has not said"))
+  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 may be up, and n2 did not report"))
       << bench.verdict(kId);
   bench.lack("n2", DatabaseFileLook{Database::open_vswitch});
   EXPECT_EQ(bench.verdict(kId), "absent");  // it never ran

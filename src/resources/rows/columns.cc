@@ -64,7 +64,7 @@ std::string missing_column(const RowSpec& row, const RowsSeen& rows) {
   for (const RowKey& key : row.kind->keys) {
     const bool is_there = std::ranges::find(lacking.columns, key.column) == lacking.columns.end();
     if (is_there || row.at(key.field.name) == key.otherwise) continue;
-    const std::string since = key.since[0] == '\0' ? "" : std::string("; OVN has it since ") + key.since;
+    const std::string since = key.since[0] == '\0' ? "" : std::string("; it was added in OVN ") + key.since;
     return std::string(row.kind->table) + '.' + key.column + " is not in schema " + lacking.schema_version +
            " of OVN_Northbound" + since;
   }

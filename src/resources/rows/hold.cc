@@ -16,16 +16,16 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
     return kept->second;
   const auto& held = in_use.out_of_reach;
   if (const auto own = held.find(now); own != held.end())
-    return own->second + ": under another name it would be cut off";
+    return own->second + ": renaming the port would disconnect it";
   const auto other = held.find(name);
-  return other == held.end() ? "" : other->second + ": its name is not free";
+  return other == held.end() ? "" : other->second + ": the name is still in use";
 }
 
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name) {
   if (&kind != &catalog::logical_switch_port()) return "";
   const auto& held = context.ports_in_use().out_of_reach;
   const auto found = held.find(name);
-  return found == held.end() ? "" : found->second + ": without the port it would be cut off";
+  return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
 }
 
 }  // namespace kiln::resources

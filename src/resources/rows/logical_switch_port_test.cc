@@ -63,7 +63,8 @@ TEST(LogicalSwitchPort, on_another_switch_is_not_adopted) {
   Bench bench = with_ports({{row(2), port}}, {{row(1), {{"name", "ls1"}}},
                                               {row(3), {{"name", "ls3"}, {"ports", ovsdb::Value(row(2))}}}});
   bench.desired.cluster.adopt = true;
-  EXPECT_EQ(bench.verdict(kId), "foreign: a logical switch port ls1-vm1 is there and is not kiln's");
+  EXPECT_EQ(bench.verdict(kId),
+            "foreign: a logical switch port ls1-vm1 already exists and is not managed by kiln");
 }
 
 TEST(LogicalSwitchPort, is_inserted_and_given_to_its_switch_in_one_transaction) {
@@ -127,8 +128,8 @@ TEST(LogicalSwitchPort, of_another_type_is_not_adopted) {
   Bench bench = with_ports({{row(2), port}}, {{row(1), {{"name", "ls1"}, {"ports", ovsdb::Value(row(2))}}}});
   bench.desired.cluster.adopt = true;
   EXPECT_EQ(bench.verdict(kId),
-            "foreign: the logical switch port ls1-vm1 has type localnet, which the file does not say: it is "
-            "not adopted");
+            "foreign: the logical switch port ls1-vm1 has type localnet, which is not in the configuration, "
+            "so it is not adopted");
 }
 
 TEST(LogicalSwitchPort, drifted_addresses_are_the_only_column_that_is_written) {
@@ -173,12 +174,12 @@ TEST(LogicalSwitchPort, what_is_protected_stays_though_its_block_is_gone) {
   port["external_ids"] = ids({{kOwnerKey, "edge:logical-switch-port/ls1/vm9"}, {kProtectKey, "true"}});
   Bench bench = with_ports({{row(3), port}});
   EXPECT_EQ(bench.verdict({"logical-switch-port", "ls1/vm9"}),
-            "foreign: it is protected, and the file no longer has it: put its block back with `protect = "
-            "false`, apply, then delete the block");
+            "foreign: it is protected but no longer in the configuration: to delete it, add it back with "
+            "`protect = false`, apply, then remove it again");
 }
 
 TEST(LogicalSwitchPort, a_name_that_somebody_else_has_is_foreign) {
-  const std::string why = "foreign: a logical switch port ls1-vm1 is there and is not kiln's";
+  const std::string why = "foreign: a logical switch port ls1-vm1 already exists and is not managed by kiln";
   EXPECT_EQ(with_column("external_ids", ids({})).verdict(kId), why);
   EXPECT_EQ(with_column("external_ids", ids({{kOwnerKey, "other:logical-switch-port/ls1/vm1"}})).verdict(kId),
             why);
@@ -186,9 +187,9 @@ TEST(LogicalSwitchPort, a_name_that_somebody_else_has_is_foreign) {
 
 TEST(LogicalSwitchPort, a_copied_mark_is_foreign) {
   Bench bench = with_ports({{row(2), port_row()}, {row(3), port_row()}});
-  EXPECT_EQ(
-      bench.verdict(kId),
-      "foreign: more than one row of Logical_Switch_Port holds the mark edge:logical-switch-port/ls1/vm1");
+  EXPECT_EQ(bench.verdict(kId),
+            "foreign: more than one row of Logical_Switch_Port has the ownership mark "
+            "edge:logical-switch-port/ls1/vm1");
 }
 
 TEST(LogicalSwitchPort, keeps_its_old_name_while_its_workload_cannot_learn_the_new_one) {
@@ -202,13 +203,13 @@ TEST(LogicalSwitchPort, keeps_its_old_name_while_its_workload_cannot_learn_the_n
   workload.node = "n1";
   workload.port = "ls1/vm1";
   EXPECT_EQ(bench.steps(kId),
-            "refused: vm1 would lose its port: n1 has not answered, and has to learn the port's new name");
+            "refused: vm1 would lose its port: n1 is unreachable and cannot get the port's new name");
   bench.see("n1", HostLook{}, HostSeen{});
   EXPECT_NE(bench.steps(kId).find("ls1-vm1"), std::string::npos);
   bench.desired.scope.but = {"n1"};
   EXPECT_EQ(
       bench.steps(kId),
-      "refused: vm1 would lose its port: n1 is left out of this run, and has to learn the port's new name");
+      "refused: vm1 would lose its port: n1 is excluded from this run and cannot get the port's new name");
 }
 
 TEST(LogicalSwitchPort, that_is_up_where_nobody_can_be_asked_keeps_its_name_and_its_row) {
@@ -223,16 +224,17 @@ TEST(LogicalSwitchPort, that_is_up_where_nobody_can_be_asked_keeps_its_name_and_
   Bench bench = with_ports({{row(2), port}, {row(3), gone}}, {{row(1), switch_row(both)}});
   bench.hide("n1", bench.rows_look(Database::open_vswitch, "Port"));
   EXPECT_EQ(bench.steps(kId),
-            "refused: web is up, and n1 has not said whether it runs there: under another name it would be "
-            "cut off");
-  EXPECT_EQ(
-      bench.steps(lost),
-      "refused: db is up, and n1 has not said whether it runs there: without the port it would be cut off");
+            "refused: web is up, and n1 did not report whether the port is bound there: renaming the port "
+            "would disconnect it");
+  EXPECT_EQ(bench.steps(lost),
+            "refused: db is up, and n1 did not report whether the port is bound there: deleting the port "
+            "would disconnect it");
   port_of(bench.desired, "ls1/vm1")["name"] = "db";
   port["up"] = false;  // somebody has renamed the row, so that nobody has it
   bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port", {{row(2), port}, {row(3), gone}});
-  EXPECT_EQ(bench.steps(kId),
-            "refused: db is up, and n1 has not said whether it runs there: its name is not free");
+  EXPECT_EQ(
+      bench.steps(kId),
+      "refused: db is up, and n1 did not report whether the port is bound there: the name is still in use");
   bench.lack("n1", bench.rows_look(Database::open_vswitch, "Port"));
   EXPECT_EQ(bench.steps(kId), update_of("name=db"));
   EXPECT_TRUE(bench.steps(lost).starts_with("logical-switch-port/ls1/vm9:remove")) << bench.steps(lost);

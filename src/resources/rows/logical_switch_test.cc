@@ -60,13 +60,13 @@ TEST(LogicalSwitch, one_that_is_nobodys_gets_the_mark_and_nothing_else_where_the
 TEST(LogicalSwitch, of_two_with_one_name_none_is_adopted) {
   Bench bench = with_switches({{row(1), {{"name", "ls1"}}}, {row(2), {{"name", "ls1"}}}});
   bench.desired.cluster.adopt = true;
-  EXPECT_EQ(bench.verdict(kId), "foreign: a logical switch ls1 is there and is not kiln's");
+  EXPECT_EQ(bench.verdict(kId), "foreign: a logical switch ls1 already exists and is not managed by kiln");
 }
 
 TEST(LogicalSwitch, of_another_deployment_is_not_adopted) {
   Bench bench = with_switches({{row(1), named("ls1", "other:logical-switch/ls1")}});
   bench.desired.cluster.adopt = true;
-  EXPECT_EQ(bench.verdict(kId), "foreign: a logical switch ls1 is there and is not kiln's");
+  EXPECT_EQ(bench.verdict(kId), "foreign: a logical switch ls1 already exists and is not managed by kiln");
 }
 
 TEST(LogicalSwitch, as_wanted_is_no_change) {
@@ -86,7 +86,7 @@ TEST(LogicalSwitch, a_drifted_name_is_the_only_column_that_is_written) {
 }
 
 TEST(LogicalSwitch, a_name_that_somebody_else_has_is_foreign) {
-  const std::string why = "foreign: a logical switch ls1 is there and is not kiln's";
+  const std::string why = "foreign: a logical switch ls1 already exists and is not managed by kiln";
   EXPECT_EQ(with_switches({{row(1), {{"name", "ls1"}}}}).verdict(kId), why);
   EXPECT_EQ(with_switches({{row(1), named("ls1", "other:logical-switch/ls1")}}).verdict(kId), why);
   EXPECT_EQ(with_switches({{row(1), named("ls1", "edge:logical-switch/ls10")}}).verdict(kId), why);
@@ -95,7 +95,7 @@ TEST(LogicalSwitch, a_name_that_somebody_else_has_is_foreign) {
 TEST(LogicalSwitch, a_copied_mark_is_foreign) {
   Bench bench = with_switches({{row(1), named("ls1", kMark)}, {row(2), named("copy", kMark)}});
   EXPECT_EQ(bench.verdict(kId),
-            "foreign: more than one row of Logical_Switch holds the mark edge:logical-switch/ls1");
+            "foreign: more than one row of Logical_Switch has the ownership mark edge:logical-switch/ls1");
 }
 
 TEST(LogicalSwitch, is_unknown_while_the_table_is) {
@@ -155,7 +155,7 @@ TEST(LogicalSwitch, what_the_file_no_longer_has_is_deleted_after_its_ports) {
 
 TEST(LogicalSwitch, is_not_removed_with_ports_of_others) {
   EXPECT_EQ(with_unwanted_switch("").steps(kLost),
-            "refused: it has 1 logical switch ports that are not kiln's; they would be lost with it");
+            "refused: deleting it would also delete 1 unmanaged logical switch port");
 }
 
 TEST(LogicalSwitch, is_not_removed_with_ports_of_another_cluster_of_kiln) {

@@ -108,7 +108,7 @@ Bench with_old_schema(std::optional<int> tier) {
 
 TEST(MissingColumn, that_the_file_uses_puts_the_row_off) {
   EXPECT_EQ(with_old_schema(1).verdict(kAcl),
-            "foreign: ACL.tier is not in schema 7.0.0 of OVN_Northbound; OVN has it since 23.06");
+            "foreign: ACL.tier is not in schema 7.0.0 of OVN_Northbound; it was added in OVN 23.06");
 }
 
 TEST(MissingColumn, that_the_file_does_not_use_is_not_written) {

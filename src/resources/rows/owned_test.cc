@@ -196,7 +196,7 @@ TEST_F(Moves, a_switch_does_not_get_a_name_that_somebody_elses_has) {
   switches[row(3)]["external_ids"] = ids({});
   bench.see(kCluster, look, RowsSeen(switches));
   EXPECT_EQ(bench.verdict(logical_switch_id("new")),
-            "foreign: a logical switch new is there and is not kiln's");
+            "foreign: a logical switch new already exists and is not managed by kiln");
 }
 
 }  // namespace

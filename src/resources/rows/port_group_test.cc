@@ -53,7 +53,8 @@ TEST(PortGroup, does_not_take_the_name_of_somebody_elses) {
   RowSpec& renamed = bench.desired.row(catalog::port_group(), "www");
   renamed["ports"] = Texts{"ls1/a"};
   renamed.moved = "web";
-  EXPECT_EQ(bench.verdict({"port-group", "www"}), "foreign: a port group www is there and is not kiln's");
+  EXPECT_EQ(bench.verdict({"port-group", "www"}),
+            "foreign: a port group www already exists and is not managed by kiln");
 }
 
 /// The group has an ACL of kiln's; the file has neither.
@@ -69,14 +70,14 @@ Bench with_acl(const std::map<std::string, std::string>& marks_of_group) {
 
 TEST(PortGroup, what_was_in_the_block_of_a_protected_one_stays_with_it) {
   EXPECT_EQ(with_acl({{kOwnerKey, "edge:port-group/web"}, {kProtectKey, "true"}}).verdict(kAcl),
-            "foreign: its port group web is protected and stays");
+            "foreign: its port group web is protected from deletion");
   EXPECT_EQ(with_acl({{kOwnerKey, "edge:port-group/web"}}).verdict(kAcl), "not wanted");
 }
 
 TEST(PortGroup, with_an_acl_of_somebody_elses_stays) {
   Bench bench = with_acl({{kOwnerKey, "edge:port-group/web"}});
   bench.see_rows(kCluster, Database::northbound, "ACL", {{row(7), {{"action", "drop"}}}});
-  EXPECT_EQ(bench.steps(kId), "refused: it has 1 ACLs that are not kiln's; they would be lost with it");
+  EXPECT_EQ(bench.steps(kId), "refused: deleting it would also delete 1 unmanaged ACL");
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ class UnwantedRow : public Resource {
         kind_(kind),
         uuid_(uuid),
         cluster_(context.desired.cluster.name) {
-    needs_.push_back({listener_id(Database::northbound), "the northbound database is there"});
+    needs_.push_back({listener_id(Database::northbound), "the northbound database must exist first"});
     const ovsdb::Row& row = rows_seen(context.facts, kind)->rows().at(uuid);
     if (kind.name_column[0] != '\0')
       in_use_ = why_it_stays(context, kind, column(row, kind.name_column).as_string().value_or(""));
@@ -36,7 +36,8 @@ class UnwantedRow : public Resource {
     for (const RowKind* each : catalog::kinds_in(kind))
       for (const Uuid& held : column(row, each->held_in).as_uuids())
         if (const auto whose = below.find(held); whose != below.end())
-          needs_.push_back({whose->second, "its " + std::string(each->block.name) + " go first"});
+          needs_.push_back(
+              {whose->second, "its " + std::string(each->block.name) + " are deleted or moved first"});
     if (&kind == &catalog::ha_chassis_group()) follow_router_ports(context);
   }
 
@@ -70,7 +71,7 @@ class UnwantedRow : public Resource {
       return fail(ErrorCode::failed, "no " + std::string(kind_.parent().called) + " refers to it");
     if (!in_use_.empty()) return fail(ErrorCode::precondition, in_use_);
     KILN_TRY(check_unmanaged_children(facts));
-    Step step = make_step(change, "remove", "remove " + std::string(kind_.called) + ' ' + id().name);
+    Step step = make_step(change, "remove", "delete " + std::string(kind_.called) + ' ' + id().name);
     step.pool = kRows;
     step.risk = Risk::data_plane;
     auto transaction = kind_.parent ? Result<ovsdb::Transaction>(taken_) : deletion(facts);
@@ -89,7 +90,7 @@ class UnwantedRow : public Resource {
     for (const auto& [uuid, row] : ports->rows())
       if (const std::string mark = column(row, "external_ids").at(kOwnerKey).value_or("");
           mark.starts_with(start) && column(row, "ha_chassis_group").as_uuids() == std::vector{uuid_})
-        needs_.push_back({{port.name, mark.substr(start.size())}, "it refers to the group"});
+        needs_.push_back({{port.name, mark.substr(start.size())}, "a router port still refers to the group"});
   }
 
   /// Where the block of a protected row went with all that was in it, nothing of it goes.
@@ -99,7 +100,7 @@ class UnwantedRow : public Resource {
     const auto found = std::ranges::find(unwanted, holder, [](const auto& named) { return named.second; });
     if (found == unwanted.end() || protection(rows_seen(context.facts, parent)->rows().at(holder)).empty())
       return;
-    kept_with_ = "its " + std::string(parent.called) + ' ' + found->first + " is protected and stays";
+    kept_with_ = "its " + std::string(parent.called) + ' ' + found->first + " is protected from deletion";
   }
 
   Result<> check_unmanaged_children(const Facts& facts) const {
@@ -118,8 +119,8 @@ class UnwantedRow : public Resource {
     for (const RowKind* below : catalog::kinds_in(kind_)) {
       if (!below->keeps_parent) continue;
       if (const std::size_t others = count_others(facts, *below); others > 0)
-        return fail(ErrorCode::failed, "it has " + std::to_string(others) + ' ' + below->called +
-                                           "s that are not kiln's; they would be lost with it");
+        return fail(ErrorCode::failed, "deleting it would also delete " + std::to_string(others) +
+                                           " unmanaged " + below->called + (others == 1 ? "" : "s"));
       // Ours were removed before; one that somebody adds in the meantime stops the removal.
       transaction.push_back(ovsdb::Wait{kind_.table,
                                         ovsdb::by_uuid(uuid_),

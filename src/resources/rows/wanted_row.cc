@@ -152,12 +152,13 @@ class WantedRow : public Resource {
     if (kind_.parent)
       needs.push_back({{kind_.parent().name, spec_.parent}, kind_.needs_parent});
     else
-      needs.push_back({listener_id(Database::northbound), "the northbound database is there"});
+      needs.push_back({listener_id(Database::northbound), "the northbound database must exist first"});
     for (const auto& [name, references] : rare().references)
       for (const auto& [uuid, key] : references.keys)
-        needs.push_back({.resource = {references.kind->name, key},
-                         .reason = "it has this " + std::string(references.kind->called),
-                         .order_only = references.there.contains(uuid)});
+        needs.push_back(
+            {.resource = {references.kind->name, key},
+             .reason = "the " + std::string(references.kind->called) + " that it refers to must exist first",
+             .order_only = references.there.contains(uuid)});
     return needs;
   }
 
@@ -190,7 +191,8 @@ class WantedRow : public Resource {
     if (std::string why = missing_column(spec_, *rows); !why.empty())
       return Foreign{std::move(why), Reason::not_possible};
     if (copied_)
-      return Foreign{"more than one row of " + std::string(kind_.table) + " holds the mark " + own_mark()};
+      return Foreign{"more than one row of " + std::string(kind_.table) + " has the ownership mark " +
+                     own_mark()};
     const ovsdb::Row* row = row_ && rows->rows().contains(*row_) ? &rows->rows().at(*row_) : nullptr;
     if (std::string why = why_name_is_taken(*rows, row); !why.empty()) return Foreign{std::move(why)};
     if (!row) return Absent{};
@@ -198,7 +200,7 @@ class WantedRow : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (!row_ && change.verb != Verb::create) return fail(ErrorCode::failed, "it has no row");
+    if (!row_ && change.verb != Verb::create) return fail(ErrorCode::failed, "its row does not exist");
     if (has_name() && change.touches("name") && !rare().keeps_name.empty())
       return fail(ErrorCode::precondition, rare().keeps_name);
     const bool is_new = change.verb == Verb::create;
@@ -282,7 +284,7 @@ class WantedRow : public Resource {
     if (row && goes) return "";  // in the same transaction
     const std::string called = kind_.called;
     return (called.find_first_of("aeiouA") == 0 ? "an " : "a ") + called + ' ' + own_name() +
-           " is there and " + (goes ? "gets another name first" : "is not kiln's");
+           " already exists and " + (goes ? "must be renamed first" : "is not managed by kiln");
   }
 
   Observation state_of(const ovsdb::Row& row, const Facts& facts) const {
@@ -308,7 +310,7 @@ class WantedRow : public Resource {
       if (value.empty() || !spec_.empties(name)) continue;
       if (!mark)
         return Foreign{"the " + std::string(kind_.called) + ' ' + own_name() + " has " + name + ' ' + value +
-                       ", which the file does not say: it is not adopted"};
+                       ", which is not in the configuration, so it is not adopted"};
       state[name] = value;
     }
     if (!marked_ && mark) state[kOwnerKey] = *mark;
@@ -322,7 +324,7 @@ class WantedRow : public Resource {
       return "move " + thing + own_name() + " from " + from + " to " + spec_.parent;
     if (has_name() && change.touches("name") && !was(change, kOwnerKey).empty())
       return "rename " + thing + was(change, "name") + " to " + own_name();
-    return thing + own_name();
+    return (change.verb == Verb::create ? "create " : "update ") + thing + own_name();
   }
 
   ovsdb::Row columns() const {
