@@ -44,8 +44,8 @@ logged() { grep -qE "$1" log; }
 @test "without adopt nothing is touched, and the choice is named" {
   on n2 sha256sum /var/lib/ovn/ovnnb_db.db > before
   run kiln plan "$file" --detailed-exitcode
-  [[ $(said) == *'/var/lib/ovn/ovnnb_db.db on n2: `adopt = true` in [cluster] keeps its rows, moving it away starts empty'* ]]
-  [[ $(said) == *"logical switch ls1 is there and is not kiln's"* ]]
+  [[ $(said) == *'/var/lib/ovn/ovnnb_db.db on n2: set `adopt = true` in [cluster] to keep its rows, or move the file away to start empty'* ]]
+  [[ $(said) == *"logical switch ls1 already exists and is not managed by kiln"* ]]
   on n2 sha256sum /var/lib/ovn/ovnnb_db.db | diff - before
 }
 
@@ -53,7 +53,7 @@ logged() { grep -qE "$1" log; }
   adopting
   on n3 ovn-nbctl ls-add other
   run -7 apply
-  [[ $(said) == *"n2, n3 each hold a standalone OVN_Northbound with rows: choose whose are kept"* ]]
+  [[ $(said) == *"n2, n3 each have a standalone OVN_Northbound with rows: choose one to keep"* ]]
   on n3 sh -c 'systemctl is-active ovn-ovsdb-server-nb && ovn-nbctl ls-list | grep -q other'
   run ! on n2 ovsdb-tool db-is-clustered /var/lib/ovn/ovnnb_db.db
   on n3 ovn-nbctl ls-del other

@@ -66,7 +66,7 @@ adopting() { # DIR: with this authority
 @test "without adopt nothing of it is touched, and the choice is named" {
   servers_started > before
   run apply
-  [[ $(said) == *'is of a cluster that kiln did not make: `adopt = true` in [cluster] takes it over, with its rows'* ]]
+  [[ $(said) == *'belongs to a cluster that kiln did not create: set `adopt = true` in [cluster] to adopt it with its rows'* ]]
   servers_started | diff before -
   run ! on n1 test -e /etc/kiln/ovn-nb.env
 }
@@ -77,7 +77,7 @@ adopting() { # DIR: with this authority
   adopting pki-of-others
   servers_started > before
   run apply
-  [[ $(said) == *"its members would not trust kiln's"*'give [ca] the authority that they have'* ]] || { tail -n 40 <<< "$output"; return 1; }
+  [[ $(said) == *"its members would not trust kiln's"*'configure their CA in [ca]'* ]] || { tail -n 40 <<< "$output"; return 1; }
   servers_started | diff before -
   trust_nobody
 }

@@ -18,41 +18,41 @@ setup() { the_file; }
 @test "whoever lost the key of the authority replaces it on purpose, and no packet is lost" {
   rm pki/ca.key
   run -0 kiln plan "$file" --detailed-exitcode
-  shows "has ca.pem but no ca.key: nothing is signed"
+  shows "has ca.pem but no ca.key: kiln issues no certificates"
   on n2 rm /etc/kiln/pki/ovn-northd
   run -4 apply
-  shows "if it is lost, move ca.pem away and replace the authority: kiln apply --new-authority"
+  shows "if it is lost, move ca.pem away and replace the CA with \`kiln apply --new-authority\`"
   before=$(on n1 sha256sum /etc/kiln/pki/ca.pem)
   mv pki/ca.pem old.pem
   lab cut n3
   run -4 apply --new-authority
-  shows "n3 has not said whom it trusts, and would be cut off"
+  shows "n3 did not report which CA it trusts, and would be cut off"
   [ "$before" = "$(on n1 sha256sum /etc/kiln/pki/ca.pem)" ]
   lab heal n3
   eventually 120 kiln plan "$file"
   ping_begins n1 vm1 172.16.255.22
   run -0 apply --new-authority
-  shows "write*trust the authority of lab, and the one that signed the certificates of now*more is to do now"
-  [[ ${output%%more is to do now*} != *check/1* && ${output#*more is to do now} == *check/1* ]]
+  shows "write*trust both the new CA of lab and*more changes are possible now"
+  [[ ${output%%more changes are possible now*} != *check/1* && ${output#*more changes are possible now} == *check/1* ]]
   ping_ends n1
   run -0 only_new
   assert_converged
   run -0 apply --new-authority
-  shows "replaces nothing: the hosts trust the authority in"
+  shows "has no effect: the hosts already trust the CA in"
   # Where the one before it is still in a folder, it signs nothing.
   mkdir -p first
   cp "$file" first/
   cp -r pki first/
   cp old.pem first/pki/ca.pem
   run -0 kiln plan "first/$file"
-  shows "made at $(hostname):$PWD/pki, and "
+  shows "created at $(hostname):$PWD/pki, but "
 }
 
 @test "one that is replaced and killed in the middle is replaced by the next apply" {
   rm -r pki
   "$KILN" apply "$file" --auto-approve --new-authority > killed.log 2>&1 &
   kiln=$!
-  eventually 120 logged "did write the authority's certificate" killed.log
+  eventually 120 logged "did write the CA certificate" killed.log
   kill -KILL "$kiln"
   wait "$kiln" || true
   run kiln plan "$file"
@@ -72,13 +72,13 @@ setup() { the_file; }
   { echo '!'; cat evil.pem; } | on n3 sh -c 'cat > /etc/kiln/pki/ca.pem'
   "$KILN" apply "$file" --auto-approve --new-authority > killed.log 2>&1 &
   kiln=$!
-  eventually 120 logged "more is to do now" killed.log
+  eventually 120 logged "more changes are possible now" killed.log
   kill -KILL "$kiln"
   wait "$kiln" || true
   for node in n1 n2; do run ! on "$node" sh -c 'openssl crl2pkcs7 -nocrl -certfile /etc/kiln/pki/ca.pem | openssl pkcs7 -print_certs -noout | grep evil'; done
   on n2 rm /etc/kiln/pki/ovn-northd
   run -4 kiln apply "old/$file" --auto-approve
-  shows "nobody's trust is changed"
+  shows "changes no trusted CA"
   run -0 apply
   run -0 only_new
   assert_converged
@@ -91,7 +91,7 @@ logged() { grep -qE "$1" "$2"; }
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout leaf/pki/ca.key -out leaf/pki/ca.pem -days 30 \
     -subj /CN=leaf -addext basicConstraints=critical,CA:FALSE
   run -4 kiln apply "leaf/$file" --auto-approve --new-authority
-  shows "\`leaf\` is not the certificate of an authority*nothing was changed"
+  shows "\`leaf\` is not a CA certificate*nothing was changed"
   assert_converged
 }
 
@@ -143,7 +143,7 @@ fingerprints() { for node in n1 n2 n3; do on "$node" sh -c 'sha256sum $(find /et
   eventually 120 kiln plan "$file"
   "$KILN" ca rotate "$file" --auto-approve > killed.log 2>&1 &
   kiln=$!
-  eventually 120 logged "did write the authority's certificate" killed.log
+  eventually 120 logged "did write the CA certificate" killed.log
   kill -KILL "$kiln"
   wait "$kiln" || true
   now=$(openssl x509 -in pki/ca.pem -noout -fingerprint -sha256)

@@ -51,7 +51,7 @@ opened() { # FILE SCHEMA: on a host, whose ovsdb-tool reads it whole
   before=$(lsps)
   on n1 ovn-nbctl lsp-del ls1-vm2
   run -4 kiln restore "$(first)" "$file" --db nb
-  [[ $output == *"Logical_Switch_Port"*"--name was not given"*"nothing was changed"* ]]
+  [[ $output == *"Logical_Switch_Port"*"use --name"*"nothing was changed"* ]]
   run -4 kiln restore "$(first)" "$file" --db nb --name other
   [ "$(lsps | wc -l)" = 1 ]
   run -0 kiln restore "$(first)" "$file" --db nb --name lab
@@ -63,7 +63,7 @@ opened() { # FILE SCHEMA: on a host, whose ovsdb-tool reads it whole
   on n1 ovn-nbctl -- ls-del ls1 -- ls-add other -- lsp-add other other1 -- set NB_Global . options:mac_prefix=0a:00:77
   eventually 60 ping_fails n1 vm1 172.16.255.22
   run -0 kiln restore "$(first)" "$file" --name lab --db nb
-  [[ $output == *"what is there now is in backups/lab-"*"nothing remains"* ]]
+  [[ $output == *"backed up the current state to backups/lab-"*"no differences remain"* ]]
   [ "$before" = "$(lsps)" ]
   [ "$(on n1 ovn-nbctl --bare --columns=name list Logical_Switch)" = ls1 ]
   [ "$(on n1 ovn-nbctl get NB_Global . options:mac_prefix)" != '"0a:00:77"' ]
@@ -74,7 +74,7 @@ opened() { # FILE SCHEMA: on a host, whose ovsdb-tool reads it whole
 @test "both databases: chassis and ports are back, and the network works" {
   on n1 sh -c 'ovn-sbctl chassis-del n2; ovn-nbctl ls-del ls1'
   run -0 kiln restore "$(first)" "$file" --name lab
-  [[ $output == *OVN_Southbound*"nothing remains"* ]]
+  [[ $output == *OVN_Southbound*"no differences remain"* ]]
   eventually 120 ping_works n1 vm1 172.16.255.22
   [ "$(on n1 ovn-sbctl --bare --columns=name list Chassis | sort | xargs)" = "n1 n2 n3" ]
   eventually 120 kiln plan "$file" --detailed-exitcode
@@ -119,11 +119,11 @@ ended() { ! on "$1" systemctl is-active --quiet "$2"; } # NODE UNIT
   cp -r "$(first)" theirs
   sed -i 's/"cluster": "lab"/"cluster": "other"/' theirs/backup.json
   run -1 kiln restore theirs "$file" --name lab
-  [[ $output == *'is of the cluster `other`'*"nothing was changed"* ]]
+  [[ $output == *'is a backup of cluster `other`'*"nothing was changed"* ]]
   cp -r "$(first)" changed
   sed -i 's/ls1-vm1/ls1-vm9/' changed/OVN_Northbound.db
   run -1 kiln restore changed "$file" --name lab
-  [[ $output == *"has changed since it was made"*"nothing was changed"* ]]
+  [[ $output == *"was modified after the backup"*"nothing was changed"* ]]
   cp -r "$(first)" newer
   python3 - newer <<'PY'
 import hashlib, json, pathlib, re, sys
@@ -148,7 +148,7 @@ PY
   [[ $output != *'"member": "n1"'* ]]
   lab kill n2
   run -1 kiln backup "$file" --out without-two
-  [[ $output == *"there is no backup"* ]]
+  [[ $output == *"no backup was created"* ]]
   [ -z "$(ls -A without-two)" ]
   lab start n1 n2
   eventually 120 kiln plan "$file" --detailed-exitcode

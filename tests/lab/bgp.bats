@@ -25,10 +25,10 @@ setup() { the_file; }
   printf '[central]\nrbac = true\n' >> "$file"
   run -3 kiln plan "$file"
   mv good.toml "$file"
-  shows '`eth0` is the way kiln reaches n1'
+  shows '`eth0` carries kiln*s SSH connection to n1'
   shows 'n1 has no interface `eth9`'
-  shows "routing table 77 of n1 is in use"
-  shows "lets no chassis write the routes that it learns"
+  shows "routing table 77 on n1 is in use"
+  shows "prevents a chassis from writing the routes that it learns"
 }
 
 @test "from a cold start addresses go to both peers, default routes come from both, and packets follow" {
@@ -74,7 +74,7 @@ cut_off() {
   [ "$(on n2 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/bird/bird.conf ]
   [ "$(on n3 grep -rls "$KILN_BGP_PASSWORD" /etc /var/log /var/lib/kiln)" = /etc/frr/frr.conf ]
   KILN_BGP_PASSWORD='a b' run -0 all_well
-  shows 'the password of BGP is neither compared nor changed'
+  shows 'the BGP password is neither compared nor changed'
 }
 
 @test "doctor tells of the sessions, and import writes a file that changes nothing" {

@@ -51,7 +51,7 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
   on n2 sed -i '1i garbage ((' /etc/frr/daemons
   on n2 sh -c 'systemctl restart frr; vtysh -c "show running-config" > /etc/kiln/frr.running'
   run -1 kiln status "$file"
-  shows "frr runs, and speaks no BGP"
+  shows "frr is running but has no BGP sessions"
   on n2 sed -i 1d /etc/frr/daemons
   sed -i 's/"frr"/"none"/' "$file"
   run -0 apply
@@ -60,7 +60,7 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
   assert_converged
   sed -i 's/"none"/"bird"/' "$file"
   run -7 apply
-  shows "/etc/bird/bird.conf on n2 is somebody's"
+  shows "/etc/bird/bird.conf on n2 is not managed by kiln"
 }
 
 @test "where kiln's way back is a route of that daemon, the host takes its adoption back" {
@@ -73,7 +73,7 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
   on n2 ip route add blackhole "$here" metric 100
   sed -i 's/^\[cluster\]/&\nadopt = true/' "$file"
   run -8 apply
-  shows "n2 has taken the step back, and answers"
+  shows "n2 rolled the step back and is reachable"
   on n2 cat /etc/bird/bird.conf | cmp - theirs.conf
   on n2 ip route delete blackhole "$here" metric 100
   run -0 apply

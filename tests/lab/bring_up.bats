@@ -45,7 +45,7 @@ PY
 
 @test "plan shows what is to be done, and does nothing" {
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"create OVN_Northbound, first member [irreversible]"* ]]
+  [[ $output == *"create the OVN_Northbound cluster [irreversible]"* ]]
   [[ $output == *"to create"* ]]
   first=$(kiln plan "$file" --json 2>/dev/null | field plan_id)
   second=$(kiln plan "$file" --json 2>/dev/null | field plan_id)
@@ -157,7 +157,7 @@ s = socket.create_connection(("172.16.255.22", 7000), 2); s.sendall(b"kiln"); pr
 
 @test "status says that all is well, as a table and as JSON" {
   run -0 kiln status "$file"
-  [[ $output == *"OVN_Southbound"*"3 members"* && $output == *"all is well"* ]]
+  [[ $output == *"OVN_Southbound"*"3 members"* && $output == *": healthy"* ]]
   run -0 --separate-stderr kiln status "$file" --json
   [ "$(python3 -c 'import json,sys; print(len(json.load(sys.stdin)["nodes"]))' <<< "$output")" = 3 ]
 }

@@ -192,7 +192,7 @@ packet='inport == "ls1-vm1" && eth.src == 02:ac:10:ff:00:11 && eth.dst == 02:ac:
   before=$(servers n2 n3)
   nodes n1:chassis n2:central n3:central n4:central
   run -0 kiln plan "$file"
-  [[ $output == *"leave OVN_Northbound"* ]]
+  [[ $output == *"leave the OVN_Northbound cluster"* ]]
   run -0 apply
   are_members n2 n3 n4
   everybody_knows "n1 n2 n3 n4" "n2 n3 n4"
@@ -251,7 +251,7 @@ packet='inport == "ls1-vm1" && eth.src == 02:ac:10:ff:00:11 && eth.dst == 02:ac:
   nodes n1:central n2:central n3:chassis n4:chassis
   on n2 systemctl stop ovn-ovsdb-server-nb
   kiln plan "$file" --json > plan.json
-  grep -q "n3 does not leave OVN_Northbound: the member of OVN_Northbound on n2 does not run" plan.json
+  grep -q "n3 cannot leave OVN_Northbound: the member of OVN_Northbound on n2 does not run" plan.json
   run apply
   are_members n1 n2
   assert_converged

@@ -42,7 +42,7 @@ as_cms() {
   cp "$file" old/
   for part in pem key; do cp "pki/ca.$part.kept-1" "old/pki/ca.$part"; done
   run -4 kiln ca rotate "old/$file" -y
-  shows "is older than the one that the hosts trust"
+  shows "is older than the CA that the hosts trust"
   assert_converged
 }
 
@@ -55,12 +55,12 @@ own_leaf() { # NAME
   key n4 'certs.ovn-controller = { key = "/etc/ssl/own.key", certificate = "/etc/ssl/own.pem" }'
   own_leaf n2
   run -4 apply
-  shows "its common name is not that of the chassis, n4"
+  shows "its common name must be the chassis name, n4"
   own_leaf n4
   run -0 apply
   as_chassis n4 6642 ovn-sbctl show
   run kiln certs reissue n4 "$file" -y
-  shows "the northbound lets in the certificate that the chassis has on n4"
+  shows "the northbound database accepts the chassis certificate on n4"
   on n4 cmp /etc/ssl/own.pem /etc/kiln/pki/ovn-controller/cert.pem
   assert_converged
   cp base.toml "$file"
@@ -90,7 +90,7 @@ sessions() {
   run -4 kiln ca rotate "$file" -y
   eventually 60 on n1 ovn-nbctl --timeout=5 show
   run -7 kiln ca rotate "$file" -y --without n3 --without n4
-  shows "n3 is not waited for"
+  shows "n3 is skipped"
   on n1 cat /etc/kiln/pki/ca.pem | cmp - pki/ca.pem
   lab start n3 n4
   run -0 apply

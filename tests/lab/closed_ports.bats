@@ -26,7 +26,7 @@ open_again() { for node in n1 n3; do on "$node" nft delete table inet cut 2> /de
 refused() {
   closed n1 n2 "$1"
   run ! apply
-  shows "n2 does not reach n1 at $(address n1) port 6643: $2"
+  shows "n2 cannot reach n1 at $(address n1) port 6643: $2"
   for node in n1 n2 n3; do
     run ! on "$node" sh -c 'test -e /var/lib/ovn/ovnnb_db.db || test -e /var/lib/ovn/ovnsb_db.db'
   done
@@ -62,7 +62,7 @@ refused() {
   closed n3 n1 drop
   key n3 'services = ["central", "chassis", "switch"]'
   run ! apply
-  shows "n1 does not reach n3 at $(address n3) port 6643: no answer in 3 s"
+  shows "n1 cannot reach n3 at $(address n3) port 6643: no answer in 3 s"
   open_again
   run -0 apply
   assert_converged

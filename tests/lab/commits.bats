@@ -24,7 +24,7 @@ now() { git rev-parse --short=12 HEAD; }
   [ "$(live)" = "$(now)" ]
   assert_converged
   run -0 kiln status "$file"
-  shows "commit $(now) was applied last"
+  shows "last applied commit: $(now)"
 }
 
 @test "an older checkout takes nothing away" {
@@ -34,7 +34,7 @@ now() { git rev-parse --short=12 HEAD; }
   newer=$(now)
   commit checkout HEAD~
   run -2 kiln plan "$file" --detailed-exitcode
-  shows "commit $newer was applied last, and the file is of $(now), which is older: \`git pull\`"
+  shows "commit $newer was applied last, and the configuration is at $(now), which is older: run \`git pull\`"
   run -4 apply
   shows "nothing was changed"
   run -0 on n1 ovn-nbctl get Logical_Switch newer name
@@ -54,7 +54,7 @@ now() { git rev-parse --short=12 HEAD; }
 @test "a pipeline applies what is committed, and nothing else" {
   echo '# not committed' >> "$file"
   run -3 env CI=true "$KILN" apply "$file" --auto-approve
-  shows "the files are not as they are in the commit ($(now)-dirty)"
+  shows "the configuration has uncommitted changes ($(now)-dirty)"
   kiln plan "$file" -o dirty.plan
   run -3 env CI=true "$KILN" apply dirty.plan
   run -0 env CI=true "$KILN" apply "$file" --auto-approve --rev HEAD
@@ -67,7 +67,7 @@ now() { git rev-parse --short=12 HEAD; }
   run -0 apply
   echo '# generated again' >> "$file"
   run -0 env CI=true "$KILN" apply "$file" --auto-approve
-  shows "warning: the files are not as they are in the commit"
+  shows "warning: the configuration has uncommitted changes"
   kiln plan "$file" -o dirty.plan
   run -0 env CI=true "$KILN" apply dirty.plan
   commit checkout "$file"
@@ -101,7 +101,7 @@ now() { git rev-parse --short=12 HEAD; }
   run -0 apply --node n1
   [ "$(live)" = "$(now)" ]
   run -5 kiln apply before.plan
-  shows "the commit that was applied last"
+  shows "last applied commit"
   run -0 apply
   assert_converged
 }

@@ -28,7 +28,7 @@ rows() { on n1 ovn-sbctl --bare --columns=_uuid list Chassis | sort; }
   ping_ends n1
   [ "$(rows)" = "$before" ]
   run -1 kiln doctor "$file"
-  shows "its chassis gets around the role by $(address n1) port 16642"
+  shows "its chassis can bypass RBAC by connecting to $(address n1) port 16642"
   assert_converged
 }
 
@@ -51,7 +51,7 @@ has_table() { on "$1" nft list table inet kiln; }
   exec {session}<> "/dev/tcp/$n1/6641"
   run -0 kiln plan "$file"
   exec {session}>&-
-  shows "${n1%.*}.126 has a session on port 6641 of n1, and would be shut out"
+  shows "${n1%.*}.126 is connected to port 6641 of n1 and would be blocked"
 }
 
 @test "behind it a chassis reaches neither the northbound nor RAFT" {

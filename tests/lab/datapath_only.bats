@@ -40,8 +40,8 @@ setup() { the_file; }
   [ "$(sort <<< "$output" | xargs)" = "n1 n2 n3" ]
   # Whoever runs the centrals is told of chassis that no file of his has.
   run -1 kiln status central.toml
-  shows "n2 not in the file"
-  shows "2 chassis are at no node of the file"
+  shows "n2 not configured"
+  shows "2 chassis match no configured node"
 }
 
 @test "ovn-nbctl, ovn-sbctl and ovn-trace talk to the centrals of the others" {
@@ -62,7 +62,7 @@ clients_work() { # ADDRESS   of n2, by way of this one
 @test "centrals that nobody answers for are not switched to" {
   sed "s/^central-ips.*/central-ips = [\"$(address n3)\"]/" "$file" > nobody.toml
   run -7 kiln apply nobody.toml --auto-approve
-  [[ $output == *"no central of [cluster] central-ips can be used from n2"*"ssl:$(address n3):6642"* ]]
+  [[ $output == *"no address in [cluster] central-ips is usable from n2"*"ssl:$(address n3):6642"* ]]
   run -0 on n2 ovs-vsctl get open . external-ids:ovn-remote
   [ "$output" = "\"ssl:$(address n1):6642\"" ]
   assert_converged
@@ -73,7 +73,7 @@ clients_work() { # ADDRESS   of n2, by way of this one
   trusted=$(on n2 sha256sum /etc/kiln/pki/ca.pem)
   sed 's/mode = "provided"/mode = "self-signed"/; s/dir = "pki"/dir = "pki-of-ours"/' "$file" > ours.toml
   run -0 kiln apply ours.toml --auto-approve
-  shows "/pki-of-ours has no ca.pem: nothing is signed"
+  shows "/pki-of-ours has no ca.pem: kiln issues no certificates"
   [ ! -e pki-of-ours ]
   [ "$trusted" = "$(on n2 sha256sum /etc/kiln/pki/ca.pem)" ]
   run -0 on n2 ovs-vsctl get open . external-ids:ovn-remote
@@ -108,7 +108,7 @@ clients_work() { # ADDRESS   of n2, by way of this one
 @test "what needs databases of our own is refused with its place" {
   { cat "$file"; printf '\n[switches.ls1]\n'; } > switch.toml
   run -3 kiln validate switch.toml
-  [[ $output == *"switch.toml:"*"[foreign-central]"* && $output == *"run by somebody else"* ]]
+  [[ $output == *"switch.toml:"*"[foreign-central]"* && $output == *"the databases are external"* ]]
 }
 
 @test "a central of their own: its own cluster, and the chassis leave the others' southbound" {
@@ -130,7 +130,7 @@ clients_work() { # ADDRESS   of n2, by way of this one
 @test "back to the others' centrals: its own databases are left alone, and said to be there" {
   cp edge.toml "$file"
   run -0 apply
-  [[ $(tr -s " \n" "  " <<< "$output") == *"holds a central database"* ]]
+  [[ $(tr -s " \n" "  " <<< "$output") == *"has an OVN database that is unused"* ]]
   assert_converged
   [ "$(chassis)" = "n1 n2 n3" ]
 }

@@ -24,9 +24,9 @@ left() {
 
 @test "without a name, or with another, nothing is done" {
   run -4 kiln destroy "$file"
-  [[ $output == *"--name was not given"*"nothing was changed"* ]]
+  [[ $output == *"use --name"*"nothing was changed"* ]]
   run -4 kiln destroy "$file" --name other
-  [[ $output == *'`other` is not the cluster'* ]]
+  [[ $output == *'`other` does not match the cluster name'* ]]
   assert_converged
 }
 
@@ -69,7 +69,7 @@ left() {
 
 @test "a deployment can be made where one was destroyed" {
   run -0 apply
-  [[ $output != *"has not said"* ]] # it is of nobody: nothing there is waited for
+  [[ $output != *"did not report"* ]] # it is of nobody: nothing there is waited for
   ping_works n1 vm1 172.16.255.22
   assert_converged
 }

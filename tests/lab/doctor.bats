@@ -73,7 +73,7 @@ fingerprint() {
 
 @test "a chassis that matches no node" {
   on n1 ovn-sbctl chassis-add 0b1d-stale geneve 10.99.0.1
-  run -0 found stale-chassis WARN "chassis 0b1d-stale" "matches no node of the file"
+  run -0 found stale-chassis WARN "chassis 0b1d-stale" "matches no node in the configuration"
   doctor
   [ "$status" = 1 ]
   only stale-chassis
@@ -84,7 +84,7 @@ fingerprint() {
 @test "a chassis row that has a node's host name" {
   on n1 ovn-sbctl chassis-add old geneve 10.99.0.2 -- set Chassis old hostname=n2
   run -0 found stale-chassis FAIL "chassis old" "n2's host name"
-  run -0 found duplicate-chassis WARN "chassis n2, old" "one host name"
+  run -0 found duplicate-chassis WARN "chassis n2, old" "share the host name"
   on n1 ovn-sbctl chassis-del old
   run -0 all_well
 }
@@ -93,7 +93,7 @@ fingerprint() {
   local ip
   ip=$(on n2 ovs-vsctl get Open_vSwitch . external_ids:ovn-encap-ip | tr -d '"')
   on n1 ovn-sbctl chassis-add old vxlan "$ip" # of another type: the southbound lets no two have both
-  run -0 found duplicate-chassis FAIL "chassis n2, old" "one encap address, $ip"
+  run -0 found duplicate-chassis FAIL "chassis n2, old" "share the encap address $ip"
   [ "$(doctor; echo "$status")" = 2 ]
   on n1 ovn-sbctl chassis-del old
   run -0 all_well
@@ -102,7 +102,7 @@ fingerprint() {
 @test "a chassis that does not follow" {
   on n3 systemctl kill -s STOP ovn-controller
   on n1 ovn-nbctl --wait=sb --timeout=60 sync
-  eventually 180 found stale-chassis WARN "chassis n3" "its flows may be old"
+  eventually 180 found stale-chassis WARN "chassis n3" "its flows may be out of date"
   on n3 systemctl kill -s CONT ovn-controller
   eventually 120 all_well
 }
@@ -139,7 +139,7 @@ fingerprint() {
   on n2 systemctl restart openvswitch-switch
   run -0 found plan WARN deployment "bridge/n2/br-phys"
   run -1 kiln status "$file"
-  [[ $output == *"not all is well"* ]]
+  [[ $output == *": unhealthy"* ]]
   on n2 sed -i /--delete-bridges/d /etc/default/openvswitch-switch
   run -0 apply
   eventually 120 all_well
@@ -153,8 +153,8 @@ text = open(sys.argv[1]).read()
 text = re.sub(r"(\[nodes\.n3\]\n)", r'\1services = ["central", "switch"]\n', text)
 open(sys.argv[1], "w").write(text)
 PY
-  run -0 found units WARN n3 "ovn-controller.service runs, and the file does not make this node a chassis"
-  run -0 found stale-chassis WARN "chassis n3" "no longer makes this node a chassis"
+  run -0 found units WARN n3 "ovn-controller.service is running, but the configuration does not give this node the chassis service"
+  run -0 found stale-chassis WARN "chassis n3" "is no longer a chassis in the configuration"
   mv all.toml "$file"
   run -0 all_well
 }
@@ -176,7 +176,7 @@ PY
   run -0 found iface-ids FAIL "port ls1-vm1" "twin on n3"
   only iface-ids
   on n1 ovn-nbctl set Logical_Switch_Port ls1-vm1 options:requested-chassis=n1,n3
-  run -0 found iface-ids WARN "port ls1-vm1" "requested-chassis says that it moves"
+  run -0 found iface-ids WARN "port ls1-vm1" "requested-chassis indicates a migration"
   on n1 ovn-nbctl remove Logical_Switch_Port ls1-vm1 options requested-chassis
   on n3 ovs-vsctl del-port twin
   on n2 ovs-vsctl add-port br-int twin -- set Interface twin type=internal external_ids:iface-id=ls1-vm2
@@ -187,7 +187,7 @@ PY
 
 @test "an underlay with too small an MTU" {
   on n2 ip link set eth1 mtu 1400
-  run -0 found mtu FAIL n2 "so 1342 are left; workload vm1 sends up to 1400"
+  run -0 found mtu FAIL n2 "which leaves 1342; workload vm1 sends up to 1400"
   only mtu works
   on n2 ip link set eth1 mtu 1500
   eventually 120 all_well
@@ -244,9 +244,9 @@ PY
   only disk
   # Whoever asks is told: not one says that all is well.
   run -1 kiln status "$file"
-  shows "disk/n2 on n2: * MiB are free below /var/lib/ovn"
+  shows "disk/n2 on n2: * MiB are free in /var/lib/ovn"
   run kiln plan "$file" --detailed-exitcode
-  shows "NOT ALL OF IT WORKS"
+  shows "UNHEALTHY"
   whole
   run -0 all_well
 }
@@ -259,8 +259,8 @@ text = open(sys.argv[1]).read()
 text = re.sub(r"(?m)^\[nodes\.n3[.\]](?:.*\n)(?:(?!\[).*\n)*", "", text)
 open(sys.argv[1], "w").write(text)
 PY
-  run -0 found stranger-members FAIL OVN_Northbound "at ssl:$(address n3):6643 is a member and is at no node of the file"
-  run -0 found stale-chassis WARN "chassis n3" "it is of a node that the file no longer has"
+  run -0 found stranger-members FAIL OVN_Northbound "at ssl:$(address n3):6643 is a member, but matches no node in the configuration"
+  run -0 found stale-chassis WARN "chassis n3" "its node was deleted from the configuration"
   mv all.toml "$file"
   run -0 all_well
 }
@@ -309,7 +309,7 @@ only_kick() { found member-addresses FAIL OVN_Northbound "are all listed" && onl
 @test "versions: a package that is not that of the other nodes, and not what runs" {
   on n3 sed -i "/^Package: openvswitch-switch$/,/^$/s/^Version: .*/Version: 3.4.1-1/" /var/lib/dpkg/status
   run -0 found versions WARN "Open vSwitch" "3.4.1 on n3"
-  run -0 found versions WARN n3 "ovs-vswitchd.service runs 3.5.0, and 3.4.1 is installed"
+  run -0 found versions WARN n3 "ovs-vswitchd.service is running version 3.5.0, but 3.4.1 is installed"
   only versions
   on n3 sed -i "/^Package: openvswitch-switch$/,/^$/s/^Version: .*/Version: $(on n1 dpkg-query -W -f '${Version}' openvswitch-switch)/" /var/lib/dpkg/status
   run -0 all_well
@@ -325,7 +325,7 @@ only_kick() { found member-addresses FAIL OVN_Northbound "are all listed" && onl
   eventually 60 found quorum WARN n3 "OVN_Northbound has 2 of 3, OVN_Southbound has 2 of 3"
   only hosts quorum stale-chassis
   run kiln doctor "$file"
-  shows "PASS units *; not seen: n3"
+  shows "PASS units *; not inspected: n3"
   [ "$(grep -c '^UNKNOWN  n3' <<< "$output")" = 1 ]
   lab start n3
   eventually 120 reachable "$(address n3)"

@@ -30,7 +30,7 @@ drift() {
   run -2 kiln plan "$file" --detailed-exitcode
   shows "logical-switch-port/ls1/vm1*deferred"
   run -0 bash -c "echo y | script -qec \"$KILN apply $file\" /dev/null"
-  shows "put off until now; looking again"
+  shows "deferred until now; planning again"
   [ "$(grep -c '\[y/N\]' <<< "$output")" = 1 ]
   # What cannot work yet is no red line in the middle of a run that is fine.
   [ "$(grep -c '^Checks:' <<< "$output")" = 1 ]
@@ -93,7 +93,7 @@ drift() {
   on n2 systemctl stop ovn-ovsdb-server-nb.service
   run kiln status "$file"
   [ "$status" != 0 ]
-  [[ $output == *"server stopped"* && $output != *"lab: all is well"* ]]
+  [[ $output == *"server stopped"* && $output != *"lab: healthy"* ]]
   apply
   assert_converged
   run -0 on n2 ovn-appctl -t /run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound

@@ -242,7 +242,7 @@ reissue() {
   fields > seen
   run -0 cut -f 1 seen
   [ "$output" = bridge/n3/br-phys ]
-  [[ $(cat seen) == *"defer: bridge br-phys on n3 is there and is not kiln's"* ]]
+  [[ $(cat seen) == *"defer: bridge br-phys on n3 already exists and is not managed by kiln"* ]]
   run -7 apply
   run -0 on n3 ovs-vsctl list-ports br-phys
   [ "$output" = eth1 ]

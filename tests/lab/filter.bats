@@ -49,7 +49,7 @@ TOML
   eventually 30 pings_not
   assert_converged
   run -0 kiln status "$file"
-  shows "all is well"
+  shows ": healthy"
 }
 
 @test "an address that comes into the set is let through, and nothing else is written" {
@@ -74,7 +74,7 @@ TOML
   policy 172.16.255.99
   printf '\n[[checks]]\nping = { from = "vm1", to = "vm2" }\n' >> "$file"
   run ! apply
-  shows "perhaps ACL db/nobody-else of this file: drop, outport == @db && ip"
+  shows "possibly the configured ACL db/nobody-else: drop, outport == @db && ip"
 }
 
 @test "import says it as the file did" {

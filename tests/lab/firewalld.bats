@@ -21,7 +21,7 @@ reaches() { on n2 timeout 2 bash -c 'exec 3<> "/dev/tcp/$1/$2"' - "$(address n1)
 
 @test "one that does not run is not started" {
   run -0 kiln plan "$file"
-  shows "firewalld does not run on n1"
+  shows "firewalld is not running on n1"
 }
 
 @test "a deployment comes up behind it, and its zone opens nothing of OVN" {

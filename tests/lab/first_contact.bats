@@ -23,38 +23,38 @@ ssh_says() { sed -i "/^\[ssh\]\$/,/^\$/{/^${1%% *} = /d}; s#^\[ssh\]\$#&\n$1#" "
 told() {
   run -1 kiln plan "$file"
   shows "$1"
-  [ "$(grep -c 'cannot be looked at' <<< "$output")" = 1 ]
+  [ "$(grep -c 'cannot be inspected' <<< "$output")" = 1 ]
   [[ $output != *"to create"* ]]
 }
 
 @test "no host answers: one cause, one thing to do, and nothing is planned" {
   ssh_says 'port = 2222'
-  told "n1, n2 and n3 cannot be looked at: nobody listens at port 2222: start sshd there, or put \`port\` right"
+  told "n1, n2 and n3 cannot be inspected: connection refused on port 2222: start sshd on the host, or correct \`port\`"
   run -1 apply
   shows "nothing was changed"
 }
 
 @test "a user whom no host lets in" {
   ssh_says 'user = "stranger"'
-  told "n1, n2 and n3 cannot be looked at: sshd does not take the key */key for stranger"
+  told "n1, n2 and n3 cannot be inspected: sshd rejects the key */key for stranger"
   ssh_says 'user = "nobody"'
-  told "n1, n2 and n3 cannot be looked at: This account is currently not available."
+  told "n1, n2 and n3 cannot be inspected: This account is currently not available."
 }
 
 @test "hosts whose keys are not known" {
   : > empty
   ssh_says 'known-hosts = "empty"'
-  told "its host key is not in $PWD/empty: \`ssh-keyscan -p 22 HOST >> $PWD/empty\`"
+  told "its host key is not in $PWD/empty: run \`ssh-keyscan -p 22 HOST >> $PWD/empty\`"
 }
 
 @test "a key with a passphrase that no agent holds, and one that is not there" {
   cp "$(lab path)/key" locked
   ssh-keygen -q -p -P '' -N not-a-secret-of-anybody -f locked
   ssh_says 'identity-file = "locked"'
-  told "the key $PWD/locked has a passphrase, and no agent holds it: \`ssh-add $PWD/locked\`"
+  told "the key $PWD/locked has a passphrase and is not in an SSH agent: run \`ssh-add $PWD/locked\`"
   ssh_says 'identity-file = "nowhere"'
   run -3 kiln plan "$file"
-  shows "there is no key \`$PWD/nowhere\`"
+  shows "the SSH key \`$PWD/nowhere\` does not exist"
 }
 
 @test "files whose names ssh would read otherwise" {
@@ -63,7 +63,7 @@ told() {
   ssh_says "identity-file = '100% \${a} \"b\"/key'"
   ssh_says "known-hosts = '100% \${a} \"b\"/known_hosts'"
   run -0 kiln plan "$file"
-  shows "3 of 3 hosts answered"
+  shows "3 of 3 hosts reachable"
 }
 
 @test "a host behind another one: the file's key and known hosts hold for both, and its own key may be pinned" {
@@ -71,10 +71,10 @@ told() {
   key n1 "ssh = { jump = \"root@$(address n2)\", host-key = \"$print\" }"
   key n3 "ssh = { jump = \"root@$(address n2)\" }"
   run -0 kiln plan "$file"
-  shows "3 of 3 hosts answered"
+  shows "3 of 3 hosts reachable"
   key n1 "ssh = { jump = \"root@$(address n2)\", host-key = \"SHA256:$(printf 'A%.0s' {1..43})\" }"
   run -0 kiln plan "$file"
-  shows "n1 cannot be looked at: its host key is not the one that \`host-key\` pins"
+  shows "n1 cannot be inspected: its host key does not match \`host-key\`"
 }
 
 # unfinished_logins NODE: how many connections to its sshd have ended before a login.
@@ -90,7 +90,7 @@ unfinished_logins() { on "$1" sh -c 'journalctl --sync; journalctl -u ssh | grep
     run -0 kiln exec n1 "$file" -- true # finds the type
     before=$(unfinished_logins n1)
     run -0 kiln plan "$file"
-    shows "3 of 3 hosts answered"
+    shows "3 of 3 hosts reachable"
     key n1 "ssh = { jump = \"root@$(address n2)\", host-key = \"$print\" }"
     run -0 kiln exec n1 "$file" -- true
     [ "$(unfinished_logins n1)" = "$before" ]
@@ -103,7 +103,7 @@ unfinished_logins() { on "$1" sh -c 'journalctl --sync; journalctl -u ssh | grep
   key n3 "ssh = { jump = \"root@$(address n2)\" }"
   run kiln plan "$file"
   on n2 sh -c 'rm /etc/ssh/sshd_config.d/00-one.conf && systemctl reload ssh'
-  shows "3 of 3 hosts answered"
+  shows "3 of 3 hosts reachable"
 }
 
 # instead_of PROGRAM SCRIPT: on n2 it is this script, until `back PROGRAM`.
@@ -114,7 +114,7 @@ no_shell_is_left() { run ! on n2 pgrep -fx 'sh -s|sleep 1234'; }
 @test "what hangs on a host ends there when kiln gives up on it, or is killed" {
   instead_of systemctl 'exec sleep 1234'
   run -0 kiln plan "$file"
-  shows "n2 cannot be looked at: "
+  shows "n2 cannot be inspected: "
   eventually 20 no_shell_is_left
   "$KILN" plan "$file" > killed.log 2>&1 3>&- &
   eventually 20 on n2 pgrep -fx 'sleep 1234'
@@ -128,7 +128,7 @@ no_shell_is_left() { run ! on n2 pgrep -fx 'sh -s|sleep 1234'; }
   for line in 'exit 0' 'exec 2> /dev/null'; do
     on n2 sh -c 'echo "$1" > /root/.bashrc' - "$line"
     run -0 kiln plan "$file"
-    shows "n2 cannot be looked at: a start-up file of root's login shell there, such as ~/.bashrc, ends or redirects it"
+    shows "n2 cannot be inspected: a start-up file of root's login shell, such as ~/.bashrc, exits or redirects the shell"
   done
   on n2 mv /root/.bashrc.away /root/.bashrc
 }
@@ -136,7 +136,7 @@ no_shell_is_left() { run ! on n2 pgrep -fx 'sh -s|sleep 1234'; }
 @test "one host of three is off: one line says so, and that its resources are unknown" {
   lab kill n3
   run -0 kiln plan "$file"
-  shows "n3 cannot be looked at: "
+  shows "n3 cannot be inspected: "
   shows "! n3: * resources are unknown"
   run -1 kiln verify "$file"
   lab start n3

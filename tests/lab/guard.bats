@@ -26,7 +26,7 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
 @test "one that takes kiln's way back is taken back by the host" {
   bridge_at "$network.125/30"
   run -8 apply
-  shows "n1 has taken the step back, and answers"
+  shows "n1 rolled the step back and is reachable"
   has 10.99.0.1/24
   no_guard
   bridge_at 10.99.0.1/24
@@ -45,7 +45,7 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
   bridge_at 10.99.0.1/24
   on n1 ip address add 10.98.0.1/24 dev br-more
   run -0 apply
-  shows "remove the guard that another run has left"
+  shows "remove the rollback guard left by an earlier run"
   on n1 ip address delete 10.98.0.1/24 dev br-more
   no_guard
   assert_converged
@@ -54,7 +54,7 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
 @test "one that does not stays" {
   bridge_at "$network.97/30"
   run -0 apply
-  shows "did disarm the guard"
+  shows "did disarm the rollback guard"
   has "$network.97/30"
   no_guard
   assert_converged

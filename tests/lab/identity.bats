@@ -17,13 +17,13 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   mkdir -p clone
   cp "$file" clone/
   run -0 kiln plan clone/kiln.toml --detailed-exitcode
-  shows "trust the authority with the SHA-256 fingerprint *, made at $(hostname):*/pki, and */clone/pki has no ca.pem"
+  shows "trust the CA with the SHA-256 fingerprint *, created at $(hostname):*/pki, but */clone/pki has no ca.pem"
   run -0 kiln status clone/kiln.toml
   on n1 rm /etc/kiln/pki/ovn-northd
   on n2 ovs-vsctl set open . external-ids:ovn-encap-ip=192.0.2.1
   trusted=$(on n1 sha256sum /etc/kiln/pki/ca.pem)
   run -4 kiln apply clone/kiln.toml --auto-approve
-  shows "bring its ca.pem and ca.key to */clone/pki"
+  shows "copy the trusted CA's ca.pem and ca.key to */clone/pki"
   [ ! -e clone/pki ]
   [ "$trusted" = "$(on n1 sha256sum /etc/kiln/pki/ca.pem)" ]
   [ "$(on n2 ovs-vsctl get open . external-ids:ovn-encap-ip)" != '"192.0.2.1"' ]
@@ -33,7 +33,7 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   cp -r pki clone/
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj "/CN=another" -keyout clone/pki/ca.key -out clone/pki/ca.pem 2> /dev/null
   run -0 kiln plan clone/kiln.toml --detailed-exitcode
-  shows "has another one, "
+  shows "has a different CA, "
   assert_converged
 }
 
@@ -45,7 +45,7 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   [ "$(on n1 ovn-nbctl get NB_Global . 'external_ids:"kiln-include-nets/*.toml"')" = '"1"' ]
   mv nets/ls7.toml ls7.kept
   run -4 kiln apply with.toml --auto-approve
-  shows "matched when the file was last applied, and matches no file now*--allow-empty-include 'nets/\*.toml'"
+  shows "matched files at the last apply, but matches none now*--allow-empty-include 'nets/\*.toml'"
   on n1 ovn-nbctl get Logical_Switch ls7 name
   run -0 kiln apply with.toml --auto-approve --allow-empty-include 'nets/*.toml'
   run ! on n1 ovn-nbctl get Logical_Switch ls7 name
@@ -57,12 +57,12 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   before=$(of_host n3)
   { printf '[cluster]\nname = "other"\n\n[ca]\ndir = "pki-of-other"\npassphrase = { env = "KILN_CA_PASSPHRASE" }\n\n'; lab toml; } > other.toml
   run -3 kiln apply other.toml --auto-approve
-  shows "the host at $(address n3) is one of the deployment \`lab\`, not of \`other\`"
+  shows "the host at $(address n3) belongs to the deployment \`lab\`, not to \`other\`"
   [ "$before" = "$(of_host n3)" ]
   on n3 sed -i 's/^KILN_DEPLOYMENT=......../KILN_DEPLOYMENT=00000000/' /etc/kiln/deployment
   before=$(of_host n3)
   run -4 apply
-  shows "of 2 deployments named \`lab\`"
+  shows "belong to 2 different deployments named \`lab\`"
   run -2 kiln doctor "$file"
   [[ $(grep -m 1 'check: ' <<< "$output") == *"check: deployment" ]]
   [ "$before" = "$(of_host n3)" ]
@@ -79,11 +79,11 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   awk '/^\[/ { take = !/^\[nodes\.n[12][].]|^\[workloads|^\[\[checks/ } take' "$file" | sed '/^services/d' > lost.toml
   # Where this machine's journal leads to them they would leave, which is more than one apply may do unasked.
   run -4 kiln apply lost.toml --auto-approve
-  [[ $output == *"this deployment has one already"* || $output == *"takes out 2 nodes that the file no longer has"* ]]
+  [[ $output == *"this deployment already has one"* || $output == *"removes 2 nodes that are no longer in the configuration"* ]]
   run ! on n3 test -e /var/lib/ovn/ovnnb_db.db
   run -2 kiln doctor lost.toml
-  shows "no node of the file holds OVN_Northbound or OVN_Southbound, which the deployment has: *put the nodes that hold it back into the file"
-  [[ $output != *"mend: \`kiln apply\`"* ]]
+  shows "no node in the configuration holds OVN_Northbound or OVN_Southbound, but the deployment has one: *add the nodes that hold the database back to the configuration"
+  [[ $output != *"fix: \`kiln apply\`"* ]]
   # Not by the journal alone: another machine refuses, too.
   XDG_STATE_HOME=$BATS_FILE_TMPDIR/fresh run -4 kiln apply lost.toml --auto-approve
   shows "n3 is a chassis of the databases at ssl:$(address n1):6642"

@@ -40,7 +40,7 @@ completes() {
   ended
   [ "$code" = 7 ]
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"2 of 3 hosts answered"* ]]
+  [[ $output == *"2 of 3 hosts reachable"* ]]
   lab start n3
   completes
 }
@@ -72,7 +72,7 @@ crashes() {
 # to cluster"): docs/guides/troubleshooting.md. Here n2 is a member, and n3 joins.
 @test "a member crashes after it has taken the leader's log" {
   begin
-  eventually 120 logged 'n3 start .*join OVN_Southbound'
+  eventually 120 logged 'n3 start .*join the OVN_Southbound cluster'
   eventually 120 on n2 ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/failure-test crash-after-receiving-append-request-update
   ended
   completes

@@ -184,7 +184,7 @@ become = "sudo"' ]
   echo 7 > "$BATS_TEST_TMPDIR/most"
   run -69 unshare -m sh -c 'mount --bind "$0" /proc/sys/fs/inotify/max_user_instances && exec "$@"' \
     "$BATS_TEST_TMPDIR/most" "$root/lab/lab" up
-  [[ $output == *"2 hosts want 8 inotify instances, and "*" of 7 are taken: sysctl fs.inotify.max_user_instances="* ]]
+  [[ $output == *"2 hosts need 8 inotify instances, and "*" of 7 are in use: sysctl fs.inotify.max_user_instances="* ]]
   off n1
   off n2
 }

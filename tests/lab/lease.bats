@@ -40,7 +40,7 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   first=$!
   eventually 60 held_by "$first"
   run -6 kiln apply other.toml --auto-approve
-  [[ $output == *"another run holds the lease: kiln apply by "*", pid $first, since "*"nothing was changed"*"--lock-timeout"* ]]
+  [[ $output == *"another run holds the lock: kiln apply by "*", pid $first, since "*"nothing was changed"*"--lock-timeout"* ]]
 
   # It is killed; the next one, on the same machine, does not wait.
   eventually 120 logged 'did create OVN_Northbound' first.log
@@ -59,14 +59,14 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   code=0
   wait "$second" || code=$?
   [[ $code == [17] ]]
-  grep -q "the lease was taken over by" second.log
+  grep -q "the lock was taken over by" second.log
 
   for database in nb:OVN_Northbound sb:OVN_Southbound; do
     [ "$(members n1 "${database%:*}" "${database#*:}")" = 3 ]
     [ "$(cluster_ids "${database%:*}" "${database#*:}")" = 1 ]
   done
   run -0 kiln lock status "$file"
-  [ "$(grep -c ' free (number 3, last ' <<< "$output")" = 4 ]
+  [ "$(grep -c ' free (token 3, last ' <<< "$output")" = 4 ]
   # A run with nothing to do takes none.
   before=$(for node in n1 n2 n3; do on "$node" cat /var/lib/kiln/lease; done; on n1 ovn-nbctl get NB_Global . external_ids)
   assert_converged
@@ -88,7 +88,7 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   run -0 apply
   kill -CONT "$first"
   wait "$first" || true
-  grep -qE "the lease (is another's: kiln apply by|was taken over by) " first.log
+  grep -qE "the lock (has a different holder: kiln apply by|was taken over by) " first.log
   assert_converged
   [[ $(kiln history -n 1 "$file") == *apply* ]]
 }
@@ -99,7 +99,7 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   on n2 sh -c 'echo "kiln-lease format=2 kiln=99.0 it=is-another-one" > /var/lib/kiln/lease'
   run -2 kiln plan "$file" --detailed-exitcode
   run -4 kiln apply "$file" --auto-approve
-  [[ $output == *"n2 was last changed by kiln 99.0, which leaves format 2; this is kiln "*"which knows format 1"*"nothing was changed"* ]]
+  [[ $output == *"n2 was last changed by kiln 99.0, which writes format 2; this is kiln "*"which supports format 1"*"nothing was changed"* ]]
   on n2 sh -c 'printf "%s\n" "$1" > /var/lib/kiln/lease' - "$was"
   run -0 apply
   assert_converged
@@ -110,12 +110,12 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   sed -i 's/172.16.255.22/172.16.255.44/' "$file"
   on n2 sh -c 'rm /var/lib/kiln/lease && mkdir /var/lib/kiln/lease'
   run -1 apply
-  shows 'n2: file /var/lib/kiln/lease: not a regular file: if no kiln runs, remove it there*nothing was changed'
+  shows 'n2: file /var/lib/kiln/lease: not a regular file: if no kiln is running, remove the lock there*nothing was changed'
   run -0 kiln lock status "$file"
-  shows 'n2 * not known: file /var/lib/kiln/lease: not a regular file'
+  shows 'n2 * unknown: file /var/lib/kiln/lease: not a regular file'
   on n2 sh -c 'rmdir /var/lib/kiln/lease && echo "not one of ours" > /var/lib/kiln/lease'
   run -1 apply
-  shows 'n2: /var/lib/kiln/lease: it is not a lease of kiln*lock break*nothing was changed'
+  shows 'n2: /var/lib/kiln/lease: not a valid kiln lock*lock break*nothing was changed'
   lab cut n3
   run -7 kiln lock break --reason "it was garbage" "$file"
   shows 'n3'
@@ -125,7 +125,7 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   shows 'n2 * broken by *: it was garbage)'
   on n2 sh -c 'printf "%s\n" "$1" > /var/lib/kiln/lease; mount -t tmpfs -o size=4k tmpfs /var/lib/kiln; head -c 4096 /dev/zero > /var/lib/kiln/full' - "$was"
   run ! apply
-  shows '/var/lib/kiln/lease could not be written (0 MiB are free there)'
+  shows '/var/lib/kiln/lease could not be written (0 MiB are free)'
   on n2 umount /var/lib/kiln
   sed -i 's/172.16.255.44/172.16.255.22/' "$file"
   run -0 apply
@@ -136,7 +136,7 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   on n1 ovn-nbctl --no-leader-only set NB_Global . 'external_ids:kiln-lease="kiln-lease format=2 kiln=99.0"' || on n2 ovn-nbctl set NB_Global . 'external_ids:kiln-lease="kiln-lease format=2 kiln=99.0"'
   sed -i 's/172.16.255.22/172.16.255.55/' "$file"
   run -4 apply
-  shows 'the northbound was last changed by kiln 99.0'
+  shows 'the northbound database was last changed by kiln 99.0'
   on n1 ovn-nbctl remove NB_Global . external_ids kiln-lease
   sed -i 's/172.16.255.55/172.16.255.22/' "$file"
   run -0 apply

@@ -61,7 +61,7 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   lab heal n3
   cp absent.toml "$file"
   [ "$status" = 7 ]
-  [[ $output == *"3 changes were put off"* ]]
+  [[ $output == *"3 changes are deferred"* ]]
   grep -q "if it will never come back" plan.json
   run -0 apply
   assert_converged
@@ -125,7 +125,7 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   on n4 ovs-vsctl add-br br-theirs
   key n4 'state = "absent"'
   run apply
-  [[ $output == *"bridge br-theirs on n4 is not kiln's"* ]]
+  [[ $output == *"bridge br-theirs on n4 is not managed by kiln"* ]]
   on n4 ovs-vsctl br-exists br-theirs
   on n4 ovs-vsctl del-br br-theirs
   run -0 apply
@@ -138,7 +138,7 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
 @test "a node that answers is not dead" {
   key n3 'state = "dead"'
   run -3 apply
-  [[ $output == *"n3 answers, so it is not dead"* ]]
+  [[ $output == *"n3 is marked dead but is reachable"* ]]
   are_members n1 n2 n3
   [ "$(chassis)" = "n1 n2 n3 n4" ]
 }
@@ -183,7 +183,7 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
 @test "the last central stays, unless the file says that this is meant" {
   for node in n1 n2 n3; do key "$node" 'services = ["chassis", "switch"]'; done
   run -4 apply
-  [[ $output == *"it would be the last central"*"allow-last-central-removal"* ]]
+  [[ $output == *"it is the last central node"*"allow-last-central-removal"* ]]
   are_members n1 n2 n3
 }
 
@@ -191,14 +191,14 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   id=$(cluster_id n1)
   printf '[safety]\nallow-last-central-removal = true\n' >> "$file"
   sed -i '/^\[\[checks\]\]/,/^$/d' "$file"
-  kiln plan "$file" | grep -q "no row of it is served any more"
+  kiln plan "$file" | grep -q "no rows are served afterwards"
   rows=$(on n1 ovn-nbctl --format=csv --no-headings --columns=_uuid,name list Logical_Switch_Port | sort)
   # Without a copy of them no row goes.
   run -1 apply --out /proc
   shows 'no backup: */proc*nothing was changed'
   [ "$id" = "$(cluster_id n1)" ]
   run -0 apply
-  [[ $output == *"the rows are in "* ]]
+  [[ $output == *"the databases are backed up in "* ]]
   # The copy is of the moment before, and whole.
   [ "$rows" = "$(ovsdb-tool query backups/lab-*/OVN_Northbound.db \
     '["OVN_Northbound",{"op":"select","table":"Logical_Switch_Port","where":[],"columns":["_uuid","name"]}]' |

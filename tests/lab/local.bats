@@ -68,6 +68,6 @@ on_n1() { on n1 sh -c 'cd /root/site && LD_LIBRARY_PATH=/opt/kiln exec /opt/kiln
   [ $((before + 1)) = "$(on n1 journalctl -t kiln -o cat | wc -l)" ]
   on n1 sed -i 's/^enabled = false/enabled = "no"/' /root/site/kiln.toml
   run -3 on_n1 validate
-  [[ $output == *'`true` or `false` is expected'* ]]
+  [[ $output == *'expected `true` or `false`'* ]]
   on n1 sed -i 's/^enabled = "no"/enabled = true/' /root/site/kiln.toml
 }

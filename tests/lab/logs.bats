@@ -145,8 +145,8 @@ logging/n3/sb /etc/kiln/log-sb.env None ['any:file:warn', 'raft:file:info']" ]
 @test "a module that a daemon does not have is told with a name like it, and the rest is done" {
   logging '[logging.ovn-controller]' 'levels = ["pinctl:file:dbg"]'
   run -7 apply
-  [[ $output == *'ovn-controller of n1 has no module `pinctl` (vlog/list)'* ]]
-  [[ $output == *'similar name: `pinctrl`'* ]]
+  [[ $output == *'ovn-controller on n1 has no log module `pinctl` (vlog/list)'* ]]
+  [[ $output == *'did you mean `pinctrl`'* ]]
 }
 
 @test "all levels leave with [logging], and nothing of it stays" {
@@ -209,7 +209,7 @@ print(twice); assert not twice'
   [ "$(logs -n 7 | wc -l)" = 7 ]
   [ "$(logs n2 ovn-northd -n 5)" = "$(logs ovn-northd n2 kiln.toml -n 5)" ]
   run -64 kiln logs n2 ovn-contoller
-  [[ $output == *'a similar name: `ovn-controller`'* ]]
+  [[ $output == *'did you mean `ovn-controller`'* ]]
   run -0 kiln logs n2 nb
   [[ $output == *Z\ n2\ nb\ 0* ]]
 }
@@ -229,7 +229,7 @@ has_line() { logs "$1" "$2" --since "$3" | grep -q 'opened log file'; }
     run kiln logs n1 n2 nb -n 10000
     on n2 mv -f "/usr/bin/$program.away" "/usr/bin/$program"
     [ "$status" = 1 ]
-    [[ $output == *'kiln: error: n2 cannot be looked at: '*"$program"* ]]
+    [[ $output == *'kiln: error: n2 cannot be inspected: '*"$program"* ]]
     [[ $output == *Z\ n1\ nb\ 0* && $output == *Z\ n2\ nb\ * ]]
   done
 }
@@ -251,7 +251,7 @@ has_line() { logs "$1" "$2" --since "$3" | grep -q 'opened log file'; }
   wait "$follower"
 }
 
-said_again() { grep -q '^kiln: n3 answers again' follow.err || { cat follow.err; return 1; }; }
+said_again() { grep -q '^kiln: n3 is reachable again' follow.err || { cat follow.err; return 1; }; }
 
 @test "a host that is dead is told and does not stop the rest, also while logs are followed" {
   "$KILN" logs nb -f -n 1 --json > follow.log 2> follow.err 3>&- &
@@ -259,7 +259,7 @@ said_again() { grep -q '^kiln: n3 answers again' follow.err || { cat follow.err;
   eventually 120 test -s follow.log
   lab kill n3
   run -1 kiln logs ovn-northd -n 10000
-  [[ $output == *'kiln: error: n3 cannot be looked at: '* ]]
+  [[ $output == *'kiln: error: n3 cannot be inspected: '* ]]
   [[ $output == *'n1 ovn-northd'* ]]
   eventually 120 grep -q '^kiln: error: n3' follow.err
   : > follow.log

@@ -81,7 +81,7 @@ empty_plan() { kiln plan "$file" --detailed-exitcode; }
 @test "the leader's node is drained, and the others' traffic goes on" {
   drain
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"node \`$drained\` is in maintenance: \`$(vm_of "$drained")\` has no network there"*"[workload-in-maintenance]"* ]]
+  [[ $output == *"node \`$drained\` is in maintenance, so \`$(vm_of "$drained")\` has no network connectivity"*"[workload-in-maintenance]"* ]]
   eventually 60 ping_works "$one" "$(vm_of "$one")" "$(ip_of "$other")" # no check of the file waits for these two
   ping_begins "$one" "$(vm_of "$one")" "$(ip_of "$other")"
   run -0 apply
@@ -99,9 +99,9 @@ empty_plan() { kiln plan "$file" --detailed-exitcode; }
 @test "status and doctor say maintenance, and that all is well" {
   drain
   run -0 kiln status "$file"
-  [[ $output == *"$drained "*" maintenance "*"all is well"* ]]
+  [[ $output == *"$drained "*" maintenance "*": healthy"* ]]
   run -0 kiln doctor "$file" # all of it passes
-  [[ $output == *"in maintenance: $drained; all "*" units run"* ]]
+  [[ $output == *"in maintenance: $drained; all "*" units are running"* ]]
 }
 
 @test "a reboot in maintenance comes up drained" {

@@ -16,8 +16,8 @@ setup() { the_file; }
   lab kill n3
   on n2 ovs-vsctl set open . external-ids:ovn-encap-ip=192.0.2.1
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"2 of 3 hosts answered"* ]]
-  shows "n3 cannot be looked at: "
+  [[ $output == *"2 of 3 hosts reachable"* ]]
+  shows "n3 cannot be inspected: "
   shows "! n3: * resources are unknown"
   run ! grep -E '^ +[-+~] n3 ' <<< "$output"
 }
@@ -62,11 +62,11 @@ whole() { on n3 sh -c 'systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb &&
   run -2 kiln plan "$file" --detailed-exitcode
   run ! kiln status "$file"
   run ! apply
-  shows "has not heard it for"
-  shows "disk/n3 on n3: 0 MiB are free below /var/lib/ovn"
+  shows "has had no reply from this member for"
+  shows "disk/n3 on n3: 0 MiB are free in /var/lib/ovn"
   on n3 rm /var/lib/ovn/filler
   run ! kiln doctor "$file"
-  shows 'check-cluster*ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound` there'
+  shows 'check-cluster*ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound` on that node'
   on n3 ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound
   run -0 apply
   on n3 ovn-appctl -t /run/ovn/ovnsb_db.ctl ovsdb-server/compact OVN_Southbound
@@ -75,4 +75,4 @@ whole() { on n3 sh -c 'systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb &&
   eventually 120 kiln plan "$file" --detailed-exitcode
   assert_converged
 }
-told() { kiln status "$file" > told.log 2>&1 || true; tr -s "\n " "  " < told.log | grep -q "n3 .*has not heard it for"; }
+told() { kiln status "$file" > told.log 2>&1 || true; tr -s "\n " "  " < told.log | grep -q "n3 .*has had no reply from this member for"; }

@@ -34,7 +34,7 @@ set_to() { cat "${@:2}" | kiln ca set "$file" "$1"; }
   authority below ed25519 -CA root.pem -CAkey root.key
   in_ca 'mode = "provided"'
   run -1 set_to -q below.pem root.pem below.key
-  shows "any certificate under its root may connect"
+  shows "any certificate under the same root could connect"
   only_new
   in_ca 'shared-root = true'
   ping_begins n1 vm1 172.16.255.22
@@ -44,7 +44,7 @@ set_to() { cat "${@:2}" | kiln ca set "$file" "$1"; }
   grep -q ENCRYPTED pki/ca.key
   only_new
   run -0 set_to -q below.pem root.pem below.key
-  shows "already; nothing was changed"
+  shows "the CA is already in *; nothing was changed"
   assert_converged
 }
 
@@ -62,7 +62,7 @@ set_to() { cat "${@:2}" | kiln ca set "$file" "$1"; }
   only_new
   sed -i 's/-copy_extensions copy//' pki/sign
   run -7 kiln certs reissue n1 ovn-northd "$file" --auto-approve
-  shows "has printed is not used: it has CN=ovn-northd.n1 OU=ovn-northd, expected*clientAuth"
+  shows "was rejected: it has CN=ovn-northd.n1 OU=ovn-northd, expected*clientAuth"
   assert_converged
 }
 

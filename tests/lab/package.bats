@@ -28,7 +28,7 @@ runs_on() {
       "ssh.local = true" "services = [\"central\"]" > kiln.toml
     KILN_CA_PASSPHRASE=not-a-secret-of-anybody kiln apply -y' "$(address n1)"
   run ! on n1 systemctl start kiln-watch@a
-  eventually 30 on n1 sh -c 'journalctl | grep "run it in a clone"'
+  eventually 30 on n1 sh -c 'journalctl | grep "in a git clone"'
 }
 
 @test "Debian 12" {

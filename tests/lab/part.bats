@@ -17,7 +17,7 @@ probe() { on "$1" ovs-vsctl get Open_vSwitch . external_ids:ovn-remote-probe-int
 
 @test "one node of a deployment that is not there pulls in what it needs, and no more" {
   run -2 kiln plan "$file" --node n3 --detailed-exitcode
-  [[ $output == *"PARTIAL: only n3"* && $output == *" left out"* ]]
+  [[ $output == *"PARTIAL: only n3"* && $output == *" excluded"* ]]
   # The databases come first wherever they are; workloads of others do not.
   [[ $output == *"database/n1/nb"* && $output == *"chassis/n3"* && $output != *"workload/vm1"* ]]
   run -0 kiln apply "$file" --node n3 --auto-approve
@@ -37,7 +37,7 @@ probe() { on "$1" ovs-vsctl get Open_vSwitch . external_ids:ovn-remote-probe-int
 @test "only one node's drift is mended, and the plan says how much is left out" {
   drift n1 n2 n3
   run -2 kiln plan "$file" --node n2 --detailed-exitcode
-  [[ $output == *"PARTIAL: only n2"* && $output == *"2 left out"* && $output != *"chassis/n1"* ]]
+  [[ $output == *"PARTIAL: only n2"* && $output == *"2 excluded"* && $output != *"chassis/n1"* ]]
   kiln plan "$file" --node n2 --json > part.json
   python3 - <<'PY'
 import json

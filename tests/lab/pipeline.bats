@@ -20,9 +20,9 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   has_switch pushed
   grep -q "$(sha256sum < "$file" | cut -d' ' -f1)" runner/kept/*.plan
   run -0 kiln history --host-timeout 60s
-  shows "Applied from elsewhere*apply*$(now) complete"
+  shows "Runs from other machines*apply*$(now) complete"
   run -0 kiln status
-  shows "applied last n2: last changed*commit $(now)"
+  shows "last applied commit: $(now) n2: last changed*commit $(now)"
   assert_converged
 }
 
@@ -58,17 +58,17 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
 @test "drift fails the pipeline, and a plan tells it from what a commit wants" {
   push Signed
   run -0 kiln status
-  shows "commit $(now), which is newer, and not applied"
+  shows "commit $(now), which is not applied"
   run -0 pipeline
-  shows "record commit"
+  shows "record the commit"
   on n2 ovs-vsctl set open . external_ids:ovn-remote-probe-interval=7000
   run -2 pipeline
   grep ovn-remote-probe-interval runner/kept/drift.md
   printf '[nodes.n3.logging.nb]\nlevels = ["raft:file:warn"]\n[routers.r1.ports.a]\nswitch = "pushed"\nnetworks = ["10.9.0.1/24"]\n' >> "$file"
   push "Add a router"
   run -0 kiln plan --since HEAD~
-  shows "Steps from drift: n2 tell ovn-controller*Steps from what changed since $(now HEAD~):*n3 "
-  [[ ${output#*Steps from what} != *" n2 "* ]]
+  shows "Changes from commits since $(now HEAD~):*n3 *Changes from drift: ~ n2 chassis/n2*"
+  [[ ${output%%Changes from drift*} != *" n2 "* ]]
   run -0 kiln explain chassis/n2:external-ids
   shows "written kiln.toml:*: commit *, Ann, 20*: First"
 }
@@ -76,7 +76,7 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
 @test "pages and pictures, as a browser and graphviz show them" {
   kiln plan --format=html > plan.html
   kiln report > report.html
-  for page in plan report; do for text in '>+ router r1<' '>~ n2<' '>n1<' 'leads OVN_Northbound' 'geneve tunnels' 'days left'; do
+  for page in plan report; do for text in '>+ router r1<' '>~ n2<' '>n1<' 'leader of OVN_Northbound' 'geneve tunnels' 'days left'; do
     grep -qF "$text" "$page.html"
   done; done
   "$root/tests/lab/browse.py" "$root/build/screenshots" plan.html report.html
@@ -105,7 +105,7 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   shows "is encrypted"
   run -1 kiln restore --drill --identity other "$newest"
   run -0 kiln restore --drill --identity key "$newest"
-  shows "OVN_Northbound came up with all its*OVN_Southbound came up"
+  shows "OVN_Northbound started with all*OVN_Southbound started with all"
   on n1 ovn-nbctl lr-del r1
   run -0 kiln restore --db nb --name lab --identity key "$newest"
   assert_converged

@@ -85,6 +85,6 @@ anew() {
   anew
   by_hand n1
   run -0 apply
-  shows "anew from its rows, with TLS: another cluster id"
+  shows "from its rows with TLS (the cluster id changes"
   with_tls
 }

@@ -19,7 +19,7 @@ setup() { the_file; }
   id=$(cluster_id n1 nb OVN_Northbound)
   for database in nb sb; do
     run -4 kiln recover --db "$database" "$file" --auto-approve
-    [[ $output == *"has its majority"*"nothing was changed"* ]]
+    [[ $output == *"still has a majority"*"nothing was changed"* ]]
   done
   run -64 kiln recover "$file"
   [[ $output == *"--db is missing"* ]]
@@ -56,7 +56,7 @@ setup() { the_file; }
   [[ $output != *"n2 may come back"* && $output == *"n3 may come back: "* ]]
   lab start n2 n3
   run -4 kiln recover --db nb "$file" --auto-approve
-  [[ $output == *"n2 answers, so it is not dead"* || $output == *"has its majority"* ]]
+  [[ $output == *"n2 is marked dead but is reachable"* || $output == *"still has a majority"* ]]
   cp whole.toml "$file"
   [ "$id" = "$(cluster_id n1 nb OVN_Northbound)" ]
   eventually 120 kiln plan "$file" --detailed-exitcode
@@ -65,7 +65,7 @@ setup() { the_file; }
 @test "a majority that is stopped is started by an apply" {
   for node in n1 n2; do on "$node" systemctl stop ovn-ovsdb-server-nb; done
   run -4 kiln recover --db nb "$file" --auto-approve
-  [[ $output == *"a majority is there"*'`kiln apply` starts what is stopped'* ]]
+  [[ $output == *"a majority of the members still exists"*'run `kiln apply` to start stopped servers'* ]]
   run -0 apply
   assert_converged
 }
@@ -79,7 +79,7 @@ setup() { the_file; }
   run -0 ovsdb-tool query "$(field folder <<< "$output")/OVN_Northbound.db" '["OVN_Northbound",{"op":"select","table":"Logical_Switch","where":[["name","==","kept"]],"columns":["name"]}]'
   [[ $output == *kept* ]]
   run -4 kiln recover --db nb "$file"
-  [[ $output == *"cluster $old, has lost its majority"*"The rows of n1 are kept"*"--auto-approve was not given"* ]]
+  [[ $output == *"cluster $old, has lost its quorum"*"kiln keeps the data of n1"*"use --auto-approve"* ]]
   # The southbound is lost too: what needs it is put off.
   run kiln recover --db nb "$file" --auto-approve
   [[ $status == [07] ]]
@@ -95,7 +95,7 @@ setup() { the_file; }
   assert_converged
   # Done is done.
   run -4 kiln recover --db nb "$file" --auto-approve
-  [[ $output == *"has its majority"* ]]
+  [[ $output == *"still has a majority"* ]]
 }
 
 @test "machines that were rebuilt join" { rejoined; }

@@ -26,7 +26,7 @@ killed_at() {
   kill -KILL "$pid" 2> /dev/null || true
   wait "$pid" || true
   run kiln recover --db nb "$file" --auto-approve
-  [[ $status == [07] ]] || [[ $status = 4 && $output == *"has its majority"* ]]
+  [[ $status == [07] ]] || [[ $status = 4 && $output == *"still has a majority"* ]]
   run -0 kiln recover --db sb "$file" --auto-approve
   [ "$(switches n1)" = "kept ls1" ]
   eventually 120 northd_works
@@ -36,5 +36,5 @@ killed_at() {
 }
 
 @test "killed after the server was stopped" { killed_at 'did stop ovn-ovsdb-server-nb'; }
-@test "killed after the file was made anew" { killed_at 'did create OVN_Northbound .* anew'; }
-@test "killed while the server starts" { killed_at 'start .*run the new OVN_Northbound'; }
+@test "killed after the file was made anew" { killed_at 'did recreate OVN_Northbound '; }
+@test "killed while the server starts" { killed_at 'start step .*start the new OVN_Northbound'; }

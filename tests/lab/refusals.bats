@@ -67,7 +67,7 @@ untouched() { for node in n1 n2 n3; do run -1 on "$node" test -e /etc/kiln; done
   { sed -n "s/^$(address n2)/$(address n1)/p" "$(lab path)/known_hosts"; grep -v "^$(address n1)" "$(lab path)/known_hosts"; } > "$BATS_FILE_TMPDIR/wrong"
   on n1 ovs-vsctl set open . external-ids:ovn-encap-ip=192.0.2.1
   run -10 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"n1 cannot be looked at: its host key is not the one in"* ]]
+  [[ $output == *"n1 cannot be inspected: its host key does not match the one in"* ]]
   run -7 apply
   [ "$(on n1 ovs-vsctl get open . external-ids:ovn-encap-ip)" = '"192.0.2.1"' ]
   sed -i "s#^known-hosts.*#known-hosts = \"$(lab path)/known_hosts\"#" "$file"

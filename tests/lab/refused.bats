@@ -49,11 +49,11 @@ half_joined='
   spoilt n3 "$truncated"
   eventually 60 led n1 n2
   run -2 kiln doctor "$file"
-  [[ $output == *"n3"*"ovsdb-server refuses its file of OVN_Southbound: error reading record"*"commit index is already"* ]]
+  [[ $output == *"n3"*"ovsdb-server rejects its database file for OVN_Southbound: error reading record"*"commit index is already"* ]]
   run kiln status "$file"
-  [[ $output == *"server refuses its file"* ]]
+  [[ $output == *"database file rejected"* ]]
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"refused by its server: error"*"put aside the file that its server refuses"* ]]
+  [[ $output == *"rejected by ovsdb-server: error"*"archive the database file that ovsdb-server rejects"* ]]
   run -0 apply
   [ "$(members n1 sb OVN_Southbound)" = 3 ]
   [ "$(members n3 sb OVN_Southbound)" = 3 ]
@@ -65,10 +65,10 @@ half_joined='
   spoilt n2 "$half_joined"
   eventually 60 led n1 n3
   run kiln status "$file"
-  [[ $output == *"server refuses its file"* ]]
+  [[ $output == *"database file rejected"* ]]
   "$KILN" apply "$file" --auto-approve > killed.log 2>&1 &
   pid=$!
-  eventually 60 logged 'start .*put aside the file' killed.log
+  eventually 60 logged 'start .*archive the database file' killed.log
   kill -KILL "$pid"
   wait "$pid" || true
   eventually 120 apply
@@ -100,7 +100,7 @@ half_joined='
   run kiln apply "$file" --auto-approve
   [[ $status == [47] && $output == *'kiln recover --db sb'* ]] || { echo "$status $output"; return 1; }
   run -4 kiln recover --db sb "$file"
-  [[ $output == *"The rows of n3 are kept"*"n1 (ssl:"*"whose server refuses its file"* ]]
+  [[ $output == *"kiln keeps the data of n3"*"n1 (ssl:"*"whose server rejects its database file"* ]]
   run -0 kiln recover --db sb "$file" --auto-approve
   for node in n1 n2 n3; do [ "$(members "$node" sb OVN_Southbound)" = 3 ]; done
   for node in n1 n2; do run -0 on "$node" sh -c 'ls -d /var/lib/ovn/kiln-*/ovnsb_db.db'; done

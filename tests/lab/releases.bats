@@ -16,7 +16,7 @@ works_there() {
   ping_works n1 vm1 172.16.255.22
   assert_converged
   run -0 kiln doctor "$file"
-  shows "OVN $1*everywhere, and that is what runs"
+  shows "OVN $1*installed and running on all nodes"
   lab down
   rm -r pki
 }

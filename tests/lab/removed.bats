@@ -57,16 +57,16 @@ while True:
   listener=$!
   eventually 30 test -s listening
   run -10 kiln plan "$file" --detailed-exitcode
-  shows "n9 is in the northbound, at $machine, and in no file that this machine has applied: it is not contacted*address = \"$machine\", state = \"absent\"*ovn-nbctl remove NB_Global . external_ids kiln-node-n9"
-  [[ $output != *'state = "dead"'* && $output != *"n9 could not be looked at"* ]] # told once
+  shows "n9 is recorded in the northbound database with address $machine, but is in no configuration that this machine has applied, so kiln does not contact it*address = \"$machine\", state = \"absent\"*ovn-nbctl remove NB_Global . external_ids kiln-node-n9"
+  [[ $output != *'state = "dead"'* && $output != *"n9 cannot be inspected"* ]] # told once
   run -7 apply
   run kiln status "$file"
-  shows "only the northbound knows it, at $machine"
+  shows "recorded only in the northbound database, with address $machine"
   run kiln doctor "$file"
   [ ! -s contacts.log ]
   # In a terminal it asks, and takes anything but yes for no.
   asked "no" > asked.log
-  grep -q "n9 is in the northbound, at $machine, and in no file that this machine has applied. Contact it" asked.log
+  grep -q "n9 is in the node roster, at $machine, but in no configuration that was applied from this machine. Connect to it" asked.log
   [ ! -s contacts.log ]
   asked "yes" > asked.log
   grep -q "contacted at 22" contacts.log
@@ -88,7 +88,7 @@ while True:
     except OSError: break
     if not part: break
     said += part
-    if not answered and b"Contact it? [y/N]" in said:
+    if not answered and b"Connect to it? [y/N]" in said:
         os.write(terminal, sys.argv[1].encode() + b"\n"); answered = True
 print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
 }
@@ -96,7 +96,7 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
 @test "on a machine that has not applied it, a deleted node stays, and is told how to let go" {
   delete n4
   XDG_STATE_HOME=$BATS_FILE_TMPDIR/elsewhere run -7 kiln apply "$file" --auto-approve
-  shows "n4 is in the northbound, at $(address n4), and in no file that this machine has applied"
+  shows "n4 is recorded in the northbound database with address $(address n4), but is in no configuration that this machine has applied"
   [ "$(chassis)" = "n1 n2 n3 n4" ]
   cp base.toml "$file"
   assert_converged
@@ -105,11 +105,11 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
 @test "a node that is deleted from the file leaves, although kiln is killed on the way" {
   delete n4
   kiln plan "$file" > plan.log
-  grep -q 'n4 is no longer in the file: it leaves' plan.log
+  grep -q 'n4 is no longer in the configuration and will be removed' plan.log
   run -1 kiln doctor "$file" --json
-  [[ $output == *"it is of a node that the file no longer has"* ]]
+  [[ $output == *"its node was deleted from the configuration"* ]]
   run -1 kiln status "$file"
-  shows "n4 $(address n4) not in the file * chassis (not wanted)"
+  shows "n4 $(address n4) not configured * chassis (not configured)"
   timeout -s KILL 3 "$KILN" apply "$file" --auto-approve > killed.log 2>&1 || true
   run -0 apply
   [ "$(chassis)" = "n1 n2 n3" ]
@@ -137,7 +137,7 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   delete n3
   delete n4
   run -4 apply
-  [[ $output == *"takes out 2 nodes that the file no longer has"*"--allow-delete="* ]]
+  [[ $output == *"removes 2 nodes that are no longer in the configuration"*"--allow-delete="* ]]
   [ "$(chassis)" = "n1 n2 n3 n4" ]
   cp base.toml "$file"
   assert_converged
@@ -197,7 +197,7 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   printf '\n[safety]\nleft-databases = "pull"\n' >> "$file"
   key n3 'state = "absent"'
   run -0 apply --purge
-  [[ $output == *"the rows are in backups/lab-"* ]]
+  [[ $output == *"the databases are backed up in backups/lab-"* ]]
   ls backups/lab-*/OVN_Northbound.db backups/lab-*/OVN_Southbound.db
   clean n3
   run ! on n3 sh -c 'ls -d /var/lib/ovn/kiln-*'

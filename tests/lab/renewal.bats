@@ -51,7 +51,7 @@ lasts() { openssl x509 -in pki/ca.pem -noout -checkend $((3649 * 86400)); }
   in_git
   on n1 ovn-nbctl set NB_Global . "external_ids:kiln-commit=\"$(now)\"" -- set Logical_Switch_Port ls1-vm1 port_security=[]
   run -2 kiln watch
-  shows "applied: update authority/*left: logical-switch-port/ls1/vm1"
+  shows "applied: update authority/*not applied: logical-switch-port/ls1/vm1"
   lasts
   rm -rf .git
   mv plain.toml "$file"

@@ -53,7 +53,7 @@ print(*[change["verb"] for change in json.load(sys.stdin)["changes"] if change["
 @test "a node is renamed: all of the old one leaves the machine before the new one comes" {
   sed -i 's/^\[nodes\.n4/[nodes.n9/' "$file"
   kiln plan "$file" --json > plan.log
-  grep -q "n9 is on the machine of n4 ($(address n4)): all of n4 leaves it first, then n9 comes" plan.log
+  grep -q "n9 uses the same host as n4 ($(address n4)): n4 is removed completely before n9 is added" plan.log
   run grep -c 'packages/n9' plan.log
   [ "$output" = 0 ]
   run -0 apply

@@ -19,7 +19,7 @@ all_lives() { for node in n1 n2 n3; do lives "$node" 2> /dev/null || echo 0; don
 @test "every node reboots once, one after the other" {
   before=$(all_lives)
   run -0 --separate-stderr kiln reboot "$file" --auto-approve --json
-  [[ $stderr == *"3 reboots of lab, one after the other: "* ]]
+  [[ $stderr == *"3 reboots of lab, one at a time: "* ]]
   [ "$(field result <<< "$output")" = applied ]
   diff <(all_lives) <(awk '{ print $1 + 1 }' <<< "$before")
   ping_works n1 vm1 172.16.255.22
@@ -54,7 +54,7 @@ all_lives() { for node in n1 n2 n3; do lives "$node" 2> /dev/null || echo 0; don
 @test "a node that does not come back as it was stops the rest" {
   before=$(all_lives)
   # Its southbound server does not start at the next boot.
-  first=$(kiln reboot "$file" < /dev/null 2>&1 | sed -n 's/.* one after the other: \(n[0-9]\), .*/\1/p')
+  first=$(kiln reboot "$file" < /dev/null 2>&1 | sed -n 's/.* one at a time: \(n[0-9]\), .*/\1/p')
   on "$first" sh -c 'mkdir -p /etc/systemd/system/ovn-ovsdb-server-sb.service.d
     printf "[Service]\nExecStartPre=/bin/false\nRestart=no\n" > /etc/systemd/system/ovn-ovsdb-server-sb.service.d/90-broken.conf
     systemctl daemon-reload'

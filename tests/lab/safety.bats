@@ -46,7 +46,7 @@ ports() { on n1 ovn-nbctl --bare --columns=name find Logical_Switch_Port | xargs
 @test "more deletions than the budget are refused, and nothing is deleted" {
   without 'switches.ls1.ports.p[2-7]'
   run -0 kiln plan "$file"
-  [[ $(tr -s ' \n' ' ' <<< "$output") == *"deletes 6 of "*", and one apply may delete "*": apply wants --allow-delete=6"* ]]
+  [[ $(tr -s ' \n' ' ' <<< "$output") == *"deletes 6 of "*", but the limit for one apply is "*": to allow this, apply with --allow-delete=6"* ]]
   run -4 apply
   [[ $output == *"- logical-switch-port/ls1/p2"* && $output == *"kiln apply --allow-delete=6 $file"*"nothing was changed"* ]]
   run -4 apply --allow-delete=5
@@ -81,7 +81,7 @@ ports() { on n1 ovn-nbctl --bare --columns=name find Logical_Switch_Port | xargs
   [[ $output == *"logical-switch-port/ls2/kept"*"it is protected"* ]]
   [ "$(ports)" = "ls1-p1 ls2-kept" ]
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"it is protected, and the file no longer has it"* ]]
+  [[ $output == *"it is protected but no longer in the configuration"* ]]
 }
 
 @test "the protection is lifted by the file, and then the block may go" {
@@ -99,6 +99,6 @@ ports() { on n1 ovn-nbctl --bare --columns=name find Logical_Switch_Port | xargs
   without 'switches.ls1.ports.p[2-7]' 'switches.ls2.ports.kept' 'switches.ls2'
   sed -i 's/^\[nodes\.n1/[nodes.m1/' "$file"
   run -4 apply
-  shows 'it would be the last central, and every row would be gone with it*nothing was changed'
+  shows 'it is the last central node, and all rows would be lost*nothing was changed'
   [ "$(ports)" = "ls1-p1" ]
 }

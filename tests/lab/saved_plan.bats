@@ -19,7 +19,7 @@ drifted() { on "$1" ovs-vsctl set open . "external-ids:ovn-encap-ip=$2"; }
   run -0 kiln plan "$file" -o site.plan
   [ "$(stat -c %a site.plan)" = 600 ]
   run -2 kiln show site.plan --exit-code
-  [[ $output == *"create OVN_Northbound, first member"* ]]
+  [[ $output == *"create the OVN_Northbound cluster"* ]]
   run -0 --separate-stderr kiln apply site.plan --json
   [ "$(field result <<< "$output")" = applied ]
   assert_converged
@@ -35,7 +35,7 @@ drifted() { on "$1" ovs-vsctl set open . "external-ids:ovn-encap-ip=$2"; }
   run -0 kiln plan "$file" -o n2.plan
   drifted n2 192.0.2.9
   run -5 kiln apply n2.plan
-  [[ $output == *"chassis/n2: external_ids:ovn-encap-ip"*192.0.2.1*192.0.2.9*"voids chassis/n2:external-ids"* ]]
+  [[ $output == *"chassis/n2: external_ids:ovn-encap-ip"*192.0.2.1*192.0.2.9*"invalidates chassis/n2:external-ids"* ]]
   run -5 --separate-stderr kiln apply n2.plan --json
   [ "$(field stale.0.now <<< "$output")" = 192.0.2.9 ]
   [ "$(field mutations <<< "$output")" = 0 ]
@@ -64,9 +64,9 @@ plan["steps"][0]["actions"].append(action)
 json.dump(plan, open("n2.plan", "w"))
 PY
   run -0 kiln show n2.plan
-  [[ $output == *"warning: somebody has edited this plan since it was saved: apply refuses it"* ]]
+  [[ $output == *"warning: this plan was edited after it was saved: \`kiln apply\` will refuse it"* ]]
   run -5 kiln apply n2.plan
-  [[ $output == *"it was edited"* ]]
+  [[ $output == *"the plan file was edited"* ]]
   run ! on n2 test -e /root/x
   apply
   assert_converged
@@ -85,7 +85,7 @@ PY
 @test "a plan that was cut is refused" {
   head -c 2000 n2.plan > cut.plan
   run -3 kiln apply cut.plan
-  [[ $output == *"it is not a plan"* ]]
+  [[ $output == *"not a saved plan"* ]]
   run -3 kiln show cut.plan
 }
 

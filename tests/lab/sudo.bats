@@ -43,7 +43,7 @@ setup() { the_file; }
   on n1 sh -c 'cd /usr/bin; for f in socat python3 nc; do [ ! -e $f ] || mv $f $f.away; done'
   run kiln plan "$file"
   on n1 sh -c 'cd /usr/bin; for f in socat python3 nc; do [ ! -e $f.away ] || mv $f.away $f; done'
-  shows "*none of socat, python3 and nc -U is there to reach its databases: install socat*"
+  shows "*kiln needs socat, python3 or nc -U on the host to reach its databases: install socat*"
 }
 
 @test "nothing of kiln's stays behind on a host" {
@@ -65,17 +65,17 @@ setup() { the_file; }
   run kiln plan "$file" --detailed-exitcode
   on n1 sh -c 'mv /etc/sudoers.d.away /etc/sudoers.d'
   [ "$status" = 10 ]
-  shows "n1 cannot be looked at: sudo:*NOPASSWD for kiln"
+  shows "n1 cannot be inspected: sudo:*NOPASSWD for kiln"
 }
 
 @test "a user who is not root, with become forgotten, is told the key, and nothing is planned" {
   sed 's/^become = "sudo"$//' "$file" > forgotten.toml
   for command in plan apply; do
     run -1 kiln "$command" forgotten.toml
-    shows "n1 and n2 cannot be looked at: kiln is not root there: write \`become = \"sudo\"\` into its \`ssh\` (forgotten.toml:"
+    shows "n1 and n2 cannot be inspected: kiln is not root on the host: set \`become = \"sudo\"\` in the node's \`ssh\` table (forgotten.toml:"
     [ "${#lines[@]}" -le 14 ] # five of them of the file
   done
   run -1 kiln status forgotten.toml
-  shows "no answer"
+  shows "unreachable"
   [[ $output != *stopped* ]]
 }

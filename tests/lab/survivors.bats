@@ -24,7 +24,7 @@ setup() { the_file; }
   eventually 120 without_majority n1
   on n2 systemctl start ovn-ovsdb-server-nb ovn-ovsdb-server-sb
   run -4 kiln recover --db nb "$file"
-  [[ $output == *"The rows of n1 are kept"* && $output != *"The rows of n2"* ]]
+  [[ $output == *"kiln keeps the data of n1"* && $output != *"kiln keeps the data of n2"* ]]
   run kiln recover --db nb "$file" --auto-approve
   [[ $status == [07] ]] || { tail -n 40 <<< "$output"; return 1; }
   run -0 kiln recover --db sb "$file" --auto-approve

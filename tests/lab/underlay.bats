@@ -70,7 +70,7 @@ started() { on "$1" systemctl show -p MainPID -p ExecMainStartTimestampMonotonic
   cp "$file" good.toml
   sed -i "s/\(encap = { ip = \"$(endpoint n1)\"\) }/\1, types = [\"vxlan\"] }/" "$file"
   run -3 kiln plan "$file"
-  [[ $output == *"no tunnel can be between node"* ]]
+  [[ $output == *"no tunnel is possible between node"* ]]
   cp good.toml "$file"
   sed -i 's/\(encap = { ip = "[^"]*"\) }/\1, types = ["geneve", "vxlan"] }/' "$file"
   run -0 apply

@@ -57,7 +57,7 @@ TOML
   before=$(both)
   ping_begins n2 vm2 172.16.255.11 0.02
   run -4 apply --node n1
-  shows "every member reports first"
+  shows "must first be installed on"
   ping_ends n2
   run -1 kiln doctor "$file"
   shows "NOTE     waiting: "
@@ -76,12 +76,12 @@ TOML
   before=$(both)
   lab cut n4
   run -4 apply
-  shows "n4 has not reported"
+  shows "n4 did not report its version"
   [ "$(both)" = "$before" ]
   [[ $(on n2 dpkg-query -W -f '${Version}' ovn-central) == 26.03* ]]
   [[ $(on n3 dpkg-query -W -f '${Version}' ovn-central) == 25.03* ]]
   run -1 kiln status "$file"
-  shows "n4 - - - has not reported*--convert-without n4"
+  shows "n4 - - - unreachable*--convert-without n4"
   lab heal n4
 }
 
@@ -96,7 +96,7 @@ TOML
   [ "$(both)" = "7.18.0 21.8.0" ]
   for node in n1 n2 n3; do run ! is_masked "$node"; done
   run -0 kiln doctor "$file"
-  shows "OVN 26.03*everywhere, and that is what runs"
+  shows "OVN 26.03*installed and running on all nodes"
   assert_converged
 }
 

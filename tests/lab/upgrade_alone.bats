@@ -19,11 +19,11 @@ setup() { the_file; }
 
 @test "the plan warns where apt knows a newer version of the release that is left" {
   run -0 kiln plan "$file"
-  [[ $output != *"is yet to come to"* ]]
+  [[ $output != *"is not yet installed on"* ]]
   on n1 sh -c 'mkdir /srv/more && printf "Package: ovn-host\nVersion: 25.03.9-1\nArchitecture: all\nFilename: none\n" > /srv/more/Packages &&
     echo "deb [trusted=yes] file:/srv/more ./" > /etc/apt/sources.list.d/more.list && apt-get -qq update'
   run -0 kiln plan "$file"
-  shows "25.03.9-1 is yet to come to n1"
+  shows "25.03.9-1 is not yet installed on n1"
 }
 
 @test "kiln dies when the package has stopped ovn-controller; the next run ends it all, and no packet is lost" {

@@ -38,7 +38,7 @@ setup() { the_file; }
 @test "no sshd comes that would let nobody in" {
   on n1 sh -c 'echo "PubkeyAcceptedAlgorithms +ssh-dss" > /etc/ssh/sshd_config.d/old.conf'
   run -7 apply
-  shows "refuses the host's configuration*ssh-dss"
+  shows "rejects the host's configuration*ssh-dss"
   for node in n1 n2; do [[ $(on "$node" dpkg-query -W -f '${Version}' ovn-central) == 23.03* ]]; done
   on n1 rm /etc/ssh/sshd_config.d/old.conf
 }

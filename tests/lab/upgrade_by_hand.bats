@@ -25,7 +25,7 @@ setup() { the_file; }
 
 @test "nothing is converted while the servers differ" {
   run -4 apply
-  shows "dies of what a later one writes: n1 has 3.1.0, n2 still runs 3.1.0, n3 has 3.1.0; n2 has 3.5.0"
+  shows "crashes on data that a newer one writes: n1 has 3.1.0, n2 still runs 3.1.0, n3 has 3.1.0; n2 has 3.5.0"
   [ "$(schemas n1)" = "7.0.0 20.27.0" ]
   [[ $(on n3 dpkg-query -W -f '${Version}' ovn-central) == 23.03* ]] # its ovn-northd lives through a reboot
 }

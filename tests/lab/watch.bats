@@ -40,7 +40,7 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   drift n2
   on n1 ovn-nbctl lsp-del ls1-vm1
   run -2 pass two
-  shows "one/kiln.toml is in charge"
+  shows "one/kiln.toml is the active watcher"
   has_drifted n2
   run -0 pass one
   shows "applied: update chassis/n2*note: commit $(now) waits*lab: ok at commit $(now HEAD~)"
@@ -55,7 +55,7 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   drift n2
   drift n3
   run -2 pass one
-  shows "applied: update chassis/n3 left: chassis/n2 (drift): it differs for the third time*last named by ovs-vsctl*=7000"
+  shows "applied: update chassis/n3 not applied: chassis/n2 (drift): it drifted for the third time*the last command that touched it: ovs-vsctl*=7000"
   has_drifted n2
   hooked "ok ok ok attention"
 }
@@ -63,7 +63,7 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
 @test "what a partial apply has left is no drift" {
   run -0 apply --node n2
   run -2 pass one
-  shows "logical-switch/newer (other): commit $(now) was never applied whole"
+  shows "logical-switch/newer (other): commit $(now) was never fully applied"
 }
 
 @test "what is paused is left, until its time" {
@@ -95,11 +95,11 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   watcher=$!
   eventually 120 grep -q 'n1 start' watch.log
   apply --lock-timeout 5m > person.log 2>&1 3>&- &
-  eventually 120 grep -q 'giving way' watch.log
+  eventually 120 grep -q 'stopping after the running steps' watch.log
   on n1 systemctl stop busy
   wait $!
   wait "$watcher" || [ $? = 2 ]
-  grep 'gave way' watch.log
+  grep 'stopped for another run' watch.log
   assert_converged
 }
 
@@ -134,6 +134,6 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   push Rewritten
   run -0 apply --allow-older
   run -1 pass two
-  shows "history was rewritten: clone anew"
+  shows "history was rewritten: clone the repository again"
   assert_converged
 }

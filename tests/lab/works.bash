@@ -17,11 +17,11 @@ teardown() {
 told() {
   run -2 kiln plan "$file" --detailed-exitcode
   shows "$1"
-  [[ $output != *"as wanted"* ]]
+  [[ $output != *"up to date"* ]]
   run -1 apply
   shows "$1"
   run -1 kiln status "$file"
-  [[ $output == *"lab: not all is well"* ]]
+  [[ $output == *"lab: unhealthy"* ]]
   [ "${2:-}" = member ] || shows "$1"
   run kiln doctor "$file"
   [ "$status" = 2 ]

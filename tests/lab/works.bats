@@ -25,9 +25,9 @@ load works
   }
   eventually 120 foreign_leads
   on n3 systemctl start ovn-northd
-  nowhere() { foreign_leads n3 && kiln plan "$file" | tr -s '\n ' '  ' | tee plan.said | grep -q 'ovn-northd is active nowhere' || { cat plan.said; return 1; }; }
+  nowhere() { foreign_leads n3 && kiln plan "$file" | tr -s '\n ' '  ' | tee plan.said | grep -q 'no ovn-northd is active' || { cat plan.said; return 1; }; }
   eventually 120 nowhere # the one on n3 has just begun
-  told "ovn-northd is active nowhere; it stands by on"
+  told "no ovn-northd is active (on standby:"
   on n3 ovn-appctl -t /run/foreign.ctl exit
   eventually 60 well
   assert_converged
@@ -37,10 +37,10 @@ load works
   on n2 sh -c 'kill -STOP "$(cat /run/openvswitch/ovs-vswitchd.pid)"'
   { cat "$file"; printf '\n[switches.ls1.ports.more]\naddresses = ["02:ac:10:ff:00:33"]\n'; } > more.toml
   run -7 kiln apply more.toml --auto-approve
-  shows "chassis n2 has not taken up what was written"
+  shows "chassis n2 has not processed the changes"
   [[ $output != *"chassis n1 has not"* && $output != *"chassis n3 has not"* ]]
   run -2 kiln plan more.toml --detailed-exitcode
-  shows "chassis/n2 on n2: ovs-vswitchd does not answer" # the cause, not that ovn-controller is behind for it
+  shows "chassis/n2 on n2: ovs-vswitchd does not respond" # the cause, not that ovn-controller is behind for it
   on n2 sh -c 'kill -CONT "$(cat /run/openvswitch/ovs-vswitchd.pid)"'
   eventually 60 kiln plan more.toml --detailed-exitcode
   run -0 apply
@@ -53,7 +53,7 @@ load works
   on n2 systemctl restart ovn-controller
   eventually 60 well
   on n2 sh -c 'kill -STOP "$(cat /run/openvswitch/ovs-vswitchd.pid)"'
-  told "ovs-vswitchd does not answer"
+  told "ovs-vswitchd does not respond"
   on n2 sh -c 'kill -CONT "$(cat /run/openvswitch/ovs-vswitchd.pid)"'
   eventually 60 well
   assert_converged
@@ -75,7 +75,7 @@ load works
   # Each database notices when its own election timer runs out.
   cut_off() { kiln plan "$file" 2> /dev/null | tr -s '\n ' '  ' | grep 'no leader of OVN_Northbound.*no leader of OVN_Southbound'; }
   eventually 120 cut_off
-  told "it knows no leader of OVN_Northbound" member
+  told "this member sees no leader of OVN_Northbound" member
   on n3 nft delete table inet cut
   eventually 120 well
   assert_converged
@@ -83,8 +83,8 @@ load works
 
 @test "the server of a member hangs" {
   on n3 sh -c 'kill -STOP "$(cat /run/ovn/ovnsb_db.pid)"'
-  told "its server does not answer" member
-  shows "OVN_Southbound: its server does not answer"
+  told "the database server does not respond" member
+  shows "OVN_Southbound: the database server does not respond"
   on n3 sh -c 'kill -CONT "$(cat /run/ovn/ovnsb_db.pid)"'
   eventually 120 well
   assert_converged
@@ -92,10 +92,10 @@ load works
 
 @test "somebody opens a database to the network" {
   on n1 ovn-nbctl --id=@c create Connection 'target="ptcp:16641"' -- add NB_Global . connections @c
-  told "connection ptcp:16641 opens OVN_Northbound to whoever reaches it, without a certificate"
+  told "connection ptcp:16641 opens OVN_Northbound to any client, without a certificate"
   on n1 sh -c 'ovn-nbctl remove NB_Global . connections "$(ovn-nbctl --bare --columns=_uuid find Connection "target=\"ptcp:16641\"")"'
   on n2 ovs-vsctl set-manager ptcp:6640
-  told "manager ptcp:6640 opens Open_vSwitch to whoever reaches it, without a certificate"
+  told "manager ptcp:6640 opens Open_vSwitch to any client, without a certificate"
   on n2 ovs-vsctl del-manager
   # In no row and no argument: the servers know it, and a socket listens.
   on n1 ovn-appctl -t /run/ovn/ovnsb_db.ctl ovsdb-server/add-remote ptcp:16642
@@ -103,10 +103,10 @@ load works
   on n3 ovs-appctl -t ovsdb-server ovsdb-server/add-remote ptcp:6640
   on n3 ovs-vsctl set-controller br-int ptcp:6633
   on n2 ovsdb-server --detach --no-chdir --pidfile=/run/relay.pid --unixctl=/run/relay.ctl --remote=ptcp:16643 relay:OVN_Northbound:unix:/run/ovn/ovnnb_db.sock
-  told "its server was told to take ptcp:6640, which opens Open_vSwitch to whoever reaches it, without a certificate"
-  shows "controller ptcp:6633 opens its flows"
+  told "ptcp:6640 was added to the running server and opens Open_vSwitch to any client, without a certificate"
+  shows "controller ptcp:6633 opens the bridge's flows"
   run -2 kiln plan "$file" --detailed-exitcode
-  shows "listener/sb on n1: its server was told to take ptcp:16642, which opens OVN_Southbound"
+  shows "listener/sb on n1: ptcp:16642 was added to the running server and opens OVN_Southbound"
   shows "ovn-appctl -t /run/ovn/ovnsb_db.ctl ovsdb-server/remove-remote ptcp:16642"
   shows "listens on 0.0.0.0:16643 and serves OVN_Northbound"
   [[ $output != *16641* ]]

@@ -8,7 +8,7 @@ load works
 
 @test "a key for this chassis alone takes the place of kiln's" {
   on n2 ovs-vsctl set open . external_ids:ovn-encap-ip-n2=10.9.9.9
-  told "external_ids:ovn-encap-ip-n2 = 10.9.9.9 takes the place of kiln's ovn-encap-ip"
+  told "external_ids:ovn-encap-ip-n2 = 10.9.9.9 overrides the configured ovn-encap-ip"
   on n2 ovs-vsctl remove open . external_ids ovn-encap-ip-n2
   eventually 60 well
   assert_converged
@@ -16,7 +16,7 @@ load works
 
 @test "ovn-controller works on another bridge, or the switch waits for somebody's flows" {
   on n2 ovs-vsctl set open . external_ids:ovn-bridge=br-x
-  told "external_ids:ovn-bridge = br-x: ovn-controller works on that bridge"
+  told "external_ids:ovn-bridge = br-x: ovn-controller uses that bridge"
   on n2 ovs-vsctl remove open . external_ids ovn-bridge -- --if-exists del-br br-x
   on n1 ovs-vsctl set open . other_config:flow-restore-wait=true
   told "other_config:flow-restore-wait = true"
@@ -41,7 +41,7 @@ load works
 @test "a chassis has no tunnel to another, and one does nothing of what it is told" {
   on n2 ovs-vsctl set open . external_ids:ovn-transport-zones=elsewhere
   on n3 ovn-appctl -t ovn-controller debug/pause
-  told "no tunnel to n2, which a check of the file needs"
+  told "a configured check needs a tunnel to n2"
   shows "ovn-controller is paused"
   on n3 ovn-appctl -t ovn-controller debug/resume
   on n2 ovs-vsctl remove open . external_ids ovn-transport-zones
@@ -60,9 +60,9 @@ load works
   on n1 ovn-nbctl set Logical_Switch_Port ls1-vm1 options:requested-chassis=n3
   on n1 ovn-nbctl set Logical_Switch ls1 other_config:vlan-passthru=true
   on n1 ovn-nbctl lb-add lb0 172.16.255.22 172.16.255.99 -- ls-lb-add ls1 lb0
-  told "options:requested-chassis = n3 is somebody's"
-  shows "other_config:vlan-passthru = true is somebody's: packets with a VLAN tag are let through"
-  shows "somebody's load balancer lb0 of ls1 sends what goes to its address 172.16.255.22 elsewhere"
+  told "options:requested-chassis = n3 was set outside kiln"
+  shows "other_config:vlan-passthru = true was set outside kiln: packets with a VLAN tag are let through"
+  shows "unmanaged load balancer lb0 on ls1 redirects traffic for the port's address 172.16.255.22"
   on n1 ovn-nbctl remove Logical_Switch_Port ls1-vm1 options requested-chassis -- lb-del lb0 -- remove Logical_Switch ls1 other_config vlan-passthru
   eventually 60 well
   assert_converged
@@ -79,20 +79,20 @@ load works
 @test "what others have is counted and listed, and what drops packets of kiln's is told, by a check that fails too" {
   on n1 ovn-nbctl ls-add theirs -- lsp-add theirs theirs-p1 -- acl-add ls1 to-lport 1000 ip4 allow -- set Logical_Switch ls1 other_config:mcast_snoop=false
   run -0 kiln plan "$file" --detailed-exitcode
-  shows "beside kiln's: 1 ACL, 1 logical switch, 1 logical switch port, 1 other_config key (-v lists them)"
-  shows "on kiln's own: ACL of ls1: allow, priority 1000, to-lport, ip4"
+  shows "unmanaged: 1 ACL, 1 logical switch, 1 logical switch port, 1 other_config key (-v lists them)"
+  shows "on a managed object: ACL on ls1: allow, priority 1000, to-lport, ip4"
   run -0 kiln status "$file" -v
-  shows "logical switch port theirs-p1 of theirs"
+  shows "logical switch port theirs-p1 on theirs"
   on n1 ovn-nbctl acl-add ls1 to-lport 2000 'icmp4' drop
   eventually 60 ping_fails n1 vm1 172.16.255.22
-  told "an ACL of ls1 drops what it matches, and none that allows comes before it: drop, priority 2000, to-lport, icmp4"
+  told "an unmanaged ACL on ls1 drops traffic, and no allow rule has a higher priority: drop, priority 2000, to-lport, icmp4"
   # Whoever drops on purpose says so on the ACL; a check that fails names it all the same.
   on n1 sh -c 'ovn-nbctl set ACL $(ovn-nbctl --bare --columns=_uuid find ACL action=drop) external_ids:kiln-meant=true'
   run -0 kiln plan "$file" --detailed-exitcode
   on n1 sh -c 'ovn-nbctl clear ACL $(ovn-nbctl --bare --columns=_uuid find ACL action=drop) external_ids'
   on n1 ovn-nbctl lsp-set-enabled ls1-vm2 disabled
   run -1 kiln verify "$file"
-  shows "in its way: port ls1-vm2 is disabled; logical-switch/ls1 on cluster: an ACL of ls1 drops"
+  shows "possible cause: port ls1-vm2 is disabled; logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops"
   on n1 ovn-nbctl acl-del ls1 -- ls-del theirs -- remove Logical_Switch ls1 other_config mcast_snoop -- lsp-set-enabled ls1-vm2 enabled
   eventually 60 ping_works n1 vm1 172.16.255.22
   eventually 60 well
@@ -111,15 +111,15 @@ load works
   on n1 ovs-ofctl mod-port br-phys br-phys no-forward
   on n1 ovs-ofctl mod-port br-phys eth1 no-flood
   on n1 ovs-ofctl -O OpenFlow15 mod-port br-int w-vm1 no-receive
-  told "somebody has put 1 flow into br-phys that decide where packets go: reset_counts priority=10,ip actions=drop"
-  shows "port br-phys of br-phys is told NO_FWD"
-  shows "port eth1 of br-phys is told NO_FLOOD"
-  shows "port w-vm1 of br-int is told NO_RECV"
+  told "br-phys has 1 unmanaged flow that can redirect packets: reset_counts priority=10,ip actions=drop"
+  shows "port br-phys on br-phys is set to NO_FWD"
+  shows "port eth1 on br-phys is set to NO_FLOOD"
+  shows "port w-vm1 on br-int is set to NO_RECV"
   on n1 ovs-ofctl mod-port br-phys br-phys forward
   on n1 ovs-ofctl mod-port br-phys eth1 flood
   on n1 ovs-ofctl -O OpenFlow15 mod-port br-int w-vm1 receive
   on n1 ovs-ofctl del-flows br-phys
-  told 'br-phys has no flow `priority=0 actions=NORMAL`: no packet gets through'
+  told 'br-phys has no flow `priority=0 actions=NORMAL`, so it forwards no packets'
   on n1 ovs-ofctl add-flow br-phys priority=0,actions=NORMAL
   eventually 60 well
   assert_converged
@@ -168,7 +168,7 @@ with_address() {
   cp "$file" whole.toml
   sed -i '/^\[nodes\.n3\.bridges\.br-phys\]/,/^$/{/^address = /d}' "$file"
   run -3 kiln plan "$file"
-  shows "n3 would lose the encap address *br-phys has it, and the file no longer gives it that"
+  shows "n3 would lose the encap address *it is on br-phys, and the configuration no longer gives that bridge this address"
   run -3 apply
   cp whole.toml "$file"
   assert_converged
@@ -191,10 +191,10 @@ with_address() {
   on n1 sh -c 'ip link add br9 type bridge; ip link add d9 type veth peer name d9p; ip link set d9 master br9'
   with_port d9
   run -3 kiln apply other.toml --auto-approve
-  shows "d9\` of n1 is a port of \`br9"
+  shows "d9\` of n1 is already a port of \`br9"
   with_port eth0
   run -3 kiln apply other.toml --auto-approve
-  shows "eth0\` is the way kiln reaches n1"
+  shows "eth0\` carries kiln*s SSH connection to n1"
   on n1 sh -c 'ip link delete br9; ip link delete d9'
   assert_converged
 }
@@ -218,7 +218,7 @@ with_port() {
   run ! diff -q "$file" system.toml
   run kiln apply system.toml --auto-approve
   [ "$status" != 0 ]
-  shows "n1 has no module openvswitch for its kernel, and would not make br-int, br-phys"
+  shows "n1 has no openvswitch kernel module, so it cannot create br-int, br-phys"
   shows 'datapath = "netdev"'
   assert_converged
 }

@@ -28,7 +28,7 @@ def catalog(page):
     """Returns {kind: (table, attributes)} for the row kinds."""
     kinds = {}
     for section in page.split("\n## ")[1:]:
-        row = re.search(r"^- holds: The row of (\w+): (.*`external_ids:kiln-owner`.*)", section, re.M)
+        row = re.search(r"^- manages: The row of (\w+): (.*`external_ids:kiln-owner`.*)", section, re.M)
         if row:
             kinds[section.split()[0]] = (row[1], [MARKS.get(name, name) for name in re.findall(r"`(.+?)`", row[2])])
     return kinds
@@ -55,7 +55,7 @@ class SelfTest(unittest.TestCase):
         self.assertIn("nat planted", self.missing(page))
 
     def test_a_new_kind_is_reported(self):
-        page = PAGE.read_text() + "\n## planted\n\n- holds: The row of Planted: `name`, `external_ids:kiln-owner`.\n"
+        page = PAGE.read_text() + "\n## planted\n\n- manages: The row of Planted: `name`, `external_ids:kiln-owner`.\n"
         self.assertIn("planted name", self.missing(page))
 
     def test_a_mark_that_was_not_changed_is_reported(self):
