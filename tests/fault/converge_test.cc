@@ -163,7 +163,7 @@ TEST_F(ConvergeTest, asks_once_where_one_round_leads_to_the_next) {
   Witness witness;
   EXPECT_EQ(run({}, witness).ending, Ending::done);
   ASSERT_EQ(witness.heard.size(), 6U) << ::testing::PrintToString(witness.heard);
-  EXPECT_THAT(witness.heard[3], HasSubstr("put off until now; looking again"));
+  EXPECT_THAT(witness.heard[3], HasSubstr("deferred until now; planning again"));
   witness.heard.erase(witness.heard.begin() + 3);
   EXPECT_THAT(witness.heard, ElementsAre("a plan", "may it?", "it begins", "a plan", "it begins"));
 }
@@ -205,7 +205,7 @@ TEST_F(ConvergeTest, asks_again_before_what_cannot_be_undone) {
   const engine::Converged run = this->run({}, witness);
   EXPECT_EQ(std::ranges::count(witness.heard, "may it?"), 2) << ::testing::PrintToString(witness.heard);
   ASSERT_TRUE(run.refusal);
-  EXPECT_THAT(run.refusal->text, HasSubstr("no backup: ")) << "the fake makes no copies";
+  EXPECT_THAT(run.refusal->text, HasSubstr("the backup failed: ")) << "the fake makes no copies";
 }
 
 TEST_F(ConvergeTest, waits_for_other_members_only_where_no_step_has_failed) {
@@ -227,7 +227,7 @@ TEST_F(ConvergeTest, loses_no_database_that_it_cannot_copy_first) {
   const engine::Converged run = this->run({.command = "destroy", .everything_goes = true}, witness);
   EXPECT_EQ(run.ending, Ending::failed);
   ASSERT_TRUE(run.refusal);
-  EXPECT_THAT(run.refusal->text, HasSubstr("no backup: "));
+  EXPECT_THAT(run.refusal->text, HasSubstr("the backup failed: "));
   EXPECT_EQ(changes(), 0U);
   EXPECT_THAT(witness.heard, ElementsAre("a plan", "may it be lost?"));
 }
@@ -252,7 +252,7 @@ TEST_F(ConvergeTest, waits_for_its_turn_as_long_as_the_policy_says) {
   const engine::Converged run = this->run({.approved = true}, nobody);
   EXPECT_EQ(run.ending, Ending::held);
   ASSERT_TRUE(run.refusal);
-  EXPECT_THAT(run.refusal->text, HasSubstr("another run holds the lease: "));
+  EXPECT_THAT(run.refusal->text, HasSubstr("another run holds the lock: "));
   EXPECT_EQ(changes(), 0U);
 }
 

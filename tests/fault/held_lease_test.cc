@@ -245,8 +245,8 @@ TEST_F(HeldLeaseTest, what_a_newer_kiln_left_is_left_alone) {
   ASSERT_TRUE(refusal);
   EXPECT_EQ(refusal->why, LeaseRefusal::Why::newer);
   EXPECT_THAT(refusal->text,
-              HasSubstr("n2 was last changed by kiln 9.1, which leaves format 2; this is kiln 1, "
-                        "which knows format 1"));
+              HasSubstr("n2 was last changed by kiln 9.1, which writes format 2; this is kiln 1, "
+                        "which supports format 1"));
   EXPECT_EQ(on("n1"), "");
 }
 
@@ -255,7 +255,7 @@ TEST_F(HeldLeaseTest, what_is_no_lease_is_not_taken_for_none) {
   const auto refusal = make("b")->take(kNoPatience, kNever);
   ASSERT_TRUE(refusal);
   EXPECT_EQ(refusal->why, LeaseRefusal::Why::failed);
-  EXPECT_THAT(refusal->text, HasSubstr("n2: /var/lib/kiln/lease: it is not a lease of kiln's"));
+  EXPECT_THAT(refusal->text, HasSubstr("n2: /var/lib/kiln/lease: not a valid kiln lock"));
   EXPECT_FALSE(make("c")->take(kNoPatience, kNever, {}, true)) << "broken by force";
 }
 
@@ -270,7 +270,7 @@ TEST_F(HeldLeaseTest, that_is_broken_is_told_why) {
   first->renew();
   const auto refused = first->check("n1");
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().text(), HasSubstr("b@b, who broke it: it hangs"));
+  EXPECT_THAT(refused.error().text(), HasSubstr("b@b, who broke the lock: it hangs"));
   EXPECT_EQ(taken("c")->fence(), (Fence{3, "c"}));
 }
 

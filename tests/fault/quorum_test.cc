@@ -59,7 +59,7 @@ TEST(QuorumGuard, NobodyLeavesOnceAnotherHasStopped) {
   lab.cluster.by_hand("n2", {unit_of(kSb), UnitVerb::stop});
   const std::vector<std::string> failed = steps_with(lab.execute(plan), StepStatus::failed);
   EXPECT_THAT(failed, Contains(AllOf(HasSubstr("database/n3/nb:leave"),
-                                     HasSubstr("does not hear n2 (ssl:192.0.2.12:6643)"))));
+                                     HasSubstr("has no contact with n2 (ssl:192.0.2.12:6643)"))));
   EXPECT_THAT(lab.cluster.sent(), Not(Contains(HasSubstr("leave OVN"))));
   EXPECT_THAT(lab.cluster.oracle().violations(), IsEmpty());
   // Once it is back the same file leads to what it says.
@@ -92,7 +92,7 @@ TEST(QuorumGuard, MembersThatAreNotThoseOfThePlanEndIt) {
   ASSERT_TRUE(raft.kick("n1", {kNb, file.server_id.substr(0, 4), file.local_address}).has_value());
   const std::vector<std::string> failed = steps_with(lab.execute(plan), StepStatus::failed);
   EXPECT_THAT(failed, Contains(AllOf(HasSubstr("database/n4/nb:join"), HasSubstr("n2"),
-                                     HasSubstr("is no member any more"))));
+                                     HasSubstr("is no longer a member"))));
   EXPECT_EQ(raft.cluster_of("n1")->members.size(), 2U);
 }
 
@@ -105,7 +105,8 @@ TEST(QuorumGuard, ADatabaseIsNotMadeOnceThereIsOne) {
   meanwhile.apply();
   Lab late(lab.desired, meanwhile.cluster);
   const std::vector<std::string> failed = steps_with(late.execute(plan), StepStatus::failed);
-  EXPECT_THAT(failed, Contains(AllOf(HasSubstr("database/n1/nb:create"), HasSubstr("there is one on n2"))));
+  EXPECT_THAT(failed, Contains(AllOf(HasSubstr("database/n1/nb:create"),
+                                     HasSubstr("the database already exists on n2"))));
   EXPECT_THAT(late.cluster.oracle().violations(), IsEmpty());
   EXPECT_EQ(late.cluster.raft(kNb).clusters().size(), 1U);
 }
@@ -132,10 +133,9 @@ TEST(WithoutAQuorum, NothingThatNeedsOneIsBegun) {
   lab.desired.nodes.at("n1").encap.ip = "10.0.1.99";
   lab.desired.central.northd_threads = 4;
   const Plan plan = lab.plan().plan;
-  const std::string why = "OVN_Southbound has lost its majority: 2 of its 5 members are on nodes that answer";
+  const std::string why = "OVN_Southbound has lost quorum: only 2 of its 5 members are on reachable nodes";
   EXPECT_THAT(changes_of(plan), Contains("chassis/n1 defer: (" + why + ')'));
-  EXPECT_THAT(changes_of(plan),
-              Contains(AllOf(HasSubstr("northd/n2 defer"), HasSubstr("has lost its majority"))));
+  EXPECT_THAT(changes_of(plan), Contains(AllOf(HasSubstr("northd/n2 defer"), HasSubstr("has lost quorum"))));
   EXPECT_THAT(plan.steps, IsEmpty());
 }
 

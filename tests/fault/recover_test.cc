@@ -21,7 +21,7 @@ std::vector<std::string> recover_all(Lab& lab) {
   for (const Database database : kBoth) {
     const std::string why = lab.recover(database);
     // One that a run before this one has completed.
-    if (!why.empty() && why.find("has its majority") == std::string::npos) wrong.push_back(why);
+    if (!why.empty() && why.find("still has a majority") == std::string::npos) wrong.push_back(why);
   }
   for (const std::string& what : run_again(lab)) wrong.push_back(what);
   return wrong;
@@ -66,7 +66,7 @@ TEST(Recover, IsRefusedWhileAMajorityMayComeBack) {
   EXPECT_THAT(lab.recover(Database::northbound), HasSubstr("may come back"));
   lab.cluster.power_on("n3");
   lab.cluster.settle();
-  EXPECT_THAT(lab.recover(Database::northbound), HasSubstr("has its majority"));
+  EXPECT_THAT(lab.recover(Database::northbound), HasSubstr("still has a majority"));
 }
 
 /// One that was thought dead has a file of the cluster that was replaced: it joins the new one.

@@ -43,7 +43,7 @@ std::size_t sweep(Lab& lab, const std::string& end, std::vector<std::string> (*m
 std::vector<std::string> by_recovery(Lab& lab) {
   std::vector<std::string> wrong;
   const std::string why = lab.recover(kSouthbound);
-  if (!why.empty() && why.find("has its majority") == std::string::npos) wrong.push_back(why);
+  if (!why.empty() && why.find("still has a majority") == std::string::npos) wrong.push_back(why);
   for (const std::string& what : run_again(lab)) wrong.push_back(what);
   return wrong;
 }

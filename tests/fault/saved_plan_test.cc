@@ -129,7 +129,7 @@ void expect_refused(Lab& lab, const Plan& plan, std::size_t at, void (*edit)(Ste
   edit(edited.steps[at]);
   edited.id = planner::fingerprint(edited);
   EXPECT_THAT(facts_of(lab.recheck(edited)),
-              Contains(HasSubstr("what step " + plan.steps[at].id + " says that it does: ")))
+              Contains(HasSubstr("description of step " + plan.steps[at].id + ": ")))
       << plan.steps[at].title;
 }
 
@@ -165,7 +165,7 @@ TEST(SavedPlan, IsStaleWhereAHostIsHalfKnown) {
   lab.cluster.faults().hide({"n2", HostLook{}});
   for (const planner::Stale& stale : lab.recheck(plan).stale)
     if (stale.host == "n2") {
-      EXPECT_THAT(stale.now, HasSubstr("n2 cannot be looked at")) << stale.resource.text();
+      EXPECT_THAT(stale.now, HasSubstr("n2 cannot be inspected")) << stale.resource.text();
     }
   std::set<ResourceId> stale;
   for (const planner::Stale& one : lab.recheck(plan).stale) stale.insert(one.resource);
@@ -215,7 +215,7 @@ TEST(WhileAsked, ACentralThatStopsVoidsTheLeaveOfAnother) {
   ASSERT_THAT(facts_of(lab.recheck(plan)), IsEmpty());
   lab.cluster.by_hand("n2", {std::string(server_unit(Database::northbound)), UnitVerb::stop});
   EXPECT_THAT(facts_of(lab.recheck(plan)),
-              Contains(HasSubstr("database/n3/nb whether it can be done: possible -> n3 does not leave")));
+              Contains(HasSubstr("database/n3/nb feasibility: possible -> n3 cannot leave")));
 }
 
 TEST(WhileAsked, AUnitThatWasStoppingAndHasStoppedVoidsNothing) {

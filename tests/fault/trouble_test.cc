@@ -109,7 +109,7 @@ TEST(Trouble, AHostThatIsHalfKnown) {
       for (const Change& change : planned.plan.changes)
         if (change.host == "n2") {
           EXPECT_EQ(change.verb, Verb::defer) << change.id.text();
-          EXPECT_THAT(change.why, testing::StartsWith("n2 cannot be looked at: " + describe(look)));
+          EXPECT_THAT(change.why, testing::StartsWith("n2 cannot be inspected: " + describe(look)));
         }
       const Report report = lab.execute(planned.plan);
       EXPECT_THAT(dishonest(planned.plan, report), IsEmpty());
@@ -168,7 +168,7 @@ TEST(Trouble, AClosedPortIsFoundBeforeTheFirstDatabase) {
   lab.cluster.network().firewall = {{"n2", "n1"}};
   const Report report = lab.apply();
   EXPECT_THAT(steps_with(report, StepStatus::failed),
-              testing::ElementsAre(HasSubstr("n2 does not reach n1 at 192.0.2.11 port 6643")));
+              testing::ElementsAre(HasSubstr("n2 cannot reach n1 at 192.0.2.11 port 6643")));
   for (const char* node : {"n1", "n2", "n3"}) EXPECT_TRUE(lab.cluster.host(node).databases.empty()) << node;
   lab.cluster.network().firewall.clear();
   EXPECT_THAT(run_again(lab), IsEmpty());
@@ -298,7 +298,7 @@ TEST(Trouble, AMemberOfAnotherClusterIsNotLetGo) {
   file.cluster_id = "3f1c1d52-6f0b-4a7c-9d1e-0a4f5b6c7d8e";
   file.server_id = "5b8a7c61-2f3e-4d5c-8b9a-1c2d3e4f5a6b";
   EXPECT_THAT(lab.remaining(),
-              Contains(AllOf(HasSubstr("database/n3/nb"), HasSubstr("the centrals hold 2"))));
+              Contains(AllOf(HasSubstr("database/n3/nb"), HasSubstr("the central nodes hold 2"))));
   lab.apply();
   EXPECT_EQ(lab.cluster.host("n3").databases.at(Database::northbound).cluster_id,
             "3f1c1d52-6f0b-4a7c-9d1e-0a4f5b6c7d8e");

@@ -152,7 +152,7 @@ TEST(PausedUpgrade, is_reported_by_doctor_with_what_it_waits_for) {
     const survey::Examination check = plan_check(lab);
     // With apt, kiln itself can upgrade n2 and n3, so those changes are pending.
     EXPECT_EQ(check.verdict(), source == "apt" ? survey::Health::warn : survey::Health::pass) << source;
-    EXPECT_THAT(check.notes, Contains(HasSubstr("OVN 26.03 has yet to come to n2, n3"))) << source;
+    EXPECT_THAT(check.notes, Contains(HasSubstr("OVN 26.03 must first be installed on n2, n3"))) << source;
   }
 }
 

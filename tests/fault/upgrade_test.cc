@@ -87,8 +87,9 @@ TEST(Upgrade, WhateverKeepsACanaryFromItKeepsTheOthers) {
   lab.cluster.settle();
   apply_in_rounds(lab);
   EXPECT_EQ(lab.cluster.host("n1").packages.at("ovn-central"), "25.03.0-1");
-  EXPECT_THAT(lab.remaining(), Contains(AllOf(HasSubstr("packages/n1 defer"),
-                                              HasSubstr("`canary` in [rollout] goes first, and n4"))));
+  EXPECT_THAT(lab.remaining(),
+              Contains(AllOf(HasSubstr("packages/n1 defer"),
+                             HasSubstr("the `canary` nodes in [rollout] are upgraded first, and n4"))));
   lab.cluster.power_on("n4");
   lab.cluster.settle();
   EXPECT_THAT(run_again(lab), IsEmpty());
@@ -149,7 +150,8 @@ std::string ovn_on(Lab& lab, const std::string& node) {
 TEST(Upgrade, WarnsOfACanaryThatIsACentral) {
   Lab lab = Story{.name = "", .first = deployment(3), .then = upgraded(deployment(3))}.begin();
   lab.desired.rollout.canary = {"n1"};
-  EXPECT_THAT(lab.plan().plan.warnings, Contains(HasSubstr("n1 does not go first")));
+  EXPECT_THAT(lab.plan().plan.warnings,
+              Contains(HasSubstr("n1 is a `canary` in [rollout] but is not upgraded first")));
 }
 
 TEST(Upgrade, HasToRunWellForAWhileBeforeMoreRestsOnIt) {
@@ -168,7 +170,7 @@ TEST(Upgrade, HasToRunWellForAWhileBeforeMoreRestsOnIt) {
   EXPECT_EQ(ovn_on(lab, "n4"), "25.03");
   EXPECT_THAT(lab.remaining(),
               Contains(AllOf(HasSubstr("packages/n4 defer"),
-                             HasSubstr("n5 has run it for 100s of 10m: apply again in 9m"))));
+                             HasSubstr("n5 has run it for 100s of 10m: run `kiln apply` again in 9m"))));
   EXPECT_TRUE(engine::waits_for_members(lab.plan().plan));
   let_run("600");
   lab.apply();
@@ -233,7 +235,8 @@ TEST(Upgrade, WaitsWhileAsManyAreSilentAsMayBeUnavailable) {
   lab.cluster.settle();
   EXPECT_THAT(lab.plan().plan.steps, IsEmpty());
   EXPECT_THAT(lab.remaining(),
-              Contains(HasSubstr("`max-unavailable` in [rollout] is 1, and nothing is heard of n4")));
+              Contains(HasSubstr(
+                  "`max-unavailable` in [rollout] is 1, and these nodes are already unavailable: n4")));
 }
 
 /// The last central that has the packages of before dies, and then the others reboot.
@@ -285,7 +288,7 @@ TEST(Upgrade, GoesBackBeforeTheConversionAndNotAfter) {
   apply_in_rounds(lab);
   EXPECT_EQ(lab.cluster.host("n1").packages.at("ovn-central"), "26.03.0-1");
   EXPECT_THAT(lab.remaining(),
-              Contains(AllOf(HasSubstr("packages/n1 defer"), HasSubstr("nothing converts them back"),
+              Contains(AllOf(HasSubstr("packages/n1 defer"), HasSubstr("cannot be converted back"),
                              HasSubstr("`kiln restore`"))));
 }
 
