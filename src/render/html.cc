@@ -243,7 +243,7 @@ std::string diff_html(const Change& change) {
                               cell(attribute.from) + cell(attribute.to));
   }
   if (rows.empty()) return "";
-  return "<table class=\"diff\"><tr><th>attribute</th><th>current</th><th>planned</th></tr>\n" + rows +
+  return "<table class=\"diff\"><tr><th>attribute</th><th>before</th><th>after</th></tr>\n" + rows +
          "</table>\n";
 }
 
