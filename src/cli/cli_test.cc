@@ -91,7 +91,7 @@ TEST(Cli, validate_for_programs_has_its_document_on_stdout) {
   EXPECT_EQ(github.out,
             "::error file=kiln.toml,line=10,col=1,endLine=10,endColumn=7,title=unknown-key::unknown key "
             "`adress` in "
-            "[nodes.n1]%0Ahelp: did you mean `address`?\n");
+            "[nodes.n1]%0Ahelp: `address` is already set: remove `adress`, and change `address` if needed\n");
   EXPECT_EQ(run_with({"validate", "--diagnostics=github"}, {{"kiln.toml", kOneNode}}).out, "");
   EXPECT_EQ(run_with({"validate", "--diagnostics=text"}, {{"kiln.toml", file}}).err,
             run_with({"validate"}, {{"kiln.toml", file}}).err);
@@ -238,14 +238,14 @@ TEST(Cli, apply_looks_again_after_its_question) {
   controller.on_answer = [&] { controller.looks = Unknown{"it cannot be read"}; };
   const Ran ran = controller.run({"apply", "--color=never"});
   EXPECT_EQ(ran.code, ExitCode::stale) << ran.err;
-  EXPECT_NE(ran.err.find("local machine  authority/edge: current state\n      was known\n      now file "),
+  EXPECT_NE(ran.err.find("local machine authority/edge: current state\n      was known\n      now file "),
             std::string::npos)
       << ran.err;
 }
 
 TEST(Cli, history_of_nothing_is_a_sentence) {
   const Ran ran = run_with({"history", "--local"}, {{"kiln.toml", kOneNode}});
-  EXPECT_EQ(ran.out, "edge: the journal " + std::string(kJournal) + " has no runs of `kiln apply`\n");
+  EXPECT_EQ(ran.out, "edge: the journal " + std::string(kJournal) + " has no runs\nof `kiln apply`\n");
   EXPECT_EQ(ran.err, "");
   EXPECT_EQ(ran.code, ExitCode::done);
   const Ran json = run_with({"history", "--json"}, {{"kiln.toml", kOneNode}});

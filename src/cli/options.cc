@@ -67,11 +67,11 @@ const std::vector<ExitMeaning>& exit_meanings() {
   static const std::vector<ExitMeaning> meanings{
       {0, "Success: there was nothing to do, or all changes were applied and verified."},
       {1,
-       "An error that is not listed below. `status`, `verify` and `certs` found a problem. `doctor` reported "
-       "WARN or UNKNOWN, but no FAIL."},
+       "An error that is not listed below. Also used when `status`, `verify` or `certs` finds a problem, and "
+       "when `doctor` reports WARN or UNKNOWN, but no FAIL."},
       {2,
        "Changes are pending or something is unhealthy (only `plan --detailed-exitcode`, `show --exit-code` "
-       "and `watch`). `doctor` reported FAIL."},
+       "and `watch`). Also used when `doctor` reports FAIL."},
       {3, "The configuration is invalid, or `fmt --check` found a file that needs formatting."},
       {4,
        "A safety check stopped the command. For example: the plan was not approved, it exceeds the deletion "

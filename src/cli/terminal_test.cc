@@ -55,6 +55,7 @@ TEST(Terminal, ends_with_a_deferral_once) {
   run.plan.changes = {change};
   run.plan.steps.emplace_back();
   Report& report = run.report.emplace();
+  report.steps.emplace_back().status = StepStatus::done;
   Controller controller;
   const auto end = [&](Terminal& terminal) { return terminal.end(run); };
   EXPECT_TRUE(with_terminal(controller, end).err.contains(why)) << "the report does not list it";
