@@ -60,7 +60,7 @@ TEST(Openings, what_a_server_was_told_while_it_runs_is_told_with_what_closes_it)
                 "Open_vSwitch to " +
                 kUnguarded);
   EXPECT_EQ(openings(Context(bench.desired, bench.placement, bench.facts)).front().mend,
-            "run `ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/remove-remote ptcp:16641` there");
+            "run `ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/remove-remote ptcp:16641` on that node");
 }
 
 TEST(Openings, a_socket_that_nothing_explains_is_told_once) {

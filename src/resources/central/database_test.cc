@@ -377,7 +377,7 @@ TEST(DatabaseMember, a_cluster_of_others_with_another_authority_stays_as_it_is) 
   pki::Workbench workbench;
   const std::string why =
       "foreign: /var/lib/ovn/ovnnb_db.db on n1 belongs to a cluster that kiln did not create: its members "
-      "would not trust kiln's (";
+      "would not trust kiln's certificates (";
   const std::string choice = "configure their CA in [ca] (`mode = \"provided\"`)";
   for (const std::string& authority :
        {workbench.foreign_authority("kiln edge CA").certificate_pem, std::string()}) {

@@ -239,17 +239,12 @@ std::vector<ReleaseNote> release_notes(const Context& context) {
 }
 
 std::string release_notes_page() {
-  std::string text =
-      "# OVN and Open vSwitch changes that affect upgrades\n\n"
-      "This is a selection from the NEWS files of OVN (since 22.03) and Open vSwitch, with known bugs.\n"
-      "Before an upgrade, `kiln plan` shows the notes that affect your deployment, with the rows and\n"
-      "options concerned. `kiln plan -v` shows all notes between the two releases.\n\n"
-      "This page is generated from `src/resources/central/release_notes.cc`.\n";
+  std::string text;
   std::string_view component;
   for (const Note& note : kNotes) {
     if (note.component != component)
       text +=
-          fmt::format("\n## {}\n\n| release | kind | note | source |\n|---|---|---|---|\n", note.component);
+          fmt::format("\n### {}\n\n| release | kind | note | source |\n|---|---|---|---|\n", note.component);
     component = note.component;
     text += fmt::format("| {} | {} | {} | {} |\n", note.since, note.kind, note.text, note.source);
   }

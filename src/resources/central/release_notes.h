@@ -19,7 +19,7 @@ std::vector<ReleaseNote> release_notes_between(std::string_view component, std::
 /// Of the way that the deployment has before it, as [packages] says; none where it has come to its end.
 std::vector<ReleaseNote> release_notes(const Context& context);
 
-/// docs/reference/release-notes.md.
+/// The tables of release notes in docs/guides/upgrade.md.
 std::string release_notes_page();
 
 }  // namespace kiln::resources

@@ -57,14 +57,20 @@ TEST(ReleaseNotes, a_fault_is_told_of_releases_that_have_it) {
 }
 
 TEST(ReleaseNotes, their_page_is_the_one_in_the_repository) {
-  const std::string path = KILN_SOURCE_DIR "/docs/reference/release-notes.md";
+  const std::string path = KILN_SOURCE_DIR "/docs/guides/upgrade.md";
+  const std::string marker = "<!-- begin release notes -->\n";
+  std::ifstream file(path, std::ios::binary);
+  std::string page(std::istreambuf_iterator<char>(file), {});
+  ASSERT_TRUE(page.contains(marker));
+  const std::size_t begin = page.find(marker) + marker.size();
+  const std::size_t end = page.find("<!-- end release notes -->", begin);
+  ASSERT_NE(end, std::string::npos);
   if (std::getenv("KILN_ACCEPT")) {
-    std::ofstream(path, std::ios::binary) << release_notes_page();
+    std::ofstream(path, std::ios::binary) << page.replace(begin, end - begin, release_notes_page());
     GTEST_SKIP() << "accepted";
   }
-  std::ifstream file(path, std::ios::binary);
-  EXPECT_EQ(release_notes_page(), std::string(std::istreambuf_iterator<char>(file), {}))
-      << "run with KILN_ACCEPT=1 to write it anew";
+  EXPECT_EQ(release_notes_page(), page.substr(begin, end - begin))
+      << "run with KILN_ACCEPT=1 to regenerate it";
 }
 
 }  // namespace

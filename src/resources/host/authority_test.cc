@@ -267,7 +267,7 @@ TEST_F(AnotherAuthority, is_unfit_unless_it_may_sign_and_is_valid_now) {
   };
   EXPECT_EQ(at(pki::kNow), "");
   EXPECT_NE(at(pki::kNow + std::chrono::days(3651)).find("expired at"), std::string::npos);
-  EXPECT_NE(at(pki::kNow - std::chrono::days(1)).find("is valid only from"), std::string::npos);
+  EXPECT_NE(at(pki::kNow - std::chrono::days(1)).find("is not valid before"), std::string::npos);
 }
 
 }  // namespace
