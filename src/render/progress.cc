@@ -201,7 +201,9 @@ void Progress::leave_the_screen() {
 }
 
 void Progress::tell_silent() {
-  for (const std::string& text : told_together(silent_))
+  std::map<HostName, std::string> shown;
+  for (const auto& [host, why] : silent_) shown.emplace(host_text(host), why);
+  for (const std::string& text : told_together(shown))
     out_ << hanging(std::string(style_.cross()) + ' ', one_line(text), style_, Tone::bad);
   for (auto& [host, why] : silent_) told_[host] = std::move(why);
   silent_.clear();

@@ -102,6 +102,14 @@ TEST(Progress, a_wait_on_another_host_ends_with_its_step) {
   EXPECT_TRUE(out.str().ends_with("ok n1 step (2 s)\n")) << out.str();
 }
 
+TEST(Progress, calls_the_controller_the_local_machine) {
+  std::ostringstream out;
+  Progress progress(out, {}, ProgressMode::quiet, false);
+  progress.announce(at(0, kController, Looking{kController, true, "permission denied"}));
+  progress.clear();
+  EXPECT_EQ(out.str(), "FAILED local machine cannot be inspected: permission denied\n");
+}
+
 TEST(Progress, one_live_line_per_host_on_a_terminal) {
   expect_golden("apply/progress/live.txt", shown({true, true, 80}, ProgressMode::live));
 }
