@@ -41,8 +41,14 @@ GitCommit commit_called(git_repository* repository, const std::string& word) {
     git_commit* commit = nullptr;
     return git_commit_lookup_prefix(&commit, repository, &id, word.size()) == 0 ? GitCommit(commit) : nullptr;
   }
-  // libgit2 1.5 leaks memory when it resolves HEAD in a repository without commits.
-  if (word == "HEAD" && git_repository_head_unborn(repository) == 1) return nullptr;
+  // git_revparse_single() of libgit2 1.5 leaks memory if HEAD is unborn or its commit is lost.
+  if (word == "HEAD") {
+    git_oid id{};
+    git_commit* commit = nullptr;
+    const bool found = git_reference_name_to_id(&id, repository, "HEAD") == 0 &&
+                       git_commit_lookup(&commit, repository, &id) == 0;
+    return found ? GitCommit(commit) : nullptr;
+  }
   git_object* found = nullptr;
   if (git_revparse_single(&found, repository, (word + "^{commit}").c_str()) != 0) return nullptr;
   return GitCommit(reinterpret_cast<git_commit*>(found));
