@@ -51,7 +51,7 @@ void check_vxlan_ports(const Desired& desired, const RowKind& kind, const RowKin
     refuse_with_vxlan(cause, row.places.self,
                       fmt::format("{} `{}` has {} ports; with VXLAN, OVN supports at most {}", kind.one, name,
                                   ports, kMostVxlanPorts),
-                      "split it", diags);
+                      "define fewer ports", diags);
   }
 }
 
@@ -63,7 +63,7 @@ void check_vxlan_limits(const Desired& desired, const NodeSpec& cause, Diags& di
         cause, desired.cluster.places.self,
         fmt::format("the deployment has {} switches and routers; with VXLAN, OVN supports at most {}",
                     datapaths, kMostVxlanDatapaths),
-        "define fewer", diags);
+        "define fewer switches and routers", diags);
   check_vxlan_ports(desired, catalog::logical_switch(), catalog::logical_switch_port(), cause, diags);
   check_vxlan_ports(desired, catalog::logical_router(), catalog::logical_router_port(), cause, diags);
   if (!names_release_before(desired, "26.03")) return;

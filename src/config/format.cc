@@ -26,8 +26,12 @@ constexpr std::string_view kDigits = "0123456789";
 
 std::unexpected<TextProblem> refuse(Format format, std::string slug, std::string why = {},
                                     std::string help = {}) {
-  return std::unexpected(TextProblem{
-      .slug = std::move(slug), .wanted = wanted(format), .why = std::move(why), .help = std::move(help)});
+  // A reserved name already has the right form.
+  std::string expected = slug == "reserved-name" ? "an available name" : wanted(format);
+  return std::unexpected(TextProblem{.slug = std::move(slug),
+                                     .wanted = std::move(expected),
+                                     .why = std::move(why),
+                                     .help = std::move(help)});
 }
 
 bool only(std::string_view text, std::initializer_list<std::string_view> allowed) {
@@ -115,9 +119,9 @@ Normal link_name(Format format, std::string_view text) {
   if (!is_link_name(text, 15)) return refuse(format, "bad-name");
   constexpr std::array kTaken = {"br-int", "ovs-system", "ovs-netdev", "lo"};
   if (std::ranges::find(kTaken, text) != kTaken.end())
-    return refuse(
-        format, "reserved-name",
-        text == "br-int" ? "br-int is OVN's integration bridge; kiln creates it on every chassis" : "");
+    return refuse(format, "reserved-name",
+                  text == "br-int" ? "br-int is OVN's integration bridge; kiln creates it on every chassis"
+                                   : "this name is reserved by Open vSwitch or Linux");
   if (format == Format::bridge_name && (text == "all" || text == "default"))
     return refuse(format, "reserved-name", "Linux does not allow an interface with this name",
                   "choose another name");

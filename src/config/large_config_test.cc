@@ -121,7 +121,8 @@ TEST(LargeConfig, workloads_of_nodes_in_maintenance) {
       }));
   const Findings found = findings(loaded);
   ASSERT_EQ(found.size(), kCount);
-  EXPECT_EQ(found[7], "workload-in-maintenance: node `m7` is in maintenance: `w7` has no network there");
+  EXPECT_EQ(found[7],
+            "workload-in-maintenance: node `m7` is in maintenance, so `w7` has no network connectivity");
 }
 
 }  // namespace

@@ -36,10 +36,14 @@ std::string advised_key(const OtherWords& words) {
 std::string text_of(const OtherWords& words, std::string_view word, const ValueOf& value_of,
                     const IsSet& is_set) {
   if (words.write.empty()) return std::string(words.why);
+  // `why` may end with a purpose, such as "to add a bridge", which the advice completes.
+  const std::size_t purpose = words.why.starts_with("to ") ? 0 : words.why.find("; to ");
+  const std::string fact(words.why.substr(0, purpose));
   if (const std::string advised = advised_key(words); is_set && !advised.empty() && is_set(advised))
-    return (words.why.empty() ? "" : std::string(words.why) + "; ") + help_for_set_key(word, advised);
+    return (fact.empty() ? "" : fact + "; ") + help_for_set_key(word, advised);
   const std::string write = "write " + on_one_line(words.write);
-  if (!words.why.empty()) return std::string(words.why) + ": " + write;
+  if (!words.why.empty())
+    return std::string(words.why) + (purpose == std::string_view::npos ? ": " : ", ") + write;
   const std::string_view key = words.write.substr(0, words.write.find(" = "));
   const std::string value = value_of ? value_of(key) : "";
   return value.empty() ? write : "write " + std::string(key) + " = " + value;

@@ -42,6 +42,12 @@ std::string text_wanted(const Field& field) {
   return field.choices.empty() ? wanted(field.format) : choices_text(field);
 }
 
+/// "a string", with its form if it needs a particular one.
+std::string string_wanted(const Field& field) {
+  const bool is_free = field.format == Format::text && field.choices.empty() && field.maximum <= 0;
+  return is_free ? "a string" : "a string (" + text_wanted(field) + ')';
+}
+
 /// "a string" does not help somebody who sees a string: what is in it.
 std::string seen(const Value& value) {
   if (value.is(Value::Type::string)) return "the string " + in_backticks(value.text);
@@ -183,7 +189,7 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
   if (entry.value.is(Value::Type::unreadable))
     run_.refused.insert(entry.value.span);
   else if (!entry.value.is(Value::Type::string))
-    wrong_type(key, entry.value, "a string (" + text_wanted(key) + ")");
+    wrong_type(key, entry.value, string_wanted(key));
   else
     text = text_of(key, entry.value).value_or("");
 }
@@ -320,7 +326,7 @@ const Entry* TableReader::take(const Field& field, Value::Type type) {
   std::string expected(name_of(type));
   if (type == Value::Type::integer) expected = range_text(field);
   if (type == Value::Type::boolean) expected = "`true` or `false`";
-  if (type == Value::Type::string) expected = "a string (" + text_wanted(field) + ")";
+  if (type == Value::Type::string) expected = string_wanted(field);
   if (type == Value::Type::array) expected = "an array of strings";
   wrong_type(field, entry->value, expected);
   return nullptr;

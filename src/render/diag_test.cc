@@ -22,7 +22,7 @@ TEST(RenderDiags, shows_place_line_notes_and_help) {
   Diag& diag = diags.error("unknown-key", at(2, 1, 8), "unknown key `servces` in [nodes.n2]");
   diag.notes = {{.text = "first used here", .span = at(1, 3, 5, "other.toml")},
                 {.text = "no place", .span = {}}};
-  diag.help = "a key with a similar name exists: `services`";
+  diag.help = "did you mean `services`?";
   EXPECT_EQ(rendered(diags, {{"f.toml", "\nservces = []\n"}, {"other.toml", "  ab\n"}}),
             "f.toml:2:1: error: unknown key `servces` in [nodes.n2] [unknown-key]\n"
             "  |\n"
@@ -33,7 +33,7 @@ TEST(RenderDiags, shows_place_line_notes_and_help) {
             "1 |   ab\n"
             "  |   ^^\n"
             "  = note: no place\n"
-            "  = help: a key with a similar name exists: `services`\n"
+            "  = help: did you mean `services`?\n"
             "\n"
             "f.toml: 1 error\n");
 }
