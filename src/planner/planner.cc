@@ -16,6 +16,7 @@
 #include "resources/central/rbac.h"
 #include "resources/central/readiness.h"
 #include "resources/central/release_notes.h"
+#include "resources/central/trace.h"
 #include "resources/context.h"
 #include "resources/host/certificate.h"
 #include "resources/host/mark.h"
@@ -86,6 +87,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   plan.warnings = former_nodes(desired);
   hinder(Reason::older_commit, resources::why_older(desired, facts));
   if (std::string why = resources::why_not_compared(desired, facts); !why.empty())
+    plan.warnings.push_back(std::move(why));
+  if (std::string why = resources::warning_of_reinstalled_hosts(context); !why.empty())
     plan.warnings.push_back(std::move(why));
   for (std::string& fewer : resources::shrunk_includes(desired, facts))
     plan.warnings.push_back(std::move(fewer));
