@@ -505,7 +505,7 @@ void describe(Visitor& visit, WorkloadSpec& workload) {
            "MTU of the workload's interface. 1400 leaves room for Geneve on an underlay with an MTU of 1500.",
        .minimum = 576,
        .maximum = 9000,
-       .unit = "octets",
+       .unit = "bytes",
        .example = "1400"},
       workload.mtu);
   visit({.name = "protect",
