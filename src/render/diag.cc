@@ -131,8 +131,13 @@ std::size_t length_of_reference(std::string_view value) {
       return at;
     at = end;
   }
-  skip("} \t");
-  return at == value.size() || std::string_view(",;]#").contains(value[at]) ? std::string_view::npos : at;
+  skip("}],; \t");
+  // Only a comment or the next key may follow. The caller checks the value of that key.
+  const std::size_t rest = at;
+  if (at == value.size() || value[at] == '#') return std::string_view::npos;
+  skip(std::string(kVariable) + "-.");
+  skip(" \t");
+  return at > rest && value.substr(at).starts_with("= ") ? std::string_view::npos : rest;
 }
 
 /// The first character that a secret may begin with, of a line that gives one a value: after `passphrase =`,

@@ -89,6 +89,16 @@ TEST(RenderDiags, shows_invisible_characters_by_their_number) {
   EXPECT_NE(text.find("1 | a<U+00A0>b<U+200B>\n  |           ^^^^^^^^\n"), std::string::npos) << text;
 }
 
+TEST(RenderDiags, masks_a_stray_value_after_a_reference) {
+  Diags diags;
+  diags.error("toml-syntax", at(1, 1, 2), "m");
+  for (const char* const line : {R"(passphrase = { env = "A" }, "hunter2")", "passphrase = {}; hunter2",
+                                 "passphrase = {}] hunter2==", "passphrase = {}, password = hunter2"})
+    EXPECT_FALSE(rendered(diags, {{"f.toml", line}}).contains("hunter2")) << line;
+  const std::string line = R"(bgp = { password = { env = "A" }, ttl-security = true })";
+  EXPECT_TRUE(rendered(diags, {{"f.toml", line}}).contains(line));
+}
+
 TEST(RenderDiags, shows_references_to_secrets) {
   Diags diags;
   diags.error("e", at(1, 1, 2), "m");
