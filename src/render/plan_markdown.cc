@@ -100,7 +100,7 @@ std::string step_line(const Step& step) {
 }
 
 void add_risks(const Plan& plan, const Answers& answers, Comment& comment) {
-  constexpr std::size_t kMostNames = 500;  // a longer row could fill the whole comment
+  constexpr std::size_t kMostNames = 50;  // Longer rows of deletions could push the other risks out.
   const std::vector<RiskGroup> groups = risk_groups(plan, kMostNames);
   if (groups.empty()) return;
   comment.add("#### Risks\n\n");
