@@ -69,7 +69,7 @@ left() {
 
 @test "a deployment can be made where one was destroyed" {
   run -0 apply
-  [[ $output != *"did not report"* ]] # it is of nobody: nothing there is waited for
+  [[ $output != *"did not report"* && $output != *"cannot read the tunnel endpoints"* ]] # it is of nobody: nothing there is waited for
   ping_works n1 vm1 172.16.255.22
   assert_converged
 }

@@ -135,7 +135,7 @@ drift() {
   eventually 120 on n1 sh -c '[ "$(ovn-nbctl get Connection . inactivity_probe)" = 7000 ]'
   run -7 apply
   [[ $output == *"listener/nb"*"inactivity_probe"*"7000"*"60000"* ]]
-  [ "$(grep -c 'start .*listener' <<< "$output")" -le 1 ]
+  [ "$(grep -c 'start step .*: listen on' <<< "$output")" = 1 ]
   on n1 systemctl stop fighter.service
   apply
   assert_converged
