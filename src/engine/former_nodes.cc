@@ -110,14 +110,15 @@ bool all_hosts_are_fresh(const Desired& desired, const Facts& facts) {
 }
 
 /// Drops from the journal's members those that report having no database file. A member that is unreachable
-/// or still has its file stays remembered, and prevents a second database until the user allows one.
+/// or still has its file stays remembered, and prevents a second database until the user allows one. A
+/// configured node stays remembered too: it prevents nothing, and the plan warns that it was reinstalled.
 Desired without_reinstalled_members(Desired desired, const Facts& facts) {
   std::map<Database, std::set<std::string>> members;
   for (const Database database : kClustered)
     for (const std::string& node : desired.remembered(database)) {
       const auto* file = facts.seen<DatabaseFileSeen>(node, DatabaseFileLook{database});
       const bool has_none = facts.absent(node, DatabaseFileLook{database}) || (file && !file->clustered);
-      if (!has_none) members[database].insert(node);
+      if (!has_none || desired.nodes.contains(node)) members[database].insert(node);
     }
   desired.remembered = [members](Database database) {
     return members.contains(database) ? members.at(database) : std::set<std::string>();

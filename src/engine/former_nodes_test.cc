@@ -205,7 +205,7 @@ Desired after_reinstallation(const Fact& of_n3, const Fact& mark_of_n1 = Absent{
 TEST(FormerNodes, are_forgotten_if_they_were_reinstalled_too) {
   const Desired whole = after_reinstallation(Absent{});
   EXPECT_EQ(whole.nodes.size(), 1U);
-  EXPECT_TRUE(whole.remembered(Database::northbound).empty());
+  EXPECT_EQ(whole.remembered(Database::northbound), std::set<std::string>{"n1"}) << "kept for the warning";
 }
 
 TEST(FormerNodes, that_may_still_hold_a_database_only_prevent_a_second_one) {
@@ -214,7 +214,7 @@ TEST(FormerNodes, that_may_still_hold_a_database_only_prevent_a_second_one) {
   for (const Fact& of_n3 : {Fact(Unknown{"no route to host"}), Fact(Seen(member))}) {
     const Desired whole = after_reinstallation(of_n3);
     EXPECT_EQ(whole.nodes.size(), 1U) << "nothing is deferred on a node that is not configured";
-    EXPECT_EQ(whole.remembered(Database::northbound), std::set<std::string>{"n3"});
+    EXPECT_EQ(whole.remembered(Database::northbound), (std::set<std::string>{"n1", "n3"}));
   }
 }
 

@@ -49,11 +49,10 @@ class LastBackupTest : public testing::Test {
 TEST_F(LastBackupTest, names_what_the_next_schema_has_no_place_for) {
   FileSeen schema;
   schema.content = kSchema;
-  EXPECT_EQ(
-      dropped(schema),
-      (std::vector<std::string>{
-          "schema 8.0.0 of OVN_Northbound drops A.y, which 2 rows have); only the backup keeps this data",
-          "schema 8.0.0 of OVN_Northbound drops B, which 1 row has); only the backup keeps this data"}));
+  EXPECT_EQ(dropped(schema),
+            (std::vector<std::string>{
+                "schema 8.0.0 of OVN_Northbound drops A.y (used by 2 rows); only the backup keeps this data",
+                "schema 8.0.0 of OVN_Northbound drops B (used by 1 row); only the backup keeps this data"}));
 }
 
 TEST_F(LastBackupTest, says_that_it_does_not_know) {

@@ -175,12 +175,12 @@ TEST(Quorum, who_was_heard_within_two_election_timers_is_not_kicked_for_dead) {
   Cluster cluster;
   cluster.wait.silent = address(3);
   cluster.leader().servers[2].last_message_ms = 8000;
-  EXPECT_EQ(cluster.judged(), "not yet: n1 heard ssl:192.0.2.13:6643 8000 ms ago");
+  EXPECT_EQ(cluster.judged(), "not yet: n1 received a message from ssl:192.0.2.13:6643 8000 ms ago");
   cluster.leader().servers[2].last_message_ms = 8001;
   EXPECT_EQ(cluster.judged(), "holds: the leader is on n1");
   // It led, until the other one heard no more of it.
   cluster.seen[2]->servers[2].last_message_ms = 300;
-  EXPECT_EQ(cluster.judged(), "not yet: n2 heard ssl:192.0.2.13:6643 300 ms ago");
+  EXPECT_EQ(cluster.judged(), "not yet: n2 received a message from ssl:192.0.2.13:6643 300 ms ago");
 }
 
 }  // namespace

@@ -79,7 +79,7 @@ TEST(ReadCertificate, an_error_of_an_earlier_call_is_not_reported_again) {
 TEST(ReadCertificate, larger_than_a_megabyte_is_refused) {
   const std::string huge = std::string(4'000'000, 'x') + edge_authority().certificate_pem;
   const auto read = read_certificate(huge);
-  EXPECT_EQ(read.error(), malformed("seen " + std::to_string(huge.size()) +
+  EXPECT_EQ(read.error(), malformed("found " + std::to_string(huge.size()) +
                                     " bytes, expected at most a megabyte of PEM data"));
 }
 

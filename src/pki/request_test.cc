@@ -57,7 +57,7 @@ TEST(ReadRequest, what_is_none_is_malformed) {
   EXPECT_EQ(read_request("req: not found\n").error(), none);
   EXPECT_EQ(read_request(edge_authority().certificate_pem).error(), none);
   EXPECT_EQ(read_request(std::string(2'000'000, '-')).error(),
-            Error(ErrorCode::malformed, "seen 2000000 bytes, expected at most a megabyte of PEM data"));
+            Error(ErrorCode::malformed, "found 2000000 bytes, expected at most a megabyte of PEM data"));
 }
 
 TEST(ReadRequest, an_encrypted_block_asks_nobody) {

@@ -207,8 +207,8 @@ TEST(Batch, a_thousand_ports_move_in_two_transactions_of_which_each_is_whole) {
   const auto took = std::chrono::steady_clock::now() - start;
   std::vector<std::string> titles;
   for (const Step& step : plan.steps) titles.push_back(step.title);
-  EXPECT_EQ(titles, (std::vector<std::string>{"logical switch new", "move 500 logical-switch-port",
-                                              "move 500 logical-switch-port", "remove logical switch old"}));
+  EXPECT_EQ(titles, (std::vector<std::string>{"create logical switch new", "move 500 logical-switch-port",
+                                              "move 500 logical-switch-port", "delete logical switch old"}));
   for (const std::size_t at : {1U, 2U}) {
     std::map<std::string, ovsdb::Value> moved;
     for (const ovsdb::Operation& operation : transaction_of(plan.steps[at]))

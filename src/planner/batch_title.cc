@@ -37,7 +37,7 @@ std::string deed_of(const ResourceId& id, const std::vector<Change>& changes) {
   return moves ? "move" : "write";
 }
 
-/// "move 6 logical-switch-port, remove 1 logical-switch"; "" if the batch does nothing but write rows.
+/// "move 6 logical-switch-port, delete 1 logical-switch"; "" if the batch does nothing but write rows.
 std::string title_of_deeds(const std::vector<ResourceId>& resources, const std::vector<Change>& changes) {
   std::map<std::pair<std::string, std::string>, std::size_t> counts;
   for (const ResourceId& id : resources) ++counts[{deed_of(id, changes), id.kind}];
@@ -51,7 +51,7 @@ std::string title_of_deeds(const std::vector<ResourceId>& resources, const std::
     if (deed == before)
       parts.back() += " and " + what;
     else
-      parts.push_back(deed + ' ' + what);
+      parts.push_back((deed == "remove" ? "delete" : deed) + ' ' + what);
     before = deed;
   }
   return only_written ? "" : join(parts, ", ");

@@ -8,7 +8,7 @@
 namespace kiln::planner {
 
 /// "write 100 rows to OVN_Northbound (2 Logical_Switch, 98 Logical_Switch_Port)"; where some go or move to
-/// another switch, "move 6 logical-switch-port, remove 1 logical-switch". `changes` are sorted by id.
+/// another switch, "move 6 logical-switch-port, delete 1 logical-switch". `changes` are sorted by id.
 std::string batch_title(const Transact& transact, const std::vector<ResourceId>& resources,
                         const std::vector<Change>& changes);
 

@@ -147,7 +147,7 @@ TEST_F(RebootTest, is_refused_while_a_member_is_not_well) {
   RaftSeen lost = member(Database::northbound, false);
   lost.leader = "unknown";
   facts_.set({"n3", RaftLook{Database::northbound}}, Seen{lost});
-  EXPECT_EQ(refusals(), "the member of OVN_Northbound on n3 knows no leader");
+  EXPECT_EQ(refusals(), "the member of OVN_Northbound on n3 sees no leader");
 }
 
 TEST_F(RebootTest, the_machine_that_kiln_runs_on_is_refused_unless_it_is_left_out) {

@@ -263,8 +263,8 @@ TEST_F(RecoverTest, a_survivor_that_finds_a_majority_is_not_recovered_from) {
 TEST_F(RecoverTest, who_was_heard_lately_is_not_dead) {
   hears(1, {{2, 3000}, {3, 9000}});
   EXPECT_EQ(refusals(),
-            "n1 heard ssl:192.0.2.12:6643 3000 ms ago, so that server is running; if you have just powered "
-            "it off, wait two election timers (8 s)");
+            "n1 received a message from ssl:192.0.2.12:6643 3000 ms ago, so that server is running; if you "
+            "have just powered it off, wait two election timers (8 s)");
   EXPECT_EQ(plan().patience, Duration{5001});
   hears(1, {{2, 8001}, {3, 9000}});
   EXPECT_EQ(refusals(), "");
@@ -319,8 +319,8 @@ TEST_F(RecoverTest, a_server_of_no_node_is_lost_once_it_is_forgotten_and_nobody_
   EXPECT_EQ(refusals_without({"8888", "9999"}), "");
   hears(1, {{8, 100}, {9, 90000}});
   EXPECT_EQ(refusals_without({"8888", "9999"}),
-            "n1 heard ssl:192.0.2.18:6643 100 ms ago, so that server is running; if you have just powered it "
-            "off, wait two election timers (8 s)");
+            "n1 received a message from ssl:192.0.2.18:6643 100 ms ago, so that server is running; if you "
+            "have just powered it off, wait two election timers (8 s)");
 }
 
 // Hosts say themselves that their servers have stopped; the third has not noticed yet.
@@ -384,7 +384,7 @@ TEST_F(RecoverTest, a_member_of_no_node_of_the_file_may_come_back) {
 
 TEST_F(RecoverTest, one_that_is_called_dead_and_answers_is_not) {
   facts_.set({"n2", HostLook{}}, Seen{HostSeen{}});
-  EXPECT_EQ(refusals(), "n2 answers, so it is not dead: `state = \"absent\"` lets it leave");
+  EXPECT_EQ(refusals(), "n2 is marked dead but is reachable: set `state = \"absent\"` to remove it");
 }
 
 TEST_F(RecoverTest, without_a_file_there_is_nothing_to_recover_from) {

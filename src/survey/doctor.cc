@@ -49,9 +49,11 @@ bool has_lost_centrals(const Patient& patient, Examination& found) {
 /// No apply begins while the file does not fit the hosts: whoever is sent to one is sent to that first.
 void put_plan_first(std::vector<Examination>& checks) {
   for (Examination& check : checks)
-    for (Finding& finding : check.findings)
-      if (finding.mend.starts_with(kApply))
-        finding.mend = "first fix the findings of the `plan` check, then run " + finding.mend;
+    for (Finding& finding : check.findings) {
+      const std::string fix = finding.mend.starts_with(kApply) ? "run " + finding.mend : finding.mend;
+      if (fix.starts_with(std::string("run ") + kApply))
+        finding.mend = "first fix the findings of the `plan` check, then " + fix;
+    }
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ void judge_stranger(const Patient& patient, const std::string& name, const ovsdb
   }
   if (resources::entry_for(patient.facts(), name)) {
     found.warn("chassis " + name, "its node was deleted from the configuration, but has not been removed yet",
-               std::string(kApply) + " removes it");
+               "run `kiln apply` to remove it");
     return;
   }
   const std::string host = text_of(row, "hostname");

@@ -219,8 +219,8 @@ void judge_stranger_members(const Patient& patient, Examination& found) {
                  fmt::format("server {} at {} is a member, but matches no node in the configuration; it "
                              "counts towards the quorum",
                              server, address),
-                 "`kiln apply` removes it if the cluster has a majority; if the majority is permanently "
-                 "lost, run `kiln recover --db " +
+                 "run `kiln apply` to remove it if the cluster has a majority; if the majority is "
+                 "permanently lost, run `kiln recover --db " +
                      std::string(short_name(database)) + " --forget " + server +
                      "`. If its node was deleted from the configuration by mistake, add it back first");
     }

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "engine/fakes_for_test.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
@@ -77,7 +79,8 @@ TEST(DoctorMembers, the_last_that_answers_knows_that_the_majority_is_gone) {
       found.starts_with("FAIL n1: its member of OVN_Northbound has the status: disconnected from the cluster "
                         "(election timeout)\n"))
       << found;
-  EXPECT_NE(found.find("FAIL n2: OVN_Northbound: its server does not answer"), std::string::npos) << found;
+  EXPECT_NE(found.find("FAIL n2: OVN_Northbound: the database server does not respond"), std::string::npos)
+      << found;
   EXPECT_EQ(found.find("UNKNOWN"), std::string::npos) << found;
 }
 
@@ -148,6 +151,28 @@ TEST(Doctor, where_the_file_does_not_fit_the_hosts_that_comes_before_an_apply) {
                      "first fix the findings of the `plan` check, then run `kiln apply`"}));
 }
 
+TEST(Doctor, a_fix_that_is_a_sentence_about_apply_also_comes_after_the_plan_check) {
+  engine::Bench bench;
+  bench.transport.otherwise = Absent{};
+  HostSeen host;
+  host.kernel_datapath = "missing";
+  bench.transport.answers[{"n1", HostLook{}}] = Seen{host};
+  RaftSeen raft;
+  raft.status = "cluster member";
+  raft.role = "leader";
+  raft.leader = "self";
+  raft.servers.push_back({"dead", "ssl:192.0.2.99:6644", false, {}, {}});
+  bench.transport.answers[{"n1", RaftLook{kSb}}] = Seen{raft};
+  const Checkup checkup = examine(engine::centrals(1), bench.seams, bench.limits);
+  const auto check = std::ranges::find(checkup.checks, "stranger-members", &Examination::check);
+  ASSERT_NE(check, checkup.checks.end());
+  ASSERT_FALSE(check->findings.empty());
+  const std::string& fix = check->findings.back().mend;
+  EXPECT_TRUE(
+      fix.starts_with("first fix the findings of the `plan` check, then run `kiln apply` to remove it"))
+      << fix;
+}
+
 TEST(DoctorPorts, a_central_that_others_cannot_connect_to) {
   Ward ward;
   for (const char* host : {"n1", "n3"})
@@ -190,16 +215,16 @@ TEST(DoctorMembers, a_member_that_the_leader_does_not_hear) {
     for (RaftServerSeen& server : raft.servers)
       if (server.address.find(".13:") != std::string::npos) server.last_message_ms = 63'388;
   });
-  EXPECT_EQ(
-      ward.check("quorum"),
-      "FAIL n3: OVN_Northbound: the leader on n1 has not heard it for 63 s: it counts for no majority\n");
+  EXPECT_EQ(ward.check("quorum"),
+            "FAIL n3: OVN_Northbound: the leader on n1 has had no reply from this member for 63 s, so it "
+            "does not count towards the quorum\n");
   EXPECT_EQ(ward.not_passed(), Slugs{"quorum"});
 }
 
 TEST(DoctorMembers, a_server_that_hangs) {
   Ward ward;
   ward.facts.set({"n2", RaftLook{kNb}}, Unknown{"no answer within 5 s"});
-  EXPECT_EQ(ward.check("quorum").find("FAIL n2: OVN_Northbound: its server does not answer"), 0U)
+  EXPECT_EQ(ward.check("quorum").find("FAIL n2: OVN_Northbound: the database server does not respond"), 0U)
       << ward.check("quorum");
 }
 
@@ -226,8 +251,8 @@ TEST(Doctor, a_host_of_another_deployment_is_told_first_and_alone) {
   ward.lack("n2", UnitLook{"ovn-northd.service"});
   EXPECT_EQ(ward.not_passed(), Slugs{"deployment"});
   EXPECT_EQ(ward.check("deployment"),
-            "FAIL deployment: the host at 192.0.2.12 is one of the deployment `other`, not of `edge`; its "
-            "/etc/kiln/deployment says so\n");
+            "FAIL deployment: the host at 192.0.2.12 belongs to the deployment `other`, not to `edge`; this "
+            "is recorded in /etc/kiln/deployment on the host\n");
 }
 
 TEST(Doctor, databases_on_no_node_of_the_file_are_told_first) {
@@ -258,9 +283,9 @@ TEST(DoctorMembers, a_member_at_no_node_of_the_file) {
             "FAIL OVN_Southbound: server dead at ssl:192.0.2.99:6644 is a member, but matches no node in the "
             "configuration; it counts towards the quorum\n");
   EXPECT_EQ(ward.all().checks[3].findings[0].mend,
-            "`kiln apply` removes it if the cluster has a majority; if the majority is permanently lost, run "
-            "`kiln recover --db sb --forget dead`. If its node was deleted from the configuration by "
-            "mistake, add it back first");
+            "run `kiln apply` to remove it if the cluster has a majority; if the majority is permanently "
+            "lost, run `kiln recover --db sb --forget dead`. If its node was deleted from the configuration "
+            "by mistake, add it back first");
 }
 
 TEST(DoctorMembers, servers_of_no_node_that_went_away_with_the_majority) {
@@ -479,11 +504,11 @@ TEST(DoctorUnits, what_runs_and_is_not_wanted) {
   Ward ward;
   ward.desired.nodes.at("n3").services = {"central"};
   EXPECT_EQ(ward.check("units"),
-            "WARN n3: ovn-controller.service is running, but the configuration does not give this node the  "
-            "servicechassis\n");
+            "WARN n3: ovn-controller.service is running, but the configuration does not give this node the "
+            "chassis service\n");
   ward.see("n3", FileLook{resources::kSwitchMarkPath}, FileSeen{});
   EXPECT_NE(ward.check("units").find("WARN n3: ovs-vswitchd.service is running, but the configuration does "
-                                     "not give this node the  serviceswitch\n"),
+                                     "not give this node the switch service\n"),
             std::string::npos);
 }
 

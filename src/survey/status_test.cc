@@ -77,7 +77,7 @@ TEST(Status, says_what_a_conversion_waits_for_and_what_to_do) {
   for (const char* node : {"n1", "n2"}) answers[{node, DatabaseLook{Database::northbound}}] = Seen{served};
   Desired desired = engine::centrals(2);
   const auto next = [&] { return read_status(desired, bench.seams, bench.limits).databases[0].next_schema; };
-  const std::string why = "not every member has reported schema 7.18.0: n2 expects 7.11.0";
+  const std::string why = "not every node supports schema 7.18.0 yet: n2 expects 7.11.0";
   EXPECT_EQ(next(), why);
   desired.packages.ovn = "26.03";
   EXPECT_EQ(next(), why + "; `kiln apply` installs OVN 26.03 on n2");
@@ -115,7 +115,9 @@ TEST(Status, a_member_that_the_leader_does_not_hear_is_told_though_its_row_is_we
   const Status status = read_status(engine::centrals(2), bench.seams, bench.limits);
   EXPECT_EQ(status.databases[0].members[0].lag, 20) << "what it has confirmed, whatever it says of itself";
   EXPECT_TRUE(std::ranges::any_of(status.troubles, [](const Trouble& trouble) {
-    return trouble.seen == "the leader on n2 has not heard it for 63 s: it counts for no majority";
+    return trouble.seen ==
+           "the leader on n2 has had no reply from this member for 63 s, so it does not count towards the "
+           "quorum";
   }));
 }
 
@@ -156,7 +158,7 @@ TEST(Status, what_maintenance_has_stopped_is_well) {
   active.active_state = "active";
   bench.transport.answers[{"n1", UnitLook{"ovn-northd.service"}}] = Seen{active};
   status = read_status(desired, bench.seams, bench.limits);
-  EXPECT_EQ(status.nodes[0].services[0].state, "degraded (ovn-northd runs)");
+  EXPECT_EQ(status.nodes[0].services[0].state, "degraded (ovn-northd running)");
 }
 
 TEST(Status, shows_the_nodes_that_the_file_no_longer_has) {

@@ -27,15 +27,15 @@ TEST(Greeting, of_root_on_a_host_that_kiln_knows_is_fine) {
 
 TEST(Greeting, of_a_user_who_is_not_root_names_the_key_and_its_place) {
   EXPECT_EQ(judged("1000 debian", as("admin")),
-            "admin is not root on the host: set `become = \"sudo\"` in its `ssh`");
+            "admin is not root on the host: set `become = \"sudo\"` in the node's `ssh` table");
   SshSpec ssh = as("admin");
   ssh.places.self = {.file = "kiln.toml", .line = 4};
   EXPECT_EQ(judged("1000 debian", ssh),
-            "admin is not root on the host: set `become = \"sudo\"` in its `ssh` (kiln.toml:4)");
+            "admin is not root on the host: set `become = \"sudo\"` in the node's `ssh` table (kiln.toml:4)");
   ssh.places.keys["become"] = {.file = "kiln.toml", .line = 6};
   ssh.local = true;
   EXPECT_EQ(judged("1000 debian", ssh),
-            "kiln is not running as root: set `become = \"sudo\"` in its `ssh` (kiln.toml:6)");
+            "kiln is not running as root: set `become = \"sudo\"` in the node's `ssh` table (kiln.toml:6)");
   EXPECT_EQ(judged("1000 debian", as("admin", "sudo")),
             "sudo does not give admin root privileges on the host");
 }

@@ -205,7 +205,7 @@ TEST_F(LookScriptRun, asks_again_for_units_whose_process_ended_meanwhile) {
   ASSERT_TRUE(facts.seen<UnitSeen>(kHost, unit)) << facts.unknown(kHost, unit).value_or("absent");
   EXPECT_FALSE(facts.seen<UnitSeen>(kHost, unit)->command_line.empty());
   stand_in("systemctl", "printf 'Names=a.service\\nLoadState=loaded\\nMainPID=999999999\\n'");
-  EXPECT_EQ(look_at(unit), Fact(Unknown{"its process 999999999 cannot be read"}));
+  EXPECT_EQ(look_at(unit), Fact(Unknown{"the command line of its process 999999999 cannot be read"}));
 }
 
 TEST_F(LookScriptRun, takes_a_kernel_without_devlink_for_no_card_and_nothing_else) {

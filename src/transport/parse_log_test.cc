@@ -118,7 +118,8 @@ TEST(Log, says_what_is_missing_beside_what_could_be_read) {
   for (const std::string& come : {std::string(), base64_of(line.substr(0, 30))})
     EXPECT_EQ(read("file 7 " + std::to_string(line.size()) + " 0 " + come + '\n').unread,
               "only part of " + path + " was received: check that `base64` works on the host");
-  EXPECT_EQ(read("file 7 base64: not found\n").unread, "of " + path + ": file 7 base64: not found");
+  EXPECT_EQ(read("file 7 base64: not found\n").unread,
+            "unexpected output while reading " + path + ": file 7 base64: not found");
 }
 
 }  // namespace

@@ -115,7 +115,8 @@ TEST(UnitFacts, are_unknown_where_a_process_does_not_tell_its_command_line) {
   for (const int code : {0, kOutdated})
     for (const std::string& said : {cut, cut + "CommandLines ", cut + "CommandLines ####"}) {
       const Facts facts = units(said, code);
-      EXPECT_EQ(facts.at({kHost, kUnitLooks[0]}), Fact(Unknown{"its process 58 cannot be read"}));
+      EXPECT_EQ(facts.at({kHost, kUnitLooks[0]}),
+                Fact(Unknown{"the command line of its process 58 cannot be read"}));
       EXPECT_TRUE(facts.seen<UnitSeen>(kHost, kUnitLooks[2]));
     }
 }

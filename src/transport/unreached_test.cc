@@ -47,7 +47,7 @@ TEST(WhyUnreached, of_a_login_names_user_and_key) {
 
 TEST(WhyUnreached, of_a_host_key_names_the_file_that_is_read) {
   EXPECT_EQ(why("Host key verification failed.", with_files()),
-            "its host key is not in /k/known_hosts: `ssh-keyscan -p 2222 HOST >> /k/known_hosts`, then "
+            "its host key is not in /k/known_hosts: run `ssh-keyscan -p 2222 HOST >> /k/known_hosts`, then "
             "compare the key with the one on the host");
   EXPECT_EQ(why("No ED25519 host key is known for 192.0.2.11 and you have requested strict checking.")
                 .find("its host key is not in ~/.ssh/known_hosts: "),
