@@ -112,12 +112,23 @@ TEST(GroupedPlan, shows_the_values_of_an_update_once_for_all_nodes_that_share_th
   EXPECT_THAT(text, HasSubstr("  n1..n50  configure ovn-controller\n"));
 }
 
+TEST(GroupedPlan, groups_updates_that_differ_only_in_the_name_of_their_node) {
+  Plan plan;
+  for (const HostName& node : numbered(50))
+    add(plan, node, {"openvswitch", node}, Verb::update, "configure",
+        {differs("system-id", "old", node == "n7" ? "n8" : node)});
+  EXPECT_THAT(shown(plan),
+              HasSubstr("  n1..n6, n8..n50  ~ openvswitch\n      system-id  old → <node>  kiln.toml:9\n"
+                        "  n7               ~ openvswitch/n7\n      system-id  old → n8  kiln.toml:9\n"));
+}
+
 TEST(GroupedPlan, names_the_updates_whose_values_it_leaves_out) {
   Plan plan;
   for (const HostName& node : numbered(50))
-    add(plan, node, {"chassis", node}, Verb::update, "configure", {differs("hostname", "old", node)});
+    add(plan, node, {"chassis", node}, Verb::update, "configure",
+        {differs("hostname", "old", node + ".lan")});
   const std::string text = shown(plan);
-  EXPECT_THAT(text, HasSubstr("hostname  old → n10"));
+  EXPECT_THAT(text, HasSubstr("hostname  old → n10.lan"));
   EXPECT_THAT(text, HasSubstr("  n11..n50  ~ chassis (-v shows the values)\n"));
 }
 

@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::size_t kMostNamesInRow = 10;
 constexpr std::size_t kMostDiffsOfAKind = 10;
+constexpr std::string_view kEachNode = "<node>";  ///< stands for the name of each node in a group
 
 /// Splits the changes by a key, in the order in which the keys first occur.
 template <typename KeyOf>
@@ -26,13 +27,16 @@ std::vector<ChangeList> split_changes(const ChangeList& changes, KeyOf key_of) {
   return groups;
 }
 
-/// Equal for changes of one kind that have the same attributes with the same old and new values.
+/// Equal for changes of one kind that have the same attributes with the same old and new values. The name of
+/// the change's own host counts as the same value on every host.
 std::string diff_key(const Change& change) {
   std::string key = change.id.kind + '\0' + change.why;
   for (const AttributeChange& attribute : change.attributes) {
     key += '\0' + attribute.path;
-    for (const auto* value : {&attribute.from, &attribute.to})
-      key += '\0' + (value->has_value() ? '=' + to_text(**value) : "");
+    for (const auto* value : {&attribute.from, &attribute.to}) {
+      key += '\0';
+      if (value->has_value()) key += to_text(**value) == change.host ? "host" : '=' + to_text(**value);
+    }
   }
   return key;
 }
@@ -43,8 +47,13 @@ std::string shared_diff_text(const ChangeList& changes, const Style& style) {
   Change shared = *changes.front();
   shared.span = {};
   for (const Change* change : changes)
-    for (std::size_t at = 0; at < std::min(shared.attributes.size(), change->attributes.size()); ++at)
-      if (change->attributes[at].span != shared.attributes[at].span) shared.attributes[at].span = {};
+    for (std::size_t at = 0; at < std::min(shared.attributes.size(), change->attributes.size()); ++at) {
+      const AttributeChange& own = change->attributes[at];
+      AttributeChange& common = shared.attributes[at];
+      if (own.span != common.span) common.span = {};
+      if (own.from != common.from) common.from = std::string(kEachNode);
+      if (own.to != common.to) common.to = std::string(kEachNode);
+    }
   return differences_text(shared, style, false);
 }
 
@@ -71,7 +80,6 @@ std::string reason_without_host(const Change& change) {
   const auto is_in_name = [](unsigned char letter) {
     return std::isalnum(letter) != 0 || letter == '-' || letter == '_';
   };
-  const std::string_view placeholder = "<node>";
   std::string why = change.why;
   if (change.host.empty()) return why;
   for (std::size_t at = why.find(change.host); at != std::string::npos; at = why.find(change.host, at + 1)) {
@@ -79,8 +87,8 @@ std::string reason_without_host(const Change& change) {
     if ((at > 0 && is_in_name(static_cast<unsigned char>(why[at - 1]))) ||
         (end < why.size() && is_in_name(static_cast<unsigned char>(why[end]))))
       continue;
-    why.replace(at, change.host.size(), placeholder);
-    at += placeholder.size() - 1;
+    why.replace(at, change.host.size(), kEachNode);
+    at += kEachNode.size() - 1;
   }
   return why;
 }

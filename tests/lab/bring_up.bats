@@ -45,7 +45,8 @@ PY
 
 @test "plan shows what is to be done, and does nothing" {
   run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"create the OVN_Northbound cluster [irreversible]"* ]]
+  shows "Cannot be undone \[irreversible\]: n1 create the OVN_Northbound cluster"
+  [ "$(sed -n '/^Plan /,$p' <<< "$output" | wc -l)" -le 40 ]
   [[ $output == *"to create"* ]]
   first=$(kiln plan "$file" --json 2>/dev/null | field plan_id)
   second=$(kiln plan "$file" --json 2>/dev/null | field plan_id)
