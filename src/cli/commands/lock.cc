@@ -35,7 +35,7 @@ std::string told(const std::string& text, const std::vector<Lease>& everywhere) 
   if (!lease->reason.empty())
     return fmt::format("free (token {}, broken by {}@{}: {})", lease->fence.token, lease->user, lease->host,
                        lease->reason);
-  return fmt::format("free (token {}, last held by {})", lease->fence.token, lease->holder());
+  return fmt::format("free (token {}, last holder: {})", lease->fence.token, lease->holder());
 }
 
 ExitCode show(const Desired& desired, Session& session, Screen& screen) {
