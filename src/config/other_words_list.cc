@@ -263,7 +263,7 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
            "interface interfaces nic nics ethernets bonds vlans bridge uplink network networks mtu gateway "
            "gateway4 gateway6 netmask prefix subnet",
        .write = kBridge,
-       .why = "kiln does not configure the host's own network; to add a bridge"},
+       .why = "kiln does not replace netplan; to add an Open vSwitch bridge"},
       {.table = "nodes",
        .words = "rack room az availability-zone failure-domain region datacenter location",
        .write = "zone = \"rack1\""},

@@ -16,7 +16,8 @@ Result<std::size_t> drill(const Backup& backup, const BackedUp& copy, const Tool
   KILN_TRY_ASSIGN(const std::string answer, files.read(folder + "/served.db"));
   KILN_TRY_ASSIGN(const ovsdb::Standalone served, ovsdb::read_standalone(answer));
   if (served.rows != kept.rows)
-    return fail(ErrorCode::failed, "the rows in the test server differ from those in the backup file");
+    return fail(ErrorCode::failed,
+                "the rows that a temporary ovsdb-server loaded differ from those in the backup file");
   std::size_t rows = 0;
   for (const auto& [name, table] : served.rows) rows += table.size();
   return rows;

@@ -261,7 +261,7 @@ CommandSpec watch_command() {
           .summary = "fetch from git, fix permitted drift and report the rest",
           .detail =
               "Runs one pass of pull mode. Start it from a timer, in a dedicated git clone. It compares "
-              "the hosts with the last applied commit and makes the changes that `apply` in [watch] "
+              "the hosts with the last applied commit and makes the changes that the key `watch.apply` "
               "permits. It reports state changes to [notify] and writes metrics.\n\n"
               "If several watchers run, only one is active and the others stand by. Exits with 2 if "
               "changes or problems remain that need an operator.",
