@@ -63,10 +63,10 @@ whole() { on n3 sh -c 'systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb &&
   run ! kiln status "$file"
   run ! apply
   shows "has had no reply from this member for"
-  shows "disk/n3 on n3: 0 MiB are free in /var/lib/ovn"
+  shows "disk/n3 on n3: only 0 MiB are free in /var/lib/ovn"
   on n3 rm /var/lib/ovn/filler
   run ! kiln doctor "$file"
-  shows 'check-cluster*ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound` on that node'
+  shows 'check-cluster*ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound` on the host'
   on n3 ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound
   run -0 apply
   on n3 ovn-appctl -t /run/ovn/ovnsb_db.ctl ovsdb-server/compact OVN_Southbound

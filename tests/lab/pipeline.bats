@@ -68,7 +68,8 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   push "Add a router"
   run -0 kiln plan --since HEAD~
   shows "Changes from commits since $(now HEAD~):*n3 *Changes from drift: ~ n2 chassis/n2*"
-  [[ ${output%%Changes from drift*} != *" n2 "* ]]
+  from_commits=${output#*Changes from commits}
+  [[ ${from_commits%%Changes from drift*} != *" n2 "* ]]
   run -0 kiln explain chassis/n2:external-ids
   shows "written kiln.toml:*: commit *, Ann, 20*: First"
 }

@@ -60,7 +60,7 @@ TOML
   shows "must first be installed on"
   ping_ends n2
   run -1 kiln doctor "$file"
-  shows "NOTE     waiting: "
+  shows "NOTE waiting: "
   [[ $output != *UNKNOWN* ]]
   is_masked n1
   on n1 ovn-appctl -t ovn-northd version | grep -q 25.03

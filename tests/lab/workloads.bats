@@ -40,7 +40,7 @@ TOML
   on n3 systemctl stop ssh.socket ssh
   sed '/^\[workloads.vm3\]/,$d; s#^port = "ls1/vm1"#port = "ls1/vm3"#; s#^ip = "172.16.255.11/#ip = "172.16.255.33/#' "$file" > taken.toml
   run -7 kiln apply taken.toml --auto-approve
-  shows "ls1-vm3 may be up, and n3 did not report whether the port is bound there: two hosts would compete for the port"
+  shows "ls1-vm3 is up, and n3 did not report whether the port is bound there: two hosts would compete for the port"
   sed '/^\[switches.ls1.ports.vm3\]/,$d' "$file" > gone.toml
   run -7 kiln apply gone.toml --auto-approve
   shows "ls1-vm3 is up, and n3 did not report whether the port is bound there: deleting the port would disconnect it"
