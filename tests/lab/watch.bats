@@ -43,7 +43,7 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   shows "one/kiln.toml is the active watcher"
   has_drifted n2
   run -0 pass one
-  shows "applied: update chassis/n2*note: commit $(now) waits*lab: ok at commit $(now HEAD~)"
+  shows "applied: update chassis/n2*note: commit $(now) is waiting to be applied*lab: ok at commit $(now HEAD~)"
   run ! has_switch newer
   run -0 kiln plan --rev HEAD~ --detailed-exitcode
   hooked "ok ok"
