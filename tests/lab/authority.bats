@@ -114,7 +114,7 @@ fingerprints() { for node in n1 n2 n3; do on "$node" sh -c 'sha256sum $(find /et
   serial=$(kiln certs n2 ovn-southbound "$file" --json | jq -r '.certificates[0] | select(.served == "file").serial')
   [ "serial=$serial" = "$(served n2 6642)" ]
   run -64 kiln certs reissue ovn-sbd "$file" --auto-approve
-  shows "there are authority, controller, n1*nothing was changed"
+  shows "choose from authority, controller, n1*nothing was changed"
   run -0 apply
   assert_converged
 }

@@ -251,7 +251,7 @@ packet='inport == "ls1-vm1" && eth.src == 02:ac:10:ff:00:11 && eth.dst == 02:ac:
   nodes n1:central n2:central n3:chassis n4:chassis
   on n2 systemctl stop ovn-ovsdb-server-nb
   kiln plan "$file" --json > plan.json
-  grep -q "n3 cannot leave OVN_Northbound: the member of OVN_Northbound on n2 does not run" plan.json
+  grep -q "n3 cannot leave OVN_Northbound: the member of OVN_Northbound on n2 is stopped or does not respond" plan.json
   run apply
   are_members n1 n2
   assert_converged

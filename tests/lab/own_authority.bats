@@ -62,7 +62,7 @@ set_to() { cat "${@:2}" | kiln ca set "$file" "$1"; }
   only_new
   sed -i 's/-copy_extensions copy//' pki/sign
   run -7 kiln certs reissue n1 ovn-northd "$file" --auto-approve
-  shows "was rejected: it has CN=ovn-northd.n1 OU=ovn-northd, expected*clientAuth"
+  shows "was rejected: the certificate has CN=ovn-northd.n1 OU=ovn-northd, expected*clientAuth"
   assert_converged
 }
 

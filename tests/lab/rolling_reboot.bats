@@ -19,7 +19,7 @@ all_lives() { for node in n1 n2 n3; do lives "$node" 2> /dev/null || echo 0; don
 @test "every node reboots once, one after the other" {
   before=$(all_lives)
   run -0 --separate-stderr kiln reboot "$file" --auto-approve --json
-  [[ $stderr == *"3 reboots of lab, one at a time: "* ]]
+  [[ $stderr == *"Reboot 3 nodes of lab, one at a time: "* ]]
   [ "$(field result <<< "$output")" = applied ]
   diff <(all_lives) <(awk '{ print $1 + 1 }' <<< "$before")
   ping_works n1 vm1 172.16.255.22
