@@ -195,7 +195,7 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   rows=$(on n1 ovn-nbctl --format=csv --no-headings --columns=_uuid,name list Logical_Switch_Port | sort)
   # Without a copy of them no row goes.
   run -1 apply --out /proc
-  shows 'no backup: */proc*nothing was changed'
+  shows 'the backup failed: */proc*nothing was changed'
   [ "$id" = "$(cluster_id n1)" ]
   run -0 apply
   [[ $output == *"the databases are backed up in "* ]]

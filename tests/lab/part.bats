@@ -16,7 +16,7 @@ drift() { for node; do on "$node" ovs-vsctl set Open_vSwitch . external_ids:ovn-
 probe() { on "$1" ovs-vsctl get Open_vSwitch . external_ids:ovn-remote-probe-interval | tr -d '"'; }
 
 @test "one node of a deployment that is not there pulls in what it needs, and no more" {
-  run -2 kiln plan "$file" --node n3 --detailed-exitcode
+  run -2 kiln plan "$file" --node n3 --detailed-exitcode --full
   [[ $output == *"PARTIAL: only n3"* && $output == *" excluded"* ]]
   # The databases come first wherever they are; workloads of others do not.
   [[ $output == *"database/n1/nb"* && $output == *"chassis/n3"* && $output != *"workload/vm1"* ]]
