@@ -62,7 +62,7 @@ class PartFolder {
     std::error_code error;
     if (!std::filesystem::exists(under, error)) {
       std::filesystem::create_directories(under, error);
-      if (error) return refused("make", under, error.value());
+      if (error) return refused("create", under, error.value());
       std::filesystem::permissions(under, std::filesystem::perms::owner_all, error);
     }
     const std::string start = cluster + '-';
@@ -72,7 +72,7 @@ class PartFolder {
     for (int number = 1;; ++number) {
       PartFolder folder(under, start + time + (number == 1 ? "" : '-' + std::to_string(number)));
       const bool made = std::filesystem::create_directory(folder.path_, error);
-      if (error) return refused("make", std::exchange(folder.path_, {}), error.value());
+      if (error) return refused("create", std::exchange(folder.path_, {}), error.value());
       if (!made) {
         folder.path_.clear();  // it is the other one's
         continue;
@@ -100,7 +100,7 @@ class PartFolder {
     KILN_TRY(sync_path(path_));
     std::error_code error;
     std::filesystem::rename(path_, final_, error);
-    if (error) return refused("make", final_, error.value());
+    if (error) return refused("create", final_, error.value());
     path_.clear();
     KILN_TRY(sync_path(under_));
     return final_;

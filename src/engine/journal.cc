@@ -127,7 +127,7 @@ class FileJournal : public Journal {
 Result<> make_parents(const std::string& path) {
   for (std::size_t slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
     const std::string parent = path.substr(0, slash);
-    if (::mkdir(parent.c_str(), 0700) != 0 && errno != EEXIST) return refused("make", parent);
+    if (::mkdir(parent.c_str(), 0700) != 0 && errno != EEXIST) return refused("create", parent);
   }
   return {};
 }
