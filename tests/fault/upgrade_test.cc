@@ -114,12 +114,12 @@ TEST(Upgrade, OfAChassisAloneTellsWhoIsMissing) {
   lab.cluster.settle();
   const Plan plan = lab.plan().plan;
   EXPECT_TRUE(engine::waits_for_members(plan));
-  EXPECT_EQ(plan.readiness,
-            (std::vector<Readiness>{
-                {"n1", "25.03.0", "7.11.0", "20.41.0", "lacks OVN 26.03", "`kiln apply`"},
-                {"n2", "25.03.0", "7.11.0", "20.41.0", "lacks OVN 26.03", "`kiln apply`"},
-                {"n3", "", "", "", "has not reported", "bring it back, or `kiln apply --convert-without n3`"},
-                {"n4", "26.03.0", "", "21.8.0", "", ""}}));
+  EXPECT_EQ(plan.readiness, (std::vector<Readiness>{
+                                {"n1", "25.03.0", "7.11.0", "20.41.0", "lacks OVN 26.03", "run `kiln apply`"},
+                                {"n2", "25.03.0", "7.11.0", "20.41.0", "lacks OVN 26.03", "run `kiln apply`"},
+                                {"n3", "", "", "", "unreachable",
+                                 "make the node reachable, or run `kiln apply --convert-without n3`"},
+                                {"n4", "26.03.0", "", "21.8.0", "", ""}}));
 }
 
 /// What the plan rests on is looked at again once somebody has said yes to it.
