@@ -191,7 +191,7 @@ with_address() {
   on n1 sh -c 'ip link add br9 type bridge; ip link add d9 type veth peer name d9p; ip link set d9 master br9'
   with_port d9
   run -3 kiln apply other.toml --auto-approve
-  shows "d9\` of n1 is already a port of \`br9"
+  shows "d9\` on n1 is already a port of \`br9"
   with_port eth0
   run -3 kiln apply other.toml --auto-approve
   shows "eth0\` carries kiln*s SSH connection to n1"
