@@ -106,7 +106,7 @@ load works
   told "ptcp:6640 was added to the running server and opens Open_vSwitch to any client, without a certificate"
   shows "controller ptcp:6633 opens the bridge's flows"
   run -2 kiln plan "$file" --detailed-exitcode
-  shows "listener/sb on n1: ptcp:16642 was added to the running server and opens OVN_Southbound"
+  shows "listener/sb on n1: the remote ptcp:16642 was added to the running server and opens OVN_Southbound"
   shows "ovn-appctl -t /run/ovn/ovnsb_db.ctl ovsdb-server/remove-remote ptcp:16642"
   shows "listens on 0.0.0.0:16643 and serves OVN_Northbound"
   [[ $output != *16641* ]]
