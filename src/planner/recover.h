@@ -9,9 +9,9 @@
 #include "model/plan.h"
 #include "model/spec.h"
 
-/// A database whose RAFT cluster has lost its majority for good: one of its survivors becomes a new cluster
-/// of one server, with the rows that it has, and the files of the others are put aside, so that an apply
-/// joins them anew. Docs: docs/guides/backup.md.
+/// Recovers a database whose RAFT cluster has permanently lost its quorum. One surviving member becomes a new
+/// single-server cluster and keeps its rows. The files of the other members are archived, so that the next
+/// apply joins them to the new cluster. Docs: docs/guides/backup.md.
 
 namespace kiln::planner {
 
