@@ -35,8 +35,8 @@ std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) 
     text += "central-ips = " + list_of(desired.cluster.central_ips) + '\n';
   if (desired.cluster.adopt)
     text +=
-        "# Take over the existing objects that this file lists, with their data. Remove after the first "
-        "apply.\n"
+        "# Take over the existing objects that this file lists, with their data.\n# Remove `adopt` after the "
+        "first apply.\n"
         "adopt = true\n";
   text += "\n[ssh]\n" + entry("user", ssh.user.empty() ? "root" : ssh.user) + entry("become", ssh.become) +
           entry("identity-file", ssh.identity) + entry("known-hosts", ssh.known_hosts);

@@ -46,8 +46,8 @@ std::string ca_text(const InitAnswers& answers) {
   const bool provided = answers.ca == "provided";
   std::string text = provided ? "# Your CA: put ca.pem and ca.key in `dir`, which is relative to this "
                                 "file.\n[ca]\nmode = \"provided\"\n"
-                              : "# The first apply creates a CA in `dir`, relative to this file. Commit it: "
-                                "the key is encrypted.\n[ca]\nmode "
+                              : "# The first apply creates a CA in `dir`, relative to this file. Commit "
+                                "`dir`: the key is encrypted.\n[ca]\nmode "
                                 "= \"self-signed\"\n";
   text += entry("dir", answers.ca_dir.empty() ? "pki" : answers.ca_dir);
   const auto& [source, which] = answers.passphrase;

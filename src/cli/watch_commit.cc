@@ -62,9 +62,10 @@ class Clone {
     later.revision = id.substr(0, 12);
     for (const GitSpec& signers : {checkout_.git, GitSpec{arguments_.allowed_signers, {}, {}}})
       if (const Result<> good = engine::check_signature(later, signers); !good)
-        return fail(ErrorCode::denied, good.error().text() +
-                                           "; check who created this commit: after a `git pull` in this "
-                                           "clone, kiln would trust the commit and the signers it lists");
+        return fail(ErrorCode::denied,
+                    good.error().text() +
+                        "; check who created this commit before you run `git pull` in this clone: after the "
+                        "pull, kiln would trust the commit and the signers it lists");
     const std::vector<std::string> merge{"merge", "--quiet", "--ff-only", id};
     if (git(merge)) return {};
     // It may have been renewed here; the hosts have that one, too.

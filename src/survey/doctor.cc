@@ -239,7 +239,8 @@ void judge_works(const Patient& patient, Examination& found) {
     if (!resources::is_of_member(trouble) && !resources::is_of_disk(trouble))  // `quorum` and `disk` do
       found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host, trouble.seen,
                  trouble.mend);
-  found.passed = "ports and links exist, ovn-controller is connected, one ovn-northd is active";
+  found.passed =
+      "bridge ports and network interfaces exist, ovn-controller is connected, one ovn-northd is active";
   for (const BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {
     const NodeSpec& node = patient.desired().nodes.at(link.node);
     note_unknown(patient, link.node, VrfLook{*node.bgp.vrf}, found);

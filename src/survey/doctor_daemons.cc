@@ -218,7 +218,7 @@ std::string how_to_run_installed(const Patient& patient, const HostName& host, c
   }
   if (std::string_view(daemon.package) == kOvsPackage)
     return patient.desired().packages.ovs.empty()
-               ? "set `ovs` in [packages]; `kiln apply` then restarts it and keeps its flows"
+               ? "set `ovs` in [packages]; `kiln apply` then restarts the daemon and keeps the flows"
                : kApply;
   return fmt::format("run `systemctl restart {}` on the host, one host at a time", daemon.unit);
 }
@@ -290,7 +290,7 @@ void judge_units(const Patient& patient, Examination& found) {
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     if (node->drained()) drained.push_back(node->name);
   const std::string maintenance = drained.empty() ? "" : "in maintenance: " + join(drained, ", ") + "; ";
-  found.passed = fmt::format("{}all {} are running, and no other OVN unit is", maintenance,
+  found.passed = fmt::format("{}all {} are running, and no other OVN unit is running", maintenance,
                              count_of(count, "unit", "units"));
 }
 

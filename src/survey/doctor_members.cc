@@ -118,8 +118,8 @@ void judge_address(const Patient& patient, Database database, const std::string&
       std::string(schema_name(database)),
       fmt::format("servers {} are all listed at {}: only one can run there, but all count towards the quorum",
                   fmt::join(ids, ", "), address),
-      kicks.empty() ? fmt::format("`ovsdb-tool db-sid {}` on that node shows the current server; on {}, "
-                                  "remove each of the others with {}",
+      kicks.empty() ? fmt::format("`ovsdb-tool db-sid {}` on the node with that address shows the server id "
+                                  "to keep; on {}, remove each of the other ids with {}",
                                   file_path(database), leader, kick_command(database, "ID"))
                     : "on " + leader + ": " + join(kicks, ", "));
 }
@@ -242,9 +242,9 @@ void judge_joining_members(const Patient& patient, Examination& found) {
           "its member of {} is {}{}", schema_name(database), raft->status,
           since ? fmt::format("; its server has been running for {} s", since->count() / 1000) : "");
       const std::string mend = fmt::format(
-          "if no apply is running, check `journalctl -u {0}` on the host for the members it contacts and "
-          "their replies, then run `kiln apply`; if it should not be a central node, run `systemctl stop "
-          "{0}` on the host first",
+          "if an apply is running, wait for it. Otherwise run `journalctl -u {0}` on the host to see how the "
+          "other members reply, then run `kiln apply`. If this node should not be a central node, run "
+          "`systemctl stop {0}` on the host before the apply",
           server_unit(database));
       if (raft->status == "joining cluster" && since && *since > kJoinWithin)
         found.fail(host, evidence, mend);

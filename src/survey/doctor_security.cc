@@ -89,8 +89,9 @@ void judge_tls(const Patient& patient, Examination& found) {
       ++succeeded;
     else
       found.fail(probe.host, "a new " + describe(probe.look) + " fails: " + seen->text,
-                 "do not restart any daemon; run `kiln plan`, and if it is empty, replace the CA or the "
-                 "certificate");
+                 "do not restart any daemon, because it may fail to reconnect. If `kiln plan` shows changes, "
+                 "apply them; otherwise run `kiln certs reissue all`. If the connection still fails, replace "
+                 "the CA with `kiln ca rotate`");
   }
   found.passed = succeeded == 0 ? "no database server is available for a test connection"
                                 : std::to_string(succeeded) + " new TLS connections succeeded";

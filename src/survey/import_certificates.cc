@@ -113,7 +113,8 @@ void import_certificates(const ImportSource& source, Imported& to) {
       trusted.front().shape.common_name != pki::fit_common_name("kiln " + to.desired.cluster.name + " CA")) {
     ca.mode = "provided";
     to.notes["ca"].emplace_back(
-        "kiln did not create this CA. If a command signs for it, set mode = \"external\" and `sign`.");
+        "kiln did not create this CA. If you do not have its key, set mode = \"external\" and set `sign` to "
+        "a command that signs certificates.");
   }
   import_lifetimes(trusted.front(), issued, to.desired);
   for (std::size_t at = above + 1; at < trusted.size(); ++at) {
@@ -124,7 +125,8 @@ void import_certificates(const ImportSource& source, Imported& to) {
   }
   if (ca.anchors.empty()) return;
   ca.trust = {ca.dir + "/trusted-" + pki::sha256(ca.anchors).substr(0, 12) + ".pem"};
-  to.notes["ca"].emplace_back("The hosts also trust the CAs in `trust`. Check that they still should.");
+  to.notes["ca"].emplace_back(
+      "The hosts also trust the CAs in `trust`. Remove any that they should no longer trust.");
 }
 
 }  // namespace kiln::survey

@@ -125,7 +125,8 @@ Result<> add_authority(const std::vector<std::string>& hosts, const FileIo& file
   std::vector<std::string>& notes = to.notes["ca"];
   if (ca_certificate.empty()) {
     notes.push_back(
-        "The recording has no CA certificate (data/pki/cacert.pem), so kiln will create a new CA.");
+        "The copy of MicroOVN's files has no CA certificate (data/pki/cacert.pem), so kiln will create a new "
+        "CA.");
     return {};
   }
   to.desired.ca.mode = "provided";
@@ -185,7 +186,8 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
   }
   KILN_TRY(add_authority(hosts, files, to, ca_certificate));
   to.notes[""].push_back(
-      "Imported from a recording, so the database contents were not read. Remove MicroOVN's packages from "
+      "Imported from a copy of MicroOVN's files, so the database contents were not read. Remove MicroOVN's "
+      "packages from "
       "each host before you run kiln on it.");
   return to;
 }

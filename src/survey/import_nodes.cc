@@ -99,7 +99,7 @@ class Host {
     if (!file->clustered) {
       notes_.push_back(
           name + " on this host is standalone" + (file->used ? ", with rows" : ", without rows") +
-          ": apply " +
+          ": `kiln apply` " +
           (file->used ? "converts it to a cluster and keeps the rows." : "makes it join the cluster."));
       return;
     }
@@ -113,8 +113,9 @@ class Host {
     }
     if (at != resources::ssl_address(ip, raft_port(database)))
       notes_.push_back("TODO: " + name + " on this host is a member at " + at +
-                       "; kiln runs members at ssl:" + ip + ':' + std::to_string(raft_port(database)) +
-                       " and refuses this one.");
+                       "; kiln requires the RAFT address ssl:" + ip + ':' +
+                       std::to_string(raft_port(database)) +
+                       " and refuses to manage a member at any other address.");
     const auto* raft = facts_.seen<RaftSeen>(host_, RaftLook{database});
     if (raft && raft->election_timer_ms > 0)
       to_.desired.central.election_timer_ms = static_cast<int>(raft->election_timer_ms);

@@ -55,8 +55,8 @@ CommandSpec backup_command() {
       .detail =
           "Creates a directory CLUSTER-TIME with a copy of the northbound database, a copy of the "
           "southbound database, and backup.json, which describes them. Each copy is a consistent "
-          "snapshot. kiln opens it on the host before the transfer and verifies its checksum "
-          "afterwards. A failed backup leaves no directory.\n\n"
+          "snapshot. kiln checks on the host that the copy is readable, and verifies its checksum after the "
+          "transfer. A failed backup leaves no directory.\n\n"
           "If a database has lost its quorum, use --survivor to read the database files of one node. "
           "Its servers need not be running.",
       .example = "kiln backup --out /srv/backups",

@@ -70,11 +70,11 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
   const Desired& desired = wanted.desired;
   const bool begins = !trust.rotates && trust.elsewhere.empty();
   if (begins && !desired.ca.is_kilns()) {
-    screen.error("`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
-                     (desired.ca.is_external() ? "" : " and ca.key") + " of the new CA into " +
-                     desired.ca.dir +
-                     " first; for a renewed CA certificate with the same key, just run `kiln apply`",
-                 "nothing was changed");
+    screen.error(
+        "`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
+            (desired.ca.is_external() ? "" : " and ca.key") + " of the new CA into " + desired.ca.dir +
+            " first. If you only renewed the CA certificate and kept its key, run `kiln apply` instead",
+        "nothing was changed");
     return ExitCode::gate_closed;
   }
   if (begins && std::ranges::any_of(trust.silent, [&](const auto& node) {

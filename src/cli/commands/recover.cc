@@ -96,24 +96,26 @@ CommandSpec recover_command() {
       .summary = "rebuild a database cluster that has lost its quorum",
       .detail =
           "Use this when a majority of the members of a database will never return. First set state = "
-          "\"dead\" on those nodes. Otherwise the command exits with 4 and gives the reason for each "
-          "member. A member that contacted a survivor within the last two election timeouts never "
+          "\"dead\" on those nodes. If too few members count as dead, the command exits with 4 and gives the "
+          "reason for each member. A member that contacted a survivor within the last two election timeouts "
+          "never "
           "counts as dead.\n\n"
           "The survivor with the most recent RAFT log becomes a new cluster and keeps its rows. The "
           "database files of the other survivors are archived, and an apply joins those nodes to the "
           "new cluster. Nothing is deleted. If the command is interrupted, run it again to resume.",
       .example = "kiln recover --db nb",
       .takes_file = true,
-      .options = {{"--db", "DB", "the database to recover: nb or sb", nullptr, take_database},
-                  {"--forget", "ID", "declare a server dead that belongs to no configured node; repeatable",
-                   nullptr, take_forgotten, true},
-                  kAutoApprove,
-                  {"--allow-delete", "N", "allow N deletions in the apply that follows", nullptr,
-                   take_allow_delete},
-                  kLockTimeout,
-                  kDiagnostics,
-                  kJson,
-                  kJsonInto},
+      .options =
+          {{"--db", "DB", "the database to recover: nb or sb", nullptr, take_database},
+           {"--forget", "ID",
+            "treat this server id as dead (for a member with no node in the configuration); repeatable",
+            nullptr, take_forgotten, true},
+           kAutoApprove,
+           {"--allow-delete", "N", "allow N deletions in the apply that follows", nullptr, take_allow_delete},
+           kLockTimeout,
+           kDiagnostics,
+           kJson,
+           kJsonInto},
       .needs_database = true,
       .run = run_recover};
 }

@@ -127,7 +127,8 @@ class Pass {
     const bool gave_way = run.ending == engine::Ending::held || run.ending == engine::Ending::stale ||
                           (run.refusal && run.refusal->stopped) || (run.report && run.report->interrupted);
     if (gave_way)
-      watched_.notes.emplace_back("stopped for another run or an interruption: the next pass resumes");
+      watched_.notes.emplace_back(
+          "stopped for another run or after an interruption: the next pass resumes the apply");
     else if (run.refusal)
       watched_.errors.push_back("not applied: " + (run.refusal->text.empty()
                                                        ? "the plan needs manual approval"
@@ -181,10 +182,11 @@ class Pass {
     for (engine::Judged& one : *watched_.left) {
       if (put_off_.contains(one.change.id)) one.why_not = put_off_.at(one.change.id);
       if (one.why_not.empty())
-        one.why_not = watched_.stands_by()
-                          ? "another watcher is active; this one takes over if that one stops for " +
-                                checkout_.watch.take_over_after
-                          : "the next pass tries again";
+        one.why_not =
+            watched_.stands_by()
+                ? "another watcher is active; this watcher takes over when the other has been inactive for " +
+                      checkout_.watch.take_over_after
+                : "the next pass tries again";
       if (!one.is_contested || ++asked > 5) continue;
       const std::string writer = engine::last_writer(one.change, checkout_, session_.seams().transport,
                                                      session_.limits().look_timeout);
