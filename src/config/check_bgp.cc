@@ -52,7 +52,8 @@ void check_frr_peers(const NodeSpec& node, Diags& diags) {
                       "one peer",
                       node.name, first->by, interface, address->text),
           *first)
-          .help = "give each peer its own address, remove them from `peers`, or use daemon = \"bird\"";
+          .help =
+          "give each peer its own address, remove both entries from `peers`, or use daemon = \"bird\"";
   }
 }
 

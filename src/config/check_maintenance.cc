@@ -36,13 +36,15 @@ void check_centrals(const Desired& desired, Diags& diags) {
   if (!all && !most) return;
   const Span& first = drained.front()->places.at("state");
   Diag& diag =
-      all ? diags.error("no-central-at-work", first,
-                        "all possible central nodes are in maintenance, so no node would lead the databases "
-                        "or run ovn-northd")
-          : diags.warning("centrals-in-maintenance", first,
-                          fmt::format("{} of {} possible central nodes are in maintenance; the databases may "
-                                      "lose their majority if these nodes are shut down",
-                                      drained.size(), centrals.size()));
+      all ? diags.error(
+                "no-central-at-work", first,
+                "all nodes that can run `central` are in maintenance, so no node would lead the databases "
+                "or run ovn-northd")
+          : diags.warning(
+                "centrals-in-maintenance", first,
+                fmt::format("{} of the {} nodes that can run `central` are in maintenance; the databases may "
+                            "lose their majority if these nodes are shut down",
+                            drained.size(), centrals.size()));
   for (const NodeSpec* node : std::vector(drained.begin() + 1, drained.end()))
     diag.notes.push_back(
         {.text = fmt::format("`{}` is also in maintenance", node->name), .span = node->places.at("state")});

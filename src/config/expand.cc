@@ -103,7 +103,7 @@ void Expansion::add_bridge(NodeSpec& node, BridgeSpec bridge) {
 void Expansion::report_taken(const std::string& what, const Span& other) {
   Diag& diag =
       diags_.error("bad-name", other, "the " + what + " has the same name as one that kiln generates");
-  diag.notes.push_back({.text = "kiln generates it for this setting", .span = span_});
+  diag.notes.push_back({.text = "this setting makes kiln generate that name", .span = span_});
   diag.help = "rename the one that you defined";
 }
 

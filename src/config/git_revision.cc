@@ -116,14 +116,14 @@ std::optional<Commit> find_commit(const std::string& file, const std::string& wo
 }
 
 std::string who_wrote(const std::string& file, int line, const std::string& revision) {
-  constexpr const char* kNoHistory = "this clone does not have the history of the file";
+  constexpr const char* kNoHistory = "this git clone does not have the history of this configuration file";
   const GitLibrary library;
   const GitRepository repository = repository_around(file);
   const GitCommit newest = repository ? commit_called(repository.get(), without_dirty(revision)) : nullptr;
   const auto inside = newest ? name_in_tree(repository.get(), file) : std::nullopt;
   if (!inside || git_repository_is_shallow(repository.get()) != 0) return kNoHistory;
   if (revision.ends_with(kDirty) && !is_in(tree_of(newest), repository.get(), file))
-    return "the file has uncommitted changes";
+    return "no commit is shown, because this configuration file has uncommitted changes";
   git_blame_options options{};
   git_blame_options_init(&options, GIT_BLAME_OPTIONS_VERSION);
   options.newest_commit = *git_commit_id(newest.get());

@@ -257,7 +257,8 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
       {.table = "nodes",
        .words = "ovn-bridge-mappings bridge-mappings physnet physnets physical-network provider-network",
        .write = kBridge,
-       .why = "kiln keeps the host's bridge mappings and has no key for them; to create the bridge"},
+       .why = "bridge mappings have no configuration key, and kiln keeps those set on the host; to create "
+              "the bridge"},
       {.table = "nodes",
        .words =
            "interface interfaces nic nics ethernets bonds vlans bridge uplink network networks mtu gateway "

@@ -339,7 +339,9 @@ struct GateJudge {
   Verdict operator()(const MayUpgrade& wait) const {
     const std::string why =
         resources::why_not_upgraded(reports_of(wait.centrals, wait.others, facts), host, wait.release);
-    return why.empty() ? holds("another node can write to the databases, or all nodes are ready")
+    return why.empty() ? holds(
+                             "ovn-northd on another node can write to the databases, or all nodes are ready "
+                             "for the new schema")
                        : not_yet(why);
   }
 

@@ -61,7 +61,7 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
   for (const Database database : wanted)
     if (std::ranges::find(of.databases, database) == of.databases.end())
       observer.tell("no backup of " + std::string(schema_name(database)) +
-                    ": no server is running it; its files are archived on their nodes");
+                    ": its database server is not running on any node; its files are archived on the nodes");
   if (of.databases.empty()) return std::nullopt;
   const Result<Backup> backup =
       take_backup(desired, session.seams(), session.limits(), session.files(), under, of);

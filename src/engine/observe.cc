@@ -34,8 +34,8 @@ Facts not_contacted(const NodeSpec& node, const std::vector<Look>& looks) {
   Facts facts;
   for (const Look& look : looks)
     facts.set({node.name, look},
-              Unknown{"kiln does not contact it, because only the northbound database records its address " +
-                      node.address});
+              Unknown{"kiln does not contact this node, because its address " + node.address +
+                      " comes only from the northbound database and could be forged"});
   return facts;
 }
 

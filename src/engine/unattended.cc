@@ -81,7 +81,7 @@ std::string why_not_unattended(const Judged& one, const WatchSpec& watch, const 
   if (!watch.applies(to_string(one.of)))
     return "`apply` in [watch] does not include `" + std::string(to_string(one.of)) + '`';
   if (one.of == ChangeClass::updates && !is_within_hours(watch.hours, now).value_or(false))
-    return "it is outside the `hours` set in [watch]";
+    return "the current time is outside the `hours` set in [watch]";
   return "";
 }
 

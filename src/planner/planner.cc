@@ -109,9 +109,10 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
         "the next round or the next apply then removes that trust");
     for (const HostName& node : desired.rotate_without)
       if (resources::is_left_behind(desired, facts, node))
-        plan.warnings.push_back(node +
-                                " is skipped: until an apply reaches it, its daemons are refused, and they "
-                                "still trust anyone who has the old CA key");
+        plan.warnings.push_back(
+            node +
+            " is skipped: until an apply reaches it, its daemons cannot connect to the databases, and they "
+            "still trust anyone who has the old CA key");
   }
   for (std::string& problem : problems) plan.warnings.push_back(std::move(problem));
   for (std::string& unread : resources::unread_marks(desired, context.placement, facts))

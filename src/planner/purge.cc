@@ -14,7 +14,7 @@ Step wipe(const HostName& node, const std::vector<std::string>& earlier) {
                          "--purge was given and the node is being removed");
   step.actions = {RemoveKept{}};
   step.irreversible = true;
-  wait_for(step, earlier, "that step archives files or may fail");
+  wait_for(step, earlier, "files are wiped only after the other removal steps have succeeded");
   return step;
 }
 

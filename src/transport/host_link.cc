@@ -205,10 +205,11 @@ class SshLink : public HostLink {
     std::erase_if(said, [](const std::string& line) { return line.contains(kConnection); });
     const std::string words = join(said, "\n");
     if (!trim(words).empty() && !half_heard) return {error.code(), words};
-    return {ErrorCode::unreachable, "a start-up file of " + target_.ssh.user +
-                                        "'s login shell, such as ~/.bashrc, exits or redirects the shell" +
-                                        (half_heard ? "" : ", or sshd closes the connection") +
-                                        ": make the file `return` early in a non-interactive shell"};
+    return {ErrorCode::unreachable,
+            "a start-up file of " + target_.ssh.user +
+                "'s login shell, such as ~/.bashrc, exits or redirects the shell" +
+                (half_heard ? "" : ", or sshd closes the connection") +
+                ": make that start-up file `return` early in a non-interactive shell"};
   }
 
   std::string forwarded_socket(Database database) const {
