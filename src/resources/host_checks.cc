@@ -284,7 +284,7 @@ void check_renamed(const Context& context, Diags& diags) {
             .warning("moved-from-nothing", row.places.at("moved"),
                      "`moved` names " + std::string(kind->called) + " `" + row.moved +
                          "`, which does not exist, and `" + lost + "` will be deleted")
-            .help = "if you renamed that one, write moved = \"" + lost + '"';
+            .help = "if you renamed `" + lost + "`, write moved = \"" + lost + '"';
   }
 }
 

@@ -40,7 +40,7 @@ const Keys& keys_of_switches() {  // Logical_Switch, other_config
   static const Keys kKeys = {
       {"broadcast-arps-to-all-routers",
        {"routers do not receive ARP requests for addresses that no router owns", "true"}},
-      {"ct-zone-limit", {"connections beyond that number are not tracked"}},
+      {"ct-zone-limit", {"connections beyond this limit are not tracked"}},
       {"exclude_ips", {"ovn-northd does not assign these addresses to ports"}},
       {"fdb_age_threshold", {"learned MAC addresses expire after that time", "0"}},
       {"ipv6_prefix", {"ovn-northd assigns addresses to dynamic ports"}},

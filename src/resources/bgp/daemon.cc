@@ -161,7 +161,7 @@ class UnwantedBgpDaemon : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (!successor_.empty() && facts.absent(host(), PackageLook{successor_}))
-      return hindered(Reason::unknown, "it keeps running until " + successor_ + " is installed");
+      return hindered(Reason::unknown, daemon_ + " keeps running until " + successor_ + " is installed");
     Step step = make_step(change, "release",
                           "close the BGP sessions of " + daemon_ + " and restore its previous configuration");
     step.actions.push_back(ReleaseBgp{daemon_});

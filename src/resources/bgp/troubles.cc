@@ -114,8 +114,8 @@ void judge_exported(const NodeSpec& node, const VrfSeen& vrf, const BgpSeen& bgp
                       node.bgp.daemon + " does not advertise " + missing.front() +
                           (missing.size() > 1 ? " and " + std::to_string(missing.size() - 1) + " more" : "") +
                           " to any peer",
-                      "run `kiln apply` if the plan changes the daemon; otherwise check that a peer accepts "
-                      "this address family",
+                      "run `kiln apply` if `kiln plan` shows a change to the BGP daemon; otherwise check "
+                      "that a peer accepts this address family",
                       Passing::after_steps});
 }
 

@@ -79,18 +79,18 @@ std::vector<std::string> warnings_of_upgrade(const Context& context) {
       by_newest[newest].push_back(node);
   std::vector<std::string> warnings;
   for (const auto& [newest, nodes] : by_newest)
-    warnings.push_back(
-        fmt::format("OVN recommends updating to the latest version of a release before upgrading, and {} is "
-                    "not yet installed on {}: to install it, keep that release as `ovn` in [packages] and "
-                    "set `updates = \"latest\"`",
-                    newest, hosts_in_short(nodes)));
+    warnings.push_back(fmt::format(
+        "OVN recommends updating to the latest version of a release before upgrading, and {} is "
+        "not yet installed on {}: to install it first, set `ovn` in [packages] to the installed release and "
+        "set `updates = \"latest\"`",
+        newest, hosts_in_short(nodes)));
   for (const HostName& node : context.desired.rollout.canary)
     if (!upgrade.other.empty() && upgrade.of(node).central)
       warnings.push_back(
           node + " is a `canary` in [rollout] but is not upgraded first: central nodes are upgraded last");
   for (const HostName& node : context.desired.convert_without)
     warnings.push_back(
-        node + " is skipped: its ovn-controller misses flows until a later apply upgrades it" +
+        node + " is skipped: its ovn-controller fails to install some flows until a later apply upgrades it" +
         (context.placement.has(node, "central")
              ? ", and database servers older than Open vSwitch 3.5 may not start with the converted databases"
              : ""));

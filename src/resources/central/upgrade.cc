@@ -338,10 +338,11 @@ void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles
       {northd_id(back), kCluster,
        "no reachable ovn-northd can write to the databases until they are converted, so new changes do not "
        "reach the chassis",
-       fmt::format("run `kiln apply{}` to convert them; this cannot be undone, and the skipped nodes miss "
-                   "flows until they are upgraded. Or downgrade one central node for now: set `ovn` in "
-                   "[packages] to the previous release and run `kiln apply --node {}`",
-                   without, back),
+       fmt::format(
+           "run `kiln apply{}` to convert them; this cannot be undone, and the skipped nodes lack some "
+           "flows until they are upgraded. Or downgrade one central node for now: set `ovn` in "
+           "[packages] to the previous release and run `kiln apply --node {}`",
+           without, back),
        Passing::by_hand});
 }
 

@@ -227,7 +227,8 @@ std::string why_not_replaced(const Desired& desired, const Facts& facts, const F
       ours.front().not_before < certificates_in(most.pem).front().not_before)
     return "the CA in " + desired.ca.dir +
            " is older than the CA that the hosts trust, and may have been replaced on purpose: " +
-           kSignsNothing + "; run `git pull`, or move its ca.pem away to create a new CA";
+           kSignsNothing +
+           "; run `git pull` to get the newer CA, or move the older ca.pem away to create a new CA";
   if (const std::string why = why_not_without(desired, facts); !why.empty()) return why;
   if (!silent.empty())
     return silent + " did not report which CA it trusts, and would be cut off: " + kSignsNothing +

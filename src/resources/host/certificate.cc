@@ -321,7 +321,8 @@ std::vector<std::string> warnings_of_certificates(const Context& context) {
   if (!unnamed.empty())
     warnings.push_back("the northbound database accepts the chassis certificate on " +
                        hosts_in_short(unnamed) + ", because it lacks the name " + pki::kChassisName +
-                       "; after it is reissued, run `kiln ca rotate` to invalidate any copies");
+                       ", which limits a certificate to the southbound database; after the certificate is "
+                       "reissued, run `kiln ca rotate` to invalidate any copies of the old one");
   return warnings;
 }
 

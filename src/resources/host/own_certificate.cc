@@ -89,7 +89,7 @@ class OwnCertificate : public Resource {
     if (daemon_ == kControllerName && leaf.shape.common_name != shape_.common_name)
       return fail(ErrorCode::denied, "its common name must be the chassis name, " + shape_.common_name);
     if (daemon_ != kControllerName && std::ranges::binary_search(leaf.shape.dns_names, pki::kChassisName))
-      return fail(ErrorCode::denied, "it is a chassis certificate");
+      return fail(ErrorCode::denied, "it is a chassis certificate, which only ovn-controller may use");
     return {};
   }
 

@@ -137,10 +137,11 @@ class Trust : public Resource {
   Steps steps(const Change& change, const Facts&, Random&) const override {
     if (!authority_->elsewhere.empty()) return hindered(Reason::cannot_sign, authority_->elsewhere);
     if (!authority_->silent.empty())
-      return fail(ErrorCode::unreachable,
-                  authority_->silent +
-                      " did not report which CA it trusts, and no host trusts this CA yet: make it "
-                      "reachable, or remove it from the configuration for now if it was never deployed");
+      return fail(
+          ErrorCode::unreachable,
+          authority_->silent +
+              " did not report which CA it trusts, and no host trusts the CA in [ca] `dir` yet: make "
+              "the node reachable, or, if it was never deployed, remove it from the configuration for now");
     Step step = make_step(change, "write",
                           authority_->also.contains(host())
                               ? "trust both the new CA of " + cluster_ + " and the CA being replaced"

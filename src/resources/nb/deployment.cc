@@ -195,7 +195,7 @@ std::string why_older(const Desired& desired, const Facts& facts) {
   if (live.empty() || live == desired.revision) return "";
   const std::string both = "commit " + live + " was applied last" +
                            (facts.unknown(kCluster, roster_look())
-                                ? " (as the nodes record; the northbound database cannot be read)"
+                                ? " (according to the nodes, because the northbound database cannot be read)"
                                 : "") +
                            ", and the configuration is at " + desired.revision;
   const std::string patches = key_of(facts, kCommitPatchesKey).value_or("");
@@ -206,7 +206,9 @@ std::string why_older(const Desired& desired, const Facts& facts) {
     case Descent::older:
       return both + ", which is older: run `git pull`" + kAllowOlder;
     case Descent::apart:
-      return both + ", which does not contain its changes: run `git pull`, merge it, or rebase onto it" +
+      return both +
+             ", which does not contain its changes: run `git pull`; if the applied commit is on another "
+             "branch, merge it, or rebase onto it" +
              kAllowOlder;
     case Descent::unknown:
       break;
