@@ -79,7 +79,7 @@ std::vector<HostRow> resource_rows(const ChangeList& changes, std::size_t most_n
   for (auto& [kind, by_name] : by_kind) {
     if (const auto own = by_name.extract(""))
       unnamed[hosts_of_changes(own.mapped())].push_back(
-          one_line(own.mapped().size() == 1 ? own.mapped().front()->id.text() : kind));
+          one_line(own.mapped().size() == 1 ? own.mapped().front()->id.text() : kind_text(kind)));
     add_named_rows(by_name, most_names, named);
   }
   std::vector<HostRow> rows;

@@ -48,6 +48,7 @@ constexpr ValueWording kValueWordings[] = {
     {"authority", "certificate", "of an authority", "CA certificate"},
     {"authority", "key", "there", "present"},
     {"", "/*", "there", "present"},
+    {"", "/*", "current", "written by kiln"},
     {"", "/*", "other mode", "wrong mode"},
     {"database", "status", "works", "healthy"},
     {"database", "database", "let go at *", "removed from the cluster, was at *"},
@@ -91,6 +92,13 @@ std::string_view verb_text(Verb verb) {
 
 std::string reason_text(const StepNeed& need) {
   return need.reason == planner::kChainReason ? "" : need.reason;
+}
+
+std::string kind_text(std::string_view kind) {
+  if (kind == "mark") return "ownership mark";
+  if (kind == "reach") return "reachability test";
+  if (kind == "trust") return "trusted CA";
+  return std::string(kind);
 }
 
 std::string attribute_name_text(std::string_view kind, std::string_view path) {

@@ -18,6 +18,9 @@ std::string_view verb_text(Verb verb);
 /// Why a step waits for another one. Empty if it merely follows an earlier step of the same resource.
 std::string reason_text(const StepNeed& need);
 
+/// The kind, or a short description if its name alone does not say what the resource is.
+std::string kind_text(std::string_view kind);
+
 /// The name of the attribute `path` of a resource of this kind.
 std::string attribute_name_text(std::string_view kind, std::string_view path);
 

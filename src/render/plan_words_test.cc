@@ -16,6 +16,16 @@ TEST(PlanWords, rewords_stored_names_and_values_of_their_own_kind_only) {
   EXPECT_EQ(attribute_value_text("client", "/etc/kiln/ovn.env", std::string("other mode")), "wrong mode");
 }
 
+TEST(PlanWords, a_file_that_is_yet_to_be_written_is_not_called_current) {
+  EXPECT_EQ(attribute_value_text("client", "/etc/kiln/ovn.env", std::string("current")), "written by kiln");
+  EXPECT_EQ(attribute_value_text("logical-switch", "name", std::string("current")), "current");
+}
+
+TEST(PlanWords, describes_kinds_whose_names_are_not_clear_alone) {
+  EXPECT_EQ(kind_text("mark"), "ownership mark");
+  EXPECT_EQ(kind_text("chassis"), "chassis");
+}
+
 TEST(PlanWords, keeps_the_variable_part_of_a_value) {
   EXPECT_EQ(attribute_value_text("certificate", "issuer", std::string("the authority of edge")),
             "the CA of edge");
