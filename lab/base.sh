@@ -44,7 +44,7 @@ base_build_alone() (
   [ "$release" != noble ] || mirror=$(ubuntu_mirror "$mirror")
   if ! base_debootstrap "$release" "$bare" "$mirror" "$new" > "$base.log" 2>&1; then
     tail -n 15 "$base.log" >&2
-    die "mmdebstrap could not build $release from $mirror; all of it is in $base.log (from lab/lab apart no mirror can be reached: lab/lab base, outside)"
+    die "mmdebstrap could not build $release from $mirror; see $base.log (\`lab/lab apart\` cannot reach a mirror: run \`lab/lab base\` outside it)"
   fi
   base_finish "$new/root" "$bare"
   [ -z "$bare" ] || base_index "$new/repo"
@@ -189,7 +189,7 @@ ubuntu_mirror() {
 ubuntu_keys() { # MIRROR FILE
   /usr/lib/apt/apt-helper download-file "$1/pool/main/u/ubuntu-keyring/ubuntu-keyring_2023.11.28.1_all.deb" "$2.deb" \
     SHA256:36de43b15853ccae0028e9a767613770c704833f82586f28eb262f0311adb8a8 ||
-    { echo "no packages of Ubuntu at $1: KILN_LAB_UBUNTU_MIRROR says where they are"; return 1; }
+    { echo "$1 has no Ubuntu packages: set KILN_LAB_UBUNTU_MIRROR to an Ubuntu mirror"; return 1; }
   dpkg-deb --fsys-tarfile "$2.deb" | tar -xO ./usr/share/keyrings/ubuntu-archive-keyring.gpg > "$2" && rm "$2.deb"
 }
 
@@ -222,9 +222,9 @@ sources_of() {
 # Removes every base. A host stands on its base, so neither lab nor image may be left.
 base_clean() {
   local d
-  [ -z "$(images)" ] || die "these images stand on a base: lab/lab forget $(images | paste -sd' ')"
+  [ -z "$(images)" ] || die "frozen images still use a base image; delete them first: lab/lab forget $(images | paste -sd' ')"
   for d in "$labs"/*/; do
-    [ ! -d "$d" ] || die "lab \`$(basename "$d")\` still stands on a base: lab/lab down --all"
+    [ ! -d "$d" ] || die "lab \`$(basename "$d")\` still uses a base image; stop it first: lab/lab down --all"
   done
   rm -rf --one-file-system "$cache"/base-*
   rmdir "$cache" 2>/dev/null || true

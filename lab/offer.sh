@@ -19,7 +19,7 @@ offer_build() ( # FROM TO
   [[ $2 == @(trixie|sid) ]] || suite=$1 packages=("$2")
   [ "$2" != frr ] || packages+=(kmod socat)
   [ "$2" != user-mode-linux ] || suite=sid
-  say "fetching ${packages[*]} of $suite for hosts of $1 (once)"
+  say "downloading ${packages[*]} from $suite for $1 hosts (once)"
   rm -rf "$new"
   trap 'rm -rf "$new"' EXIT
   mkdir -p "$new"/{repo,state/lists/partial,cache/archives/partial}
@@ -31,7 +31,7 @@ offer_build() ( # FROM TO
   if ! { "${apt[@]}" update && "${apt[@]}" --no-install-recommends --download-only install "${packages[@]}" &&
     compgen -G "$new/cache/archives/*.deb"; } > "$offer.log" 2>&1; then
     tail -n 15 "$offer.log" >&2
-    die "${packages[*]} of $suite could not be fetched; all of it is in $offer.log (from lab/lab apart no mirror can be reached: lab/lab base --offer $2, outside)"
+    die "cannot download ${packages[*]} from $suite; see $offer.log (\`lab/lab apart\` cannot reach a mirror: run \`lab/lab base --offer $2\` outside it)"
   fi
   mv "$new"/cache/archives/*.deb "$new/repo/"
   base_index "$new/repo"

@@ -37,7 +37,7 @@ lab_setup() {
 # After a `run` of the command that makes hosts of Ubuntu.
 ubuntu_is_up() {
   # Labs have no way out: whoever built the bases before says whether there is a mirror.
-  if [ "$status" != 0 ] && grep -qs 'no packages of Ubuntu' "$root/build/lab/bases.log"; then
+  if [ "$status" != 0 ] && grep -qs 'has no Ubuntu packages' "$root/build/lab/bases.log"; then
     skip "Ubuntu's packages are not beside Debian's (KILN_LAB_UBUNTU_MIRROR)"
   fi
   [ "$status" = 0 ] || { echo "$output" >&2; false; }
