@@ -26,7 +26,8 @@ int capacity(LoginThrottle& throttle, const std::string& jump) {
   const std::function<Result<>()> attempt = [&]() -> Result<> {
     return ++started == 20 ? Result<>() : throttle.log_in(jump, &given_up, attempt);
   };
-  EXPECT_EQ(throttle.log_in(jump, &given_up, attempt).has_value(), started == 20);
+  const bool logged_in = throttle.log_in(jump, &given_up, attempt).has_value();
+  EXPECT_EQ(logged_in, started == 20);
   return started;
 }
 
