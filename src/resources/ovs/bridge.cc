@@ -6,6 +6,7 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
@@ -31,6 +32,7 @@ class Bridge : public Resource {
         mark_(context.mark(id())),
         cluster_(context.desired.cluster.name),
         adopts_(context.desired.cluster.adopt),
+        switch_stopped_(is_switch_stopped(context, node.name)),
         needs_{{openvswitch_id(host()), "Open vSwitch must be running to create the bridge"}} {
     if (context.facts.seen(host(), FileLook{kGuardPath}))
       needs_.push_back({guard_id(host()), "a leftover rollback guard would undo the change"});
@@ -71,6 +73,9 @@ class Bridge : public Resource {
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
       if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    // A change of the port or the address depends on the rows. The next round can read them.
+    if (const FileSeen* file = unit_file(facts); switch_stopped_ && file && file->content != kept_text(facts))
+      return Unknown{"the bridge cannot be inspected until Open vSwitch runs on " + host()};
     State state;
     const auto* rows = facts.seen<RowsSeen>(host(), bridges_look());
     const auto row = rows ? find(*rows) : std::nullopt;
@@ -111,6 +116,11 @@ class Bridge : public Resource {
     Step rows = make_step(change, "rows", rows_title(change, holder));
     ovsdb::Transaction transaction = row_operations(change, facts);
     const bool told = !transaction.empty();
+    // The insert of unread rows succeeds only if they are missing or already up to date.
+    if (told && switch_stopped_) {
+      const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::strings(mark())}};
+      rows.actions.push_back(Transact{Database::open_vswitch, {ovsdb::Update{"Bridge", ours, columns()}}});
+    }
     if (told) rows.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
     if (told || (needs_unit() && !has_link(facts)))
@@ -411,6 +421,7 @@ class Bridge : public Resource {
   std::string mark_;
   std::string cluster_;
   bool adopts_;
+  bool switch_stopped_;  ///< the bridge may exist, but its rows cannot be read
   std::vector<Need> needs_;
   std::vector<std::string> before_;  ///< bridges out of the file that have its port or address
 };

@@ -9,16 +9,6 @@
 namespace kiln::resources {
 namespace {
 
-/// Its Open vSwitch has run and is stopped, and what it has may be of this deployment: not after `kiln
-/// destroy`.
-bool is_down(const Context& context, const HostName& host) {
-  const Facts& facts = context.facts;
-  if (!context.desired.cluster.adopt && facts.absent(host, FileLook{kMarkPath})) return false;
-  const auto* server = facts.seen<UnitSeen>(host, UnitLook{std::string(server_unit(Database::open_vswitch))});
-  return server && server->active_state != "active" &&
-         facts.seen<DatabaseFileSeen>(host, DatabaseFileLook{Database::open_vswitch});
-}
-
 std::set<std::string> plugged_on(const Context& context, const HostName& host) {
   std::set<std::string> names;
   if (const auto* rows = context.facts.seen<RowsSeen>(host, interfaces_look()))
@@ -29,11 +19,19 @@ std::set<std::string> plugged_on(const Context& context, const HostName& host) {
 
 }  // namespace
 
+bool is_switch_stopped(const Context& context, const HostName& host) {
+  const Facts& facts = context.facts;
+  if (!context.desired.cluster.adopt && facts.absent(host, FileLook{kMarkPath})) return false;
+  const auto* server = facts.seen<UnitSeen>(host, UnitLook{std::string(server_unit(Database::open_vswitch))});
+  return server && server->active_state != "active" &&
+         facts.seen<DatabaseFileSeen>(host, DatabaseFileLook{Database::open_vswitch});
+}
+
 std::vector<Silent> silent_hosts(const Context& context) {
   const auto* chassis = context.facts.seen<RowsSeen>(kCluster, chassis_look());
   std::vector<Silent> silent;
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
-    const bool down = is_down(context, node->name);
+    const bool down = is_switch_stopped(context, node->name);
     if (!down && chassis && !chassis->names().contains(node->name)) continue;  // nothing is bound there
     const auto told = context.facts.all().find({node->name, ports_look()});
     if (down || (told != context.facts.all().end() && std::holds_alternative<Unknown>(told->second)))

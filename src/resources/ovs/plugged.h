@@ -11,6 +11,10 @@
 
 namespace kiln::resources {
 
+/// True if Open vSwitch has run on the host and is now stopped, so that it may hold rows of this deployment
+/// that cannot be read. False after `kiln destroy`.
+bool is_switch_stopped(const Context& context, const HostName& host);
+
 /// A host that did not tell its ports: what runs there is not known.
 struct Silent {
   HostName name;

@@ -56,6 +56,7 @@ class Workload : public Resource {
         drained_(context.node(spec.node).drained()),
         userspace_(context.node(spec.node).integration_datapath() == "netdev"),
         adopts_(context.desired.cluster.adopt),
+        switch_stopped_(is_switch_stopped(context, spec.node)),
         elsewhere_(std::move(elsewhere)),
         needs_(elsewhere_.lets_go) {
     needs_.push_back({row_id(port), "the workload needs its logical switch port"});
@@ -146,6 +147,8 @@ class Workload : public Resource {
 
     // The binding follows iface-id at once, so it is written when MAC and address are right.
     Step wire = make_step(change, kPlugStep, "connect " + spec_.name + " to port " + port_);
+    if (change.verb == Verb::update && switch_stopped_)
+      wire.actions.push_back(Transact{Database::open_vswitch, correct_unread_rows()});
     if (change.touches("iface-id")) wire.actions.push_back(Transact{Database::open_vswitch, plug(facts)});
     const auto* ports = facts.seen<RowsSeen>(host(), ports_look());
     const auto owned = ports ? ports->owned(mark_) : std::vector<Uuid>{};
@@ -276,6 +279,17 @@ class Workload : public Resource {
     return text + "\n[Install]\nWantedBy=multi-user.target\n";
   }
 
+  /// The rows of a stopped Open vSwitch cannot be read, so plug() inserts them. That succeeds only if they
+  /// are missing or already up to date. This transaction updates them if they exist.
+  ovsdb::Transaction correct_unread_rows() const {
+    const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, mark_}})}};
+    return {ovsdb::Mutate{"Interface",
+                          ours,
+                          {{"external_ids", "delete", ovsdb::Value("iface-id")},
+                           {"external_ids", "insert", ovsdb::Value::string_map({{"iface-id", port_}})}}},
+            ovsdb::Mutate{"Port", ours, set_protection(spec_.protect)}};
+  }
+
   ovsdb::Transaction plug(const Facts& facts) const {
     const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look());
     const ovsdb::Row ids{
@@ -310,6 +324,7 @@ class Workload : public Resource {
   bool drained_;  ///< its node is in maintenance
   bool userspace_;
   bool adopts_;
+  bool switch_stopped_;
   Elsewhere elsewhere_;
   std::vector<Need> needs_;
 };
