@@ -131,11 +131,27 @@ std::set<std::string> staying(const Plan& plan) {
   return nodes;
 }
 
-Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& random) {
+namespace {
+
+/// Changes that must stay deferred, with the reason that an earlier pass found.
+using HeldChanges = std::map<ResourceId, Hindrance>;
+
+/// The deferred database changes of `before` on nodes where `after` defers none.
+HeldChanges no_longer_deferred(const Plan& before, const Plan& after) {
+  const std::set<std::string> still_staying = staying(after);
+  HeldChanges held;
+  for (const Change& change : before.changes)
+    if (change.id.kind == kDatabaseKind && change.verb == Verb::defer && !still_staying.contains(change.host))
+      held.emplace(change.id, Hindrance(change.reason, change.why));
+  return held;
+}
+
+Result<Plan> plan_holding(const Desired& desired, const Facts& facts, Random& random,
+                          const HeldChanges& held) {
   if (resources::identity(desired, facts).id.empty() && may_draw(desired, facts)) {
     Desired drawn = desired;
     drawn.fresh_id = drawn_uuid(desired, facts);
-    return make_plan(drawn, facts, random);
+    return plan_holding(drawn, facts, random, held);
   }
   std::vector<std::string> problems;
   const resources::Placement placement = resources::place(desired, facts, problems);
@@ -151,13 +167,20 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
     if (change.verb == Verb::defer) return std::nullopt;
     if (std::string why = resources::why_no_quorum(context, change.id); !why.empty())
       return Hindrance(Reason::no_quorum, why);
+    if (const auto found = held.find(change.id); found != held.end()) return found->second;
     return std::nullopt;
   };
   KILN_TRY_ASSIGN(Plan plan, compose(resources, facts, random, desired.scope, why_not));
   if (const auto more = staying_unforeseen(plan, context); !more.empty()) {
     Desired known = desired;
     known.staying.insert(more.begin(), more.end());
-    return make_plan(known, facts, random);
+    KILN_TRY_ASSIGN(Plan again, plan_holding(known, facts, random, held));
+    // The endpoint lists now keep these members, so no update of a list holds them back any more. They must
+    // stay all the same: a member leaves only after the lists have dropped it.
+    HeldChanges freed = no_longer_deferred(plan, again);
+    if (freed.empty()) return again;
+    freed.insert(held.begin(), held.end());
+    return plan_holding(known, facts, random, freed);
   }
   // Changes are sorted by id, steps are in an order that respects their needs.
   plan.cluster = desired.cluster.name;
@@ -174,6 +197,12 @@ Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& rando
   plan.id = fingerprint(plan);
   // The id is that of the content: the same plan has it again.
   return plan;
+}
+
+}  // namespace
+
+Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& random) {
+  return plan_holding(desired, facts, random, {});
 }
 
 void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts) {

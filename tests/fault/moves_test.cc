@@ -3,6 +3,7 @@
 #include <set>
 
 #include "fault/story.h"
+#include "support/fake_systemd.h"
 
 // What the file has elsewhere moves whole: at no moment is it nowhere, or in two places.
 
@@ -150,6 +151,61 @@ TEST(Moves, AWorkloadMovesBetweenTwoHostsThoughAThirdDoesNotAnswer) {
   lab.apply();
   EXPECT_TRUE(lab.cluster.host("n2").namespaces.contains("vm1"));
   EXPECT_FALSE(lab.cluster.host("n1").namespaces.contains("vm1"));
+}
+
+/// Open vSwitch is stopped on the node, so a plan cannot read its bridges and ports.
+void stop_switch(Lab& lab, const std::string& node) {
+  stop_unit(lab.cluster.host(node), "ovsdb-server.service");
+  lab.cluster.settle();
+}
+
+TEST(Moves, AWorkloadGetsAnotherPortWhileItsOpenVSwitchIsStopped) {
+  Lab lab = deployed(3);
+  stop_switch(lab, "n2");
+  move_port(lab.desired, "ls1/vm2", "ls2/vm2");
+  lab.desired.workloads.at("vm2").port = "ls2/vm2";
+  EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+}
+
+TEST(Moves, AWorkloadIsProtectedWhileItsOpenVSwitchIsStopped) {
+  Lab lab = deployed(3);
+  stop_switch(lab, "n2");
+  lab.desired.workloads.at("vm2").protect = true;
+  EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+}
+
+TEST(Moves, ABridgeChangesWhileItsOpenVSwitchIsStopped) {
+  Desired desired = deployment(3);
+  add_userspace_bridge(desired);
+  Lab first(desired);
+  first.apply();
+  for (const bool port_changes : {false, true}) {
+    Lab lab(desired, first.cluster);
+    stop_switch(lab, "n2");
+    BridgeSpec& bridge = lab.desired.nodes.at("n2").bridges.at("br-phys");
+    if (port_changes)
+      bridge.port = "";
+    else
+      bridge.datapath = "system";
+    EXPECT_THAT(apply_in_rounds(lab), IsEmpty()) << port_changes;
+    EXPECT_THAT(lab.remaining(), IsEmpty()) << port_changes;
+  }
+}
+
+TEST(Moves, NoMemberLeavesWhileTheEndpointListsCannotBeUpdated) {
+  Lab lab = deployed(3);
+  lab.cluster.replace_authority(0);
+  lab.desired.nodes.at("n1").client = "operator";
+  set_centrals(lab.desired, {"n1"});
+  std::size_t databases = 0;
+  for (const Change& change : lab.plan().plan.changes) {
+    if (change.id.kind != "database" || change.host == "n1") continue;
+    ++databases;
+    EXPECT_EQ(change.verb, Verb::defer) << change.id.text();
+  }
+  EXPECT_EQ(databases, 4U);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "engine/journal.h"
 #include "fault/drift.h"
 #include "fault/story.h"
+#include "planner/planner.h"
 
 // For random pairs of a file and of hosts as they are found: what is done is what the plan says, the plan is
 // the same each time, and after it nothing is left to do, or it is said why.
@@ -91,6 +92,11 @@ std::vector<std::string> unexplained(const engine::Planned& first, const engine:
       continue;
     const std::string& kind = change.id.kind;
     if (lingers && change.verb == Verb::update && (kind == "chassis" || kind == "client" || kind == "northd"))
+      continue;
+    // It also keeps its client files until then.
+    const bool is_of_client =
+        kind == "client" || change.id == ResourceId{"certificate", change.host + "/ovn-client"};
+    if (change.verb == Verb::remove && is_of_client && planner::staying(first.plan).contains(change.host))
       continue;
     if (change.verb == Verb::defer ? change.why.empty() : !put_off.contains(change.id))
       wrong.push_back("remains: " + change.id.text() + ' ' + std::string(to_string(change.verb)) + ' ' +
