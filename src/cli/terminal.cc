@@ -129,7 +129,7 @@ bool Terminal::may_contact(const NodeSpec& node) {
   return screen_.can_ask() &&
          screen_.agreed(
              node.name + " is in the node roster, at " + node.address +
-             ", but in no configuration that was applied from this machine. Connect to it? [y/N] ");
+             ", but no configuration applied from this machine had that node. Connect to it? [y/N] ");
 }
 
 ExitCode Terminal::end(const engine::Converged& run) {

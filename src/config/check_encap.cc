@@ -108,11 +108,11 @@ void check_default_endpoints(const Desired& desired, Diags& diags) {
   if (!names_release_before(desired, "24.09")) return;
   for (const auto& [name, node] : desired.nodes) {
     if (!is_registered_chassis(node) || node.encap.ip.empty() || node.encap.ips.size() < 2) continue;
-    Diag& diag =
-        diags.error("encap-default-unsupported", node.places.at("encap.ip"),
-                    fmt::format("node `{}` sets `encap.ip` as the default of `encap.ips`, which needs OVN "
-                                "24.09; OVN {} ignores it",
-                                name, desired.packages.ovn));
+    Diag& diag = diags.error(
+        "encap-default-unsupported", node.places.at("encap.ip"),
+        fmt::format("node `{}` sets `encap.ip` to choose the default among `encap.ips`; this needs OVN "
+                    "24.09; OVN {} ignores it",
+                    name, desired.packages.ovn));
     diag.notes.push_back({.text = "the release is set here", .span = desired.packages.places.at("ovn")});
     diag.help = "remove `encap.ip`, or set ovn = \"24.09\" or later in [packages]";
   }

@@ -70,11 +70,10 @@ TEST(DefaultEndpoint, needs_ovn_24_09) {
         fmt::format("{}encap = {{ {}ips = [\"10.0.1.1\", \"10.0.2.1\"] }}\n[packages]\novn = \"{}\"\n", kNode,
                     ip, release)));
   };
-  EXPECT_EQ(
-      with_release("ip = \"10.0.1.1\", ", "24.03"),
-      Findings{
-          "encap-default-unsupported: node `n1` sets `encap.ip` as the default of `encap.ips`, which needs "
-          "OVN 24.09; OVN 24.03 ignores it"});
+  EXPECT_EQ(with_release("ip = \"10.0.1.1\", ", "24.03"),
+            Findings{"encap-default-unsupported: node `n1` sets `encap.ip` to choose the default among "
+                     "`encap.ips`; this needs "
+                     "OVN 24.09; OVN 24.03 ignores it"});
   EXPECT_EQ(with_release("ip = \"10.0.1.1\", ", "24.09"), Findings{});
   EXPECT_EQ(with_release("", "24.03"), Findings{});
 }

@@ -99,8 +99,8 @@ class RecoveryPlanning {
       if (replaced.contains(holder.file.cluster_id)) {
         if (holder.connected)
           refuse(holder.node->name + ": its cluster " + holder.file.cluster_id +
-                 " was replaced by another cluster, but has a majority again: power off its members, or keep "
-                 "that cluster");
+                 " was replaced in an earlier recovery, but has a majority again: power off the old "
+                 "cluster's members, or keep using the old cluster");
         old_.push_back(&holder);
         continue;
       }
@@ -186,7 +186,7 @@ class RecoveryPlanning {
       if (const auto why = facts_.unknown(node->name, DatabaseFileLook{database_}))
         refuse(node->name + ": " + *why);
     refuse("no reachable node has a database file for " + name_ +
-           ": bring such a node back, or restore a backup");
+           ": bring back a node that has the file, or restore a backup");
   }
 
   const NodeSpec* node_at(const std::map<std::string, NodeSpec>& nodes, const std::string& address) const {
@@ -236,7 +236,8 @@ class RecoveryPlanning {
         return false;
       }
       refuse((id.empty() ? address : "server " + id + " (" + address + ')') +
-             " is a member, but matches no node in the configuration: add its node, or, if the server is "
+             " is a member, but matches no node in the configuration: add its host as a node, or, if the "
+             "server is "
              "permanently lost, use --forget " +
              (id.empty() ? "ID" : id));
       return true;

@@ -308,9 +308,9 @@ TEST_F(RecoverTest, a_server_of_no_node_is_lost_once_it_is_forgotten_and_nobody_
   facts_.set({"n1", DatabaseLogLook{kNb}}, Seen{log});
   EXPECT_EQ(refusals(),
             "server 8888 (ssl:192.0.2.18:6643) is a member, but matches no node in the configuration: add "
-            "its node, or, if the server is permanently lost, use --forget 8888\n"
+            "its host as a node, or, if the server is permanently lost, use --forget 8888\n"
             "server 9999 (ssl:192.0.2.19:6643) is a member, but matches no node in the configuration: add "
-            "its node, or, if the server is permanently lost, use --forget 9999");
+            "its host as a node, or, if the server is permanently lost, use --forget 9999");
   const auto refusals_without = [&](const std::vector<std::string>& forgotten) {
     return join(plan_recovery(desired_, facts_, kNb, forgotten).refusals, "\n");
   };
@@ -378,7 +378,8 @@ TEST_F(RecoverOfThree, where_all_servers_refuse_their_files_the_longest_log_is_k
 TEST_F(RecoverTest, a_member_of_no_node_of_the_file_may_come_back) {
   holds(1, 5, 120, kCluster, {address_of(1), address_of(2), address_of(9)});
   EXPECT_EQ(refusals(),
-            "ssl:192.0.2.19:6643 is a member, but matches no node in the configuration: add its node, or, if "
+            "ssl:192.0.2.19:6643 is a member, but matches no node in the configuration: add its host as a "
+            "node, or, if "
             "the server is permanently lost, use --forget ID");
 }
 
@@ -390,12 +391,14 @@ TEST_F(RecoverTest, one_that_is_called_dead_and_answers_is_not) {
 TEST_F(RecoverTest, without_a_file_there_is_nothing_to_recover_from) {
   empty_disk(1);
   EXPECT_EQ(refusals(),
-            "no reachable node has a database file for OVN_Northbound: bring such a node back, or restore a "
+            "no reachable node has a database file for OVN_Northbound: bring back a node that has the file, "
+            "or restore a "
             "backup");
   silent(1);
   EXPECT_EQ(refusals(),
             "n1: file /var/lib/ovn/ovnnb_db.db: does not answer\n"
-            "no reachable node has a database file for OVN_Northbound: bring such a node back, or restore a "
+            "no reachable node has a database file for OVN_Northbound: bring back a node that has the file, "
+            "or restore a "
             "backup");
 }
 
@@ -441,8 +444,8 @@ TEST_F(RecoverOfFive, a_replaced_cluster_that_has_its_majority_again_is_not_put_
   runs(4, true);
   runs(1, true);
   EXPECT_EQ(refusals(), "n1: its cluster " + std::string(kCluster) +
-                            " was replaced by another cluster, but has a majority again: power off its "
-                            "members, or keep that cluster");
+                            " was replaced in an earlier recovery, but has a majority again: power off the "
+                            "old cluster's members, or keep using the old cluster");
 }
 
 TEST_F(RecoverTest, a_new_cluster_whose_server_is_still_starting_is_waited_for) {

@@ -233,7 +233,8 @@ void check_default_endpoint(const NodeSpec& node, const Context& context, Diags&
   if (version.empty() || version_numbers(version) >= version_numbers("24.09")) return;
   diags
       .warning("encap-default-ignored", node.places.at("encap.ip"),
-               node.name + " has OVN " + version + ", which ignores `encap.ip` as the default of `encap.ips`")
+               node.name + " has OVN " + version +
+                   ", which cannot use `encap.ip` to choose the default among `encap.ips`")
       .help = "remove `encap.ip`, or upgrade to OVN 24.09 or later";
 }
 

@@ -67,10 +67,10 @@ TEST(HostChecks, a_default_endpoint_needs_ovn_24_09) {
   PackageSeen package;
   package.version = "23.03.1-1~deb12u2";
   bench.see("n1", PackageLook{"ovn-host"}, package);
-  EXPECT_EQ(
-      problems(bench),
-      "encap-default-ignored 1: n1 has OVN 23.03.1, which ignores `encap.ip` as the default of `encap.ips` "
-      "(remove `encap.ip`, or upgrade to OVN 24.09 or later)\n");
+  EXPECT_EQ(problems(bench),
+            "encap-default-ignored 1: n1 has OVN 23.03.1, which cannot use `encap.ip` to choose the default "
+            "among `encap.ips` "
+            "(remove `encap.ip`, or upgrade to OVN 24.09 or later)\n");
   package.version = "24.09.0-1";
   bench.see("n1", PackageLook{"ovn-host"}, package);
   EXPECT_EQ(problems(bench), "");

@@ -92,7 +92,7 @@ Placement place(const Desired& desired, const Facts& facts, std::vector<std::str
   for (const auto& [database, of] : listed)
     for (const std::string& stranger : strangers(desired, facts, database, of.servers))
       problems.push_back(stranger + " is a member of " + std::string(schema_name(database)) +
-                         " but is not a configured node: add its node with `state = \"absent\"`, or with "
+                         " but is not a configured node: add it as a node with `state = \"absent\"`, or with "
                          "\"dead\" if it will never come back");
   std::vector<const NodeSpec*> chosen;
   std::vector<const NodeSpec*> candidates;

@@ -118,9 +118,10 @@ TEST_F(PlacementTest, a_member_that_is_of_no_node_of_the_file_is_told) {
   lists({1, 9});
   EXPECT_EQ(centrals(), "n1 n2");
   ASSERT_EQ(problems.size(), 1U);
-  EXPECT_EQ(problems.front(),
-            "ssl:192.0.2.19:6643 is a member of OVN_Northbound but is not a configured node: add its node "
-            "with `state = \"absent\"`, or with \"dead\" if it will never come back");
+  EXPECT_EQ(
+      problems.front(),
+      "ssl:192.0.2.19:6643 is a member of OVN_Northbound but is not a configured node: add it as a node "
+      "with `state = \"absent\"`, or with \"dead\" if it will never come back");
 }
 
 TEST_F(PlacementTest, count_says_how_many_as_far_as_there_are_nodes) {

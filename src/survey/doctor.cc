@@ -39,10 +39,10 @@ bool has_lost_centrals(const Patient& patient, Examination& found) {
     lost.emplace_back(schema_name(database));
   }
   if (lost.empty()) return false;
-  found.fail(
-      kSubject,
-      "no node in the configuration holds " + join(lost, " or ") + ", but the deployment has one: " + first,
-      resources::kPutBack);
+  found.fail(kSubject,
+             "no node in the configuration holds " + join(lost, " or ") +
+                 ", but this deployment already has databases: " + first,
+             resources::kPutBack);
   return true;
 }
 

@@ -101,7 +101,8 @@ void judge_followers(const Patient& patient, const RowsSeen& chassis, Examinatio
     if (reached < asked && at_ms > 0 && ago_ms > kFollowWithinMs)
       found.warn(
           "chassis " + name,
-          fmt::format("it is at nb_cfg {}, but {} was requested {} s ago: its flows may be out of date",
+          fmt::format("it has processed nb_cfg {}, but nb_cfg {} was requested {} s ago: its flows may be "
+                      "out of date",
                       reached, asked, ago_ms / 1000),
           "run `ovn-appctl -t ovn-controller connection-status` on the host; if it hangs, run `systemctl "
           "restart ovn-controller`");

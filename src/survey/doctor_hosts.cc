@@ -122,7 +122,7 @@ void judge_certificates(const Patient& patient, Examination& found) {
                    files[database == Database::northbound ? kNorthboundName : kSouthboundName], found,
                    soonest);
   }
-  found.passed = soonest.days ? fmt::format("the first certificate expires in {} days", *soonest.days)
+  found.passed = soonest.days ? fmt::format("the next certificate expires in {} days", *soonest.days)
                               : "there are no certificates";
 }
 
@@ -140,7 +140,7 @@ void judge_disk(const Patient& patient, Examination& found) {
     }
     least = std::min(least.value_or(seen->free_bytes), seen->free_bytes);
     // ovsdb-server compacts a database by writing it anew beside the old one.
-    const std::string evidence = fmt::format("{} MiB are free for its databases of {} MiB",
+    const std::string evidence = fmt::format("{} MiB are free for its databases, which take up {} MiB",
                                              seen->free_bytes / kMiB, (size + kMiB - 1) / kMiB);
     const std::string mend = "free some space in /var/lib/ovn; a server stops if it cannot write its log";
     if (seen->free_bytes < std::max(resources::kLeastRoom, size))

@@ -28,7 +28,7 @@ TEST(Doctor, all_is_well) {
   EXPECT_EQ(ward.check("versions"),
             "PASS: OVN 25.03.0, Open vSwitch 3.5.0 installed and running on all nodes");
   EXPECT_EQ(ward.check("mtu"), "PASS: tunnels carry packets of up to 1442 bytes; workloads send up to 1400");
-  EXPECT_EQ(ward.check("certificates"), "PASS: the first certificate expires in 365 days");
+  EXPECT_EQ(ward.check("certificates"), "PASS: the next certificate expires in 365 days");
   EXPECT_EQ(ward.check("disk"), "PASS: at least 10240 MiB are free for each database");
 }
 
@@ -265,7 +265,8 @@ TEST(Doctor, databases_on_no_node_of_the_file_are_told_first) {
   }
   const std::string told = ward.check("deployment");
   EXPECT_EQ(told.find("FAIL deployment: no node in the configuration holds OVN_Northbound or OVN_Southbound, "
-                      "but the deployment has one: n1 is a chassis of the databases at ssl:192.0.2.11:6642"),
+                      "but this deployment already has databases: n1 is a chassis of the databases at "
+                      "ssl:192.0.2.11:6642"),
             0U)
       << told;
   EXPECT_EQ(ward.all().checks.size(), 1U);
@@ -432,9 +433,9 @@ TEST(DoctorChassis, one_that_has_not_followed_for_a_minute) {
   ward.edit_rows(kCluster, kNb, "NB_Global", [](ovsdb::Table& rows) {
     rows[numbered(1)]["sb_cfg_timestamp"] = std::int64_t{1767323045000 - 90000};
   });
-  EXPECT_EQ(
-      ward.check("stale-chassis"),
-      "WARN chassis n3: it is at nb_cfg 5, but 7 was requested 90 s ago: its flows may be out of date\n");
+  EXPECT_EQ(ward.check("stale-chassis"),
+            "WARN chassis n3: it has processed nb_cfg 5, but nb_cfg 7 was requested 90 s ago: its flows may "
+            "be out of date\n");
   ward.edit_rows(kCluster, kNb, "NB_Global", [](ovsdb::Table& rows) {
     rows[numbered(1)]["sb_cfg_timestamp"] = std::int64_t{1767323045000 - 1000};
   });
@@ -748,14 +749,14 @@ TEST(DoctorDisk, against_the_databases) {
   };
   set_free(511);
   EXPECT_EQ(ward.not_passed(), Slugs{"disk"});
-  EXPECT_EQ(ward.check("disk"), "WARN n2: 511 MiB are free for its databases of 60 MiB\n");
+  EXPECT_EQ(ward.check("disk"), "WARN n2: 511 MiB are free for its databases, which take up 60 MiB\n");
   set_free(63);
-  EXPECT_EQ(ward.check("disk"), "FAIL n2: 63 MiB are free for its databases of 60 MiB\n");
+  EXPECT_EQ(ward.check("disk"), "FAIL n2: 63 MiB are free for its databases, which take up 60 MiB\n");
   EXPECT_EQ(ward.not_passed(), Slugs{"disk"}) << "it is told once";
   set_free(1000);
   ward.edit<FileSeen>("n2", FileLook{"/var/lib/ovn/ovnsb_db.db", false},
                       [](FileSeen& file) { file.size = std::int64_t{600} << 20; });
-  EXPECT_EQ(ward.check("disk"), "WARN n2: 1000 MiB are free for its databases of 630 MiB\n");
+  EXPECT_EQ(ward.check("disk"), "WARN n2: 1000 MiB are free for its databases, which take up 630 MiB\n");
 }
 
 TEST(DoctorTls, a_new_connection_is_tried_with_every_certificate_and_must_succeed) {

@@ -168,9 +168,11 @@ TEST(Upgrade, HasToRunWellForAWhileBeforeMoreRestsOnIt) {
   apply_in_rounds(lab);
   EXPECT_EQ(ovn_on(lab, "n5"), "26.03");
   EXPECT_EQ(ovn_on(lab, "n4"), "25.03");
-  EXPECT_THAT(lab.remaining(),
-              Contains(AllOf(HasSubstr("packages/n4 defer"),
-                             HasSubstr("n5 has run it for 100s of 10m: run `kiln apply` again in 9m"))));
+  EXPECT_THAT(
+      lab.remaining(),
+      Contains(
+          AllOf(HasSubstr("packages/n4 defer"),
+                HasSubstr("n5 has run the new release for only 100s of 10m: run `kiln apply` again in 9m"))));
   EXPECT_TRUE(engine::waits_for_members(lab.plan().plan));
   let_run("600");
   lab.apply();

@@ -82,7 +82,7 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   [[ $output == *"this deployment already has one"* || $output == *"removes 2 nodes that are no longer in the configuration"* ]]
   run ! on n3 test -e /var/lib/ovn/ovnnb_db.db
   run -2 kiln doctor lost.toml
-  shows "no node in the configuration holds OVN_Northbound or OVN_Southbound, but the deployment has one: *add the nodes that hold the database back to the configuration"
+  shows "no node in the configuration holds OVN_Northbound or OVN_Southbound, but this deployment already has databases: *add the nodes that hold the database back to the configuration"
   [[ $output != *"fix: \`kiln apply\`"* ]]
   # Not by the journal alone: another machine refuses, too.
   XDG_STATE_HOME=$BATS_FILE_TMPDIR/fresh run -4 kiln apply lost.toml --auto-approve

@@ -66,7 +66,7 @@ while True:
   [ ! -s contacts.log ]
   # In a terminal it asks, and takes anything but yes for no.
   asked "no" > asked.log
-  grep -q "n9 is in the node roster, at $machine, but in no configuration that was applied from this machine. Connect to it" asked.log
+  grep -q "n9 is in the node roster, at $machine, but no configuration applied from this machine had that node. Connect to it" asked.log
   [ ! -s contacts.log ]
   asked "yes" > asked.log
   grep -q "contacted at 22" contacts.log

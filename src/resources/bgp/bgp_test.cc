@@ -130,10 +130,11 @@ TEST(Bgp, a_prefix_limit_that_other_gateways_can_reach_is_a_warning) {
   second.max_prefixes = 3;
   EXPECT_TRUE(warnings().empty());
   second.max_prefixes = 2;
-  EXPECT_EQ(warnings(),
-            std::set<std::string>{
-                "other gateways advertise 2 prefixes, and `max-prefixes` of n2 is 2: a peer that passes them "
-                "on can shut its session down; set `import` or raise `max-prefixes`"});
+  EXPECT_EQ(
+      warnings(),
+      std::set<std::string>{
+          "other gateways advertise 2 prefixes, and `max-prefixes` of n2 is 2: if a peer passes them on, "
+          "this node may exceed the limit and shut the session down; set `import` or raise `max-prefixes`"});
   second.import = {"0.0.0.0/0"};
   EXPECT_TRUE(warnings().empty());
 }

@@ -193,7 +193,8 @@ void warn_of_prefix_limits(const Desired& desired, std::set<std::string>& warnin
       warnings.insert(
           "other gateways advertise " + count_of(static_cast<std::size_t>(most), "prefix", "prefixes") +
           ", and `max-prefixes` of " + node->name + " is " + std::to_string(node->bgp.max_prefixes) +
-          ": a peer that passes them on can shut its session down; set `import` or raise `max-prefixes`");
+          ": if a peer passes them on, this node may exceed the limit and shut the session down; set "
+          "`import` or raise `max-prefixes`");
   }
 }
 

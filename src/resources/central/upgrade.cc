@@ -56,9 +56,10 @@ std::optional<Soaking> soaking_on(const Context& context, const Report& report, 
   if (!runs) return Soaking{"the uptime of ovn-controller on " + node.name + " is unknown"};
   const Duration left = read_time_span(context.desired.rollout.soak).value_or(Duration{}) - *runs;
   if (left <= Duration{}) return std::nullopt;
-  return Soaking{fmt::format("{} has run it for {} of {}: run `kiln apply` again in {}", node.name,
-                             time_span_text(*runs), context.desired.rollout.soak, time_span_text(left)),
-                 left};
+  return Soaking{
+      fmt::format("{} has run the new release for only {} of {}: run `kiln apply` again in {}", node.name,
+                  time_span_text(*runs), context.desired.rollout.soak, time_span_text(left)),
+      left};
 }
 
 // `then` in what follows: the reports as they are once those that come before the node have had their turn.
