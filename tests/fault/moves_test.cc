@@ -196,7 +196,8 @@ TEST(Moves, ABridgeChangesWhileItsOpenVSwitchIsStopped) {
 
 TEST(Moves, NoMemberLeavesWhileTheEndpointListsCannotBeUpdated) {
   Lab lab = deployed(3);
-  lab.cluster.replace_authority(0);
+  // The client of n1 needs a new certificate before it gets the new list, and the local CA is the wrong one.
+  lab.cluster.replace_authority(1);
   lab.desired.nodes.at("n1").client = "operator";
   set_centrals(lab.desired, {"n1"});
   std::size_t databases = 0;
