@@ -73,8 +73,7 @@ class Bridge : public Resource {
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
       if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
-    // A change of the port or the address depends on the rows. The next round can read them.
-    if (const FileSeen* file = unit_file(facts); switch_stopped_ && file && file->content != kept_text(facts))
+    if (switch_stopped_)
       return Unknown{"the bridge cannot be inspected until Open vSwitch runs on " + host()};
     State state;
     const auto* rows = facts.seen<RowsSeen>(host(), bridges_look());
@@ -116,11 +115,6 @@ class Bridge : public Resource {
     Step rows = make_step(change, "rows", rows_title(change, holder));
     ovsdb::Transaction transaction = row_operations(change, facts);
     const bool told = !transaction.empty();
-    // The insert of unread rows succeeds only if they are missing or already up to date.
-    if (told && switch_stopped_) {
-      const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::strings(mark())}};
-      rows.actions.push_back(Transact{Database::open_vswitch, {ovsdb::Update{"Bridge", ours, columns()}}});
-    }
     if (told) rows.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
     if (told || (needs_unit() && !has_link(facts)))

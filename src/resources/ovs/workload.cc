@@ -88,6 +88,7 @@ class Workload : public Resource {
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
       if (auto why = facts.unknown(host(), probe.look); why && probe.host != kCluster) return Unknown{*why};
+    if (switch_stopped_) return Unknown{"its port cannot be inspected until Open vSwitch runs on " + host()};
     State state;
     if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()})) state[unit()] = seen->active_state;
     if (auto why = add_enabled_seen(facts, host(), unit(), state)) return Unknown{*why};
@@ -147,8 +148,6 @@ class Workload : public Resource {
 
     // The binding follows iface-id at once, so it is written when MAC and address are right.
     Step wire = make_step(change, kPlugStep, "connect " + spec_.name + " to port " + port_);
-    if (change.verb == Verb::update && switch_stopped_)
-      wire.actions.push_back(Transact{Database::open_vswitch, correct_unread_rows()});
     if (change.touches("iface-id")) wire.actions.push_back(Transact{Database::open_vswitch, plug(facts)});
     const auto* ports = facts.seen<RowsSeen>(host(), ports_look());
     const auto owned = ports ? ports->owned(mark_) : std::vector<Uuid>{};
@@ -277,17 +276,6 @@ class Workload : public Resource {
     text += "ExecStop=-/usr/sbin/ip link delete " + outer + '\n';
     text += "ExecStop=-/usr/sbin/ip netns delete " + spec_.name + '\n';
     return text + "\n[Install]\nWantedBy=multi-user.target\n";
-  }
-
-  /// The rows of a stopped Open vSwitch cannot be read, so plug() inserts them. That succeeds only if they
-  /// are missing or already up to date. This transaction updates them if they exist.
-  ovsdb::Transaction correct_unread_rows() const {
-    const ovsdb::Where ours{{"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, mark_}})}};
-    return {ovsdb::Mutate{"Interface",
-                          ours,
-                          {{"external_ids", "delete", ovsdb::Value("iface-id")},
-                           {"external_ids", "insert", ovsdb::Value::string_map({{"iface-id", port_}})}}},
-            ovsdb::Mutate{"Port", ours, set_protection(spec_.protect)}};
   }
 
   ovsdb::Transaction plug(const Facts& facts) const {
