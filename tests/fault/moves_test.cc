@@ -209,5 +209,20 @@ TEST(Moves, NoMemberLeavesWhileTheEndpointListsCannotBeUpdated) {
   EXPECT_EQ(databases, 4U);
 }
 
+TEST(Moves, OpenVSwitchIsRemovedAfterItsBridgesWereDeletedWhileTheDaemonWasStopped) {
+  Desired desired = deployment(3);
+  desired.workloads.clear();
+  desired.checks.clear();
+  Lab lab(desired);
+  lab.apply();
+  stop_unit(lab.cluster.host("n2"), "ovs-vswitchd.service");
+  lab.cluster.edit(Database::open_vswitch, {ovsdb::Update{"Open_vSwitch", {}, {{"bridges", ovsdb::Value()}}}},
+                   "n2");
+  set_centrals(lab.desired, {"n1", "n2", "n3"});
+  lab.desired.nodes.at("n2").services = {"central"};
+  EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+}
+
 }  // namespace
 }  // namespace kiln::test::moves_test
