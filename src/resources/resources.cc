@@ -189,6 +189,13 @@ std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>&
                id.kind == kNorthdKind || id.kind == kSchemaKind;
       }))
     for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
+  // A cluster counts as created by kiln if any of its members has kiln's options.
+  if (std::ranges::any_of(ids, [](const ResourceId& id) { return id.kind == kDatabaseKind; }))
+    for (const auto& [name, node] : desired.nodes)
+      for (const Database database : {Database::northbound, Database::southbound})
+        for (const std::string& path :
+             {server_environment_path(database), drop_in_path(std::string(server_unit(database)))})
+          probes.push_back({name, FileLook{path}});
   // The others are no longer in the file, and are found by their marks.
   if (found.size() < ids.size())
     for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));

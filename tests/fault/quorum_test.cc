@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "fault/story.h"
+#include "support/fake_systemd.h"
 
 // Members of the databases come, go, stop and fail while a run is under way: what touches a quorum looks at
 // it at the moment it acts.
@@ -237,6 +238,60 @@ TEST(Stranger, ThatIsGoneIsForgottenByARecovery) {
   EXPECT_EQ(lab.recover(kNb, {"eeee", "ffff"}), "");
   EXPECT_THAT(run_again(lab), IsEmpty());
   EXPECT_EQ(lab.cluster.raft(kNb).cluster_of("n1")->members.size(), 2U);
+}
+
+TEST(Stranger, IsNotRemovedByALeaderThatHasJustLostItsMajority) {
+  Lab lab = centrals(2, {"n1", "n2"});
+  lab.desired = deployment(1);
+  stop_unit(lab.cluster.host("n2"), "ovn-central.service");
+  EXPECT_THAT(steps_with(lab.apply(), StepStatus::failed), IsEmpty());
+  EXPECT_FALSE(was_sent(lab.cluster, "kick"));
+}
+
+TEST(Stranger, IsRemovedByAPlanThatIsCheckedAgain) {
+  Lab lab = centrals(3, {"n1", "n2", "n3"});
+  lab.cluster.raft(kNb).let_in("n1", "ffff0000-0000-4000-8000-000000000000", "ssl:192.0.2.99:6643");
+  const Plan plan = lab.plan().plan;
+  ASSERT_THAT(plan.steps, Not(IsEmpty()));
+  EXPECT_TRUE(lab.recheck(plan).stale.empty());
+}
+
+TEST(Member, ThatLostItsOptionsIsStillPartOfAManagedCluster) {
+  Lab lab = centrals(3, {"n1", "n2", "n3"});
+  ASSERT_EQ(lab.cluster.host("n1").files.erase("/etc/kiln/ovn-sb.env"), 1U);
+  ASSERT_EQ(
+      lab.cluster.host("n1").files.erase("/etc/systemd/system/ovn-ovsdb-server-sb.service.d/50-kiln.conf"),
+      1U);
+  const Plan plan = lab.plan().plan;
+  ASSERT_THAT(plan.steps, Not(IsEmpty()));
+  EXPECT_TRUE(lab.recheck(plan).stale.empty());
+}
+
+TEST(Member, JoinsOnlyWhenAllMembersAreReachable) {
+  // n3 leaves in the first case, and comes after the new member in the second.
+  for (const std::vector<std::string>& wanted :
+       {std::vector<std::string>{"n1", "n2", "n4"}, {"n1", "n2", "n3", "n4"}}) {
+    Lab lab = centrals(4, {"n1", "n3", "n4"});
+    set_centrals(lab.desired, wanted);
+    lab.cluster.host("n3").reachable = false;
+    EXPECT_THAT(steps_with(lab.apply(), StepStatus::failed), IsEmpty());
+    EXPECT_EQ(lab.cluster.raft(kNb).cluster_of("n1")->members.size(), 3U);
+    lab.cluster.host("n3").reachable = true;
+    EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+    EXPECT_THAT(lab.remaining(), IsEmpty());
+  }
+}
+
+TEST(Member, JoinsOnlyWhenAMemberThatLeavesIsRunning) {
+  Lab lab = centrals(4, {"n1", "n3", "n4"});
+  set_centrals(lab.desired, {"n1", "n2", "n4"});
+  stop_unit(lab.cluster.host("n3"), "ovn-ovsdb-server-nb.service");
+  lab.cluster.settle();
+  const Plan plan = lab.plan().plan;
+  const auto join = std::ranges::find(plan.changes, ResourceId{"database", "n2/nb"}, &Change::id);
+  ASSERT_NE(join, plan.changes.end());
+  EXPECT_THAT(join->why, HasSubstr("run `systemctl start ovn-ovsdb-server-nb.service` on n3"));
+  EXPECT_THAT(steps_with(lab.execute(plan), StepStatus::failed), IsEmpty());
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include "resources/central/central.h"
 #include "resources/central/firewall.h"
+#include "resources/central/joining.h"
 #include "resources/central/server.h"
 #include "resources/central/trace.h"
 #include "resources/context.h"
@@ -78,6 +79,7 @@ class DatabaseMember : public Resource {
       for (const auto& [name, other] : *nodes)
         if (name != node.name) other_addresses_[ssl_address(other.address, raft_port(database))] = name;
     why_not_moved_ = why_none_may_leave(context, database, members_, node.name);
+    why_no_join_ = why_none_may_join(context, database, members_);
     quorum_ = quorum_kept(context, database, members_, {});
     works_ = status(context.facts) == kWorks;
     for (const NodeSpec* other : context.desired.nodes_in_file_order())
@@ -509,6 +511,8 @@ class DatabaseMember : public Resource {
       return fail(ErrorCode::unreachable,
                   members_.unknown.front() + " did not report whether it has " + name +
                       "; a database is created only when every node is reachable and none has it");
+    if (!creates && !why_no_join_.empty())
+      return fail(ErrorCode::precondition, host() + " cannot join " + name + " yet: " + why_no_join_);
     Step step = make_step(change, creates ? "create" : "join",
                           creates ? "create the " + name + " cluster" : "join the " + name + " cluster");
     step.guards.push_back(creates ? Gate{kCluster, nobody_, kAgreement} : guard(others_than(local_address_)));
@@ -541,6 +545,7 @@ class DatabaseMember : public Resource {
   std::string previous_;
   std::string why_not_moved_;
   std::string why_not_anew_;
+  std::string why_no_join_;
   std::map<std::string, std::string> other_addresses_;  ///< of members on other nodes, with the node
   std::vector<ResourceId> reached_;                     ///< of the first member
   std::vector<Need> firewalls_;

@@ -5,6 +5,7 @@
 
 #include "model/silence.h"
 #include "resources/central/central.h"
+#include "resources/central/joining.h"
 #include "resources/steps.h"
 
 namespace kiln::resources {
@@ -97,7 +98,7 @@ std::set<std::string> put_off(const Context& context, Database database, const M
     const bool in_run = needed || pulls_in(scope, {self, joining.end()});
     return in_run && !scope.excludes(name) && !keeps_its_own(context, name, database);
   };
-  bool goes_on = members.why_lost.empty();
+  bool goes_on = members.why_lost.empty() && why_none_may_join(context, database, members).empty();
   for (const std::string& name : context.placement.centrals) {
     const bool silent = is_silent(context, name, database);
     const bool there = members.addresses.contains(name);
@@ -355,6 +356,8 @@ Result<Step> kick_step(const Change& change, Database database, const Membership
   if (!members.why_none_may_leave.empty())
     return fail(ErrorCode::precondition,
                 address + " cannot be removed from " + name + ": " + members.why_none_may_leave);
+  // A leader that has lost its majority still calls itself the leader for one election timeout.
+  if (!members.why_lost.empty()) return fail(ErrorCode::precondition, members.why_lost);
   if (members.leader.empty()) return fail(ErrorCode::precondition, name + " has no leader");
   Step step =
       make_step(change, "kick", "remove the lost member " + address + " from the " + name + " cluster");

@@ -1,0 +1,17 @@
+#include "resources/central/joining.h"
+
+#include <fmt/format.h>
+
+namespace kiln::resources {
+
+std::string why_none_may_join(const Context& context, Database database, const Membership& members) {
+  for (const std::string& name : members.unknown)
+    if (members.has(context.node(name), database)) return "the member on " + name + " is unreachable";
+  for (const auto& [name, address] : members.addresses)
+    if (!context.placement.has(name, "central") && context.facts.absent(name, RaftLook{database}))
+      return fmt::format("the member on {0} is stopped; run `systemctl start {1}` on {0}", name,
+                         server_unit(database));
+  return "";
+}
+
+}  // namespace kiln::resources
