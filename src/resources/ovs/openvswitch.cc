@@ -119,14 +119,10 @@ class UnwantedOpenVswitch : public Resource {
     std::vector<Step> steps;
     // Its row may be gone and the daemon not have removed the link yet, if kiln was killed in between.
     Step wait = make_step(change, "wait", "");
-    if (unwanted_link_remains(facts)) {
-      const auto* daemon = facts.seen<UnitSeen>(host(), UnitLook{kSwitchUnit});
-      if (!daemon || daemon->active_state != "active") {
-        wait.title = "start ovs-vswitchd so that it removes the interface of the deleted bridge";
-        wait.actions.push_back(UnitAction{kSwitchUnit, UnitVerb::start});
-      }
+    // A daemon that is stopped never removes it; the link then stays until the next reboot.
+    const auto* daemon = facts.seen<UnitSeen>(host(), UnitLook{kSwitchUnit});
+    if (daemon && daemon->active_state == "active" && unwanted_link_remains(facts))
       wait.gates.push_back({host(), LinkGone{kIntegrationBridge}, Duration{20000}});
-    }
     add_step(steps, std::move(wait));
     Step step = make_step(change, "stop", "stop and disable Open vSwitch");
     step.actions = {UnitAction{kOpenVswitchUnit, UnitVerb::disable},
