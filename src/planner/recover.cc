@@ -237,8 +237,7 @@ class RecoveryPlanning {
       }
       refuse((id.empty() ? address : "server " + id + " (" + address + ')') +
              " is a member, but matches no node in the configuration: add its host as a node, or, if the "
-             "server is "
-             "permanently lost, use --forget " +
+             "server is permanently lost, use --forget " +
              (id.empty() ? "ID" : id));
       return true;
     }

@@ -98,8 +98,7 @@ CommandSpec recover_command() {
           "Use this when a majority of the members of a database will never return. First set state = "
           "\"dead\" on those nodes. If too few members count as dead, the command exits with 4 and gives the "
           "reason for each member. A member that contacted a survivor within the last two election timeouts "
-          "never "
-          "counts as dead.\n\n"
+          "never counts as dead.\n\n"
           "The survivor with the most recent RAFT log becomes a new cluster and keeps its rows. The "
           "database files of the other survivors are archived, and an apply joins those nodes to the "
           "new cluster. Nothing is deleted. If the command is interrupted, run it again to resume.",
