@@ -294,5 +294,17 @@ TEST(Member, JoinsOnlyWhenAMemberThatLeavesIsRunning) {
   EXPECT_THAT(steps_with(lab.execute(plan), StepStatus::failed), IsEmpty());
 }
 
+TEST(Member, IsStartedWithoutWaitingForAMajorityThatNeedsAStoppedLeavingMember) {
+  Lab lab = centrals(2, {"n1", "n2"});
+  set_centrals(lab.desired, {"n1"});
+  for (const char* node : {"n2", "n1"}) stop_unit(lab.cluster.host(node), "ovn-central.service");
+  EXPECT_THAT(steps_with(lab.apply(), StepStatus::failed), IsEmpty());
+  EXPECT_TRUE(lab.cluster.host("n1").running("ovn-ovsdb-server-nb.service"));
+  const Plan plan = lab.plan().plan;
+  const auto leave = std::ranges::find(plan.changes, ResourceId{"database", "n2/nb"}, &Change::id);
+  ASSERT_NE(leave, plan.changes.end());
+  EXPECT_EQ(leave->verb, Verb::defer);
+}
+
 }  // namespace
 }  // namespace kiln::test::quorum_test

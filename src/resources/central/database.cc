@@ -80,6 +80,7 @@ class DatabaseMember : public Resource {
         if (name != node.name) other_addresses_[ssl_address(other.address, raft_port(database))] = name;
     why_not_moved_ = why_none_may_leave(context, database, members_, node.name);
     why_no_join_ = why_none_may_join(context, database, members_);
+    can_connect_ = !lacks_leaving_members(context, database, members_);
     quorum_ = quorum_kept(context, database, members_, {});
     works_ = status(context.facts) == kWorks;
     for (const NodeSpec* other : context.desired.nodes_in_file_order())
@@ -255,7 +256,7 @@ class DatabaseMember : public Resource {
     if (!members_.stopped.contains(host())) run.pool = raft_pool(database_);
     if (change.touches("database") || now == kJoins) add_ways(run);
     // A run that was killed has started it: who is to leave waits for it.
-    if (!run.actions.empty() || now == kJoins)
+    if ((!run.actions.empty() || now == kJoins) && (can_connect_ || !members_.stopped.contains(host())))
       run.gates.push_back({host(), DatabaseConnected{database_}, Duration{60000}});
     // One that does not run is started whatever the others do.
     const Action restart = UnitAction{daemon_.unit, UnitVerb::restart};
@@ -536,6 +537,7 @@ class DatabaseMember : public Resource {
   QuorumKept quorum_;
   NoDatabase nobody_;
   bool works_ = true;
+  bool can_connect_ = true;   ///< false if this run cannot restore a majority
   bool lacks_trust_ = false;  ///< of its own, on a node that trusts somebody
 
   bool hands_over_;  ///< it is not to lead: its node is in maintenance

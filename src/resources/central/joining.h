@@ -12,4 +12,7 @@ namespace kiln::resources {
 /// `members`.
 std::string why_none_may_join(const Context& context, Database database, const Membership& members);
 
+/// True if so many of the members that are due to leave are stopped that the others cannot form a majority.
+bool lacks_leaving_members(const Context& context, Database database, const Membership& members);
+
 }  // namespace kiln::resources
