@@ -240,7 +240,8 @@ std::vector<Kind> kinds_by_hand() {
                 "`w-NAME` with `external_ids:iface-id`.",
        .make = make_workloads,
        .marks_on = marks_of_workloads,
-       .telling = {"address", "iface-id"}},
+       .telling = {"address", "iface-id"},
+       .majority = Majority::southbound},
       {.name = "asn",
        .ids = "asn/NODE",
        .what = "The AS number that a node was assigned from the range. It stays reserved after the node is "

@@ -306,5 +306,21 @@ TEST(Member, IsStartedWithoutWaitingForAMajorityThatNeedsAStoppedLeavingMember) 
   EXPECT_EQ(leave->verb, Verb::defer);
 }
 
+TEST(WithoutAQuorum, OfTheSouthboundNoWorkloadWaitsForItsPort) {
+  Lab lab(deployment(2));
+  set_centrals(lab.desired, {"n1", "n2"});
+  lab.apply();
+  set_centrals(lab.desired, {"n1"});
+  stop_unit(lab.cluster.host("n2"), "ovn-ovsdb-server-sb.service");
+  lab.cluster.edit(Database::open_vswitch, {ovsdb::Update{"Open_vSwitch", {}, {{"bridges", ovsdb::Value()}}}},
+                   "n1");
+  lab.cluster.settle();
+  const Plan plan = lab.plan().plan;
+  const auto workload = std::ranges::find(plan.changes, ResourceId{"workload", "vm1"}, &Change::id);
+  ASSERT_NE(workload, plan.changes.end());
+  EXPECT_THAT(workload->why, HasSubstr("run `systemctl start ovn-ovsdb-server-sb.service` on n2"));
+  EXPECT_THAT(steps_with(lab.execute(plan), StepStatus::failed), IsEmpty());
+}
+
 }  // namespace
 }  // namespace kiln::test::quorum_test

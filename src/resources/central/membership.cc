@@ -45,6 +45,8 @@ void judge_majority(const Context& context, Database database, Membership& membe
   if (static_cast<std::size_t>(there) * 2 <= newest->servers.size())
     members.why_lost = name + " has lost quorum: only " + std::to_string(there) + " of its " +
                        std::to_string(newest->servers.size()) + " members are on reachable nodes";
+  else if (lacks_leaving_members(context, database, members))
+    members.why_lost = name + " has lost quorum: " + why_none_may_join(context, database, members);
   else if (std::ranges::all_of(members.addresses, [&](const auto& member) {
              return !context.facts.absent(member.first, RaftLook{database});  // one that hangs runs
            }))
