@@ -36,13 +36,13 @@ install_packages() { # FILE…
 }
 
 # Puts a program that Debian 12 does not have on PATH. Unless it is there already, it is installed from conda-forge.
-install_from_conda() { # PROGRAM
-  local prefix=$PWD/build/conda/$1
+install_from_conda() { # PROGRAM [PACKAGE…]   the package has the program's name unless packages are given
+  local prefix=$PWD/build/conda/$1 packages=("${@:2}")
   PATH=$PATH:$prefix/bin
   command -v "$1" >/dev/null && return 0
   if ! command -v micromamba >/dev/null; then
     echo "kiln: $1 is missing; install it, or install micromamba so that it can be fetched from conda-forge" >&2
     return 1
   fi
-  micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "$1"
+  micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]:-$1}"
 }

@@ -107,7 +107,7 @@ def clang_tidy(files: list[str]) -> list[list[str]]:
     if unlisted := [file for file in sources if Path(file).resolve() not in built]:
         sys.exit(f"add these files to a target in a CMakeLists.txt: {' '.join(unlisted)}")
     new_headers = "|".join(f"/{re.escape(file)}$" for file in headers) or "^$"
-    command = ["clang-tidy-19", "--quiet", "-p", TIDY_BUILD, f"--header-filter={new_headers}"]
+    command = ["clang-tidy-22", "--quiet", "-p", TIDY_BUILD, f"--header-filter={new_headers}"]
     # A header that a new source includes is linted with that source. Alone it is only compiled, which is much faster.
     # clang-tidy refuses to run without any check, so one cheap check stays on.
     compile_only = ["--checks=-*,clang-diagnostic-*,misc-unused-alias-decls"]
@@ -117,7 +117,7 @@ def clang_tidy(files: list[str]) -> list[list[str]]:
 
 # The program of each linter, and the function that returns its commands.
 LINTERS: dict[str, tuple[str, Callable[[list[str]], list[list[str]]]]] = {
-    "clang-tidy": ("clang-tidy-19", clang_tidy),
+    "clang-tidy": ("clang-tidy-22", clang_tidy),
     "mypy": ("mypy", mypy),
     "ruff": ("ruff", ruff),
     "shellcheck": ("shellcheck", shellcheck),
@@ -146,6 +146,8 @@ def lint(linter: str, files: list[str]) -> bool:
 
 def main(arguments: list[str]) -> int:
     os.chdir(Path(__file__).resolve().parents[1])
+    # Where ./check installs the linters that Debian does not have.
+    os.environ["PATH"] += "".join(f":{directory}" for directory in Path("build/conda").resolve().glob("*/bin"))
     if arguments == ["--list"]:
         sys.stdout.writelines(f"{file}\n" for file in new_files())
         return 0

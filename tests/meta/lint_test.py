@@ -70,11 +70,14 @@ class Lint(ScratchRepository):
         self.assertEqual(result.returncode, 1)
         self.assertIn("ruff is not installed", result.stdout)
 
+    def need(self, program):
+        self.env["PATH"] += f":{ROOT}/build/conda/{program}/bin"
+        if not shutil.which(program, path=self.env["PATH"]):
+            print(f"\nNOT CHECKED: {program} is not installed; `./check lint` installs it", flush=True)
+            self.skipTest(f"{program} is not installed")
+
     def test_ruff(self):
-        self.env["PATH"] += f":{ROOT}/build/conda/ruff/bin"
-        if not shutil.which("ruff", path=self.env["PATH"]):
-            print("\nNOT CHECKED: ruff is not installed; `./check lint` installs it", flush=True)
-            self.skipTest("ruff is not installed")
+        self.need("ruff")
         self.expect("ruff")
         self.write("tests/script", "#!/usr/bin/env python3\nimport os\n")
         self.expect("ruff", "F401")
@@ -98,6 +101,7 @@ class Lint(ScratchRepository):
             self.assertEqual(self.call(".ci/lint.py", "shellcheck", file).returncode, status, file)
 
     def test_clang_tidy(self):
+        self.need("clang-tidy-22")
         self.write("CMakeLists.txt", PROJECT)
         self.write("CMakePresets.json", '{"version": 6, "configurePresets": [{"name": "dev", "generator": "Ninja"}]}')
         self.write("src/a.h", "#pragma once\n#include <cstddef>\nstd::size_t size();\n")
