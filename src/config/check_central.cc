@@ -67,7 +67,7 @@ void check_foreign_centrals(const Desired& desired, Diags& diags) {
   const auto refuse = [&](const Span& span, const std::string& what) {
     Diag& diag = diags.error("foreign-central", span, what + " when [cluster] sets `central-ips`");
     diag.notes.push_back({.text = "this setting means that the databases are external", .span = written});
-    diag.help = "remove the item that this error names, or remove `central-ips`";
+    diag.help = "remove it from the configuration, or remove `central-ips` to let kiln run the databases";
   };
   for (const NodeSpec* node : desired.nodes_in_file_order())
     if (node->has("central")) refuse(node->places.at("services"), "`central` cannot run on " + node->name);

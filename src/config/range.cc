@@ -191,8 +191,8 @@ class Expander {
       if (!fill_in(copy.value, {name, number})) return {};
       if (ranges_.octets > kMostOctets) {
         refuse("bad-range", entry.key_span,
-               fmt::format("the ranges up to {} expand to more than {} MiB", in_backticks(name),
-                           kMostOctets >> 20));
+               fmt::format("expanding the ranges takes more than {1} MiB; the limit is reached at {0}",
+                           in_backticks(name), kMostOctets >> 20));
         return {};
       }
       made.push_back(std::move(copy));
@@ -209,7 +209,7 @@ class Expander {
     ranges_.names += range.size();
     if (ranges_.names <= kMostRangeNames) return true;
     refuse("bad-range", entry.key_span,
-           fmt::format("the ranges up to {} expand to {} names; at most {} are allowed",
+           fmt::format("{} and the ranges before it expand to {} names; at most {} are allowed",
                        in_backticks(entry.key), ranges_.names, kMostRangeNames));
     return false;
   }

@@ -124,15 +124,17 @@ TEST(Range, ends_after_it_begins) {
 
 TEST(Range, a_file_makes_so_many_names_and_no_more) {
   EXPECT_EQ(names_of("n[1-100000]").size(), kMostRangeNames);
-  EXPECT_EQ(findings_of("[nodes.\"n[1-99999]\"]\n[workloads.\"w[1-2]\"]\n"),
-            std::vector<std::string>{
-                "bad-range: the ranges up to `w[1-2]` expand to 100001 names; at most 100000 are allowed"});
+  EXPECT_EQ(
+      findings_of("[nodes.\"n[1-99999]\"]\n[workloads.\"w[1-2]\"]\n"),
+      std::vector<std::string>{
+          "bad-range: `w[1-2]` and the ranges before it expand to 100001 names; at most 100000 are allowed"});
 }
 
 TEST(Range, a_small_file_does_not_fill_the_memory) {
   const std::string text(20000, 'x');
   EXPECT_EQ(findings_of("[nodes.\"n[1-9999]\"]\nzone = \"" + text + "\"\n"),
-            std::vector<std::string>{"bad-range: the ranges up to `n3334` expand to more than 64 MiB"});
+            std::vector<std::string>{
+                "bad-range: expanding the ranges takes more than 64 MiB; the limit is reached at `n3334`"});
 }
 
 TEST(Range, placeholders_are_a_closed_list) {

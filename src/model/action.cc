@@ -64,7 +64,7 @@ std::string describe(const Action& action) {
       return "arm a guard that rolls this step back after " + std::to_string(act.within_s) + " s";
     }
     std::string operator()(const DisarmGuard&) const {
-      return "disarm the rollback guard over a new connection";
+      return "cancel the rollback timer over a new connection";
     }
     std::string operator()(const RollBack&) const { return "roll the step back"; }
     std::string operator()(const RenewAuthority&) const { return "renew the CA certificate"; }

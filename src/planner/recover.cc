@@ -346,7 +346,7 @@ class RecoveryPlanning {
       const std::string stop_id =
           "recover/" + std::string(short_name(database_)) + ":stop-" + holder->node->name;
       if (std::ranges::find(stopped, stop_id) != stopped.end()) after.push_back(stop_id);
-      add(std::move(retire), after, "the new cluster must be running with the data first");
+      add(std::move(retire), after, "the file is archived only after the recovered database is running");
     }
   }
 

@@ -45,7 +45,7 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
   bridge_at 10.99.0.1/24
   on n1 ip address add 10.98.0.1/24 dev br-more
   run -0 apply
-  shows "remove the rollback guard left by an earlier run"
+  shows "remove the rollback timer that an interrupted run left on the host"
   on n1 ip address delete 10.98.0.1/24 dev br-more
   no_guard
   assert_converged
@@ -54,7 +54,7 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
 @test "one that does not stays" {
   bridge_at "$network.97/30"
   run -0 apply
-  shows "did disarm the rollback guard"
+  shows "did cancel the rollback timer"
   has "$network.97/30"
   no_guard
   assert_converged

@@ -56,7 +56,7 @@ class BgpDaemon : public Resource {
   std::vector<Need> needs() const override {
     return {{asn_id(host()), "the AS number is recorded first"},
             {bgp_ports_id(host()), "the BGP daemon reaches its peers through these ports"},
-            {guard_id(host()), "a leftover rollback guard would undo the change"},
+            {guard_id(host()), "an earlier rollback timer would undo the change"},
             {bgp_daemon_id(host(), other()), "only one daemon can listen on the BGP port"}};
   }
 

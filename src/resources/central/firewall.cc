@@ -169,7 +169,7 @@ bool is_member(const Context& context, const HostName& node) {
 Filter filter_of(const Context& context, const Backend& backend, const HostName& node, const Admitted& all) {
   Filter filter{.admitted = {},
                 .why_not = {},
-                .needs = {{guard_id(node), "a leftover rollback guard would undo the change"}},
+                .needs = {{guard_id(node), "an earlier rollback timer would undo the change"}},
                 .probes = probes_of_sessions(node, context.desired.cluster.central_ips.empty())};
   if (context.desired.firewall.manage != backend.manage) {
     for (const Backend& other : kBackends)

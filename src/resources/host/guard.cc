@@ -21,7 +21,8 @@ class LeftGuard : public Resource {
   std::optional<State> wanted() const override { return std::nullopt; }
   Observation observe(const Facts&) const override { return State{{"armed", armed_}}; }
   Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "remove the rollback guard left by an earlier run");
+    Step step =
+        make_step(change, "remove", "remove the rollback timer that an interrupted run left on the host");
     // Without its state it does not restore once more, and undo what others have done since.
     if (restored_) step.actions.emplace_back(RemoveFile{kGuardPath});
     step.actions.push_back(armed_ ? Action(DisarmGuard{}) : Action(RollBack{}));

@@ -35,7 +35,7 @@ class Bridge : public Resource {
         switch_stopped_(is_switch_stopped(context, node.name)),
         needs_{{openvswitch_id(host()), "Open vSwitch must be running to create the bridge"}} {
     if (context.facts.seen(host(), FileLook{kGuardPath}))
-      needs_.push_back({guard_id(host()), "a leftover rollback guard would undo the change"});
+      needs_.push_back({guard_id(host()), "an earlier rollback timer would undo the change"});
     for (const auto& [name, row] : unwanted_bridges(context, node)) {
       if (!hands_over(context.facts, host(), row, spec_)) continue;
       before_.push_back(name);

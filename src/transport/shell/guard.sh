@@ -11,7 +11,7 @@ guard_unit=/etc/systemd/system/kiln-guard.service
 # arm_guard THIS-FILE SECONDS UNIT FILE… -- LINK…
 arm_guard() {
   lock_guard
-  [ -z "$state" ] || { echo "the rollback guard of another step is still on this host (state: $state)" >&2; exit 1; }
+  [ -z "$state" ] || { echo "the rollback timer of another step is still on this host (state: $state)" >&2; exit 1; }
   umask 022
   rm -rf "$guard"
   mkdir -p "$guard/files" "$guard/links"
