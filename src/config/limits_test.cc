@@ -56,7 +56,7 @@ TEST(Limits, placeholders_count_with_their_expanded_length) {
       findings(load_tables(fmt::format("{}[workloads.\"{}[1-9]\"]\nport = \"{}\"\n", kNode, name,
                                        repeated(50'000, [](std::size_t) { return "{name}"; }))));
   ASSERT_EQ(found.size(), 1U);
-  EXPECT_TRUE(found[0].ends_with("expand to more than 64 MiB")) << found[0];
+  EXPECT_TRUE(found[0].contains("expanding the ranges takes more than 64 MiB")) << found[0];
 }
 
 TEST(Limits, gateways_times_advertised_addresses_are_refused_before_rows_are_generated) {
