@@ -16,6 +16,8 @@ std::string_view to_string(ErrorCode code) {
       return "not-found";
     case ErrorCode::denied:
       return "denied";
+    case ErrorCode::fenced:
+      return "fenced";
     case ErrorCode::precondition:
       return "precondition";
     case ErrorCode::malformed:

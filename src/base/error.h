@@ -17,6 +17,7 @@ enum class ErrorCode {
   timed_out,     ///< the deadline passed; whether it happened is not known
   not_found,     ///< the thing asked for is not there
   denied,        ///< permission or authentication
+  fenced,        ///< another run holds the lock, so this run may not change anything
   precondition,  ///< a guard of an idempotent action did not hold: done already, or changed by another
   malformed,     ///< an answer that cannot be parsed
 };

@@ -9,6 +9,7 @@
 #include "ovsdb/rpc.h"
 #include "ovsdb/sendable.h"
 #include "ovsdb/stream.h"
+#include "ovsdb/tls.h"
 
 namespace kiln::ovsdb {
 namespace {
@@ -94,9 +95,10 @@ class RpcClient : public Client {
     return get_schema(database, Deadline(timeout));
   }
 
-  Result<DatabaseStatus> status(const std::string& database, Duration timeout) override {
+  Result<DatabaseStatus> status(const std::string& database, Duration timeout,
+                                const std::atomic<bool>* cancelled) override {
     const Transaction look{Select{"Database", {{"name", "==", Value(database)}}, {}}};
-    const auto results = run("_Server", look, Deadline(timeout));
+    const auto results = run("_Server", look, Deadline(timeout, cancelled));
     // Not to be mistaken for a database that is not there: this is a server from before OVS 2.9.
     if (!results && results.error().code() == ErrorCode::not_found)
       return fail(ErrorCode::failed, "cannot query the status: the server has no `_Server` database");
@@ -124,6 +126,27 @@ class RpcClient : public Client {
     KILN_TRY(check_sendable(transaction));
     ++transactions_;
     return run(database, transaction, Deadline(timeout, given_up_));
+  }
+
+  Result<Updates> watch(const Schema& schema, const TableColumns& columns, const std::string& since,
+                        Duration timeout) override {
+    rpc_.keep_notifications();
+    const json parameters = json::array({schema.name, "kiln-watch", monitor_requests(columns, schema),
+                                         since.empty() ? kNoTransaction : since});
+    KILN_TRY_ASSIGN(const Message answer,
+                    call("monitor_cond_since", text_of_json(parameters), Deadline(timeout)));
+    return answer.read_first_updates();
+  }
+
+  Result<std::optional<Updates>> poll(Duration wait) override {
+    const Deadline deadline(wait);
+    for (;;) {
+      KILN_TRY_ASSIGN(const std::optional<Message> message, rpc_.next_notification(deadline.left()));
+      if (!message) return std::nullopt;
+      if (message->method() == "update3") return message->read_update3();
+      if (message->method() == "monitor_canceled")
+        return fail(ErrorCode::unreachable, "the server canceled the monitor");
+    }
   }
 
   void give_up_on(const std::atomic<bool>* given_up) override { given_up_ = given_up; }
@@ -181,6 +204,16 @@ class RpcClient : public Client {
 Result<std::unique_ptr<Client>> Client::connect(const std::string& unix_socket, Duration timeout) {
   KILN_TRY_ASSIGN(auto stream, Stream::connect(unix_socket, Deadline(timeout)));
   return std::make_unique<RpcClient>(std::move(stream));
+}
+
+Result<std::unique_ptr<Client>> Client::connect(const Remote& remote, const TlsFiles& tls,
+                                                const Deadline& deadline) {
+  auto stream = remote.method == Remote::Method::unix_socket
+                    ? Stream::connect(remote.address, deadline)
+                    : Stream::connect(remote.address, remote.port, deadline);
+  if (stream && remote.method == Remote::Method::ssl) stream = start_tls(std::move(*stream), tls, deadline);
+  if (!stream) return std::unexpected(stream.error());
+  return std::make_unique<RpcClient>(std::move(*stream));
 }
 
 Result<std::unique_ptr<Client>> Client::adopt(int descriptor) {

@@ -4,13 +4,16 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "ovsdb/deadline.h"
 #include "ovsdb/operation.h"
+#include "ovsdb/remote.h"
 #include "ovsdb/value.h"
 
 namespace kiln::ovsdb {
@@ -69,6 +72,22 @@ struct Earlier {
   std::map<std::string, const Table*> tables;
 };
 
+/// One change that a monitor reports (ovsdb-server(7), 4.1.14).
+struct RowUpdate {
+  enum class Kind { insert, modify, erase };
+  Kind kind = Kind::insert;
+  std::string table;
+  Uuid uuid;
+  Row row;  ///< for `modify`, the difference that modify() applies
+};
+
+/// The changes up to and including one transaction.
+struct Updates {
+  std::vector<RowUpdate> rows;
+  std::string transaction_id;
+  bool replaces_all = false;  ///< `rows` is the whole content, and earlier rows are obsolete
+};
+
 /// One connection to an ovsdb-server over a stream that is already open (a unix socket, or the two ends of
 /// a relay). Calls block until answered or `timeout` has passed; echo requests of the server are answered
 /// while waiting (RFC 7047, 4.1.11). After an error of code unreachable, timed_out or malformed the
@@ -78,6 +97,9 @@ class Client {
   /// Connects to a unix socket. unreachable when nobody listens there or there is no socket, denied when it
   /// may not be opened.
   static Result<std::unique_ptr<Client>> connect(const std::string& unix_socket, Duration timeout);
+  /// Connects to any remote. `tls` is used only for an ssl: remote.
+  static Result<std::unique_ptr<Client>> connect(const Remote& remote, const TlsFiles& tls,
+                                                 const Deadline& deadline);
   /// Takes over a connected stream socket (or one end of a socketpair) and closes it in the end.
   static Result<std::unique_ptr<Client>> adopt(int descriptor);
 
@@ -92,7 +114,9 @@ class Client {
   /// cluster yet.
   virtual Result<Schema> get_schema(const std::string& database, Duration timeout) = 0;
   /// From `_Server`; works on members that are not connected to their cluster. not_found when not served.
-  virtual Result<DatabaseStatus> status(const std::string& database, Duration timeout) = 0;
+  /// It ends early once `cancelled` is set.
+  virtual Result<DatabaseStatus> status(const std::string& database, Duration timeout,
+                                        const std::atomic<bool>* cancelled = nullptr) = 0;
   /// monitor_cond_since with no condition, one atomic dump, then cancelled (ovsdb-server(7)); falls back to
   /// monitor_cond, then to monitor, where a server does not know the method. Tables and columns that the
   /// live schema does not have are left out of the request, and told. Of `earlier` only what has changed is
@@ -105,6 +129,15 @@ class Client {
   /// when the client may not do it. The text names the operation by index, table and the server's words.
   virtual Result<std::vector<OperationResult>> transact(const std::string& database,
                                                         const Transaction& transaction, Duration timeout) = 0;
+
+  /// Starts a monitor that stays open, and returns the changes after the transaction `since`. If `since` is
+  /// empty or the server no longer knows it, returns all rows. A connection can have one such monitor, and
+  /// must not be used for read() afterwards.
+  virtual Result<Updates> watch(const Schema& schema, const TableColumns& columns, const std::string& since,
+                                Duration timeout) = 0;
+  /// The next changes of that monitor, or nothing if none arrive within `wait`. Answers the server's echo
+  /// requests meanwhile, also without a monitor.
+  virtual Result<std::optional<Updates>> poll(Duration wait) = 0;
 
   /// Bytes written and read, and transact requests sent, since the start.
   struct Counters {

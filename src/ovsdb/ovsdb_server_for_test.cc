@@ -68,8 +68,9 @@ OvsdbServer::OvsdbServer() : directory_(make_directory()) {
   std::ofstream(directory_ + "/schema") << test_schema();
 }
 
-std::unique_ptr<OvsdbServer> OvsdbServer::standalone() {
+std::unique_ptr<OvsdbServer> OvsdbServer::standalone(const std::string& schema) {
   std::unique_ptr<OvsdbServer> server(new OvsdbServer);
+  if (!schema.empty()) std::ofstream(server->directory_ + "/schema") << schema;
   if (server->tool("create db schema")) server->start();
   return server;
 }

@@ -13,8 +13,8 @@ namespace kiln::ovsdb {
 /// dies. Everything fails with the name of the Debian package when the programs are missing.
 class OvsdbServer {
  public:
-  /// Serves a new database of the schema of test_schema().
-  static std::unique_ptr<OvsdbServer> standalone();
+  /// Serves a new database of the schema of test_schema(), or of this one.
+  static std::unique_ptr<OvsdbServer> standalone(const std::string& schema = "");
   /// The first and only member of a cluster; returns when it leads.
   static std::unique_ptr<OvsdbServer> cluster_of_one();
   /// A member that waits for a cluster that is not there.
@@ -28,13 +28,13 @@ class OvsdbServer {
   std::unique_ptr<Client> connect() const;
   /// Ends the server; connections see that.
   void stop();
+  /// Returns when the server listens.
+  void start();
 
  private:
   OvsdbServer();
   /// Runs `ovsdb-tool` with these words, in the directory.
   bool tool(const std::string& words) const;
-  /// Returns when the server listens.
-  void start();
   /// What the last program wrote on stderr.
   std::string errors() const;
 

@@ -187,6 +187,37 @@ Result<Snapshot> read_changes(dom::element updates, std::string_view last, const
   return snapshot;
 }
 
+Result<RowUpdate> read_row_update(std::string_view table, std::string_view uuid_text, dom::element update) {
+  const auto uuid = Uuid::parse(uuid_text);
+  if (!uuid) return expected("a row's uuid");
+  RowUpdate read{.kind = RowUpdate::Kind::erase, .table = std::string(table), .uuid = *uuid, .row = {}};
+  dom::element content;
+  if (get(update.at_key("delete"), content)) return read;
+  const bool is_new = get(update.at_key("initial"), content) || get(update.at_key("insert"), content);
+  if (!is_new && !get(update.at_key("modify"), content)) return expected("a change to a row");
+  read.kind = is_new ? RowUpdate::Kind::insert : RowUpdate::Kind::modify;
+  KILN_TRY_ASSIGN(read.row, read_row(content));
+  return read;
+}
+
+/// Reads elements 1 and 2 of [found or monitor id, transaction id, table updates].
+Result<Updates> read_row_updates(const simdjson::simdjson_result<dom::element>& triple) {
+  std::string_view transaction;
+  dom::object by_table;
+  if (!get(triple.at(1), transaction) || !get(triple.at(2), by_table))
+    return expected("a transaction id and table updates");
+  Updates updates{.rows = {}, .transaction_id = std::string(transaction)};
+  for (const auto& [table, rows] : by_table) {
+    dom::object by_uuid;
+    if (rows.get(by_uuid) != simdjson::SUCCESS) return expected("row updates");
+    for (const auto& [uuid, update] : by_uuid) {
+      KILN_TRY_ASSIGN(RowUpdate read, read_row_update(table, uuid, update));
+      updates.rows.push_back(std::move(read));
+    }
+  }
+  return updates;
+}
+
 /// An `<error>` is an object; ovsdb-server also sends a bare string ("unknown method").
 ServerError read_error(dom::element error) {
   std::string_view plain;
@@ -277,6 +308,19 @@ Result<Snapshot> Message::read_since(const Earlier& earlier, const Schema& schem
     return read_changes(result.at(2).value_unsafe(), last, earlier, schema);
   KILN_TRY_ASSIGN(Tables tables, read_updates(result.at(2).value_unsafe(), {"initial", "insert"}));
   return Snapshot{std::move(tables), std::string(last)};
+}
+
+Result<Updates> Message::read_first_updates() const {
+  bool found = false;
+  if (!get(document_->root.at_key("result").at(0), found))
+    return expected("[found, last transaction, table updates]");
+  KILN_TRY_ASSIGN(Updates updates, read_row_updates(document_->root.at_key("result")));
+  updates.replaces_all = !found;
+  return updates;
+}
+
+Result<Updates> Message::read_update3() const {
+  return read_row_updates(document_->root.at_key("params"));
 }
 
 Result<Snapshot> Message::read_monitor_cond() const {

@@ -37,6 +37,10 @@ class Message {
   Result<Snapshot> read_monitor_cond() const;
   /// monitor: table-updates (RFC 7047, 4.1.5).
   Result<Snapshot> read_monitor() const;
+  /// monitor_cond_since, as changes to apply in place.
+  Result<Updates> read_first_updates() const;
+  /// The `params` of an update3 notification (ovsdb-server(7), 4.1.16).
+  Result<Updates> read_update3() const;
   /// transact: one for each operation, or the first error, told by the operation's index and table.
   Result<std::vector<OperationResult>> read_results(const Transaction& transaction) const;
   /// get_schema: a database-schema (RFC 7047, 3.2).

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,11 +26,19 @@ class Rpc {
   /// failed, with nothing sent, when `parameters`, a JSON text, are not UTF-8.
   Result<Message> call(const std::string& method, const std::string& parameters, const Deadline& deadline);
 
+  /// From now on, notifications are kept for next_notification() instead of being dropped.
+  void keep_notifications() { keeps_notifications_ = true; }
+  /// Answers echo requests until a notification arrives. Returns nothing if there is none within `wait`.
+  Result<std::optional<Message>> next_notification(Duration wait);
+
   std::uint64_t bytes_written() const { return bytes_written_; }
   std::uint64_t bytes_read() const { return bytes_read_; }
 
  private:
   Result<Message> converse(const std::string& request, const std::string& id, const Deadline& deadline);
+  Result<> listen(const Deadline& deadline);
+  /// Handles a message that is not the awaited answer.
+  Result<> handle(Message message, const Deadline& deadline);
   Result<> send(const std::string& text, const Deadline& deadline);
   Result<Message> next_message(const Deadline& deadline);
 
@@ -38,6 +47,8 @@ class Rpc {
   std::string_view unread_;  ///< in the stream's buffer
   std::int64_t next_id_ = 1;
   std::optional<Error> broken_;
+  bool keeps_notifications_ = false;
+  std::deque<Message> notifications_;
   std::uint64_t bytes_written_ = 0;
   std::uint64_t bytes_read_ = 0;
 };

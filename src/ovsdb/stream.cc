@@ -1,12 +1,17 @@
 #include "ovsdb/stream.h"
 
 #include <fcntl.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/error.hpp>
+#include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/write.hpp>
@@ -18,7 +23,7 @@ namespace kiln::ovsdb {
 namespace {
 
 namespace asio = boost::asio;
-using Protocol = asio::local::stream_protocol;
+using Protocol = asio::generic::stream_protocol;
 using Outcome = std::optional<boost::system::error_code>;
 
 constexpr std::size_t kReadSize = std::size_t{256} * 1024;  // a socket's buffer holds about 200 KiB
@@ -34,17 +39,23 @@ class AsioStream : public Stream {
  public:
   AsioStream() : socket_(context_), read_(kReadSize) {}
 
-  Result<> open(const std::string& path, const Deadline& deadline) {
+  Result<> open(const Protocol::endpoint& endpoint, const std::string& doing, const Deadline& deadline) {
     Outcome outcome;
-    socket_.async_connect(Protocol::endpoint(path), [&](const auto& error) { outcome = error; });
-    KILN_TRY(finish(outcome, deadline, "cannot connect to " + path));
+    socket_.async_connect(endpoint, [&](const auto& error) { outcome = error; });
+    KILN_TRY(finish(outcome, deadline, doing));
     close_on_exec();
     return {};
   }
 
+  /// Each request waits for its reply, so Nagle's algorithm would only add delay.
+  void disable_delay() {
+    const int on = 1;
+    ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  }
+
   Result<> assign(int descriptor) {
     boost::system::error_code error;
-    socket_.assign(Protocol(), descriptor, error);
+    socket_.assign(Protocol(AF_UNIX, 0), descriptor, error);
     if (error) return refused(error, "cannot take over the connection");
     close_on_exec();
     return {};
@@ -66,6 +77,13 @@ class AsioStream : public Stream {
     });
     KILN_TRY(finish(outcome, deadline, "cannot receive from the server"));
     return std::string_view(read_.data(), count);
+  }
+
+  Result<std::string_view> read_available(Duration wait) override {
+    if (!socket_.is_open()) return fail(ErrorCode::unreachable, "the connection is closed");
+    pollfd readable{.fd = socket_.native_handle(), .events = POLLIN, .revents = 0};
+    if (::poll(&readable, 1, static_cast<int>(Deadline(wait).left().count())) <= 0) return std::string_view();
+    return read_some(Deadline(std::chrono::seconds(10)));
   }
 
  private:
@@ -116,8 +134,29 @@ Result<std::unique_ptr<Stream>> Stream::connect(const std::string& unix_socket, 
   if (unix_socket.size() > kLongestPath)
     return fail(ErrorCode::failed, "the socket path is longer than 107 bytes: " + unix_socket);
   KILN_TRY_ASSIGN(auto stream, make_stream());
-  KILN_TRY(stream->open(unix_socket, deadline));
+  const asio::local::stream_protocol::endpoint endpoint(unix_socket);
+  KILN_TRY(stream->open(endpoint, "cannot connect to " + unix_socket, deadline));
   return stream;
+}
+
+Result<std::unique_ptr<Stream>> Stream::connect(const std::string& host, int port, const Deadline& deadline) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  hints.ai_flags = AI_NUMERICSERV;
+  addrinfo* first = nullptr;
+  if (const int error = ::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &first); error != 0)
+    return fail(ErrorCode::unreachable, "cannot resolve " + host + ": " + ::gai_strerror(error));
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> addresses(first, ::freeaddrinfo);
+  for (const addrinfo* address = first;; address = address->ai_next) {
+    KILN_TRY_ASSIGN(auto stream, make_stream());
+    const Protocol::endpoint endpoint(address->ai_addr, address->ai_addrlen, address->ai_protocol);
+    if (const Result<> opened = stream->open(endpoint, "cannot connect", deadline); !opened) {
+      if (address->ai_next != nullptr && deadline.left() > Duration{0}) continue;
+      return std::unexpected(opened.error());
+    }
+    stream->disable_delay();
+    return stream;
+  }
 }
 
 Result<std::unique_ptr<Stream>> Stream::adopt(int descriptor) {

@@ -28,6 +28,7 @@ class Bytes : public Stream {
     bytes_.remove_prefix(some.size());
     return some;
   }
+  Result<std::string_view> read_available(Duration wait) override { return read_some(Deadline(wait)); }
 
  private:
   std::string_view bytes_;
