@@ -193,7 +193,8 @@ std::variant<Arguments, Answer> parse_arguments(const std::vector<std::string>& 
   std::vector<std::string> reversed = in_our_words(words);
   const auto named = std::ranges::find_if(reversed, find_command);
   if (const auto rest = std::find(named, reversed.end(), "--");
-      rest != reversed.end() && find_command(*named)->takes_command) {
+      rest != reversed.end() &&
+      (find_command(*named)->takes_command || find_command(*named)->may_take_command)) {
     arguments.remote.assign(rest + 1, reversed.end());
     reversed.erase(rest, reversed.end());
   }

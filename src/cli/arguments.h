@@ -9,6 +9,7 @@
 #include "cli/exit_code.h"
 #include "cli/init_answers.h"
 #include "model/database.h"
+#include "model/spec.h"
 #include "render/diag_formats.h"
 #include "render/plan_markdown.h"
 #include "render/style.h"
@@ -75,7 +76,10 @@ struct Arguments {
   bool check = false;                        ///< fmt: change nothing
   bool force = false;                        ///< init: replace the file
   bool follow = false;
-  bool local = false;  ///< history, graph: no host is asked
+  bool local = false;     ///< history, graph: no host is asked
+  bool sandbox = false;   ///< use the sandbox instead of the configured hosts or remotes
+  std::string release;    ///< sandbox: the OVN release, or ""
+  RemoteSpec northbound;  ///< import: the database to read, with paths as they were typed
   bool help = false;
 };
 

@@ -39,7 +39,10 @@ std::string options_text(const std::vector<OptionSpec>& options) {
 }  // namespace
 
 std::string usage_of(const CommandSpec& command) {
-  const std::string files = command.takes_files ? " [FILE…]" : command.takes_command ? " -- COMMAND…" : "";
+  const std::string files = command.takes_files        ? " [FILE…]"
+                            : command.takes_command    ? " -- COMMAND…"
+                            : command.may_take_command ? " [-- COMMAND…]"
+                                                       : "";
   const std::string word = *command.word == '\0' ? "" : " [" + std::string(command.word) + ']';
   const std::string first = command.takes_step       ? " RESOURCE|STEP|SLUG"
                             : command.takes_backup   ? " DIR"

@@ -38,6 +38,10 @@ std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) 
         "# Take over the existing objects that this file lists, with their data.\n# Remove `adopt` after the "
         "first apply.\n"
         "adopt = true\n";
+  if (const RemoteSpec& remote = desired.northbound; desired.connects_directly())
+    return text + "\n[northbound]\nremote = " + list_of(remote.remotes) + '\n' +
+           entry("private-key", remote.private_key) + entry("certificate", remote.certificate) +
+           entry("ca-cert", remote.ca_cert) + '\n';
   text += "\n[ssh]\n" + entry("user", ssh.user.empty() ? "root" : ssh.user) + entry("become", ssh.become) +
           entry("identity-file", ssh.identity) + entry("known-hosts", ssh.known_hosts);
   return text + '\n';
@@ -180,7 +184,7 @@ std::string workload_text(const WorkloadSpec& workload) {
 std::string import_text(const survey::Imported& imported, const InitAnswers& ssh) {
   const Desired& desired = imported.desired;
   std::string text = head_text(imported, ssh) + central_text(imported) + firewall_text(desired.firewall) +
-                     ca_text(imported) + logging_text(desired.logging);
+                     (desired.connects_directly() ? "" : ca_text(imported)) + logging_text(desired.logging);
   for (const NodeSpec* node : desired.nodes_in_file_order()) text += node_text(*node, imported.notes);
   for (const auto& [name, client] : desired.clients) text += client_text(client);
   for (const RowKind* kind : catalog::row_kinds())
@@ -196,6 +200,7 @@ std::string import_next_steps(const Desired& imported, const std::string& file, 
   for (const char* const name : {"ca.pem", "ca.key"})
     if (!files.is_there(directory + name)) missing.emplace_back(name);
   std::string text = "Next:\n  read the comments in " + file + '\n';
+  if (imported.connects_directly()) return text + "  kiln plan " + file + '\n';
   if (!missing.empty()) {
     const std::string copy = "copy " + join(missing, " and ") + " of the existing CA to " + directory;
     const bool creates_ca = imported.cluster.adopt && imported.ca.is_kilns();

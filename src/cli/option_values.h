@@ -65,6 +65,8 @@ inline constexpr OptionSpec kExclude{
     "--exclude", "NODE", "skip this node; repeatable", nullptr, take_nodes<&Arguments::excluded>, true};
 inline constexpr OptionSpec kRevision{"--rev", "REF", "read the configuration from this git commit", nullptr,
                                       take_text<&Arguments::revision>};
+inline constexpr OptionSpec kSandbox{"--sandbox", "", "use the local sandbox, and contact no host or remote",
+                                     &Arguments::sandbox};
 inline constexpr OptionSpec kRequireClean{"--require-clean", "",
                                           "refuse a configuration that is not a clean git commit",
                                           &Arguments::require_clean};

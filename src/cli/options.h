@@ -41,9 +41,11 @@ struct CommandSpec {
   bool takes_files = false;
   const char* words = "";     ///< what help calls any number of words before the file, told apart by its form
   bool takes_backup = false;  ///< a folder before the file
-  bool needs_database = false;  ///< --db has to be given
-  const char* verbs = "";       ///< "status|break": one of them has to come before the file
-  bool takes_command = false;   ///< behind `--`, and a node before the file
+  bool needs_database = false;    ///< --db has to be given
+  const char* verbs = "";         ///< "status|break": one of them has to come before the file
+  bool takes_command = false;     ///< behind `--`, and a node before the file
+  bool may_take_command = false;  ///< an optional one after `--`
+  bool needs_nodes = false;       ///< it works only on hosts
   ExitCode (*run)(const Arguments& arguments, World& world, Screen& screen);
 };
 

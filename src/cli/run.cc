@@ -7,6 +7,7 @@
 #include "cli/arguments.h"
 #include "cli/complete.h"
 #include "cli/options.h"
+#include "cli/sandbox_target.h"
 #include "cli/screen.h"
 #include "render/error_json.h"
 
@@ -28,7 +29,9 @@ ExitCode run(const std::vector<std::string>& words, World& world) {
   }
   const auto& arguments = std::get<Arguments>(parsed);
   Screen screen(world, arguments);
-  const ExitCode code = screen.end(find_command(arguments.command)->run(arguments, world, screen));
+  const auto command = find_command(arguments.command)->run;
+  const ExitCode code = screen.end(arguments.sandbox ? run_on_sandbox(command, arguments, world, screen)
+                                                     : command(arguments, world, screen));
   if (world.out.stream.good()) return code;
   screen.error("the result could not be written to stdout", "");  // a full disk, a closed pipe
   return code == ExitCode::done ? ExitCode::failed : code;

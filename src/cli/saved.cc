@@ -60,7 +60,12 @@ std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& fi
     screen.findings(loaded.diags, loaded.sources);
     return std::nullopt;
   }
-  loaded.desired->scope = planner::read_scope(saved.plan.part);
+  loaded.desired->scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
+  // The plan's id covers only the text.
+  if (saved.scope && planner::to_text(*saved.scope) != saved.plan.part) {
+    screen.error("the scope of the saved plan was edited", "create a new plan");
+    return std::nullopt;
+  }
   loaded.desired->revision = saved.plan.revision;
   // It rests on the commit that was applied last: another one makes it stale.
   loaded.desired->allow_older = true;
@@ -74,7 +79,8 @@ bool save_plan(const std::string& path, const render::SavedPlan& saved, World& w
     return false;
   }
   screen.talk(fmt::format(
-      "saved to {0}: review it with `kiln show {0}`, apply exactly this plan with `kiln apply {0}`\n", path));
+      "saved to {0}: review it with `kiln show {0}`, apply exactly this plan with `kiln apply {1}{0}`\n",
+      path, saved.sandbox ? "--sandbox " : ""));
   return true;
 }
 

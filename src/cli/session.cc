@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cli/interrupt.h"
 #include "cli/options.h"
+#include "cli/sandbox_target.h"
 #include "cli/version.h"
 #include "config/git_checkout.h"
 #include "config/git_files.h"
@@ -14,6 +15,7 @@
 #include "config/identities.h"
 #include "config/include.h"
 #include "config/load.h"
+#include "config/remotes.h"
 #include "engine/former_nodes.h"
 #include "engine/journal_read.h"
 #include "engine/remembered.h"
@@ -92,6 +94,7 @@ std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const 
 }
 
 Result<std::string> journal_of(const Desired& desired, const World& world) {
+  if (desired.mode() == Mode::sandbox) return engine::journal_path(desired.cluster.name, desired.sandbox);
   std::string state_home = world.environment("XDG_STATE_HOME");
   const std::string home = world.environment("HOME");
   if (state_home.empty() && home.empty())
@@ -172,6 +175,17 @@ namespace {
 /// It reads the file and what was written down on this machine, and asks no host.
 bool stays_here(const std::string& command) {
   return command == "validate" || command == "history" || command == "sudoers";
+}
+
+/// Reports `no-nodes` if the command needs nodes or a database, and the configuration names none.
+void check_target(const Desired& desired, const Arguments& arguments, Diags& diags) {
+  if (find_command(arguments.command)->needs_nodes && desired.nodes.empty() && desired.dead.empty())
+    diags
+        .error("no-nodes", desired.cluster.places.self,
+               "`kiln " + arguments.command + "` works on hosts, but the configuration has no nodes")
+        .help = "use this command with a configuration that has [nodes]";
+  else if (!arguments.local && !stays_here(arguments.command) && arguments.command != "graph")
+    config::require_target(desired, diags);
 }
 
 /// All but those that are asked for by name, and are of no use by halves.
@@ -256,7 +270,8 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   const config::Checkout checkout(world.files);
   config::Loaded loaded = commit.files ? config::load(arguments.file, world.files, *commit.files)
                                        : config::load(arguments.file, world.files, checkout);
-  if (loaded.desired && !arguments.local && !stays_here(arguments.command))
+  if (loaded.desired && !arguments.sandbox) check_target(*loaded.desired, arguments, loaded.diags);
+  if (loaded.desired && !arguments.local && !arguments.sandbox && !stays_here(arguments.command))
     config::check_identities(*loaded.desired, world.files, loaded.diags);
   const bool good = !loaded.diags.has_errors() && loaded.desired;
   const bool more_may_come = good && screen.findings_for_programs() && arguments.command != "validate";
@@ -264,10 +279,16 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     screen.hold(std::move(loaded.diags));
   else
     screen.findings(loaded.diags, loaded.sources);
-  if (!good || !scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;
+  if (!good) return std::nullopt;
+  if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, arguments.file, world, screen))
+    return std::nullopt;
+  if (!scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;
   const Result<std::string> revision =
       commit.files ? Result<std::string>(commit.commit) : checkout.revision();
-  if (const Result<> allowed = check_git(*loaded.desired, arguments, revision, world, screen); !allowed) {
+  // A sandbox is for trying changes that are not committed yet, in any order.
+  if (const Result<> allowed =
+          arguments.sandbox ? Result<>() : check_git(*loaded.desired, arguments, revision, world, screen);
+      !allowed) {
     screen.error(allowed.error().text(), state_after_refusal(arguments));
     return std::nullopt;
   }

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 
+#include "config/remotes.h"
+
 namespace kiln::config {
 
 void check(const Decoded& decoded, Diags& diags) {
   const bool readable = !diags.has_errors();
   Diags found;
   check_references(decoded, found);
+  check_remotes(decoded.desired, found);
   check_central(decoded.desired, found);
   check_trust(decoded.desired, found);
   check_packages(decoded.desired, found);

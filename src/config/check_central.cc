@@ -64,13 +64,17 @@ void warn_about_count(const Desired& desired, const Counts& counts, Diags& diags
 /// With [cluster] central-ips the databases are somebody else's: nothing here may need one of our own.
 void check_foreign_centrals(const Desired& desired, Diags& diags) {
   const Span& written = desired.cluster.places.at("central-ips");
+  std::string help =
+      "remove it from the configuration, or remove `central-ips` to let kiln run the databases";
   const auto refuse = [&](const Span& span, const std::string& what) {
     Diag& diag = diags.error("foreign-central", span, what + " when [cluster] sets `central-ips`");
     diag.notes.push_back({.text = "this setting means that the databases are external", .span = written});
-    diag.help = "remove it from the configuration, or remove `central-ips` to let kiln run the databases";
+    diag.help = help;
   };
   for (const NodeSpec* node : desired.nodes_in_file_order())
     if (node->has("central")) refuse(node->places.at("services"), "`central` cannot run on " + node->name);
+  if (desired.northbound.places.self.known()) return;
+  help = "add [northbound] to let kiln manage logical networks in the external database";
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)
       for (const auto& [name, row] : desired.rows_of(*kind))
@@ -82,17 +86,8 @@ void check_foreign_centrals(const Desired& desired, Diags& diags) {
 }  // namespace
 
 void check_central(const Desired& desired, Diags& diags) {
-  if (desired.nodes.empty()) {
-    diags
-        .error("no-nodes", desired.cluster.places.self,
-               "the configuration has no nodes; at least one is required")
-        .help = "add [nodes.n1] with address = \"192.0.2.11\"";
-    return;
-  }
-  if (!desired.cluster.central_ips.empty()) {
-    check_foreign_centrals(desired, diags);
-    return;
-  }
+  if (!desired.cluster.central_ips.empty()) return check_foreign_centrals(desired, diags);
+  if (desired.mode() != Mode::hosts) return;
   const Counts counts = count(desired);
   const int able = counts.named + counts.automatic;
   const bool written = desired.central.places.has("count");

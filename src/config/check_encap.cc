@@ -88,7 +88,7 @@ void check_vxlan(const Desired& desired, Diags& diags) {
   const std::size_t before = diags.size();
   check_vxlan_limits(desired, **cause, diags);
   // A chassis outside this configuration may need VXLAN.
-  const bool has_others = !desired.cluster.central_ips.empty() || !desired.firewall.chassis.empty();
+  const bool has_others = desired.has_external_databases() || !desired.firewall.chassis.empty();
   if (diags.size() > before || has_others ||
       !std::ranges::all_of(chassis, [](const NodeSpec* node) { return offers_encap(*node, "geneve"); }))
     return;

@@ -66,7 +66,7 @@ void check_workloads_of(const NodeSpec& node, const std::vector<std::string>& na
 }  // namespace
 
 void check_maintenance(const Desired& desired, Diags& diags) {
-  if (desired.cluster.central_ips.empty()) check_centrals(desired, diags);
+  if (!desired.has_external_databases()) check_centrals(desired, diags);
   std::map<std::string, std::vector<std::string>> workloads;  // by node
   for (const WorkloadSpec* workload : in_file_order(desired.workloads))
     workloads[workload->node].push_back('`' + workload->name + '`');

@@ -47,7 +47,7 @@ void check_trust(const Desired& desired, Diags& diags) {
     for (const auto& [daemon, own] : node.certs) check_own_certificate(daemon, own, diags);
   const CaSpec& ca = desired.ca;
   const Span& place = ca.places.self.known() ? ca.places.self : desired.cluster.places.self;
-  if (ca.is_kilns() && !ca.places.has("passphrase")) {
+  if (ca.is_kilns() && !ca.places.has("passphrase") && !desired.nodes.empty()) {
     const bool has_table = ca.places.self.known();
     Diag& diag =
         diags.error("missing-passphrase", place,

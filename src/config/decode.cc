@@ -29,6 +29,8 @@ void take_from_blocks(Rows& rows, Desired& desired) {
 
 /// What the file leaves to kiln and what depends on other tables.
 void derive(Desired& desired) {
+  for (const auto file : {&RemoteSpec::private_key, &RemoteSpec::certificate, &RemoteSpec::ca_cert})
+    if ((desired.southbound.*file).empty()) desired.southbound.*file = desired.northbound.*file;
   for (auto& [name, node] : desired.nodes) {
     if (!node.stays()) take_out(node);
   }

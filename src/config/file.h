@@ -46,6 +46,16 @@ void describe(Visitor& visit, Desired& desired) {
                .example = "name = \"edge\"",
                .required = true},
               desired.cluster);
+  visit.table(
+      {.name = "northbound",
+       .doc = "An existing northbound database that kiln connects to directly. kiln then manages only "
+              "its own logical networks there, and needs neither [nodes] nor [ca]."},
+      desired.northbound);
+  visit.table({.name = "southbound",
+               .doc = "The southbound database that goes with [northbound]. kiln only reads it, to show the "
+                      "chassis in `kiln status` and to back it up. The TLS files default to those of "
+                      "[northbound]."},
+              desired.southbound);
   visit.table({.name = "ssh", .doc = "SSH settings for all nodes. A node's `ssh` table overrides them."},
               SshDefaults{desired.ssh, desired.ssh.places});
   visit.table({.name = "packages", .doc = "The package source and the releases of OVN and Open vSwitch."},

@@ -14,6 +14,7 @@
 #include "base/visible_text.h"
 #include "model/id.h"
 #include "model/logging.h"
+#include "ovsdb/remote.h"
 
 namespace kiln::config {
 namespace {
@@ -126,6 +127,13 @@ Normal link_name(Format format, std::string_view text) {
     return refuse(format, "reserved-name", "Linux does not allow an interface with this name",
                   "choose another name");
   return std::string(text);
+}
+
+Normal remote_address(std::string_view text) {
+  const Result<ovsdb::Remote> remote = ovsdb::Remote::parse(text);
+  if (!remote) return refuse(Format::remote, "bad-remote", remote.error().text());
+  if (!printable(text)) return refuse(Format::remote, "bad-remote");
+  return remote->text();
 }
 
 /// Of IPv4, as a number.
@@ -395,6 +403,8 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
     case Format::release:
     case Format::ovs_release:
       return release(format, text);
+    case Format::remote:
+      return remote_address(text);
     case Format::time_span:
       return read_time_span(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
     case Format::log_level:
@@ -474,6 +484,8 @@ std::string wanted(Format format) {
       return "an OVN release such as `25.03`";
     case Format::time_span:
       return "a duration such as `90s`, `10m`, `2h` or `1d`";
+    case Format::remote:
+      return "a remote such as `ssl:192.0.2.11:6641`, `tcp:[::1]:6641` or `unix:/run/ovn/ovnnb_db.sock`";
     case Format::ovs_release:
       return "an Open vSwitch release such as `3.5`";
     case Format::log_level:

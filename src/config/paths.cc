@@ -15,6 +15,11 @@ std::string absolute_path(const std::string& path, const std::string& of_file) {
   return error ? path : absolute.lexically_normal().string();
 }
 
+std::string absolute_remote(const std::string& remote, const std::string& of_file) {
+  const std::string method = "unix:";
+  return remote.starts_with(method) ? method + absolute_path(remote.substr(method.size()), of_file) : remote;
+}
+
 std::string beside(const std::string& path, const std::string& of_file) {
   return (std::filesystem::path(of_file).parent_path() / path).lexically_normal().string();
 }

@@ -56,6 +56,9 @@ class TableRows {
     add(field, integer_type(field), fmt::format("`{}`", member));
   }
   void operator()(const Field& field, UtcTime /*member*/) { add(field, "date and time with an offset"); }
+  void operator()(const Field& field, CommaList /*member*/) {
+    add(field, "array of strings, or one string with commas");
+  }
   void operator()(const Field& field, OrAuto /*member*/) { add(field, "boolean, or `\"auto\"`", "`false`"); }
   template <std::integral Number>
   void operator()(const Field& field, std::optional<Number>& /*member*/) {

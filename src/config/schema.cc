@@ -38,6 +38,9 @@ class SchemaWriter {
     Json& json = add(field, list_of(field));
     if (!member.empty()) json["default"] = member;
   }
+  void operator()(const Field& field, CommaList /*member*/) {
+    add(field, {{"anyOf", {text_of(field), list_of(field)}}});
+  }
   void operator()(const Field& field, TextMap& /*member*/) {
     add(field, {{"type", "object"}, {"additionalProperties", text_of({})}});
   }

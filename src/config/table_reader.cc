@@ -150,6 +150,23 @@ void TableReader::operator()(const Field& field, std::vector<std::string>& membe
   if (entry) take_list(field, *entry, member);
 }
 
+void TableReader::operator()(const Field& field, CommaList member) {
+  const Entry* entry = take(field);
+  if (!entry) return;
+  const Value& written = entry->value;
+  if (!written.is(Value::Type::string) && !written.is(Value::Type::array))
+    return wrong_type(field, written, "a string or an array of strings");
+  Entry list = *entry;
+  list.value.items.clear();
+  for (const Value& item : written.is(Value::Type::array) ? written.items : std::vector{written}) {
+    if (item.text.empty() || !item.is(Value::Type::string)) list.value.items.push_back(item);
+    if (!item.is(Value::Type::string)) continue;
+    for (const std::string& part : split(item.text, ','))
+      list.value.items.emplace_back(item).text = trim(part);
+  }
+  take_list(field, list, member.list);
+}
+
 void TableReader::operator()(const Field& field, TextMap& member) {
   const Entry* entry = take_table(field);
   if (!entry) return;
@@ -292,6 +309,7 @@ std::optional<std::string> TableReader::text_of(const Field& field, const Value&
     return std::nullopt;
   }
   if (field.format == Format::path) *normal = absolute_path(*normal, value.span.file);
+  if (field.format == Format::remote) *normal = absolute_remote(*normal, value.span.file);
   if (!field.reference.empty())
     run_.references.push_back({.table = field.reference,
                                .name = *normal,

@@ -40,6 +40,7 @@ class TableReader {
   void operator()(const Field& field, OrAuto member);
   void operator()(const Field& field, Services member);
   void operator()(const Field& field, UtcTime member);
+  void operator()(const Field& field, CommaList member);
 
   template <typename Spec>
   void table(const Field& field, Spec&& spec) {

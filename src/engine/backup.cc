@@ -185,14 +185,10 @@ Result<BackedUp> copy_from_file(const HostName& node, Database database, const s
 Result<BackedUp> copy_of(Database database, Cluster& cluster, const std::string& folder, Seams& seams,
                          const Limits& limits) {
   const Members members = cluster.find(database);
-  Error last(ErrorCode::unreachable,
-             members.absent ? "no node holds " + std::string(schema_name(database)) : members.why);
-  for (const HostName& member : members.usable) {
-    auto copy = copy_from(member, database, folder, seams, limits);
-    if (copy) return copy;
-    last = std::move(copy).error();
-  }
-  return std::unexpected(std::move(last));
+  if (members.absent)
+    return fail(ErrorCode::unreachable, "no node holds " + std::string(schema_name(database)));
+  return on_leader(
+      members, [&](const HostName& member) { return copy_from(member, database, folder, seams, limits); });
 }
 
 json manifest(const Backup& backup) {
@@ -278,6 +274,7 @@ Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& l
   // What is to be encrypted never lies there as it is.
   KILN_TRY_ASSIGN(const std::string plain, of.recipients.empty() ? folder.path() : tools.path("."));
   for (const Database database : of.databases) {
+    if (desired.connects_directly() && desired.remote(database).remotes.empty()) continue;
     KILN_TRY_ASSIGN(BackedUp copy, of.survivor.empty()
                                        ? copy_of(database, cluster, plain, seams, limits)
                                        : copy_from_file(of.survivor, database, plain, seams, limits));

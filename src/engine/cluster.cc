@@ -43,6 +43,28 @@ std::optional<std::string> trouble(const HostName& host, Database database, cons
   return std::nullopt;
 }
 
+/// The member's rows as facts of kCluster.
+Result<Facts> rows_of_member(const HostName& member, const std::vector<Look>& looks,
+                             transport::Transport& transport, Duration timeout) {
+  const Facts facts = transport.look(member, looks, timeout);
+  // A member that has stopped serving says Absent, which is not the cluster's answer.
+  if (std::ranges::none_of(looks, [&](const Look& look) { return facts.seen(member, look) != nullptr; }))
+    return fail(ErrorCode::unreachable, "no member responded");
+  Facts renamed;
+  for (const Look& look : looks) renamed.set({kCluster, look}, facts.at({member, look}));
+  return renamed;
+}
+
+/// With remotes, the transport finds the leader.
+Members remote_leader(Database database, transport::Transport& transport, Duration timeout) {
+  const DatabaseLook look{database};
+  const Facts facts = transport.look(kCluster, {look}, timeout);
+  if (facts.seen(kCluster, look)) return {.usable = {kCluster}, .why = {}};
+  return {.usable = {},
+          .absent = facts.absent(kCluster, look),
+          .why = facts.unknown(kCluster, look).value_or("the configuration has no [southbound]")};
+}
+
 }  // namespace
 
 std::vector<HostName> possible_centrals(const Desired& desired) {
@@ -54,6 +76,7 @@ std::vector<HostName> possible_centrals(const Desired& desired) {
 
 std::vector<Probe> member_probes(const Desired& desired, Database database) {
   std::vector<Probe> probes;
+  if (desired.connects_directly()) return probes;
   for (const NodeSpec* node : desired.nodes_in_file_order())
     for (Look& look : looks_at_member(database)) probes.push_back({node->name, std::move(look)});
   return probes;
@@ -125,6 +148,11 @@ std::optional<HostName> Cluster::leader(Database database) {
 }
 
 Members Cluster::find(Database database) {
+  if (desired_.connects_directly()) {
+    Members leader = remote_leader(database, transport_, look_timeout_);
+    remember(database, leader);
+    return leader;
+  }
   Facts facts;
   for (const HostName& host : in_order_of_use(database)) {
     facts.merge(transport_.look(host, looks_at_member(database), look_timeout_));
@@ -139,23 +167,18 @@ Members Cluster::find(Database database) {
 }
 
 Facts Cluster::look(Database database, const std::vector<Look>& looks) {
+  if (desired_.connects_directly()) return transport_.look(kCluster, looks, look_timeout_);
   std::vector<HostName> known;
   {
     const std::lock_guard lock(mutex_);
     known = last_[database];
   }
-  for (const HostName& host : known) {
-    const Facts facts = transport_.look(host, looks, look_timeout_);
-    if (answered(host, looks, facts)) return as_cluster(host, looks, facts);
-    forget(database, host);
-  }
-  const Members members = find(database);
-  for (const HostName& host : members.usable) {
-    const Facts facts = transport_.look(host, looks, look_timeout_);
-    if (answered(host, looks, facts)) return as_cluster(host, looks, facts);
-  }
-  if (members.absent) return same_answer(looks, Absent{});
-  return same_answer(looks, Unknown{members.usable.empty() ? members.why : "no member responded"});
+  Result<Facts> rows = on_leader({.usable = std::move(known), .why = {}}, [&](const HostName& host) {
+    Result<Facts> read = rows_of_member(host, looks, transport_, look_timeout_);
+    if (!read) forget(database, host);
+    return read;
+  });
+  return rows ? std::move(*rows) : read_from_leader(find(database), looks, transport_, look_timeout_);
 }
 
 std::vector<HostName> Cluster::in_order_of_use(Database database) {
@@ -204,22 +227,15 @@ std::vector<HostName> leaving_hosts(const Desired& desired, const Plan& plan) {
   return {hosts.begin(), hosts.end()};
 }
 
-Facts same_answer(const std::vector<Look>& looks, const Fact& fact) {
+Facts read_from_leader(const Members& members, const std::vector<Look>& looks,
+                       transport::Transport& transport, Duration timeout) {
+  Result<Facts> rows = on_leader(
+      members, [&](const HostName& host) { return rows_of_member(host, looks, transport, timeout); });
+  if (rows) return std::move(*rows);
+  const Fact instead = members.absent ? Fact(Absent{}) : Fact(Unknown{rows.error().text()});
   Facts facts;
-  for (const Look& look : looks) facts.set({kCluster, look}, fact);
+  for (const Look& look : looks) facts.set({kCluster, look}, instead);
   return facts;
-}
-
-Facts as_cluster(const HostName& member, const std::vector<Look>& looks, const Facts& facts) {
-  Facts renamed;
-  for (const Look& look : looks) renamed.set({kCluster, look}, facts.at({member, look}));
-  return renamed;
-}
-
-bool answered(const HostName& member, const std::vector<Look>& looks, const Facts& facts) {
-  // A member that has stopped serving says Absent, which is not the cluster's answer.
-  return std::ranges::any_of(
-      looks, [&](const Look& look) { return std::holds_alternative<Seen>(facts.at({member, look})); });
 }
 
 }  // namespace kiln::engine

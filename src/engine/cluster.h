@@ -25,11 +25,29 @@ std::vector<Probe> member_probes(const Desired& desired, Database database);
 
 /// What the facts say of a database's members.
 struct Members {
-  std::vector<HostName> usable;  ///< leader first, then those connected to their cluster
+  std::vector<HostName>
+      usable;           ///< leader first, then those connected to their cluster; kCluster for remotes
   bool absent = false;  ///< every possible central answered, none serves it, and no server has ever run
   std::string why;      ///< if none is usable: what each said
 };
 Members members_of(const Desired& desired, Database database, const Facts& facts);
+
+/// Calls `work` with the leader. While it fails with an error for which `try_next` holds, calls it with each
+/// other usable member. Returns the last result, or the reason why no member is usable.
+template <typename Work>
+auto on_leader(const Members& members, Work work, bool (*try_next)(const Error&) = nullptr)
+    -> decltype(work(HostName())) {
+  decltype(work(HostName())) result = fail(ErrorCode::unreachable, members.why);
+  for (const HostName& host : members.usable) {
+    result = work(host);
+    if (result || (try_next && !try_next(result.error()))) break;
+  }
+  return result;
+}
+
+/// Reads RowsLooks of one database as one snapshot, as facts of kCluster.
+Facts read_from_leader(const Members& members, const std::vector<Look>& looks,
+                       transport::Transport& transport, Duration timeout);
 
 /// Finds the members of a database again and again while a run changes them. Any thread.
 class Cluster {
@@ -70,12 +88,5 @@ class Cluster {
 
 /// Hosts that hold a member although the file no longer makes them centrals.
 std::vector<HostName> leaving_hosts(const Desired& desired, const Plan& plan);
-
-/// `looks` as facts of kCluster, all with the same answer.
-Facts same_answer(const std::vector<Look>& looks, const Fact& fact);
-/// Facts of one member as facts of kCluster.
-Facts as_cluster(const HostName& member, const std::vector<Look>& looks, const Facts& facts);
-/// True if the member answered at least one of the looks.
-bool answered(const HostName& member, const std::vector<Look>& looks, const Facts& facts);
 
 }  // namespace kiln::engine

@@ -13,46 +13,10 @@
 #include "engine/turn.h"
 #include "model/silence.h"
 #include "planner/forecast.h"
+#include "resources/nb/roster.h"
 
 namespace kiln::engine {
 namespace {
-
-/// Whether a plan that has been shown may begin.
-struct Consent {
-  std::optional<Refusal> refusal = {};
-  bool asked = false;  ///< which took as long as it took
-};
-
-/// Everything that must hold before the first change. `approved`: the plan makes only what an approved one of
-/// this run has put off, so that nobody is asked again.
-Consent ask(const Planned& planned, bool approved, const Policy& policy, Session& session,
-            Observer& observer) {
-  const Plan& plan = planned.plan;
-  Consent consent;
-  const auto refuse = [&](std::optional<Refusal> why) {
-    consent.refusal = std::move(why);
-    return consent.refusal.has_value();
-  };
-  const auto declined = [&](bool (Observer::*agrees)(const Plan&)) {
-    consent.asked = true;
-    return !(observer.*agrees)(plan) && refuse(Refusal{Ending::refused});
-  };
-  const bool loses = policy.everything_goes || (planned.desired.new_database && makes_databases(plan));
-  if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
-  if (!policy.everything_goes) {
-    if (refuse(check_last_central(plan))) return consent;
-    if (policy.in_pipeline && refuse(check_committed(planned.desired, planned.facts))) return consent;
-    if (refuse(check_history(plan))) return consent;
-    if (refuse(check_budget(plan, planned.desired, policy.allow_delete))) return consent;
-    if (refuse(check_authority(plan, session.authority()))) {
-      session.audit(authority_event("issue_certificate", plan.cluster, "refused"));
-      return consent;
-    }
-    if (!approved && !policy.approved && declined(&Observer::approves)) return consent;
-  }
-  refuse(back_up_what_ends(plan, planned.desired, policy.backups, session, observer));
-  return consent;
-}
 
 /// No step: the observation that says so is the proof of the `rounds` before. Where nothing was put off only
 /// the checks are left.
@@ -94,6 +58,35 @@ Ending ending_of_round(const Plan& plan, const Report& report) {
 
 }  // namespace
 
+Consent pass_safeguards(const Plan& plan, const Desired& desired, const Facts& facts, const Policy& policy,
+                        Session& session, Observer& observer) {
+  Consent consent;
+  const auto refuse = [&](std::optional<Refusal> why) {
+    consent.refusal = std::move(why);
+    return consent.refusal.has_value();
+  };
+  const auto declined = [&](bool (Observer::*agrees)(const Plan&)) {
+    consent.asked = true;
+    return !(observer.*agrees)(plan) && refuse(Refusal{Ending::refused});
+  };
+  const bool loses = policy.everything_goes || (desired.new_database && makes_databases(plan));
+  if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
+  if (!policy.everything_goes) {
+    if (refuse(check_last_central(plan))) return consent;
+    if (policy.in_pipeline && refuse(check_committed(desired, facts))) return consent;
+    if (refuse(check_history(plan))) return consent;
+    if (refuse(check_budget(plan, desired, policy.allow_delete))) return consent;
+    if (refuse(check_authority(plan, session.authority()))) {
+      session.audit(authority_event("issue_certificate", plan.cluster, "refused"));
+      return consent;
+    }
+    if (!policy.approved && declined(&Observer::approves)) return consent;
+  }
+  if (refuse(back_up_what_ends(plan, desired, policy.backups, session, observer))) return consent;
+  refuse(take_turn(plan, desired, policy, session, observer));
+  return consent;
+}
+
 std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& session, Observer& observer) {
   const auto look = [&] { return plan(session.with_ways(desired), session.seams(), session.limits()); };
   Result<Planned> planned = look();
@@ -108,6 +101,9 @@ std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& sessio
     return std::unexpected(Refusal{whose ? Ending::refused : Ending::invalid});
   }
   const std::size_t nodes = planned->desired.nodes.size();
+  if (nodes == 0 && desired.connects_directly())
+    if (auto why = planned->facts.unknown(kCluster, resources::roster_look()))
+      return std::unexpected(Refusal{Ending::failed, std::move(*why)});
   if (nodes > 0 && silent_nodes(planned->desired, planned->facts).size() == nodes)
     return std::unexpected(Refusal{Ending::failed, "all hosts are unreachable, so kiln cannot plan"});
   return std::move(*planned);
@@ -140,11 +136,11 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
     // From here whoever watches has seen everything that this round will do.
     Consent consent;
     if (!plan.steps.empty()) {
-      consent = ask(*planned, is_approved(plan, shown), policy, session, observer);
+      Policy of_round = policy;
+      of_round.approved = policy.approved || is_approved(plan, shown);
+      consent = pass_safeguards(plan, planned->desired, planned->facts, of_round, session, observer);
       if (consent.refusal) return stop(std::move(*consent.refusal));
       // From here nobody else changes anything.
-      if (auto refusal = take_turn(plan, planned->desired, policy, session, observer))
-        return stop(std::move(*refusal));
     } else {
       give_back_for_the_dead(*planned, policy.command, session);
     }

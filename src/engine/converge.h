@@ -27,6 +27,18 @@ Converged converge(const Desired& desired, Session& session, const Policy& polic
 /// plan may be shown and carried out.
 std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& session, Observer& observer);
 
+/// Whether a plan that has been shown may begin.
+struct Consent {
+  std::optional<Refusal> refusal = {};
+  bool asked = false;  ///< which took as long as it took
+};
+
+/// Everything that must hold before the first change of any plan, in order: the safety checks, the approval,
+/// the backup of databases that the plan ends, and the lock. `facts` are needed only with
+/// Policy::in_pipeline.
+Consent pass_safeguards(const Plan& plan, const Desired& desired, const Facts& facts, const Policy& policy,
+                        Session& session, Observer& observer);
+
 /// How a run ended that has this report, and put nothing off.
 Ending ending_of(const Report& report);
 

@@ -138,7 +138,7 @@ std::optional<SshSpec> ssh_of(const std::string& way, const SshSpec& defaults) {
 
 Desired with_former_nodes(const Desired& desired, const Facts& facts) {
   Desired whole = desired;
-  if (!desired.cluster.central_ips.empty()) return whole;
+  if (desired.has_external_databases()) return whole;
   const std::map<std::string, RosterEntry> roster = known_nodes(desired, facts);
   for (const auto& [name, entry] : roster) {
     if (desired.nodes.contains(name) || desired.dead.contains(name)) continue;
@@ -191,7 +191,7 @@ std::pair<Desired, Facts> with_all_nodes(const Desired& desired, transport::Tran
 }
 
 Desired find_former_nodes(const Desired& desired, Seams& seams, const Limits& limits) {
-  if (!desired.cluster.central_ips.empty()) return desired;
+  if (desired.has_external_databases()) return desired;
   const auto look = [&](const Desired& nodes) {
     std::vector<Probe> probes{{kCluster, resources::roster_look()}};
     for (const auto& [name, node] : nodes.nodes) probes.push_back({name, FileLook{resources::kMarkPath}});

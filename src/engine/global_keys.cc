@@ -10,7 +10,7 @@ Result<TextMap> GlobalKeys::read() {
   if (auto why = facts.unknown(kCluster, look)) return fail(ErrorCode::unreachable, std::move(*why));
   const ovsdb::Value* ids = resources::global_ids(facts);
   if (!ids) return fail(ErrorCode::not_found, "this deployment does not manage a northbound database");
-  return ids->as_string_map();
+  return scope_.own_keys(ids->as_string_map());
 }
 
 Result<> GlobalKeys::swap(const std::string& key, const std::string& expected, const std::string& wanted) {
@@ -21,10 +21,11 @@ Result<> GlobalKeys::swap(const std::string& key, const std::string& expected, c
     member = members.usable.front();
   }
   // RFC 7047, 5.1: "insert" leaves a key that is there as it is.
-  const ovsdb::Mutate mutate{"NB_Global",
-                             {},
-                             {{"external_ids", "delete", ovsdb::Value::string_map({{key, expected}})},
-                              {"external_ids", "insert", ovsdb::Value::string_map({{key, wanted}})}}};
+  const ovsdb::Mutate mutate{
+      "NB_Global",
+      {},
+      {{"external_ids", "delete", ovsdb::Value::string_map({{scope_.stored(key), expected}})},
+       {"external_ids", "insert", ovsdb::Value::string_map({{scope_.stored(key), wanted}})}}};
   KILN_TRY(transport_.act(*member, Transact{Database::northbound, {mutate}}, timeout_));
   return {};
 }

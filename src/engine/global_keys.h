@@ -11,9 +11,12 @@ namespace kiln::engine {
 class GlobalKeys {
  public:
   GlobalKeys(const Desired& desired, transport::Transport& transport, Duration timeout)
-      : transport_(transport), timeout_(timeout), cluster_(desired, transport, timeout) {}
+      : transport_(transport),
+        timeout_(timeout),
+        scope_(desired.key_scope()),
+        cluster_(desired, transport, timeout) {}
 
-  /// not_found: the deployment has no northbound.
+  /// The keys of this configuration, under their plain names. not_found: the deployment has no northbound.
   Result<TextMap> read();
   /// Compares and swaps: nothing changes where the key is there with another value than `expected`.
   Result<> swap(const std::string& key, const std::string& expected, const std::string& wanted);
@@ -21,6 +24,7 @@ class GlobalKeys {
  private:
   transport::Transport& transport_;
   Duration timeout_;
+  KeyScope scope_;
   Cluster cluster_;
 };
 

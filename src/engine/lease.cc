@@ -7,14 +7,13 @@
 #include "base/text.h"
 #include "engine/cluster.h"
 #include "engine/runner.h"
+#include "resources/nb/roster.h"
 #include "transport/lease_rows.h"
 
 namespace kiln::engine {
 namespace {
 
 using transport::LeasePlace;
-
-constexpr const char* kLeaseKeyText = "external_ids:kiln-lease of NB_Global";
 
 /// Between two looks of who waits for another run.
 constexpr Duration kLookAgain{2000};
@@ -68,6 +67,12 @@ std::string lease_text(const FileSeen* file) {
   std::string text = file ? file->content.substr(0, file->content.find('\n')) : "";
   std::erase(text, '\0');
   return text;
+}
+
+std::string seen_lease(const Desired& desired, const HostName& host, const Facts& facts) {
+  if (host != kCluster) return lease_text(facts.seen<FileSeen>(host, FileLook{kLeasePath}));
+  const ovsdb::Value* ids = resources::global_ids(facts);
+  return ids ? transport::lease_in(*ids, desired.key_scope()) : "";
 }
 
 bool has_ended(const Lease& held, const std::vector<Lease>& everywhere) {
@@ -151,8 +156,9 @@ void HeldLease::look() {
   holders_.clear();  // those of a node that is to leave, too
   for (const auto& [name, node] : desired_.nodes)
     if (holds_database(name, facts)) holders_.push_back(name);
+  if (desired_.connects_directly()) look_at_rows(Database::northbound);
   for (const Database database : kClustered)
-    if (std::ranges::any_of(desired_.nodes, [&](const auto& node) {
+    if (!desired_.connects_directly() && std::ranges::any_of(desired_.nodes, [&](const auto& node) {
           return facts.seen<FileSeen>(node.first, database_file(database)) != nullptr;
         }))
       look_at_rows(database);
@@ -180,24 +186,26 @@ Result<std::string> HeldLease::swap(Place& place, const std::string& wanted) {
 /// Of a member that knows a leader: what it says can be committed.
 void HeldLease::look_at_rows(Database database) {
   Cluster cluster(desired_, means_.transport, means_.timeout, holders_);
-  const Members members = cluster.find(database);
+  const KeyScope keys = desired_.key_scope();
   const RowsLook look{database, global_table(database), {"external_ids"}};
-  for (const HostName& host : members.usable) {
+  const auto place = on_leader(cluster.find(database), [&](const HostName& host) -> Result<Place> {
     const Facts facts = means_.transport.look(host, {look}, means_.timeout);
     const auto* rows = facts.seen<RowsSeen>(host, look);
-    if (!rows) continue;
+    if (!rows) return fail(ErrorCode::unreachable, facts.unknown(host, look).value_or("it does not exist"));
     const ovsdb::Value none;
     // A database that was just made has no such row yet: the claim makes it.
     const ovsdb::Value& ids =
         rows->rows().empty() ? none : ovsdb::column(rows->rows().begin()->second, "external_ids");
-    if (const auto fence = read_fence(ids.at(kFenceKey).value_or("")))
+    if (const auto fence = read_fence(ids.at(keys.stored(kFenceKey)).value_or("")))
       highest_ = std::max(highest_, fence->token);
-    const bool nb = database == Database::northbound;
-    places_.push_back({.host = host,
-                       .place = nb ? LeasePlace::northbound : LeasePlace::southbound,
-                       .text = nb ? transport::lease_in(ids) : ""});
-    return;
-  }
+    if (database == Database::southbound) return Place{.host = host, .place = LeasePlace::southbound};
+    const std::string text = transport::lease_in(ids, keys);
+    return Place{.host = host, .place = LeasePlace::northbound, .text = text, .before = text};
+  });
+  if (place)
+    places_.push_back(*place);
+  else if (desired_.connects_directly())
+    places_.push_back({.host = kCluster, .place = LeasePlace::northbound, .unknown = place.error().text()});
 }
 
 std::string HeldLease::where(const Place& place) {
@@ -219,8 +227,12 @@ std::optional<LeaseRefusal> HeldLease::unreadable(bool force) const {
     if (!lease && !force)
       return LeaseRefusal{
           LeaseRefusal::Why::failed,
-          where(place) + ": " + (place.place == LeasePlace::host ? kLeasePath : kLeaseKeyText) + ": " +
-              lease.error().text() + "; if no kiln is running, run `kiln lock break` to reset the lock",
+          where(place) + ": " +
+              (place.place == LeasePlace::host
+                   ? kLeasePath
+                   : "external_ids:" + desired_.key_scope().stored(kLeaseKey) + " of NB_Global") +
+              ": " + lease.error().text() +
+              "; if no kiln is running, run `kiln lock break` to reset the lock",
           {},
           where(place)};
     if (lease && lease->format > kLeftFormat)
@@ -288,7 +300,10 @@ std::optional<LeaseRefusal> HeldLease::take(Duration patience, const std::atomic
       unclaim();
       if (claimed == Claimed::none)
         return LeaseRefusal{
-            LeaseRefusal::Why::failed, "no host could be locked: " + join(not_reached(), "; "), {}, {}};
+            LeaseRefusal::Why::failed,
+            (desired_.nodes.empty() ? "" : "no host could be locked: ") + join(not_reached(), "; "),
+            {},
+            {}};
       if (++tries < kMostTries) continue;
       return LeaseRefusal{
           LeaseRefusal::Why::failed, "other runs took the lock first on every attempt", {}, {}};
@@ -439,7 +454,7 @@ Result<> HeldLease::check(const HostName& host) {
   const auto fresh = [&] { return means_.clock.since_boot() - renewed_at_ < kGoesOn; };
   const auto claimed = [&] {
     return host == kController || std::ranges::any_of(places_, [&](const Place& place) {
-             return place.host == host && place.place == LeasePlace::host && place.ours;
+             return place.host == host && (place.place == LeasePlace::host || host == kCluster) && place.ours;
            });
   };
   {
@@ -465,7 +480,9 @@ Result<> HeldLease::check(const HostName& host) {
     return fail(ErrorCode::failed, "the lock could not be renewed for " +
                                        std::to_string(kGoesOn.count() / 1000) +
                                        " s, so no new action is started");
-  if (!claimed()) return fail(ErrorCode::denied, host + " could not be locked");
+  if (!claimed())
+    return fail(ErrorCode::denied,
+                (host == kCluster ? "the northbound database" : host) + " could not be locked");
   return {};
 }
 
@@ -473,7 +490,7 @@ Result<> HeldLease::check(const HostName& host) {
 Result<> HeldLease::claim_late(const HostName& host) {
   auto place = std::ranges::find_if(
       places_, [&](const Place& one) { return one.host == host && one.place == LeasePlace::host; });
-  if (host == kController || (place != places_.end() && place->ours)) return {};
+  if (host == kController || host == kCluster || (place != places_.end() && place->ours)) return {};
   if (place != places_.end() && place->claimed)
     return fail(ErrorCode::denied,
                 host + " no longer has this run's lock: the host was restored or reinstalled");
@@ -517,10 +534,10 @@ void HeldLease::give_back() {
 bool HeldLease::moved_since(const Facts& facts) const {
   const std::lock_guard lock(mutex_);
   return std::ranges::any_of(places_, [&](const Place& place) {
-    const auto* file = facts.seen<FileSeen>(place.host, FileLook{kLeasePath});
-    if (place.place != LeasePlace::host) return false;
+    if (place.place != LeasePlace::host && place.host != kCluster) return false;
     const auto before = read_lease(place.before);
-    return place.before != lease_text(file) || (before && before->held && before->fence.run != self_.run);
+    return place.before != seen_lease(desired_, place.host, facts) ||
+           (before && before->held && before->fence.run != self_.run);
   });
 }
 

@@ -45,6 +45,8 @@ struct LeaseParties {
 LeaseParties lease_parties(const Desired& desired, const Facts& facts);
 /// The line in the file at kLeasePath; "" without one.
 std::string lease_text(const FileSeen* file);
+/// The lease on a node, or for kCluster in the northbound database, according to these facts.
+std::string seen_lease(const Desired& desired, const HostName& host, const Facts& facts);
 /// Whether the run that holds it has ended, as other places tell: it gave back what it could there, or
 /// somebody took over after it. A place that did not answer then shows it for ever.
 bool has_ended(const Lease& held, const std::vector<Lease>& everywhere);

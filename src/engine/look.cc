@@ -15,6 +15,8 @@ std::map<Database, std::vector<Look>> by_database(const std::vector<Look>& looks
   for (const Look& look : looks)
     if (const auto* rows = std::get_if<RowsLook>(&look); rows && rows->database != Database::open_vswitch)
       by_database[rows->database].push_back(look);
+    else if (const auto* server = std::get_if<DatabaseLook>(&look))  // only remotes answer it for kCluster
+      by_database[server->database].push_back(look);
   return by_database;
 }
 

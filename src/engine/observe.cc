@@ -41,13 +41,8 @@ Facts not_contacted(const NodeSpec& node, const std::vector<Look>& looks) {
 
 Facts read_rows(const Desired& desired, Database database, const std::vector<Look>& looks, const Facts& facts,
                 Seams& seams, const Limits& limits) {
-  const Members members = members_of(desired, database, facts);
-  for (const HostName& host : members.usable) {
-    const Facts rows = seams.transport.look(host, looks, limits.look_timeout);
-    if (answered(host, looks, rows)) return as_cluster(host, looks, rows);
-  }
-  if (members.absent) return same_answer(looks, Absent{});
-  return same_answer(looks, Unknown{members.usable.empty() ? members.why : "no member responded"});
+  if (desired.connects_directly()) return seams.transport.look(kCluster, looks, limits.look_timeout);
+  return read_from_leader(members_of(desired, database, facts), looks, seams.transport, limits.look_timeout);
 }
 
 }  // namespace

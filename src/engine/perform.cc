@@ -65,6 +65,12 @@ Database database_of(const Action& action) {
   return transact ? transact->database : Database::northbound;
 }
 
+Result<transport::Outcome> try_on_member(const Step& step, const HostName& member, const Action& action,
+                                         Duration timeout, const Means& means) {
+  Result<transport::Outcome> outcome = try_once(step, member, action, timeout, means);
+  return outcome || member == kCluster ? outcome : fail(outcome.error(), "on " + member);
+}
+
 /// At whichever member answers, asked for anew where the last leader is none or does not answer: leaders
 /// change while a cluster is made.
 Result<transport::Outcome> act_on_cluster(const Step& step, const Action& action, const Means& means) {
@@ -72,28 +78,26 @@ Result<transport::Outcome> act_on_cluster(const Step& step, const Action& action
   const Duration end = means.clock.monotonic() + step.deadline;
   if (const std::optional<HostName> leader = means.cluster.leader(database)) {
     Result<transport::Outcome> outcome =
-        try_once(step, *leader, action, std::min(step.deadline, kLeaderAnswers), means);
-    if (outcome) return outcome;
-    if (!no_answer(outcome.error())) return fail(std::move(outcome).error(), "on " + *leader);
+        try_on_member(step, *leader, action, std::min(step.deadline, kLeaderAnswers), means);
+    if (outcome || !no_answer(outcome.error())) return outcome;
   }
   // Once nobody could be asked for so long, the steps that follow do not wait again.
   const Duration found_by =
       means.clock.monotonic() + (means.cluster.was_lost(database) ? Duration{0} : kLongestSearch);
   while (true) {
     const Members members = means.cluster.find(database);
-    Error last(ErrorCode::unreachable, members.why);
-    for (const HostName& host : members.usable) {
+    Result<transport::Outcome> last = fail(ErrorCode::unreachable, members.why);
+    const auto send = [&](const HostName& host) {
       const Duration left = end - means.clock.monotonic();
-      if (left <= Duration{0} || means.interrupted) break;
-      Result<transport::Outcome> outcome = try_once(step, host, action, left, means);
-      if (outcome) return outcome;
-      last = std::move(outcome).error().context("on " + host);
-      if (!no_answer(last)) return std::unexpected(std::move(last));
-    }
+      if (left > Duration{0} && !means.interrupted) last = try_on_member(step, host, action, left, means);
+      return last;
+    };
+    if (auto outcome = on_leader(members, send, no_answer); outcome || !no_answer(outcome.error()))
+      return outcome;
     const Duration give_up = members.usable.empty() ? std::min(end, found_by) : end;
     if (means.interrupted || means.clock.monotonic() + kSearchAgain > give_up) {
       if (members.usable.empty()) means.cluster.lose(database);
-      return std::unexpected(std::move(last));
+      return last;
     }
     pause(kSearchAgain, means);
   }

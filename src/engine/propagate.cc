@@ -21,14 +21,12 @@ Transact raise_sequence() {
 
 /// Why nobody took it, or "".
 std::string raise(const Means& means) {
-  const Members members = means.cluster.find(Database::northbound);
-  std::string why = members.why;
-  for (const HostName& host : members.usable) {
-    const auto done = means.transport.act(host, raise_sequence(), means.limits.look_timeout);
-    if (done) return {};
-    why = host + ": " + done.error().text();
-  }
-  return why.empty() ? "no member is responding" : why;
+  const auto done = on_leader(means.cluster.find(Database::northbound), [&](const HostName& host) {
+    auto outcome = means.transport.act(host, raise_sequence(), means.limits.look_timeout);
+    return outcome || host == kCluster ? outcome : fail(outcome.error(), host);
+  });
+  if (done) return {};
+  return done.error().text().empty() ? "no member is responding" : done.error().text();
 }
 
 /// How far northd is, or else the chassis; what is not known has not followed.
@@ -110,7 +108,8 @@ std::vector<std::string> propagate_to_all(const Desired& desired, const Facts& f
                                           const Limits& limits, Waiter& waiter) {
   // Gone with the last central, or not to be read: then what remains says it.
   if (!facts.seen<RowsSeen>(kCluster, resources::northbound_sequence_look())) return {};
-  std::vector<std::string> problems;  // planning says them
+  if (desired.connects_directly() && resources::never_had_northd(facts)) return {};  // the plan warns of it
+  std::vector<std::string> problems;                                                 // planning says them
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
   for (const Trouble& trouble : resources::troubles(context))
@@ -120,7 +119,9 @@ std::vector<std::string> propagate_to_all(const Desired& desired, const Facts& f
   const std::atomic<bool> interrupted{false};
   const Means means{seams.transport, seams.clock, limits, nullptr, announcer, cluster, waiter, interrupted};
   std::vector<HostName> chassis;
-  for (const NodeSpec* node : resources::chassis_at_work(context)) chassis.push_back(node->name);
+  if (desired.mode() == Mode::sandbox) chassis.emplace_back(kSandboxChassis);
+  if (!desired.connects_directly() || !desired.southbound.remotes.empty())
+    for (const NodeSpec* node : resources::chassis_at_work(context)) chassis.push_back(node->name);
   return propagate(chassis, means);
 }
 

@@ -3,6 +3,7 @@
 #include "base/version.h"
 #include "engine/cluster.h"
 #include "planner/draft.h"
+#include "planner/restore_owned.h"
 #include "resources/works.h"
 
 namespace kiln::engine {
@@ -26,14 +27,13 @@ Result<ovsdb::Standalone> read_rows(const Backup& backup, Database database, con
 /// The schema that the members serve now.
 Result<std::string> running_version(Database database, Cluster& cluster, Seams& seams, const Limits& limits) {
   const Members members = cluster.find(database);
-  for (const HostName& host : members.usable) {
+  return on_leader(members, [&](const HostName& host) -> Result<std::string> {
     const Facts facts = seams.transport.look(host, {DatabaseLook{database}}, limits.look_timeout);
     const auto* status = facts.seen<DatabaseSeen>(host, DatabaseLook{database});
     if (status && !status->schema_version.empty()) return status->schema_version;
-  }
-  return fail(ErrorCode::unreachable,
-              members.why.empty() ? "no member of " + std::string(schema_name(database)) + " is available"
-                                  : members.why);
+    return fail(ErrorCode::unreachable,
+                "no member of " + std::string(schema_name(database)) + " is available");
+  });
 }
 
 Result<ovsdb::Tables> rows_now(Database database, const ovsdb::Standalone& backup, Cluster& cluster) {
@@ -110,7 +110,9 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
     if (const std::string why = why_not_convertible(then.version, version); !why.empty())
       return fail(ErrorCode::precondition, std::string(schema_name(database)) + ": " + why);
     KILN_TRY_ASSIGN(const ovsdb::Tables now, rows_now(database, then, cluster));
-    planner::Restore differs = planner::restore_rows(database, then, now);
+    KILN_TRY_ASSIGN(planner::Restore differs,
+                    desired.connects_directly() ? planner::restore_owned_rows(desired.cluster.name, then, now)
+                                                : planner::restore_rows(database, then, now));
     if (differs.transaction.empty()) continue;
     restore.tables[database] = std::move(differs.tables);
     Step step = rows_step(database, std::move(differs.transaction));

@@ -46,8 +46,11 @@ std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const
 
 void give_back_for_the_dead(const Planned& planned, const std::string& command, Session& session) {
   LeaseSelf self = session.self(command);
-  const bool any = std::ranges::any_of(planned.desired.nodes, [&](const auto& node) {
-    const auto lease = read_lease(lease_text(planned.facts.seen<FileSeen>(node.first, FileLook{kLeasePath})));
+  std::vector<HostName> places;
+  for (const auto& [name, node] : planned.desired.nodes) places.push_back(name);
+  if (planned.desired.connects_directly()) places.emplace_back(kCluster);
+  const bool any = std::ranges::any_of(places, [&](const HostName& host) {
+    const auto lease = read_lease(seen_lease(planned.desired, host, planned.facts));
     return lease && lease->held && lease->format == kLeftFormat && self.is_gone(*lease);
   });
   if (!any || session.lease()) return;

@@ -67,7 +67,7 @@ std::string last_writer(const Change& change, const Desired& desired, transport:
   for (const AttributeChange& attribute : change.attributes)
     if (change.verb == Verb::update && attribute_kind(attribute.path) == AttributeKind::key)
       word = attribute.path.substr(attribute.path.find(':') + 1);
-  if (hosts.empty() || word == change.host) return "";
+  if (hosts.empty() || hosts.front() == kCluster || word == change.host) return "";
   const auto ended = transport.run(
       hosts.front(),
       transport::last_writer_script(of_row ? Database::northbound : Database::open_vswitch, word), timeout);

@@ -36,6 +36,7 @@ enum class Format {
   network,          ///< address/prefix length, no bit set that the length leaves out
   mac,              ///< of one interface
   ip_or_network,    ///< ip, or network
+  remote,           ///< ovsdb(7), an active connection method
   next_hop,         ///< ip, link-local too, or "discard"
 };
 

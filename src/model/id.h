@@ -15,6 +15,9 @@ inline constexpr const char* kController = "controller";
 /// Whichever central is the best to ask for a clustered database: its leader, else a connected member.
 inline constexpr const char* kCluster = "cluster";
 
+/// The name of the one chassis of a sandbox.
+inline constexpr const char* kSandboxChassis = "sandbox";
+
 /// What a resource is called in plans and in ownership marks: "logical-switch/ls1", "database/n1/nb". Nobody
 /// else takes a name apart.
 struct ResourceId {

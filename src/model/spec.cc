@@ -52,6 +52,17 @@ std::string NodeSpec::integration_datapath() const {
   return any_netdev ? "netdev" : "system";
 }
 
+Mode Desired::mode() const {
+  if (!sandbox.empty()) return Mode::sandbox;
+  if (!northbound.remotes.empty()) return Mode::northbound;
+  if (!cluster.central_ips.empty()) return Mode::chassis;
+  return nodes.empty() && dead.empty() ? Mode::offline : Mode::hosts;
+}
+
+const RemoteSpec& Desired::remote(Database database) const {
+  return database == Database::northbound ? northbound : southbound;
+}
+
 std::vector<const NodeSpec*> Desired::nodes_in_file_order() const {
   std::vector<const NodeSpec*> ordered;
   for (const auto& [name, node] : nodes) ordered.push_back(&node);

@@ -13,6 +13,7 @@
 #include "model/database.h"
 #include "model/descent.h"
 #include "model/id.h"
+#include "model/key_scope.h"
 #include "model/places.h"
 #include "model/row.h"
 
@@ -40,6 +41,24 @@ struct ClusterSpec {
   std::vector<std::string> central_ips;  ///< of centrals that somebody else runs; empty: the nodes' own
   bool adopt = false;  ///< what nobody's mark is on, and the file names, becomes kiln's as it is
   Places places;
+};
+
+/// [northbound] or [southbound]: a database that someone else runs, and that kiln connects to directly.
+struct RemoteSpec {
+  std::vector<std::string> remotes;  ///< in the syntax of ovsdb(7); empty if the table is missing
+  std::string private_key;           ///< this and the next two are absolute paths, or ""
+  std::string certificate;
+  std::string ca_cert;
+  Places places;
+};
+
+/// What kiln manages, and how it reaches the databases.
+enum class Mode {
+  offline,     ///< nothing: the configuration has neither nodes nor [northbound]
+  hosts,       ///< nodes, the databases on them, and the rows
+  chassis,     ///< only nodes, which join external databases
+  northbound,  ///< the rows of an external database, and any nodes as its chassis
+  sandbox,     ///< the rows of a local sandbox
 };
 
 /// How kiln reaches a host; `[ssh]` for all, `[nodes.N] ssh = {…}` over it.
@@ -341,6 +360,9 @@ struct Scope {
 
 struct Desired {
   ClusterSpec cluster;
+  RemoteSpec northbound;
+  RemoteSpec southbound;
+  std::string sandbox;  ///< the directory of the sandbox that the two remotes lead to, or ""
   PackagesSpec packages;
   RolloutSpec rollout;
   CentralSpec central;
@@ -403,6 +425,14 @@ struct Desired {
     return Descent::unknown;
   };
   bool allow_older = false;  ///< that newer commits have been applied is known; whoever starts the run says
+
+  Mode mode() const;
+  /// True if someone else runs the databases.
+  bool has_external_databases() const { return mode() != Mode::hosts && mode() != Mode::offline; }
+  /// True if kiln reaches the databases through remotes, and not through its nodes.
+  bool connects_directly() const { return mode() == Mode::northbound || mode() == Mode::sandbox; }
+  const RemoteSpec& remote(Database database) const;
+  KeyScope key_scope() const { return connects_directly() ? KeyScope(cluster.name) : KeyScope(); }
 
   std::vector<const NodeSpec*> nodes_in_file_order() const;
   /// Forgets the pauses that have ended, and takes the others out of the scope.

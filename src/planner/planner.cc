@@ -85,6 +85,9 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.push_back(why);
   };
   plan.warnings = former_nodes(desired);
+  if (desired.connects_directly() && resources::never_had_northd(facts))
+    plan.warnings.emplace_back(
+        "no ovn-northd has ever connected to this northbound database, so its rows have no effect yet");
   hinder(Reason::older_commit, resources::why_older(desired, facts));
   if (std::string why = resources::why_not_compared(desired, facts); !why.empty())
     plan.warnings.push_back(std::move(why));

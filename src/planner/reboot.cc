@@ -49,7 +49,7 @@ class RebootPlanning {
       refuse(fmt::format("the hosts do not match the configuration ({}{}): run `kiln apply` first",
                          count_of(open_.changes.size(), "change", "changes"), what));
     }
-    if (!desired_.cluster.central_ips.empty()) return;
+    if (desired_.has_external_databases()) return;
     for (const auto& [database, members] : context_.memberships)
       if (!members.why_none_may_leave.empty()) refuse(members.why_none_may_leave);
   }
@@ -138,7 +138,7 @@ class RebootPlanning {
     }
     if (runs_controller(node)) {
       stop.actions.push_back(UnitAction{resources::kControllerUnit, UnitVerb::stop});
-      if (desired_.cluster.central_ips.empty())
+      if (!desired_.has_external_databases())
         stop.gates.push_back({kCluster, ChassisGone{node.name}, resources::kAgreement});
       stopped.emplace_back("ovn-controller");
     }
@@ -170,7 +170,7 @@ class RebootPlanning {
   }
 
   void add_gates_of_chassis(const NodeSpec& node, Step& reboot) const {
-    if (!desired_.cluster.central_ips.empty()) {
+    if (desired_.has_external_databases()) {
       reboot.gates.push_back({node.name, ControllerConnected{}, kReady});
       return;
     }

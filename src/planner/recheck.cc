@@ -339,9 +339,9 @@ void judge_content(const Plan& plan, const Desired& desired, const Judge& judge,
 }
 
 /// A plan that records its commit rests on the one before by that change; one that does not, on its own.
-void judge_commit(const Plan& plan, const Facts& facts, Recheck& result) {
+void judge_commit(const Plan& plan, const Desired& desired, const Facts& facts, Recheck& result) {
   const ResourceId id = resources::deployment_id(plan.cluster);
-  const std::string live = resources::commit_record(facts);
+  const std::string live = resources::commit_record(facts, desired.key_scope());
   const bool found_its_own =
       plan.left_out == 0 &&
       std::ranges::find(plan.hindrances, Reason::older_commit, &Hindrance::reason) == plan.hindrances.end() &&
@@ -377,7 +377,7 @@ Recheck recheck(const Plan& plan, const Desired& wanted, const Facts& facts, Ran
     }
   }
   judge_batches(plan, verdicts, result);
-  judge_commit(plan, facts, result);
+  judge_commit(plan, desired, facts, result);
   if (result.stale.empty()) judge_content(plan, desired, judge, result);
   return result;
 }

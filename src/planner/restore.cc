@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "model/key_scope.h"
 #include "model/lease.h"
 #include "model/run_record.h"
 #include "resources/nb/deployment.h"
@@ -50,6 +51,10 @@ void keep_keys_of_now(const std::string& table, const ovsdb::Row& now, ovsdb::Ro
       map.erase(key);
       if (const auto value = ovsdb::column(now, column).at(key)) map[key] = *value;
     }
+    // Other configurations that share the database keep their locks and records too.
+    std::erase_if(map, [](const auto& pair) { return KeyScope::is_scoped(pair.first); });
+    for (const auto& [key, value] : ovsdb::column(now, column).as_string_map())
+      if (KeyScope::is_scoped(key)) map[key] = value;
     then[column] = ovsdb::Value::string_map(map);
   }
 }

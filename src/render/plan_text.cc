@@ -241,6 +241,7 @@ std::vector<ChangesOfOrigin> changes_by_origin(const Plan& plan, const ChangeLis
 }
 
 std::string answers_text(const Answers& answers) {
+  if (answers.total == 0) return "northbound database reachable";
   std::string text =
       fmt::format("{} of {} reachable", answers.answered(), count_of(answers.total, "host", "hosts"));
   if (!answers.silent.empty()) text += fmt::format(" (unreachable: {})", hosts_in_short(answers.silent));

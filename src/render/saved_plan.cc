@@ -211,6 +211,11 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
   const Fields source = fields.at("saved");
   saved.file = source.at("file").line();
   saved.made_at = source.at("made_at").line();
+  if (source.has("scope")) {
+    const Fields scope = source.at("scope");
+    saved.scope = Scope{scope.at("only").lines(), scope.at("exclude").lines(), scope.at("renewals").flag()};
+  }
+  saved.sandbox = source.has("sandbox") && source.at("sandbox").flag();
   const Fields sources = source.at("sources");
   if (!sources.json().is_object()) sources.wrong("an object");
   for (const auto& [path, text] : sources.json().items())
@@ -263,6 +268,10 @@ Result<SavedPlan> read_format_1(const std::string& text, const std::string& vers
 std::string saved_plan_text(const SavedPlan& saved) {
   json frame = frame_json(saved.plan, saved.answers);
   frame["saved"] = {{"file", saved.file}, {"sources", saved.sources}, {"made_at", saved.made_at}};
+  if (saved.scope)
+    frame["saved"]["scope"] = {
+        {"only", saved.scope->only}, {"exclude", saved.scope->but}, {"renewals", saved.scope->renewals}};
+  if (saved.sandbox) frame["saved"]["sandbox"] = true;
   std::string text = json_line(frame);
   text.pop_back();  // its brace
   add_list("changes", saved.plan.changes, text);

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "base/error.h"
+#include "model/spec.h"
 #include "render/plan_json.h"
 
 namespace kiln::render {
@@ -19,10 +21,14 @@ struct SavedPlan {
   /// The format of its file ("1.0") if that is an earlier major version, otherwise empty. Such a plan can be
   /// shown but not applied: its steps lack safety checks, and its id cannot be verified.
   std::string earlier_format = {};
+  /// What the plan was limited to. Plans of earlier versions have it only as the text Plan::part.
+  std::optional<Scope> scope = {};
+  bool sandbox = false;  ///< it was made with --sandbox
   bool operator==(const SavedPlan&) const = default;
 };
 
-/// plan_json() with one key more, "saved": {"file", "sources", "made_at"}; each change and step is one line.
+/// plan_json() with one key more, "saved": {"file", "sources", "made_at", "scope", "sandbox"}; each change
+/// and step is one line.
 std::string saved_plan_text(const SavedPlan& saved);
 
 /// True for what saved_plan_text() makes, and never for TOML.

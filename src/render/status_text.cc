@@ -107,9 +107,10 @@ std::string chassis_text(const survey::Status& status, const Style& style) {
   Table table({"CHASSIS", "NODE", "HOSTNAME", "ENCAP", "PORTS"});
   std::size_t strangers = 0;
   for (const ChassisStatus& chassis : status.chassis) {
-    if (chassis.node.empty()) ++strangers;
+    const bool is_stranger = chassis.node.empty() && !chassis.external;
+    if (is_stranger) ++strangers;
     table.row({chassis.name,
-               chassis.node.empty() ? Table::Cell("not configured", Tone::warn) : Table::Cell(chassis.node),
+               is_stranger ? Table::Cell("not configured", Tone::warn) : Table::Cell(or_dash(chassis.node)),
                or_dash(chassis.hostname), or_dash(join(chassis.encaps, ", ")),
                std::to_string(chassis.ports)});
   }

@@ -14,8 +14,8 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
-#include "resources/rows/map_keys.h"
 #include "resources/works_parts.h"
+#include "rows/map_keys.h"
 
 namespace kiln::resources {
 namespace {
@@ -211,7 +211,7 @@ class Neighbours {
       add_columns(row, kOfSwitches);
       const RowKind& kind = catalog::logical_switch();
       const RowSpec* spec = context_.desired.find(kind, row_name(row));
-      const State kilns = seen_keys(spec ? *spec : RowSpec(kind), row);
+      const State kilns = rows::seen_keys(spec ? *spec : RowSpec(kind), row);
       for (const auto& [key, value] : column(row, "other_config").as_string_map())
         if (!kilns.contains("other_config:" + key))
           add("other_config key", "on " + row_name(row) + ": " + in_short(key + " = " + value), true);
@@ -385,7 +385,7 @@ std::vector<Probe> probes_of_beside(const Desired& desired, const Placement& pla
   for (const NodeSpec* node : desired.nodes_in_file_order())
     if (placement.has(node->name, "switch"))
       probes.insert(probes.end(), {{node->name, bridges_look()}, {node->name, ports_look()}});
-  if (placement.centrals.empty()) return probes;
+  if (!manages_rows(desired, placement)) return probes;
   for (const RowsLook& look :
        {switches_look(), switch_ports_look(), acls_look(), global_options_look(), port_groups_look(),
         dhcp_options_look(), routers_look(), load_balancers_look(), load_balancer_groups_look()})

@@ -52,7 +52,7 @@ class Guard {
   explicit Guard(const Context& context) : context_(context), facts_(context.facts) {}
 
   std::vector<Trouble> all() && {
-    const bool own = context_.desired.cluster.central_ips.empty();
+    const bool own = !context_.desired.has_external_databases();
     for (const Database database : kClustered)
       if (own) judge_connections(database);
     for (const NodeSpec* node : context_.desired.nodes_in_file_order()) {

@@ -102,14 +102,14 @@ Placement place(const Desired& desired, const Facts& facts, std::vector<std::str
     if (!node->auto_services) {
       placement.services[node->name] = {node->services.begin(), node->services.end()};
       if (node->has("central")) chosen.push_back(node);
-      if (!node->has("central") && holds == Holds::yes && !desired.cluster.central_ips.empty())
+      if (!node->has("central") && holds == Holds::yes && desired.has_external_databases())
         problems.push_back(unused_database(node->name));
       else if (!node->has("central") && holds_standalone(node->name, facts))
         problems.push_back(standalone_of_no_central(node->name));
       continue;
     }
     placement.services[node->name] = {"chassis", "switch"};
-    if (!desired.cluster.central_ips.empty()) {
+    if (desired.has_external_databases()) {
       if (holds == Holds::yes) problems.push_back(unused_database(node->name));
       continue;
     }

@@ -19,6 +19,11 @@ struct Placement {
   bool operator==(const Placement&) const = default;
 };
 
+/// True if there is, or will be, a northbound database in which kiln manages rows.
+inline bool manages_rows(const Desired& desired, const Placement& placement) {
+  return desired.connects_directly() || !placement.centrals.empty();
+}
+
 /// Who is central stays; free places of `[central] count` are filled in the order of the file, a zone that
 /// has fewest centrals first. Unknown nodes keep whatever place they may have: `problems` says so.
 Placement place(const Desired& desired, const Facts& facts, std::vector<std::string>& problems);

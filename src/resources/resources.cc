@@ -31,7 +31,7 @@ Placement widest(const Desired& desired) {
     std::set<std::string>& services = placement.services[node->name];
     if (!node->auto_services)
       services = {node->services.begin(), node->services.end()};
-    else if (desired.cluster.central_ips.empty())
+    else if (!desired.has_external_databases())
       services = {"central", "chassis", "switch"};
     else
       services = {"chassis", "switch"};
@@ -44,7 +44,7 @@ Placement widest(const Desired& desired) {
 std::vector<Probe> probes_of_placement(const Desired& desired) {
   std::vector<Probe> probes;
   // Whom the file no longer has: nodes that it once had are in the roster.
-  if (desired.cluster.central_ips.empty()) probes.push_back({kCluster, roster_look()});
+  if (desired.mode() != Mode::chassis) probes.push_back({kCluster, roster_look()});
   // Whether the authority in [ca] dir is that of the hosts.
   for (Probe& probe : probes_of_trust(desired)) probes.push_back(std::move(probe));
   for (Probe& probe : probes_of_bgp(desired)) probes.push_back(std::move(probe));
@@ -56,7 +56,7 @@ std::vector<Probe> probes_of_placement(const Desired& desired) {
     for (const Database database : {Database::northbound, Database::southbound})
       probes.push_back({node->name, DatabaseFileLook{database}});
     for (Probe& probe : marks_of_client(node->name)) probes.push_back(std::move(probe));
-    if (!desired.cluster.central_ips.empty()) continue;
+    if (desired.has_external_databases()) continue;
     // Who is a member, and who was central and no longer is.
     for (const Database database : {Database::northbound, Database::southbound}) {
       probes.push_back({node->name, RaftLook{database}});
@@ -72,10 +72,12 @@ std::vector<Probe> probes_of_marks(const Desired& desired, const Placement& plac
   std::vector<Probe> probes;
   for (const NodeSpec* node : desired.nodes_in_file_order())
     for (Probe& probe : probes_of_marks_on(node->name)) probes.push_back(std::move(probe));
-  if (placement.centrals.empty()) return probes;
+  if (!manages_rows(desired, placement)) return probes;
   for (const Kind& kind : kinds())
     if (kind.marks_in_databases)
-      for (RowsLook& look : kind.marks_in_databases()) probes.push_back({kCluster, std::move(look)});
+      for (RowsLook& look : kind.marks_in_databases())
+        if (look.database == Database::northbound || !desired.has_external_databases())
+          probes.push_back({kCluster, std::move(look)});
   return probes;
 }
 

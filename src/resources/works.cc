@@ -236,7 +236,7 @@ class Judge {
 
   /// ovn-sb(5), Encap: the tunnel endpoints that the others are told.
   void judge_encaps(const NodeSpec& node, const ResourceId& id) {
-    if (!context_.desired.cluster.central_ips.empty() || !encaps_are_written(facts_, node)) return;
+    if (context_.desired.has_external_databases() || !encaps_are_written(facts_, node)) return;
     const auto* chassis = facts_.seen<RowsSeen>(kCluster, chassis_look());
     const auto* encaps = facts_.seen<RowsSeen>(kCluster, encaps_look());
     if (!chassis || !encaps) return;
@@ -441,6 +441,8 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
                                  {kCluster, northbound_sequence_look()},
                                  {kCluster, southbound_sequence_look()},
                                  {kCluster, chassis_sequence_look()}});
+  if (desired.connects_directly())
+    probes.insert(probes.end(), {{kCluster, northbound_sequence_look()}, {kCluster, northd_options_look()}});
   for (std::vector<Probe> more :
        {probes_of_openings(desired, placement), probes_of_beside(desired, placement)})
     probes.insert(probes.end(), more.begin(), more.end());

@@ -5,8 +5,8 @@
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
-#include "resources/rows/map_keys.h"
 #include "resources/works_parts.h"
+#include "rows/map_keys.h"
 
 namespace kiln::resources {
 namespace {
@@ -64,7 +64,7 @@ void judge_keys(const ovsdb::Row& row, const RowSpec& spec, const char* column_n
                 const std::string& where, std::vector<Trouble>& troubles,
                 const std::set<std::string>& here = {}) {
   if (is_meant(row)) return;
-  const State kilns = seen_keys(spec, row);
+  const State kilns = rows::seen_keys(spec, row);
   for (const auto& [key, value] : column(row, column_name).as_string_map()) {
     if (kilns.contains(std::string(column_name) + ':' + key)) continue;
     const auto known = keys.find(key);

@@ -26,7 +26,7 @@ inline std::string datapath_table(const NodeSpec& node, const std::string& bridg
 
 /// A chassis has somebody whom its tunnels lead to.
 inline bool has_peers(const Context& context) {
-  return !context.desired.cluster.central_ips.empty() || context.nodes_with("chassis").size() > 1;
+  return context.desired.has_external_databases() || context.nodes_with("chassis").size() > 1;
 }
 
 /// Links of a node that are down or have no carrier: its bridges' with their ports, and those

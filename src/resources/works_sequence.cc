@@ -27,7 +27,29 @@ bool told(const std::vector<Trouble>& troubles, const std::string& kind, const H
   });
 }
 
+void add_external_northd_trouble(const Context& context, std::vector<Trouble>& troubles) {
+  const auto* northbound = context.facts.seen<RowsSeen>(kCluster, northbound_sequence_look());
+  const std::int64_t written = sequence_of(northbound, "nb_cfg");
+  const std::int64_t processed = sequence_of(northbound, "sb_cfg");
+  if (processed >= written || never_had_northd(context.facts)) return;
+  troubles.push_back({northd_id("external"), kCluster,
+                      "ovn-northd has not processed the latest changes in OVN_Northbound: it is at nb_cfg " +
+                          std::to_string(processed) + " of " + std::to_string(written),
+                      "check that ovn-northd runs and is connected to both databases", Passing::after_steps});
+}
+
 }  // namespace
+
+RowsLook northd_options_look() {
+  return {Database::northbound, "NB_Global", {"options"}};
+}
+
+bool never_had_northd(const Facts& facts) {
+  const auto* global = facts.seen<RowsSeen>(kCluster, northd_options_look());
+  return global && std::ranges::none_of(global->rows(), [](const auto& row) {
+           return column(row.second, "options").find("northd_internal_version") != nullptr;
+         });
+}
 
 std::int64_t sequence_of(const RowsSeen* rows, const std::string& name) {
   if (!rows || rows->rows().empty()) return 0;
@@ -49,7 +71,8 @@ std::vector<const NodeSpec*> chassis_at_work(const Context& context) {
 }
 
 void add_sequence_troubles(const Context& context, std::vector<Trouble>& troubles) {
-  if (!context.desired.cluster.central_ips.empty()) return;
+  if (context.desired.connects_directly()) add_external_northd_trouble(context, troubles);
+  if (context.desired.has_external_databases()) return;
   const Facts& facts = context.facts;
   const auto* northbound = facts.seen<RowsSeen>(kCluster, northbound_sequence_look());
   const HostName northd = active_northd(context);

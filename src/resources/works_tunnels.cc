@@ -85,7 +85,7 @@ class TunnelJudge {
     if (!facts_.seen<HostSeen>(node.name, HostLook{}) || !is_active(facts_, node.name, kSwitchUnit) ||
         !is_active(facts_, node.name, kControllerUnit))
       return false;
-    if (!context_.desired.cluster.central_ips.empty()) return true;  // that it is connected is all that tells
+    if (context_.desired.has_external_databases()) return true;  // that it is connected is all that tells
     const auto* registered = facts_.seen<RowsSeen>(kCluster, chassis_look());
     return registered && registered->names().contains(node.name);
   }

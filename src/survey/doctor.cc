@@ -14,6 +14,7 @@
 #include "resources/resources.h"
 #include "resources/works.h"
 #include "survey/doctor_parts.h"
+#include "survey/external.h"
 #include "survey/status_parts.h"
 
 namespace kiln::survey {
@@ -138,10 +139,15 @@ std::vector<Probe> doctor_probes(const Desired& desired) {
   std::vector<Probe> probes = engine::plan_probes(desired);
   for (std::vector<Probe> more :
        {node_probes(desired), doctor_daemon_probes(desired), doctor_network_probes(desired),
-        doctor_host_probes(desired), doctor_member_probes(desired), doctor_chassis_probes()})
+        doctor_host_probes(desired), doctor_member_probes(desired), doctor_chassis_probes(),
+        external_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
-  if (desired.cluster.central_ips.empty()) return probes;
-  std::erase_if(probes, [](const Probe& probe) { return probe.host == kCluster; });
+  if (!desired.has_external_databases()) return probes;
+  std::erase_if(probes, [&](const Probe& probe) {
+    const auto* rows = std::get_if<RowsLook>(&probe.look);
+    return probe.host == kCluster &&
+           (!desired.connects_directly() || (rows && rows->database != Database::northbound));
+  });
   return probes;
 }
 
@@ -153,7 +159,8 @@ Checkup judge_all(const Desired& desired, const Facts& facts, TimePoint now) {
   const std::set<HostName> silent = engine::silent_hosts(desired, facts);
   Checkup checkup{desired.cluster.name, {}};
   for (const DoctorCheck& check : doctor_checks()) {
-    if (check.of_own_centrals && !desired.cluster.central_ips.empty()) continue;
+    if (check.of_own_centrals && desired.has_external_databases()) continue;
+    if (desired.connects_directly() && desired.nodes.empty() && check.judge != judge_works) continue;
     Examination found{check.slug, {}, {}};
     check.judge(patient, found);
     // What is amiss with a host of somebody else's is his affair: that it is his is the fault.
@@ -164,6 +171,10 @@ Checkup judge_all(const Desired& desired, const Facts& facts, TimePoint now) {
     const bool ends = check.judge == judge_deployment && has_lost_centrals(patient, found);
     checkup.checks.push_back(std::move(found));
     if (ends) break;
+  }
+  if (desired.connects_directly()) {
+    const std::vector<Examination> external = examine_external(patient);
+    checkup.checks.insert(checkup.checks.end() - 1, external.begin(), external.end());
   }
   return checkup;
 }
@@ -189,6 +200,8 @@ Checkup examine(const Desired& desired, engine::Seams& seams, const engine::Limi
     rest.unknown.emplace_back("kiln cannot plan until the findings of the `deployment` check are fixed");
   if (!rest.errors.empty()) put_plan_first(checkup.checks);
   checkup.checks.push_back(judge_plan(rest));
+  if (desired.nodes.empty() && rest.waiting.empty())
+    checkup.checks.back().passed = "the northbound database matches the configuration";
   return checkup;
 }
 
@@ -236,11 +249,17 @@ void judge_works(const Patient& patient, Examination& found) {
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     note_unknown(patient, node->name, HostLook{}, found);
   for (const Trouble& trouble : patient.troubles)
-    if (!resources::is_of_member(trouble) && !resources::is_of_disk(trouble))  // `quorum` and `disk` do
+    if (!resources::is_of_member(trouble) && !resources::is_of_disk(trouble) &&  // `quorum` and `disk` do
+        !(patient.desired().connects_directly() && trouble.resource.kind == kNorthdKind))
       found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host, trouble.seen,
                  trouble.mend);
   found.passed =
       "bridge ports and network interfaces exist, ovn-controller is connected, one ovn-northd is active";
+  if (patient.desired().connects_directly() && patient.desired().nodes.empty()) {
+    found.passed = "no row or key of another manager interferes with the configured networks";
+    if (patient.facts().unknown(kCluster, resources::northd_options_look()))
+      found.unknown("OVN_Northbound", "the database cannot be read");
+  }
   for (const BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {
     const NodeSpec& node = patient.desired().nodes.at(link.node);
     note_unknown(patient, link.node, VrfLook{*node.bgp.vrf}, found);

@@ -316,7 +316,7 @@ void judge_endpoints(const Patient& patient, Examination& found) {
 }
 
 void judge_inactivity_probes(const Patient& patient, Examination& found) {
-  if (patient.desired().cluster.central_ips.empty()) judge_rows_of_probes(patient, found);
+  if (!patient.desired().has_external_databases()) judge_rows_of_probes(patient, found);
   for (const NodeSpec* node : patient.desired().nodes_in_file_order()) {
     if (!patient.placement().has(node->name, "chassis")) continue;
     if (external_id(patient, node->name, kRemoteKey, found) == "0")

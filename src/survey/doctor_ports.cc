@@ -94,7 +94,7 @@ void judge_ports(const Patient& patient, Examination& found) {
 
 std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts) {
   std::vector<Probe> probes;
-  if (!desired.cluster.central_ips.empty()) return probes;
+  if (desired.has_external_databases()) return probes;
   std::vector<std::string> unplaced;  // `hosts` says who does not answer
   const resources::Placement placement = resources::place(desired, facts, unplaced);
   if (desired.firewall.manage == "none") probes = around_the_role(desired, placement);  // else `plan` tells

@@ -31,6 +31,15 @@ RowsLook table_look(const std::string& table) {
   return {Database::northbound, table, {"external_ids"}};
 }
 
+void note_other_tables(const Facts& facts, Imported& to) {
+  for (const std::string& table : other_tables()) {
+    const auto* rows = facts.seen<RowsSeen>(kCluster, table_look(table));
+    if (rows && !rows->rows().empty())
+      to.notes[""].push_back("Not imported, stays unmanaged: " +
+                             count_of(rows->rows().size(), "row", "rows") + " of " + table + ".");
+  }
+}
+
 std::string name_of_node(const Facts& facts, const HostName& host) {
   if (const ovsdb::Value* ids = resources::switch_external_ids(facts, host))
     if (const auto id = ids->at("system-id"); id && !id->empty()) return *id;
@@ -188,12 +197,37 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   import_network(source.facts, imported);
   import_workloads(source, imported);
   import_bgp(source, imported);
-  for (const std::string& table : other_tables()) {
-    const auto* rows = source.facts.seen<RowsSeen>(kCluster, table_look(table));
-    if (rows && !rows->rows().empty())
-      imported.notes[""].push_back("Not imported, stays unmanaged: " +
-                                   count_of(rows->rows().size(), "row", "rows") + " of " + table + ".");
+  note_other_tables(source.facts, imported);
+  return imported;
+}
+
+Result<Imported> import_northbound(const Desired& source, const std::string& cluster, engine::Seams& seams,
+                                   const engine::Limits& limits) {
+  std::vector<Probe> probes;
+  for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
+  for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
+  const Facts facts = observe(source, probes, seams, limits);
+  if (auto why = facts.unknown(kCluster, probes.front().look))
+    return fail(ErrorCode::unreachable, std::move(*why));
+  std::set<std::string> owners;
+  bool has_unmarked = false;
+  for (const RowKind* kind : catalog::row_kinds()) {
+    const RowsSeen* rows = resources::rows_seen(facts, *kind);
+    has_unmarked = has_unmarked || rows->marks().size() < rows->rows().size();
+    for (const auto& [mark, uuid] : rows->marks()) owners.emplace(mark.substr(0, mark.find(':')));
   }
+  const bool has_one_owner = owners.size() == 1 && config::is_normal(Format::label, *owners.begin());
+  Imported imported;
+  imported.desired.cluster.name = !cluster.empty() ? cluster : has_one_owner ? *owners.begin() : "imported";
+  imported.desired.cluster.adopt = has_unmarked;
+  imported.desired.northbound = source.northbound;
+  if (cluster.empty() && !has_one_owner) note_guess(imported);
+  if (has_unmarked)
+    imported.notes["cluster"].emplace_back(
+        "If another program manages some of the objects below, remove them from this file before you apply "
+        "it.");
+  import_network(facts, imported);
+  note_other_tables(facts, imported);
   return imported;
 }
 

@@ -24,6 +24,11 @@ struct Imported {
 Result<Imported> import_hosts(const Desired& hosts, const std::map<std::string, std::string>& names,
                               const std::string& cluster, engine::Seams& seams, const engine::Limits& limits);
 
+/// Reads the logical networks of the database in `source.northbound`. `cluster` is the name for the new
+/// configuration; if it is "", the name is that of kiln's marks if they all agree, or else "imported".
+Result<Imported> import_northbound(const Desired& source, const std::string& cluster, engine::Seams& seams,
+                                   const engine::Limits& limits);
+
 /// A host tree of MicroOVN, as it was recorded: folders data/env, data/pki and data/central/db, and
 /// microovn-status.txt (what `microovn status` printed) of one host; or a folder of such for each host, named
 /// for it. `ca_certificate` becomes the text of its CA certificate.

@@ -8,8 +8,7 @@
 #include "config/check.h"
 #include "config/format.h"
 #include "resources/nb/rows.h"
-#include "resources/rows/columns.h"
-#include "resources/rows/map_keys.h"
+#include "rows/to_spec.h"
 #include "survey/import.h"
 
 // Rows of the northbound for `kiln import`: those that the file has words for. The others stay, and are named
@@ -75,11 +74,11 @@ class Network {
     if (!config::normal_text(kind.block.format, name) || to_.desired.find(kind, key))
       return leave("its name is not valid in the configuration");
     if (!kind.unique_names && !in && rows.names().count(nb_name) > 1) return leave("its name is not unique");
-    RowSpec spec(kind, key);
-    if (std::string why = fill(spec, row, nb_name); !why.empty()) return leave(why);
-    if (std::string why = take_addresses(spec); !why.empty()) return leave(why);
+    Result<RowSpec> spec = spec_of(kind, key, row);
+    if (!spec) return leave(spec.error().text());
+    if (std::string why = take_addresses(*spec); !why.empty()) return leave(why);
     keys_[uuid] = key;
-    const RowSpec& added = to_.desired.rows[kind.name].change().emplace(key, std::move(spec)).first->second;
+    const RowSpec& added = to_.desired.rows[kind.name].change().emplace(key, std::move(*spec)).first->second;
     for (const RowKind* below : catalog::kinds_in(kind)) {
       const RowsSeen* held = resources::rows_seen(facts_, *below);
       for (const Uuid& each : column(row, below->held_in).as_uuids())
@@ -95,85 +94,24 @@ class Network {
                                                                        : nb_name;
   }
 
-  /// Why the row cannot be said in the file, or "".
-  std::string fill(RowSpec& spec, const ovsdb::Row& row, const std::string& nb_name) const {
-    const RowKind& kind = *spec.kind;
-    for (const char* name : kind.emptied)
-      if (const std::string value = resources::text_of(column(row, name));
-          !value.empty() && (resources::is_unmarked(row) ||
-                             std::ranges::count(kind.keys, std::string_view(name), &RowKey::column) == 0))
-        return std::string(name) + ' ' + value;
-    for (const RowKey& key : kind.keys)
-      if (std::string why =
-              key.is_map() ? read_map(key, row, spec) : read_key(key, column(row, key.column), nb_name, spec);
-          !why.empty())
-        return why;
-    for (const RowKey& key : kind.keys)
-      if (key.derived && resources::column_attribute(key, column(row, key.column)) !=
-                             resources::column_attribute(key, resources::column_value(key, spec)))
-        return std::string("a ") + key.column + " that differs from its addresses";
+  Result<RowSpec> spec_of(const RowKind& kind, const std::string& key, const ovsdb::Row& row) const {
+    const rows::SpecRules rules{
+        .normal_text = [](Format format, const std::string& text) -> std::optional<std::string> {
+          auto normal = config::normal_text(format, text);
+          return normal ? std::optional(std::move(*normal)) : std::nullopt;
+        },
+        .is_map_value = [](const Field& field,
+                           const std::string& value) { return config::may_be_value(field, value); },
+        .key_of =
+            [this](const Uuid& uuid) {
+              return keys_.contains(uuid) ? std::optional(keys_.at(uuid)) : std::nullopt;
+            }};
+    KILN_TRY_ASSIGN(RowSpec spec, rows::to_spec(kind, key, row, rules));
     if (&kind == &catalog::load_balancer())
       for (const auto& [vip, backends] : column(row, "vips").as_string_map())
-        if (!config::is_vip(vip, backends)) return "vips:" + vip + " = " + backends;
-    spec.protect = !resources::protection(row).empty();
-    return "";
-  }
-
-  /// Of a row of nobody's every key, as it comes with the row; of kiln's those that are kiln's. What the file
-  /// does not take stays as it is where others write, too.
-  static std::string read_map(const RowKey& key, const ovsdb::Row& row, RowSpec& spec) {
-    const State kilns = resources::seen_keys(RowSpec(*spec.kind), row);
-    TextMap map;
-    for (const auto& [name, value] : column(row, key.column).as_string_map()) {
-      const std::string path = std::string(key.column) + ':' + name;
-      if (!resources::is_unmarked(row) && !kilns.contains(path)) continue;
-      const Field* known = key.field.find_key(name);
-      if (config::is_normal(Format::northbound_name, name) &&
-          config::may_be_value(known ? *known : Field{}, value))
-        map.emplace(name, value);
-      else if (key.whole)
-        return path + " = " + value;
-    }
-    spec[key.field.name] = std::move(map);
-    return "";
-  }
-
-  std::string read_key(const RowKey& key, const ovsdb::Value& value, const std::string& nb_name,
-                       RowSpec& spec) const {
-    RowValue& to = spec[key.field.name];
-    if (key.field.name == "name") {
-      if (nb_name != spec.row_name()) to = nb_name;
-      return config::normal_text(key.field.format, nb_name) ? ""
-                                                            : "its name is not valid in the configuration";
-    }
-    if (key.derived) {
-      to = !value.empty();
-    } else if (key.refers_to) {
-      std::vector<std::string> keys;
-      // What others refer to there stays, too.
-      for (const Uuid& uuid : value.as_uuids())
-        if (const auto known = keys_.find(uuid); known != keys_.end()) keys.push_back(known->second);
-      std::ranges::sort(keys);
-      if (key.refers_to_one())
-        to = keys.empty() ? "" : keys.front();
-      else
-        to = std::move(keys);
-    } else if (std::holds_alternative<std::vector<std::string>>(to)) {
-      std::set<std::string> texts;
-      for (const std::string& text : value.as_strings()) {
-        const auto normal = config::normal_text(key.field.format, normal_words(text));
-        if (!normal) return "the address `" + text + '`';
-        texts.insert(*normal);
-      }
-      to = std::vector<std::string>(texts.begin(), texts.end());
-    } else if (std::holds_alternative<bool>(to)) {
-      to = value.as_bool().value_or(std::get<bool>(to));
-    } else if (std::holds_alternative<std::optional<int>>(to)) {
-      if (const auto number = value.as_integer()) to = std::optional<int>(static_cast<int>(*number));
-    } else {
-      to = value.as_string().value_or("");
-    }
-    return "";
+        if (!config::is_vip(vip, backends))
+          return fail(ErrorCode::malformed, "vips:" + vip + " = " + backends);
+    return spec;
   }
 
   /// Two ports of one switch with one address are no valid file, however OVN takes it.

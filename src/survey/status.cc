@@ -11,6 +11,7 @@
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
 #include "resources/works.h"
+#include "survey/external.h"
 #include "survey/status_parts.h"
 
 namespace kiln::survey {
@@ -24,7 +25,8 @@ bool well(const NodeStatus& node) {
 }
 
 bool well(const MemberStatus& member) {
-  return member.status == "cluster member" && (member.role == "leader" || member.role == "follower");
+  return (member.status == "cluster member" || member.status == "standalone" || member.status == "relay") &&
+         (member.role == "leader" || member.role == "follower");
 }
 
 bool well(const DatabaseClusterStatus& database) {
@@ -44,7 +46,7 @@ bool is_in_a_row(const Trouble& trouble, const std::vector<DatabaseClusterStatus
 
 /// Every other chassis keeps a tunnel to a stranger's.
 bool well(const ChassisStatus& chassis) {
-  return !chassis.node.empty();
+  return !chassis.node.empty() || chassis.external;
 }
 
 bool well(const CertificateStatus& certificate) {
@@ -54,8 +56,8 @@ bool well(const CertificateStatus& certificate) {
 std::vector<Probe> status_probes(const Desired& desired) {
   std::vector<Probe> probes = engine::plan_probes(desired);
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
-  for (std::vector<Probe> more :
-       {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired)})
+  for (std::vector<Probe> more : {node_probes(desired), database_probes(desired), chassis_probes(),
+                                  certificate_probes(desired), external_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
   return probes;
 }
@@ -101,7 +103,7 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   const resources::Placement placement = resources::place(desired, facts, problems);
   Status status;
   status.cluster = desired.cluster.name;
-  status.commit = resources::commit_record(facts);
+  status.commit = resources::commit_record(facts, desired.key_scope());
   if (!status.commit.empty() && desired.descent(status.commit) == Descent::newer)
     status.newer_commit = desired.revision;
   status.older_commit = resources::why_older(desired, facts);
@@ -111,7 +113,8 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
         status.applied.emplace(name, std::move(record));
   for (const auto& [name, pause] : desired.pauses) status.pauses.push_back(pause.text());
   status.nodes = nodes_of(desired, placement, facts);
-  status.databases = databases_of(desired, placement, facts);
+  status.databases = desired.connects_directly() ? external_databases(desired, facts)
+                                                 : databases_of(desired, placement, facts);
   status.chassis = chassis_of(desired, facts, status.nodes);
   const resources::Context context(desired, placement, facts);
   status.certificates = certificates_of(context, seams.clock.now());

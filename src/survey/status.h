@@ -56,6 +56,7 @@ struct ChassisStatus {
   std::string hostname;
   std::vector<std::string> encaps;  ///< "geneve 10.0.1.11"
   std::int64_t ports = 0;           ///< Port_Binding rows that it has
+  bool external = false;            ///< it belongs to an external OVN, so it need not match a node
 };
 struct CertificateStatus {
   std::string node;  ///< or "controller"

@@ -78,15 +78,30 @@ ServedCertificateLook served_look(const NodeSpec& node, Database database) {
 
 std::vector<Probe> certificate_probes(const Desired& desired) {
   std::vector<Probe> probes{{kController, resources::authority_look(desired.ca)}};
+  for (const std::string& path : {desired.northbound.certificate, desired.southbound.certificate})
+    if (!path.empty()) probes.push_back({kController, FileLook{path, true}});
   for (const auto& [name, node] : desired.nodes)
     for (const std::string& daemon : resources::certified_on(desired, name))
       probes.push_back({name, certificate_look(daemon)});
   return probes;
 }
 
+std::vector<CertificateStatus> client_certificates(const Desired& desired, const Facts& facts,
+                                                   TimePoint now) {
+  std::vector<CertificateStatus> certificates;
+  const std::string& northbound = desired.northbound.certificate;
+  const std::string& southbound = desired.southbound.certificate;
+  if (!northbound.empty())
+    certificates.push_back(read(kController, "northbound-client", {northbound, true}, facts, now));
+  if (!southbound.empty() && southbound != northbound)
+    certificates.push_back(read(kController, "southbound-client", {southbound, true}, facts, now));
+  return certificates;
+}
+
 std::vector<CertificateStatus> certificates_of(const resources::Context& context, TimePoint now) {
   const Facts& facts = context.facts;
-  std::vector<CertificateStatus> certificates;
+  std::vector<CertificateStatus> certificates = client_certificates(context.desired, facts, now);
+  if (context.desired.connects_directly() && context.desired.nodes.empty()) return certificates;
   certificates.push_back(authority_of(context, now));
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     for (const std::string& daemon : certified_daemons(context.desired, context.placement, facts, node->name))

@@ -148,7 +148,8 @@ std::vector<ChassisStatus> chassis_of(const Desired& desired, const Facts& facts
                        .node = desired.nodes.contains(name) ? name : "",
                        .hostname = column(row, "hostname").as_string().value_or(""),
                        .encaps = encaps_of(row, encaps),
-                       .ports = ports[uuid]});
+                       .ports = ports[uuid],
+                       .external = desired.connects_directly()});
   }
   note_missing(*rows, nodes);
   return chassis;

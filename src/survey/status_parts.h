@@ -43,6 +43,8 @@ FileLook certificate_look(const std::string& daemon);
 /// What a database's server shows to its clients.
 ServedCertificateLook served_look(const NodeSpec& node, Database database);
 std::vector<Probe> certificate_probes(const Desired& desired);
+/// The certificates in [northbound] and [southbound].
+std::vector<CertificateStatus> client_certificates(const Desired& desired, const Facts& facts, TimePoint now);
 std::vector<CertificateStatus> certificates_of(const resources::Context& context, TimePoint now);
 
 std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts);

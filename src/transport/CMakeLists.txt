@@ -1,6 +1,6 @@
 kiln_layer(transport RANK 4 COLD
   SOURCES action_script.cc child.cc connection.cc greeting.cc guard.cc host_link.cc lease_rows.cc lease_script.cc login_throttle.cc look_script.cc no_link.cc parse.cc parse_card.cc parse_files.cc parse_log.cc parse_raft.cc pinned_host_key.cc private_directory.cc process.cc refusal.cc run_script.cc ssh_options.cc
-    ssh_transport.cc unreached.cc
+    ssh_transport.cc unreached.cc database_link.cc remote_transport.cc
   DEPENDS base ovsdb pki model catalog
   LINK Boost::headers nlohmann_json::nlohmann_json
   TESTS action_script_test.cc greeting_test.cc guard_test.cc host_link_test.cc lease_rows_test.cc lease_script_test.cc login_throttle_test.cc look_script_test.cc look_upgrade_test.cc parse_card_test.cc parse_log_test.cc parse_raft_test.cc parse_test.cc pinned_host_key_test.cc private_directory_test.cc process_test.cc quote_test.cc refusal_test.cc

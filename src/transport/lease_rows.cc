@@ -20,41 +20,42 @@ ovsdb::Transaction write_keys(Database database, const ovsdb::Value& external_id
 }
 
 /// Whoever has a lower fence is too late.
-Result<> check_fence(const ovsdb::Value& external_ids, const Fence& fence) {
-  const auto text = external_ids.at(kFenceKey);
+Result<> check_fence(const ovsdb::Value& external_ids, const Fence& fence, const KeyScope& keys) {
+  const auto text = external_ids.at(keys.stored(kFenceKey));
   if (!text) return {};
   const Result<Fence> there = read_fence(*text);
   // What is no fence of kiln's keeps nobody out.
   if (!there || there->token < fence.token || there->token == Fence::kMost || *there == fence) return {};
-  return fail(ErrorCode::denied, std::string(kFencedWords) + ": " + *text);
+  return fenced_by(*text);
 }
 
 }  // namespace
 
-ovsdb::Transaction guarded(Database database, const ovsdb::Transaction& transaction, const Fence& fence) {
+ovsdb::Transaction guarded(Database database, const ovsdb::Transaction& transaction, const Fence& fence,
+                           const KeyScope& keys) {
   const ovsdb::Condition condition{kColumn, "includes",
-                                   ovsdb::Value::string_map({{kFenceKey, fence.text()}})};
+                                   ovsdb::Value::string_map({{keys.stored(kFenceKey), fence.text()}})};
   ovsdb::Transaction guarded{ovsdb::Wait{global_table(database), {condition}, {kColumn}, false, {}}};
   guarded.insert(guarded.end(), transaction.begin(), transaction.end());
   return guarded;
 }
 
-ovsdb::Transaction guarded_first(Database database, const ovsdb::Transaction& transaction,
-                                 const Fence& fence) {
+ovsdb::Transaction guarded_first(Database database, const ovsdb::Transaction& transaction, const Fence& fence,
+                                 const KeyScope& keys) {
   const std::string table = global_table(database);
   ovsdb::Transaction guarded{ovsdb::Wait{table, {}, {kColumn}, true, {}}};
   guarded.insert(guarded.end(), transaction.begin(), transaction.end());
-  guarded.push_back(
-      ovsdb::Mutate{table, {}, {{kColumn, "insert", ovsdb::Value::string_map({{kFenceKey, fence.text()}})}}});
+  guarded.push_back(ovsdb::Mutate{
+      table, {}, {{kColumn, "insert", ovsdb::Value::string_map({{keys.stored(kFenceKey), fence.text()}})}}});
   return guarded;
 }
 
-ovsdb::Transaction first_lease(Database database, const Lease& lease) {
+ovsdb::Transaction first_lease(Database database, const Lease& lease, const KeyScope& keys) {
   const std::string table = global_table(database);
-  std::map<std::string, std::string> keys{{kFenceKey, lease.fence.text()}};
-  if (database == Database::northbound) keys.emplace(kLeaseKey, lease.text());
+  std::map<std::string, std::string> ids{{keys.stored(kFenceKey), lease.fence.text()}};
+  if (database == Database::northbound) ids.emplace(keys.stored(kLeaseKey), lease.text());
   return {ovsdb::Wait{table, {}, {kColumn}, true, {}},
-          ovsdb::Insert{table, {{kColumn, ovsdb::Value::string_map(keys)}}, {}, ""}};
+          ovsdb::Insert{table, {{kColumn, ovsdb::Value::string_map(ids)}}, {}, ""}};
 }
 
 bool guard_failed(const Error& error, const ovsdb::Transaction& guarded) {
@@ -63,20 +64,21 @@ bool guard_failed(const Error& error, const ovsdb::Transaction& guarded) {
 }
 
 Result<ovsdb::Transaction> raise_fence(Database database, const ovsdb::Value& external_ids,
-                                       const Fence& fence) {
-  KILN_TRY(check_fence(external_ids, fence));
-  return write_keys(database, external_ids, {{kFenceKey, fence.text()}});
+                                       const Fence& fence, const KeyScope& keys) {
+  KILN_TRY(check_fence(external_ids, fence, keys));
+  return write_keys(database, external_ids, {{keys.stored(kFenceKey), fence.text()}});
 }
 
-Result<ovsdb::Transaction> write_lease(const ovsdb::Value& external_ids, const std::string& lease) {
+Result<ovsdb::Transaction> write_lease(const ovsdb::Value& external_ids, const std::string& lease,
+                                       const KeyScope& keys) {
   KILN_TRY_ASSIGN(const Lease wanted, read_lease(lease));
-  KILN_TRY(check_fence(external_ids, wanted.fence));
+  KILN_TRY(check_fence(external_ids, wanted.fence, keys));
   return write_keys(Database::northbound, external_ids,
-                    {{kFenceKey, wanted.fence.text()}, {kLeaseKey, lease}});
+                    {{keys.stored(kFenceKey), wanted.fence.text()}, {keys.stored(kLeaseKey), lease}});
 }
 
-std::string lease_in(const ovsdb::Value& external_ids) {
-  return external_ids.at(kLeaseKey).value_or("");
+std::string lease_in(const ovsdb::Value& external_ids, const KeyScope& keys) {
+  return external_ids.at(keys.stored(kLeaseKey)).value_or("");
 }
 
 }  // namespace kiln::transport

@@ -17,10 +17,9 @@
 #include "ovsdb/printed.h"
 #include "pki/digest.h"
 #include "transport/action_script.h"
-#include "transport/connection.h"
+#include "transport/database_link.h"
 #include "transport/greeting.h"
 #include "transport/host_link.h"
-#include "transport/lease_rows.h"
 #include "transport/lease_script.h"
 #include "transport/login_throttle.h"
 #include "transport/look_script.h"
@@ -28,6 +27,7 @@
 #include "transport/parse.h"
 #include "transport/private_directory.h"
 #include "transport/process.h"
+#include "transport/remote_transport.h"
 #include "transport/shell.h"
 #include "transport/unreached.h"
 
@@ -52,10 +52,14 @@ struct Host {
   SshSpec ssh;
   bool greeted = false;  ///< it is a host that kiln works on, and we are root there
   std::unique_ptr<HostLink> link;
-  std::map<Database, std::unique_ptr<Connection>> clients;
+  std::map<Database, DatabaseLink> databases;
 
+  DatabaseLink& database(Database which) {
+    const auto connect = [this, which](Duration timeout) { return link->connect(which, timeout); };
+    return databases.try_emplace(which, which, connect).first->second;
+  }
   void begin_anew() {
-    clients.clear();
+    databases.clear();
     link->begin_anew();
   }
 };
@@ -156,7 +160,8 @@ class RealTransport : public Transport {
       if (!lock.try_lock_for(fence_ ? Duration{2000} : timeout))
         return fail(ErrorCode::timed_out, "an action is running on the host");
       host.link->give_up_on(nullptr);
-      return swap_rows(host, place, expected, wanted, timeout);
+      const Database database = place == LeasePlace::northbound ? Database::northbound : Database::southbound;
+      return host.database(database).swap_lease(expected, wanted, timeout);
     }
     // An action that runs there may take minutes; a lease is renewed beside it.
     const std::string script = swap_script(expected, wanted);
@@ -271,8 +276,8 @@ class RealTransport : public Transport {
         running[database] =
             ended->output.find(nonce + " server-" + std::string(short_name(database))) != std::string::npos;
     }
-    for (const auto& [database, client] : host.clients)
-      if (client) running[database] = true;
+    for (const auto& [database, link] : host.databases)
+      if (link.is_open()) running[database] = true;
     for (const Database database : {Database::northbound, Database::southbound, Database::open_vswitch})
       look_at_database(host, name, database, running[database], looks, timeout, facts);
     return facts;
@@ -298,8 +303,8 @@ class RealTransport : public Transport {
       if (const auto* server = std::get_if<DatabaseLook>(&look)) wanted[server->database] = true;
       if (const auto* rows = std::get_if<RowsLook>(&look)) wanted[rows->database] = true;
     }
-    for (const auto& [database, client] : host.clients)
-      if (client) wanted.erase(database);
+    for (const auto& [database, link] : host.databases)
+      if (link.is_open()) wanted.erase(database);
     std::string text;
     for (const auto& [database, asked] : wanted)
       text +=
@@ -334,7 +339,7 @@ class RealTransport : public Transport {
       }
       const Result<> done = read_database(host, name, database, server, rows, timeout, facts);
       if (done) return;
-      host.clients.erase(database);
+      host.database(database).close();
       set_all(done.error().code() == ErrorCode::not_found ? Fact(Absent{})
                                                           : Fact(Unknown{done.error().text()}));
       if (done.error().code() != ErrorCode::unreachable) return;
@@ -344,24 +349,15 @@ class RealTransport : public Transport {
   Result<> read_database(Host& host, const HostName& name, Database database, bool server,
                          const std::vector<RowsLook>& rows, Duration timeout, Facts& facts) {
     const std::string schema(schema_name(database));
-    KILN_TRY_ASSIGN(ovsdb::Client * client, client_of(host, database, timeout));
+    KILN_TRY_ASSIGN(ovsdb::Client * client, host.database(database).client(timeout));
     if (server) {
       KILN_TRY_ASSIGN(auto status, client->status(schema, timeout));
       facts.set({name, DatabaseLook{database}}, Seen(std::move(status)));
     }
     if (rows.empty()) return {};
-    KILN_TRY_ASSIGN(Facts found, host.clients[database]->read(name, rows, timeout));
+    KILN_TRY_ASSIGN(Facts found, host.database(database).read(name, rows, timeout));
     facts.merge(std::move(found));
     return {};
-  }
-
-  Result<ovsdb::Client*> client_of(Host& host, Database database, Duration timeout) {
-    auto& client = host.clients[database];
-    if (!client) {
-      KILN_TRY_ASSIGN(auto connected, host.link->connect(database, timeout));
-      client = std::make_unique<Connection>(std::move(connected));
-    }
-    return &client->client();
   }
 
   Result<Outcome> act_on(Host& host, const Action& action, Duration timeout) {
@@ -409,7 +405,7 @@ class RealTransport : public Transport {
     if (ended.exit_code == kFenced) {
       const std::string line = last_line(ended.errors);
       const Result<Lease> lease = read_lease(line);
-      return fail(ErrorCode::denied, std::string(kFencedWords) + ": " + (lease ? lease->holder() : line));
+      return fenced_by(lease ? lease->holder() : line);
     }
     return fail(ErrorCode::failed,
                 why_failed(ended.errors.empty() ? ended.output : ended.errors, ended.exit_code));
@@ -437,48 +433,15 @@ class RealTransport : public Transport {
   }
 
   Result<Outcome> act_transact(Host& host, const Transact& action, Duration timeout) {
-    const auto results = action.database == Database::open_vswitch ? transact_on_host(host, action, timeout)
-                                                                   : transact_fenced(host, action, timeout);
-    if (results) {
-      const std::string missed = ovsdb::missed_row(action.transaction, *results);
-      if (!missed.empty())
-        return fail(ErrorCode::failed, missed + ": the row was deleted after the plan was made");
-      return Outcome{.changed = true, .detail = {}};
-    }
-    if (results.error().code() != ErrorCode::precondition) return std::unexpected(results.error());
-    // It may have been done before, when an answer was lost: only the rows tell.
-    KILN_TRY_ASSIGN(const auto rows, transact(host, action.database, ovsdb::questions(action.transaction),
-                                              timeout, interrupted_));
-    if (!ovsdb::is_in_place(action.transaction, rows))
-      return fail(ErrorCode::failed, "rows have changed since the plan was made: " + results.error().text());
-    return Outcome{.changed = false, .detail = results.error().text()};
-  }
-
-  using Results = Result<std::vector<ovsdb::OperationResult>>;
-
-  /// By the client, which the guards of a transaction let send it twice. `given_up`: true ends it at once.
-  Results transact(Host& host, Database database, const ovsdb::Transaction& transaction, Duration timeout,
-                   const std::atomic<bool>* given_up = nullptr) {
-    const std::string schema(schema_name(database));
-    const bool kept = host.clients[database] != nullptr;
-    KILN_TRY_ASSIGN(ovsdb::Client * client, client_of(host, database, timeout));
-    client->give_up_on(given_up);
-    auto results = client->transact(schema, transaction, timeout);
-    if (!results && results.error().code() == ErrorCode::unreachable) {
-      host.clients.erase(database);
-      if (kept) {  // it may have been stale
-        KILN_TRY_ASSIGN(client, client_of(host, database, timeout));
-        client->give_up_on(given_up);
-        results = client->transact(schema, transaction, timeout);
-      }
-    }
-    if (!results && results.error().code() != ErrorCode::precondition) host.clients.erase(database);
-    return results;
+    DatabaseLink& database = host.database(action.database);
+    const auto results = action.database == Database::open_vswitch && fence_
+                             ? transact_on_host(host, action, timeout)
+                             : database.transact(action.transaction, fence_, timeout, interrupted_);
+    return database.outcome_of(action.transaction, results, timeout, interrupted_);
   }
 
   /// Under a fence the rows of Open_vSwitch are written by a script, which has the host's lock.
-  Results transact_on_host(Host& host, const Transact& action, Duration timeout) {
-    if (!fence_) return transact(host, action.database, action.transaction, timeout, interrupted_);
+  DatabaseLink::Results transact_on_host(Host& host, const Transact& action, Duration timeout) {
     KILN_TRY_ASSIGN(const std::string argument,
                     ovsdb::transact_argument(std::string(schema_name(action.database)), action.transaction));
     if (argument.size() > kLongestArgument)
@@ -488,58 +451,6 @@ class RealTransport : public Transport {
     const bool nobody = ended.error().message().find("failed to connect") != std::string::npos;
     if (nobody) return fail(ErrorCode::unreachable, ended.error().message());
     return std::unexpected(ended.error());
-  }
-
-  /// The guard first; where the fence is an older one, or none yet, it is raised.
-  Results transact_fenced(Host& host, const Transact& action, Duration timeout) {
-    if (!fence_) return transact(host, action.database, action.transaction, timeout, interrupted_);
-    const std::size_t count = action.transaction.size();
-    ovsdb::Transaction sent = guarded(action.database, action.transaction, *fence_);
-    for (int attempt = 0;; ++attempt) {
-      auto results = transact(host, action.database, sent, timeout, interrupted_);
-      if (results) return std::vector(results->begin() + 1, results->begin() + 1 + std::ptrdiff_t(count));
-      if (!guard_failed(results.error(), sent) || attempt == kAttempts) return results;
-      KILN_TRY_ASSIGN(const auto ids, global_ids(host, action.database, timeout));
-      if (!ids) {
-        sent = guarded_first(action.database, action.transaction, *fence_);
-        continue;
-      }
-      sent = guarded(action.database, action.transaction, *fence_);
-      KILN_TRY_ASSIGN(const auto raise, raise_fence(action.database, *ids, *fence_));
-      const auto raised = transact(host, action.database, raise, timeout);
-      if (!raised && raised.error().code() != ErrorCode::precondition) return std::unexpected(raised.error());
-    }
-  }
-
-  /// external_ids of the one row of NB_Global or SB_Global, as a transaction sees them: not those of a member
-  /// that lags behind. Nothing if there is no row yet.
-  Result<std::optional<ovsdb::Value>> global_ids(Host& host, Database database, Duration timeout) {
-    KILN_TRY_ASSIGN(
-        const auto results,
-        transact(host, database, {ovsdb::Select{global_table(database), {}, {"external_ids"}}}, timeout));
-    const auto& rows = results.front().rows;
-    if (rows.empty()) return std::nullopt;
-    return ovsdb::column(rows.front(), "external_ids");
-  }
-
-  Result<std::string> swap_rows(Host& host, LeasePlace place, const std::string& expected,
-                                const std::string& wanted, Duration timeout) {
-    const bool nb = place == LeasePlace::northbound;
-    const Database database = nb ? Database::northbound : Database::southbound;
-    KILN_TRY_ASSIGN(const Lease lease, read_lease(wanted));
-    for (int attempt = 0;; ++attempt) {
-      KILN_TRY_ASSIGN(const auto ids, global_ids(host, database, timeout));
-      const std::string now = ids && nb ? lease_in(*ids) : "";
-      if (nb && now != expected) return now;
-      KILN_TRY_ASSIGN(const auto write, !ids ? first_lease(database, lease)
-                                        : nb ? write_lease(*ids, wanted)
-                                             : raise_fence(database, *ids, lease.fence));
-      const auto written = transact(host, database, write, timeout);
-      if (written) return wanted;
-      // Somebody else's key has changed in between.
-      if (written.error().code() != ErrorCode::precondition || attempt == kAttempts)
-        return std::unexpected(written.error());
-    }
   }
 
   Result<Outcome> act_issue(Host& host, const IssueCertificate& action, Duration timeout) {
@@ -578,7 +489,9 @@ class RealTransport : public Transport {
 std::unique_ptr<Transport> make_transport(const Desired& desired, Signer& signer, FileIo& files,
                                           const Clock& clock, Random& random,
                                           const std::vector<std::string>& places) {
-  return std::make_unique<RealTransport>(desired, signer, files, clock, random, places);
+  auto hosts = std::make_unique<RealTransport>(desired, signer, files, clock, random, places);
+  if (!desired.connects_directly()) return hosts;
+  return with_remote_databases(std::move(hosts), desired, files);
 }
 
 }  // namespace kiln::transport

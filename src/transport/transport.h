@@ -44,15 +44,17 @@ struct DatabaseCopy {
 /// only its fence is, whatever was expected.
 enum class LeasePlace { host, northbound, southbound };
 
-/// What a host says to an action under a fence that is not its claim's.
-inline constexpr const char* kFencedWords = "the lock has a different holder";
+/// The error for an action of a run that no longer holds the lock.
+inline std::unexpected<Error> fenced_by(const std::string& holder) {
+  return fail(ErrorCode::fenced, "the lock has a different holder: " + holder);
+}
 inline bool is_fenced(const Error& error) {
-  return error.code() == ErrorCode::denied && error.message().find(kFencedWords) != std::string::npos;
+  return error.code() == ErrorCode::fenced;
 }
 
 /// How kiln reaches hosts: one of the five seams. Calls block until answered or `timeout` has passed and
-/// may come from several threads at once. kController is a host too; kCluster is not (the engine resolves
-/// it).
+/// may come from several threads at once. kController is a host too. So is kCluster if the configuration
+/// connects to the databases directly; otherwise the engine resolves it to a node.
 class Transport {
  public:
   virtual ~Transport() = default;
@@ -89,7 +91,7 @@ class Transport {
   virtual Counters counters() const = 0;
 
   /// From now on every action is done under this fence: a host whose claim is another, or is not there,
-  /// refuses it (denied, is_fenced()), and so do the databases of the cluster. An action holds the host's
+  /// refuses it (is_fenced()), and so do the databases of the cluster. An action holds the host's
   /// lock while it runs and waits for what an earlier run has begun there. Not while other calls run.
   virtual void carry(const std::optional<Fence>& /*fence*/) {}
 

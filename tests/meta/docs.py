@@ -93,6 +93,7 @@ for path in keys_of(json.loads((root / "schemas/kiln.schema.json").read_text()))
     elsewhere = path[0] == "defaults" and len(path) > 2 or path[2:3] in (("ssh",), ("logging",)) and has(everything, path[2:])
     elsewhere = elsewhere or path == ("cluster", "central-ips")  # excludes what most keys are for: datapath-only.toml
     elsewhere = elsewhere or path == ("packages", "files")  # wants a folder with packages
+    elsewhere = elsewhere or path[0] in ("northbound", "southbound")  # of another mode: existing-ovn.toml
     elsewhere = elsewhere or path[0] == "git"  # wants signed commits
     elsewhere = elsewhere or path[:2] == ("ca", "sign")  # of another mode
     elsewhere = elsewhere or {"bgp", "uplink"} & set(path) and path[-1] in (root / "docs/guides/bgp.md").read_text()

@@ -15,8 +15,8 @@ import re
 import sys
 import tempfile
 
-RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "catalog": 3, "resources": 4,
-         "transport": 4, "config": 4, "planner": 5, "engine": 6, "survey": 7, "render": 8, "cli": 9}
+RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "catalog": 3, "rows": 3, "resources": 4,
+         "transport": 4, "config": 4, "planner": 5, "engine": 6, "survey": 7, "sandbox": 7, "render": 8, "cli": 9}
 PRINTERS = {"render", "cli"}
 # assert.cc prints because kiln is about to abort.
 MAY_PRINT = {"base/assert.cc"}

@@ -12,8 +12,7 @@ using transport::LeasePlace;
 using transport::Outcome;
 
 std::unexpected<Error> fenced(const std::string& by) {
-  return fail(ErrorCode::denied,
-              std::string(transport::kFencedWords) + ": " + (by.empty() ? "no claim" : by));
+  return transport::fenced_by(by.empty() ? "no claim" : by);
 }
 
 Result<ovsdb::Value> global_ids(const FakeDatabase& data, Database database) {

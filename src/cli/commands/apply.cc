@@ -33,6 +33,7 @@ CommandSpec apply_command() {
       .example = "kiln apply --auto-approve",
       .takes_file = true,
       .options = {kAutoApprove,
+                  kSandbox,
                   kFull,
                   kNode,
                   kExclude,

@@ -3,14 +3,13 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/commands.h"
+#include "cli/sandbox_target.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "engine/carry_out.h"
+#include "engine/converge.h"
 #include "engine/former_nodes.h"
-#include "engine/last_backup.h"
 #include "engine/recheck.h"
-#include "engine/safeguards.h"
-#include "engine/turn.h"
 #include "render/json_text.h"
 #include "render/plan_text.h"
 #include "render/stale.h"
@@ -61,12 +60,22 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   if (!saved->earlier_format.empty()) return refuse_earlier_format(*saved, arguments.file, screen);
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);
   if (!wanted) return ExitCode::invalid;
+  if (saved->sandbox != arguments.sandbox) {
+    screen.error(saved->sandbox ? "this plan was made for a sandbox: apply it with --sandbox"
+                                : "this plan was not made for a sandbox: plan again with --sandbox",
+                 "nothing was changed");
+    return ExitCode::usage;
+  }
+  if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
+    return ExitCode::failed;
   ask_the_journal(wanted->desired, world, screen);
   Session session(wanted->desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
-  if (const auto closed = check_saved_commit(wanted->desired, arguments, world, session, screen))
-    return terminal.end(*closed);
-  const engine::Policy policy = policy_of(arguments, wanted->desired, "apply");
+  if (!saved->sandbox)
+    if (const auto closed = check_saved_commit(wanted->desired, arguments, world, session, screen))
+      return terminal.end(*closed);
+  engine::Policy policy = policy_of(arguments, wanted->desired, "apply");
+  policy.approved = true;  // whoever saved the plan has seen it
   const auto refuse = [&](const std::vector<planner::Stale>& stale) {
     terminal.show_stale(saved->plan.id, stale, true);
     screen.talk("create a new plan: kiln plan -o " + arguments.file + ' ' + saved->file + '\n');
@@ -82,22 +91,15 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   const std::string shown =
       render::plan_text(plan, saved->answers, screen.err_style(), arguments.verbose, arguments.full);
   if (!plan.steps.empty()) screen.talk(shown + '\n');
-  if (const auto closed = engine::check_last_central(saved->plan)) return terminal.end(*closed);
-  if (const auto closed = engine::check_history(saved->plan)) return terminal.end(*closed);
-  if (const auto closed = engine::check_budget(saved->plan, desired, policy.allow_delete))
+  if (const auto closed = engine::pass_safeguards(plan, desired, {}, policy, session, terminal).refusal)
     return terminal.end(*closed);
-  if (const auto closed = engine::check_authority(plan, session.authority())) return terminal.end(*closed);
   if (!plan.steps.empty()) {
-    if (const auto held = engine::take_turn(plan, desired, policy, session, terminal))
-      return terminal.end(*held);
     // Another run may have been quicker with the lease.
     const planner::Recheck again = engine::recheck(plan, desired, session.seams(), session.limits());
     if (!again.stale.empty()) return refuse(again.stale);
     plan = planner::without(plan, again.satisfied);
   }
-  if (const auto closed = engine::back_up_what_ends(plan, desired, policy.backups, session, terminal))
-    return terminal.end(*closed);
-  // Who saved the plan has seen it: it is the approval. From here hosts are changed, by its steps alone.
+  // From here hosts are changed, by its steps alone.
   const Report report =
       engine::carry_out(plan, desired, policy.command, engine::Proof::this_plan, session, terminal);
   const ExitCode code = terminal.end(report);

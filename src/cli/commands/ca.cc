@@ -185,6 +185,7 @@ CommandSpec ca_command() {
                       kJson,
                       kJsonInto},
           .verbs = "show|rotate|init|set",
+          .needs_nodes = true,
           .run = run_ca};
 }
 

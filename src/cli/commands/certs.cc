@@ -132,6 +132,7 @@ CommandSpec certs_command() {
           .takes_file = true,
           .options = {kOnlyNode, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
           .words = "reissue|NODE|NAME",
+          .needs_nodes = true,
           .run = run_certs};
 }
 

@@ -33,6 +33,7 @@ CommandSpec lock_command();
 CommandSpec ca_command();
 CommandSpec init_command();
 CommandSpec import_command();
+CommandSpec sandbox_command();
 CommandSpec fmt_command();
 CommandSpec trust_command();
 CommandSpec sudoers_command();

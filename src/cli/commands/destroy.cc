@@ -30,6 +30,7 @@ CommandSpec destroy_command() {
           .takes_file = true,
           .options = {{"--name", "NAME", "confirm with the cluster name instead of a prompt", nullptr,
                        take_text<&Arguments::cluster>},
+                      kSandbox,
                       kPurge,
                       kFolder,
                       kLockTimeout,

@@ -38,6 +38,7 @@ CommandSpec exec_command() {
           .example = "kiln exec n1 -- ovn-nbctl show",
           .takes_file = true,
           .takes_command = true,
+          .needs_nodes = true,
           .run = run_exec};
 }
 

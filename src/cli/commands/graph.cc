@@ -16,7 +16,7 @@ ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::optional<survey::Status> status;
-  if (!arguments.local) {
+  if (!arguments.local && wanted->desired.mode() != Mode::offline) {
     Session session(wanted->desired, world, arguments, screen);
     status = survey::read_status(wanted->desired, session.seams(), session.limits());
   }

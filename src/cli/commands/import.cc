@@ -2,13 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/import_text.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
 #include "cli/write_checked.h"
 #include "config/load.h"
+#include "config/paths.h"
 #include "engine/pending.h"
+#include "ovsdb/remote.h"
 
 namespace kiln::cli {
 namespace {
@@ -46,6 +51,59 @@ Result<survey::Imported> from_hosts(const Arguments& arguments, World& world, Sc
   return survey::import_hosts(hosts, names, arguments.init.cluster, session.seams(), session.limits());
 }
 
+std::string take_northbound(Arguments& arguments, const std::string& value) {
+  for (const std::string& text : split(value, ',')) {
+    const Result<ovsdb::Remote> remote = ovsdb::Remote::parse(trim(text));
+    if (!remote) return '`' + text + "` is not a valid remote: " + remote.error().text();
+    arguments.northbound.remotes.push_back(config::absolute_remote(remote->text(), ""));
+  }
+  return value.empty() ? "the remote is empty" : "";
+}
+
+template <std::string RemoteSpec::* File>
+std::string take_tls_file(Arguments& arguments, const std::string& value) {
+  arguments.northbound.*File = config::absolute_path(value, "");
+  return value.empty() ? "the path is empty" : "";
+}
+
+/// A path in the directory of `file` or below it becomes relative, so that the directory can be moved.
+std::string relative_to(const std::string& path, const std::string& file) {
+  const std::string directory = beside(config::absolute_path(file, ""), "");
+  return path.starts_with(directory) ? path.substr(directory.size()) : path;
+}
+
+Result<survey::Imported> from_northbound(const Arguments& arguments, World& world, Screen& screen) {
+  Desired source;
+  source.northbound = arguments.northbound;
+  Session session(source, world, arguments, screen);
+  KILN_TRY_ASSIGN(survey::Imported imported, survey::import_northbound(source, arguments.init.cluster,
+                                                                       session.seams(), session.limits()));
+  RemoteSpec& written = imported.desired.northbound;
+  for (std::string* const path : {&written.private_key, &written.certificate, &written.ca_cert})
+    *path = relative_to(*path, arguments.file);
+  return imported;
+}
+
+/// What is wrong with the combination of options, or "".
+std::string why_no_source(const Arguments& arguments) {
+  const RemoteSpec& remote = arguments.northbound;
+  const bool of_tree = !arguments.tree.empty() || !arguments.from.empty();
+  const bool of_hosts = !arguments.init.nodes.empty();
+  if (remote.remotes.empty()) {
+    if (!(remote.private_key + remote.certificate + remote.ca_cert).empty())
+      return "the TLS options need --northbound";
+    if (!of_tree) return of_hosts ? "" : "--host is missing; to read only a database, use --northbound";
+    const bool is_complete = !arguments.tree.empty() && !arguments.from.empty();
+    return is_complete && !of_hosts ? "" : "--from and --tree must be used together, and without --host";
+  }
+  if (of_tree || of_hosts) return "--northbound cannot be used with --host, --from or --tree";
+  const bool uses_tls =
+      std::ranges::any_of(remote.remotes, [](const auto& text) { return text.starts_with("ssl:"); });
+  const bool has_files =
+      !remote.private_key.empty() && !remote.certificate.empty() && !remote.ca_cert.empty();
+  return uses_tls && !has_files ? "an ssl: remote needs --private-key, --certificate and --ca-cert" : "";
+}
+
 /// Some settings cannot be read from the hosts, such as `[packages] files`. A plan shows whether any is
 /// missing.
 void warn_if_plan_is_not_empty(const Arguments& arguments, World& world, Screen& screen) {
@@ -65,18 +123,16 @@ void warn_if_plan_is_not_empty(const Arguments& arguments, World& world, Screen&
 ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   const std::string& file = arguments.file;
   const bool of_tree = !arguments.tree.empty();
-  if (of_tree != !arguments.from.empty() || of_tree == !arguments.init.nodes.empty()) {
-    screen.error(of_tree || !arguments.from.empty()
-                     ? "--from and --tree must be used together, and without --host"
-                     : "--host is missing",
-                 "nothing was written");
+  if (const std::string why = why_no_source(arguments); !why.empty()) {
+    screen.error(why, "nothing was written");
     return ExitCode::usage;
   }
   if (!may_replace(file, arguments, world, screen)) return ExitCode::failed;
   std::string ca_certificate;
   const Result<survey::Imported> imported =
       of_tree ? survey::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
-              : from_hosts(arguments, world, screen);
+      : arguments.northbound.remotes.empty() ? from_hosts(arguments, world, screen)
+                                             : from_northbound(arguments, world, screen);
   if (!imported) {
     screen.error(imported.error().text(), "nothing was written");
     return ExitCode::failed;
@@ -120,6 +176,7 @@ CommandSpec import_command() {
               "way. Changes nothing on them.\n\n"
               "Comments mark every guess and everything that was left out. Each node is named after its "
               "chassis (system-id), or else after its hostname.\n\n"
+              "With --northbound, reads only the logical networks, from that database. "
               "With --from microovn, reads a copy of MicroOVN's files instead of the hosts. An existing "
               "FILE is overwritten only with --force.",
           .example = "kiln import --name edge --host 192.0.2.11 --host 192.0.2.12=n2",
@@ -128,6 +185,15 @@ CommandSpec import_command() {
               {{"--host", "HOST", "a host to inspect, as ADDRESS[=NAME]; repeatable", nullptr,
                 [](Arguments& to, const std::string& value) { return take_host(to.init, value); }, true},
                {"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
+               {"--northbound", "REMOTE",
+                "read this database instead of hosts; separate several remotes with commas", nullptr,
+                take_northbound},
+               {"--private-key", "FILE", "the client's private key, for an ssl: remote", nullptr,
+                take_tls_file<&RemoteSpec::private_key>},
+               {"--certificate", "FILE", "the client's certificate, for an ssl: remote", nullptr,
+                take_tls_file<&RemoteSpec::certificate>},
+               {"--ca-cert", "FILE", "the certificate of the servers' CA, for an ssl: remote", nullptr,
+                take_tls_file<&RemoteSpec::ca_cert>},
                {"--from", "SOURCE", "with the value `microovn`: read --tree instead of hosts", nullptr,
                 take_from},
                {"--tree", "DIR",

@@ -52,8 +52,9 @@ ExitCode show(const Desired& desired, Session& session, Screen& screen) {
   }
   if (const auto why = facts.unknown(kCluster, resources::roster_look()))
     places.push_back({"northbound", "", *why});
-  else if (const ovsdb::Value* ids = resources::global_ids(facts))
-    places.push_back({"northbound", ids->at(kLeaseKey).value_or(""), ""});
+  else if (resources::global_ids(facts) || desired.connects_directly())
+    places.push_back({"northbound", engine::seen_lease(desired, kCluster, facts), ""});
+  if (desired.connects_directly() && facts.seen(kCluster, resources::roster_look())) any = true;
   std::vector<Lease> everywhere;
   for (const Seen& place : places)
     if (const auto lease = read_lease(place.text)) everywhere.push_back(*lease);
@@ -73,9 +74,11 @@ ExitCode break_lease(const Desired& desired, const Arguments& arguments, Session
   const auto refusal = session.take_lease(std::move(self), desired, Duration{0}, {}, true);
   if (refusal) return terminal.end(engine::refusal_of(*refusal));
   const std::vector<std::string> left = session.lease()->not_reached();
-  screen.talk("lock broken on " + join(session.lease()->claimed(), ", ") +
-              (session.lease()->in_northbound() ? " and in the northbound database" : "") +
-              ": the previous holder can make no more changes" + (left.empty() ? "" : " there") + '\n');
+  std::vector<std::string> places;
+  if (!session.lease()->claimed().empty()) places.push_back("on " + join(session.lease()->claimed(), ", "));
+  if (session.lease()->in_northbound()) places.emplace_back("in the northbound database");
+  screen.talk("lock broken " + join(places, " and ") + ": the previous holder can make no more changes" +
+              (left.empty() ? "" : " there") + '\n');
   for (const std::string& place : left)
     screen.talk("lock not broken on " + place + "; run `kiln lock break` again when it is reachable\n");
   return left.empty() ? ExitCode::done : ExitCode::partly;

@@ -188,6 +188,7 @@ CommandSpec logs_command() {
                        nullptr, take_lines},
                       {"--json", "", "print one JSON object per log line", &Arguments::json}},
           .words = "NODE|DAEMON",
+          .needs_nodes = true,
           .run = run_logs};
 }
 

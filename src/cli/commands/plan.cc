@@ -7,6 +7,7 @@
 #include "cli/terminal.h"
 #include "config/git_files.h"
 #include "config/load.h"
+#include "config/remotes.h"
 #include "model/silence.h"
 #include "planner/since.h"
 #include "render/html.h"
@@ -46,6 +47,11 @@ Result<Plan> plan_since(const Desired& now, const Arguments& arguments, World& w
   if (!then)
     return fail(ErrorCode::failed, "the configuration is invalid at that commit: run `kiln validate --rev " +
                                        commit.commit + '`');
+  if (now.mode() == Mode::sandbox)
+    then = config::for_sandbox(*then, now.sandbox, now.northbound.remotes.front(),
+                               now.southbound.remotes.front());
+  if (then->mode() == Mode::offline)
+    return fail(ErrorCode::failed, "the configuration has neither nodes nor [northbound] at that commit");
   then->scope = now.scope;
   ask_the_journal(*then, world, screen);
   Session session(*then, world, arguments, screen);
@@ -76,6 +82,8 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
     render::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
+    saved.scope = desired.scope;
+    saved.sandbox = arguments.sandbox;
     saved.plan.later = {};  // applying a saved plan runs only its own steps
     if (!save_plan(arguments.out, saved, world, screen)) return ExitCode::failed;
   }
@@ -113,6 +121,7 @@ CommandSpec plan_command() {
            {"--detailed-exitcode", "",
             "exit with 2 if there are changes or problems, or with 10 if the only issue is unreachable hosts",
             &Arguments::detailed_exitcode},
+           kSandbox,
            kFull,
            kNode,
            kExclude,

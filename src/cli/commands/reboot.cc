@@ -86,6 +86,7 @@ CommandSpec reboot_command() {
           .example = "kiln reboot --exclude n3",
           .takes_file = true,
           .options = {kOnlyNode, kExclude, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
+          .needs_nodes = true,
           .run = run_reboot};
 }
 

@@ -116,6 +116,7 @@ CommandSpec recover_command() {
            kJson,
            kJsonInto},
       .needs_database = true,
+      .needs_nodes = true,
       .run = run_recover};
 }
 

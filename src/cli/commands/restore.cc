@@ -53,8 +53,10 @@ class Restoration {
         terminal_(terminal) {}
 
   Result<engine::RestorePlan> plan() {
-    return engine::plan_restore(desired_, backup_, databases_of(arguments_), world_.files, session_.seams(),
-                                session_.limits());
+    return engine::plan_restore(
+        desired_, backup_,
+        desired_.connects_directly() ? std::vector{Database::northbound} : databases_of(arguments_),
+        world_.files, session_.seams(), session_.limits());
   }
 
   /// Until nothing of the northbound differs, and the southbound's transaction was taken.
@@ -114,6 +116,10 @@ ExitCode run_drill(const Arguments& arguments, const World& world, Screen& scree
   std::map<std::string, std::size_t> served;
   for (const Database database : databases_of(arguments)) {
     const engine::BackedUp* copy = backup->find(database);
+    // The backup of an external OVN has no southbound unless [southbound] was configured.
+    if (!copy && !arguments.database && database == Database::southbound &&
+        backup->find(Database::northbound)->member == kCluster)
+      continue;
     const auto rows = copy ? engine::drill(*backup, *copy, tools, world.files)
                            : fail(ErrorCode::not_found, "it is not in the backup");
     if (!rows) return refuse(Error(rows.error()).context(std::string(schema_name(database))), screen);
@@ -129,6 +135,9 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   const Desired& desired = wanted->desired;
+  if (desired.connects_directly() && arguments.database == Database::southbound)
+    return refuse(Error(ErrorCode::denied, "kiln does not change the southbound database of an external OVN"),
+                  screen);
   const engine::Tools tools(desired);
   const Result<engine::Backup> backup = open_backup(arguments, tools, world.files);
   if (!backup) return refuse(backup.error(), screen);
@@ -178,7 +187,8 @@ CommandSpec restore_command() {
               "each database in one transaction.\n\n"
               "Deleted rows are recreated with their old UUIDs, changed rows are reverted, and rows added "
               "since the backup are deleted. Without --db, restores both databases, the northbound "
-              "database first.",
+              "database first.\n\n"
+              "With [northbound], restores only the rows of this configuration in the northbound database.",
           .example = "kiln restore --db nb backups/edge-20261121T213000Z",
           .takes_file = true,
           .options = {{"--db", "DB", "restore only this database: nb or sb", nullptr, take_database},

@@ -35,7 +35,7 @@ CommandSpec status_command() {
               "unhealthy, or differs from the configuration.",
           .example = "kiln status --json",
           .takes_file = true,
-          .options = {kJson, kJsonInto},
+          .options = {kSandbox, kJson, kJsonInto},
           .run = run_status};
 }
 

@@ -36,6 +36,7 @@ CommandSpec sudoers_command() {
           .example = "kiln sudoers",
           .takes_file = true,
           .options = {kOnlyNode},
+          .needs_nodes = true,
           .run = run_sudoers};
 }
 

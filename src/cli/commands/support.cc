@@ -73,6 +73,7 @@ CommandSpec support_command() {
                        nullptr, take_new_file<&Arguments::out>},
                       {"--node", "NODE", "collect logs and state from this node only; repeatable", nullptr,
                        take_nodes<&Arguments::nodes>, true}},
+          .needs_nodes = true,
           .run = run_support};
 }
 

@@ -60,6 +60,7 @@ CommandSpec trust_command() {
           .takes_file = true,
           .options = {kOnlyNode},
           .verbs = "scan",
+          .needs_nodes = true,
           .run = run_trust};
 }
 

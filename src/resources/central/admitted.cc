@@ -43,7 +43,7 @@ std::vector<TunnelEnd> registered_ends(const Facts& facts) {
 /// Nobody here knows the chassis of other people's centrals, unless the file names them.
 void admit_tunnels(const Context& context, Admitted& all) {
   const std::vector<std::string>& others = context.desired.firewall.chassis;
-  if (!context.desired.cluster.central_ips.empty() && others.empty()) return;
+  if (context.desired.has_external_databases() && others.empty()) return;
   for (const NodeSpec* node : context.nodes_with("chassis"))
     for (const std::string& type : node->encap.types)
       for (const auto& peers : {node->encap_ips(), others})

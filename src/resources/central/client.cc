@@ -161,7 +161,7 @@ void make_clients(const Context& context, Resources& resources) {
     else if (context.lingers(node->name))
       continue;  // its databases are there, and whoever works there finds them
     else if (is_ours(context.facts, node->name, kEndpointsPath, context.desired.cluster.name) &&
-             (context.desired.cluster.central_ips.empty() || !is_client_of_own(context, node->name)))
+             (!context.desired.has_external_databases() || !is_client_of_own(context, node->name)))
       resources.push_back(std::make_unique<UnwantedClient>(context, *node));
   }
 }

@@ -170,7 +170,7 @@ Filter filter_of(const Context& context, const Backend& backend, const HostName&
   Filter filter{.admitted = {},
                 .why_not = {},
                 .needs = {{guard_id(node), "an earlier rollback timer would undo the change"}},
-                .probes = probes_of_sessions(node, context.desired.cluster.central_ips.empty())};
+                .probes = probes_of_sessions(node, !context.desired.has_external_databases())};
   if (context.desired.firewall.manage != backend.manage) {
     for (const Backend& other : kBackends)
       if (context.desired.firewall.manage == other.manage)

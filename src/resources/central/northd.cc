@@ -293,7 +293,7 @@ void make_northd(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     if (context.placement.has(node->name, "central"))
       resources.push_back(std::make_unique<Northd>(context, *node));
-    else if (context.desired.cluster.central_ips.empty() &&
+    else if (!context.desired.has_external_databases() &&
              context.facts.seen<FileSeen>(node->name, FileLook{northd_environment_path()}))
       resources.push_back(std::make_unique<UnwantedNorthd>(context, *node));
   }

@@ -84,7 +84,7 @@ std::string unrestricted_remote(const NodeSpec& node) {
 
 std::string unrestricted_endpoints(const Context& context) {
   const std::string& of_chassis = context.endpoints(Database::southbound);
-  if (!context.rbac || !context.desired.cluster.central_ips.empty()) return of_chassis;
+  if (!context.rbac || context.desired.has_external_databases()) return of_chassis;
   std::vector<std::string> endpoints;
   for (const std::string& address : addresses_in(of_chassis))
     endpoints.push_back(ssl_address(address, kUnrestrictedPort));

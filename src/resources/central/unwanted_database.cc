@@ -285,7 +285,7 @@ ResourceId stranger_id(const Context& context, const Membership& members, const 
 
 void make_unwanted_databases(const Context& context, Resources& resources) {
   // Nobody's centrals but ours: with central-ips the databases are somebody else's affair.
-  if (!context.desired.cluster.central_ips.empty()) return;
+  if (context.desired.has_external_databases()) return;
   make_dead_members(context, resources);
   std::optional<ResourceId> before;
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {

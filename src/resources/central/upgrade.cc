@@ -255,7 +255,7 @@ Upgrade upgrade_of(const Context& context) {
   upgrade.put_in_order(std::move(ordered));
   // Before there is a southbound nothing can run well.
   const bool soaks = !desired.rollout.soak.empty() && !upgrade.order.empty() &&
-                     (upgrade.has_databases || !desired.cluster.central_ips.empty());
+                     (upgrade.has_databases || desired.has_external_databases());
   if (soaks)
     for (const Report& report : upgrade.reports)
       if (auto soaking = soaking_on(context, report, upgrade.release))

@@ -215,7 +215,7 @@ std::string why_not_without(const Desired& desired, const Facts& facts) {
       ++answering;
       members = std::max(members, raft->servers.size());
     }
-  if (2 * answering > members || !desired.cluster.central_ips.empty()) return "";
+  if (2 * answering > members || desired.has_external_databases()) return "";
   return "the reachable central nodes have no quorum: " + std::string(kSignsNothing);
 }
 

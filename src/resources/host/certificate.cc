@@ -256,7 +256,7 @@ std::vector<pki::CertificateShape> possible_certificates(const Desired& desired)
   std::vector<pki::CertificateShape> shapes;
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
     if (!node->stays()) continue;
-    const bool central = desired.cluster.central_ips.empty() && (node->auto_services || node->has("central"));
+    const bool central = !desired.has_external_databases() && (node->auto_services || node->has("central"));
     std::vector<std::string> holders = clients_on(desired, node->name);
     if (central) holders.insert(holders.end(), {kNorthboundName, kSouthboundName, kNorthdName});
     if (central || node->client) holders.emplace_back(kClientName);
@@ -295,7 +295,7 @@ void make_certificates(const Context& context, Resources& resources) {
       if (!owners.contains(client)) resources.push_back(std::make_unique<UnwantedCertificate>(*node, client));
     for (const std::string& daemon : daemons_with_certificate()) {
       // With central-ips, databases of our own that are there are left as they are.
-      const bool left_alone = !context.desired.cluster.central_ips.empty() && daemon != kControllerName &&
+      const bool left_alone = context.desired.has_external_databases() && daemon != kControllerName &&
                               (daemon != kClientName || is_client_of_own(context, node->name));
       const bool goes_on = daemon == kClientName && context.lingers(node->name);
       if (!owners.contains(daemon) && !left_alone && !goes_on &&

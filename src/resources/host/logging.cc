@@ -287,7 +287,7 @@ bool is_wanted(const Context& context, const NodeSpec& node, const LoggedDaemon&
   if (levels_on(node, daemon.name, context.desired).empty()) return false;
   // Without centrals no ovn-controller is made (kind chassis).
   if (daemon.service == "chassis" && context.nodes_with("central").empty() &&
-      context.desired.cluster.central_ips.empty())
+      !context.desired.has_external_databases())
     return false;
   return context.placement.has(node.name, std::string(daemon.service));
 }

@@ -122,7 +122,8 @@ Identity identity(const Desired& desired, const Facts& facts) {
     if (cluster_of(file) != desired.cluster.name) continue;
     if (const std::string id = id_in(file); !id.empty()) identity.found[id].push_back(node->name);
   }
-  if (const std::string id = deployment_record(facts); !id.empty()) identity.found[id].push_back(kCluster);
+  if (const std::string id = deployment_record(facts, desired.key_scope()); !id.empty())
+    identity.found[id].push_back(kCluster);
   const auto most =
       std::ranges::max_element(identity.found, {}, [](const auto& of) { return of.second.size(); });
   identity.id = most == identity.found.end() ? desired.fresh_id : most->first;

@@ -231,6 +231,7 @@ class UnwantedTrust : public Resource {
 }  // namespace
 
 void make_authority(const Context& context, Resources& resources) {
+  if (context.desired.connects_directly() && context.desired.nodes.empty()) return;
   // What hosts trust is never replaced; whoever would sign with it says so.
   if (!context.authority->elsewhere.empty()) return;
   resources.push_back(std::make_unique<AuthorityResource>(context.desired, *context.authority));

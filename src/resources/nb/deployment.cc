@@ -34,9 +34,9 @@ std::string place_here(const Context& context) {
   return here && !here->hostname.empty() ? here->hostname + ':' + context.desired.ca.dir : "";
 }
 
-std::optional<std::string> key_of(const Facts& facts, const std::string& key) {
+std::optional<std::string> key_of(const Facts& facts, const std::string& key, const KeyScope& keys) {
   const ovsdb::Value* ids = global_ids(facts);
-  return ids ? ids->at(key) : std::nullopt;
+  return ids ? ids->at(keys.stored(key)) : std::nullopt;
 }
 
 bool is_revision(const std::string& text) {
@@ -51,13 +51,9 @@ class Deployment : public Resource {
  public:
   explicit Deployment(const Context& context)
       : Resource(deployment_id(context.desired.cluster.name), kCluster,
-                 context.desired.cluster.places.at("name")) {
-    if (!context.identity.id.empty()) keys_[kDeploymentKey] = context.identity.id;
-    // Whoever has the authority says where it is; who only works with it does not know.
-    std::string made_at = authority_record(context.facts);
-    if (context.authority->elsewhere.empty() && (made_at.empty() || context.authority->rotates()))
-      made_at = place_here(context);
-    if (!made_at.empty()) keys_[kAuthorityKey] = made_at;
+                 context.desired.cluster.places.at("name")),
+        scope_(context.desired.key_scope()) {
+    if (!context.desired.has_external_databases()) remember_identity(context);
     // Before anything of it is made: whoever comes with an older one meanwhile is told.
     const std::string& commit = context.desired.revision;
     if (!commit.empty() && why_older(context.desired, context.facts).empty()) keys_[kCommitKey] = commit;
@@ -78,10 +74,11 @@ class Deployment : public Resource {
     if (auto why = facts.unknown(kCluster, roster_look())) return Unknown{*why};
     State state;
     for (const char* key : {kDeploymentKey, kAuthorityKey})
-      if (const auto value = key_of(facts, key)) state[attribute_of(key)] = *value;
-    if (const std::string commit = commit_record(facts); keys_.contains(kCommitKey) && !commit.empty())
+      if (const auto value = key_of(facts, key, scope_)) state[attribute_of(key)] = *value;
+    if (const std::string commit = commit_record(facts, scope_);
+        keys_.contains(kCommitKey) && !commit.empty())
       state[attribute_of(kCommitKey)] = commit;
-    for (const auto& [pattern, count] : include_record(facts))
+    for (const auto& [pattern, count] : include_record(facts, scope_))
       state[attribute_of(kIncludePrefix + pattern)] = std::to_string(count);
     if (state.empty() && !keys_.empty()) return Absent{};
     return state;
@@ -98,9 +95,11 @@ class Deployment : public Resource {
     std::vector<ovsdb::Mutation> mutations;
     for (const auto& [key, value] : keys_) {
       if (!change.touches(attribute_of(key))) continue;
-      if (key_of(facts, key)) mutations.push_back({"external_ids", "delete", ovsdb::Value(key)});
+      if (key_of(facts, key, scope_))
+        mutations.push_back({"external_ids", "delete", ovsdb::Value(scope_.stored(key))});
       if (!value.empty())
-        mutations.push_back({"external_ids", "insert", ovsdb::Value::string_map({{key, value}})});
+        mutations.push_back(
+            {"external_ids", "insert", ovsdb::Value::string_map({{scope_.stored(key), value}})});
     }
     step.actions.push_back(
         Transact{Database::northbound, {ovsdb::Mutate{"NB_Global", {}, std::move(mutations)}}});
@@ -108,8 +107,17 @@ class Deployment : public Resource {
   }
 
  private:
+  void remember_identity(const Context& context) {
+    if (!context.identity.id.empty()) keys_[kDeploymentKey] = context.identity.id;
+    // Whoever has the authority says where it is; who only works with it does not know.
+    std::string made_at = authority_record(context.facts);
+    if (context.authority->elsewhere.empty() && (made_at.empty() || context.authority->rotates()))
+      made_at = place_here(context);
+    if (!made_at.empty()) keys_[kAuthorityKey] = made_at;
+  }
+
   void remember_includes(const Context& context) {
-    const std::map<std::string, std::size_t> before = include_record(context.facts);
+    const std::map<std::string, std::size_t> before = include_record(context.facts, scope_);
     // A pattern that is no longer written is no longer remembered; one that is written in its place may be a
     // slip of the pen.
     std::string renamed;
@@ -133,6 +141,7 @@ class Deployment : public Resource {
     }
   }
 
+  KeyScope scope_;
   std::vector<Probe> probes_{{kCluster, roster_look()}};
   std::map<std::string, std::string> keys_;  ///< "" for one that goes
   std::vector<std::string> lost_;            ///< patterns that matched and match nothing now
@@ -141,22 +150,22 @@ class Deployment : public Resource {
 
 }  // namespace
 
-std::string deployment_record(const Facts& facts) {
-  const auto uuid = Uuid::parse(key_of(facts, kDeploymentKey).value_or(""));
+std::string deployment_record(const Facts& facts, const KeyScope& keys) {
+  const auto uuid = Uuid::parse(key_of(facts, kDeploymentKey, keys).value_or(""));
   return uuid ? uuid->text() : "";
 }
 
 std::string authority_record(const Facts& facts) {
   // Anybody who may write to the northbound may have written it, and it is shown to people.
-  const auto text = key_of(facts, kAuthorityKey);
+  const auto text = key_of(facts, kAuthorityKey, {});
   const bool fit = text && text->size() <= kLongest && std::ranges::all_of(*text, [](char letter) {
                      return static_cast<unsigned char>(letter) >= ' ' && letter != '\x7f';
                    });
   return fit ? *text : "";
 }
 
-std::string commit_record(const Facts& facts) {
-  const std::string text = key_of(facts, kCommitKey).value_or("");
+std::string commit_record(const Facts& facts, const KeyScope& keys) {
+  const std::string text = key_of(facts, kCommitKey, keys).value_or("");
   return is_revision(text) ? text : "";
 }
 
@@ -167,7 +176,7 @@ std::vector<Probe> commit_probes(const Desired& desired) {
 }
 
 std::string last_applied_commit(const Desired& desired, const Facts& facts) {
-  if (!facts.unknown(kCluster, roster_look())) return commit_record(facts);
+  if (!facts.unknown(kCluster, roster_look())) return commit_record(facts, desired.key_scope());
   RunRecord latest;
   for (const auto& [name, node] : desired.nodes)
     if (const auto* file = facts.seen<FileSeen>(name, FileLook{kAppliedPath}))
@@ -177,7 +186,7 @@ std::string last_applied_commit(const Desired& desired, const Facts& facts) {
 }
 
 std::string why_not_compared(const Desired& desired, const Facts& facts) {
-  const std::string live = commit_record(facts);
+  const std::string live = commit_record(facts, desired.key_scope());
   if (live.empty() || !desired.revision.empty() || desired.allow_older) return "";
   return "commit " + live +
          " was applied last, but the configuration is not in a git commit, so kiln cannot check that it is "
@@ -187,10 +196,9 @@ std::string why_not_compared(const Desired& desired, const Facts& facts) {
 std::string why_older(const Desired& desired, const Facts& facts) {
   if (desired.allow_older || desired.revision.empty()) return "";
   const std::string live = last_applied_commit(desired, facts);
-  if (live.empty() && !key_of(facts, kCommitKey).value_or("").empty())
-    return std::string(
-               "`external_ids:kiln-commit` of NB_Global is not a commit id, so kiln cannot check that "
-               "the configuration is newer") +
+  if (live.empty() && !key_of(facts, kCommitKey, desired.key_scope()).value_or("").empty())
+    return "`external_ids:" + desired.key_scope().stored(kCommitKey) +
+           "` of NB_Global is not a commit id, so kiln cannot check that the configuration is newer" +
            kAllowOlder;
   if (live.empty() || live == desired.revision) return "";
   const std::string both = "commit " + live + " was applied last" +
@@ -198,7 +206,7 @@ std::string why_older(const Desired& desired, const Facts& facts) {
                                 ? " (according to the nodes, because the northbound database cannot be read)"
                                 : "") +
                            ", and the configuration is at " + desired.revision;
-  const std::string patches = key_of(facts, kCommitPatchesKey).value_or("");
+  const std::string patches = key_of(facts, kCommitPatchesKey, desired.key_scope()).value_or("");
   switch (desired.descent(patches.empty() ? live : live + ' ' + patches)) {
     case Descent::same:
     case Descent::newer:
@@ -226,11 +234,11 @@ bool is_only_commit(const Change& change) {
          });
 }
 
-std::map<std::string, std::size_t> include_record(const Facts& facts) {
+std::map<std::string, std::size_t> include_record(const Facts& facts, const KeyScope& keys) {
   std::map<std::string, std::size_t> record;
   const ovsdb::Value* ids = global_ids(facts);
   if (!ids) return record;
-  for (const auto& [key, value] : ids->as_string_map()) {
+  for (const auto& [key, value] : keys.own_keys(ids->as_string_map())) {
     if (!key.starts_with(kIncludePrefix)) continue;
     if (const auto count = number_in<std::size_t>(value)) record[key.substr(kIncludePrefix.size())] = *count;
   }
@@ -239,7 +247,7 @@ std::map<std::string, std::size_t> include_record(const Facts& facts) {
 
 std::vector<std::string> shrunk_includes(const Desired& desired, const Facts& facts) {
   std::vector<std::string> lines;
-  for (const auto& [pattern, before] : include_record(facts)) {
+  for (const auto& [pattern, before] : include_record(facts, desired.key_scope())) {
     const auto now = desired.includes.find(pattern);
     if (now == desired.includes.end() || now->second == 0 || now->second >= before) continue;
     lines.push_back("the include pattern `" + pattern + "` matches " +
@@ -250,8 +258,12 @@ std::vector<std::string> shrunk_includes(const Desired& desired, const Facts& fa
 }
 
 void make_deployment(const Context& context, Resources& resources) {
-  // Without a central of its own the deployment has no northbound to remember anything in.
-  if (!context.desired.cluster.central_ips.empty() || context.placement.centrals.empty()) return;
+  if (!manages_rows(context.desired, context.placement)) return;
+  // In an external database, there is nothing to record for a configuration outside git and without includes.
+  const Desired& desired = context.desired;
+  if (desired.connects_directly() && desired.revision.empty() && desired.includes.empty() &&
+      include_record(context.facts, desired.key_scope()).empty())
+    return;
   resources.push_back(std::make_unique<Deployment>(context));
 }
 

@@ -15,7 +15,7 @@ namespace kiln::resources {
 
 /// `kiln-deployment`: which one it is, a uuid; "" where there is none.
 inline constexpr const char* kDeploymentKey = "kiln-deployment";
-std::string deployment_record(const Facts& facts);
+std::string deployment_record(const Facts& facts, const KeyScope& keys = {});
 
 /// `kiln-authority`: where the authority was made, "HOST:FOLDER", for whoever looks for it; "" where that is
 /// not known.
@@ -24,7 +24,7 @@ std::string authority_record(const Facts& facts);
 /// `kiln-commit`: that of the files which were applied last, or were being applied, as Desired::revision has
 /// it; "" where none is known.
 inline constexpr const char* kCommitKey = "kiln-commit";
-std::string commit_record(const Facts& facts);
+std::string commit_record(const Facts& facts, const KeyScope& keys = {});
 
 /// `kiln-commit-patches`: the patch record of that commit (config/git_squash.h). It is written after a run
 /// and is not part of any plan.
@@ -48,7 +48,7 @@ std::string why_older(const Desired& desired, const Facts& facts);
 bool is_only_commit(const Change& change);
 
 /// `kiln-include-<pattern>`: how many files each pattern of `include` matched when the file was last applied.
-std::map<std::string, std::size_t> include_record(const Facts& facts);
+std::map<std::string, std::size_t> include_record(const Facts& facts, const KeyScope& keys = {});
 
 /// A line for each pattern of `include` that matches fewer files than when the file was last applied, and
 /// some.

@@ -214,7 +214,7 @@ std::optional<RosterEntry> entry_for(const Facts& facts, const std::string& node
 
 void make_nodes(const Context& context, Resources& resources) {
   // Without a central of its own the deployment has no northbound to remember anything in.
-  if (!context.desired.cluster.central_ips.empty()) return;
+  if (context.desired.has_external_databases()) return;
   const bool served = !context.placement.centrals.empty();
   const auto add_lost = [&](const NodeSpec& node) {
     if (!entry_for(context.facts, node.name)) return;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "rows/owner.h"
+
 namespace kiln::resources {
 namespace {
 
@@ -47,11 +49,11 @@ std::map<std::string, Uuid> owned_names(const RowsSeen& rows, const std::string&
 }
 
 bool is_unmarked(const ovsdb::Row& row) {
-  return !column(row, "external_ids").at(kOwnerKey);
+  return !rows::mark_of(row);
 }
 
 bool is_of(const ovsdb::Row& row, const std::string& cluster) {
-  return column(row, "external_ids").at(kOwnerKey).value_or("").starts_with(cluster + ':');
+  return rows::Owner(cluster).owns(row);
 }
 
 std::string was(const Change& change, const std::string& path) {
@@ -68,7 +70,7 @@ std::vector<ovsdb::Mutation> set_mark(const Change& change, const std::string& m
 }
 
 std::string protection(const ovsdb::Row& row) {
-  if (column(row, "external_ids").at(kProtectKey) != "true") return "";
+  if (!rows::is_protected(row)) return "";
   return "it is protected but no longer in the configuration: to delete it, add it back with `protect = "
          "false`, apply, then remove it again";
 }

@@ -286,7 +286,7 @@ std::set<std::string> elements_of(const std::string& text) {
 
 void make_chassis(const Context& context, Resources& resources) {
   make_unwanted_chassis(context, resources);
-  if (context.nodes_with("central").empty() && context.desired.cluster.central_ips.empty()) return;
+  if (context.nodes_with("central").empty() && !context.desired.has_external_databases()) return;
   for (const NodeSpec* node : context.nodes_with("chassis"))
     resources.push_back(std::make_unique<Chassis>(context, *node));
 }

@@ -38,7 +38,7 @@ class UnwantedChassis : public Resource {
  public:
   UnwantedChassis(const Context& context, const NodeSpec& node)
       : Resource(chassis_id(node.name), node.name, place_of_services(node)),
-        has_rows_(context.desired.cluster.central_ips.empty() && !context.placement.centrals.empty()) {
+        has_rows_(!context.desired.has_external_databases() && !context.placement.centrals.empty()) {
     needs_ = context.needs_of_members(Database::southbound,
                                       "deleting the chassis rows needs the southbound database");
     for (ResourceId& id : unwanted_workloads(context, node.name))
@@ -214,7 +214,7 @@ std::vector<Probe> marks_of_chassis(const HostName& host) {
 }
 
 void make_unwanted_chassis(const Context& context, Resources& resources) {
-  const bool ours = context.desired.cluster.central_ips.empty();
+  const bool ours = !context.desired.has_external_databases();
   const bool none =
       ours && context.placement.centrals.empty() && context.desired.safety.allow_last_central_removal;
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {

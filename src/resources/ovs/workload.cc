@@ -444,7 +444,7 @@ void make_workloads(const Context& context, Resources& resources) {
   std::map<std::string, Elsewhere> elsewhere;
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
     make_unwanted_workloads(context, node->name, by_port, resources, elsewhere);
-  if (context.placement.centrals.empty()) return;  // nobody binds their ports
+  if (!manages_rows(context.desired, context.placement)) return;  // nobody binds their ports
   const std::vector<Silent> silent = silent_hosts(context);
   const std::map<std::string, std::string>& held = context.ports_in_use().out_of_reach;
   for (const auto& [name, spec] : context.desired.workloads) {

@@ -3,12 +3,12 @@
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
-#include "resources/rows/columns.h"
 #include "resources/rows/hold.h"
-#include "resources/rows/map_keys.h"
 #include "resources/rows/owned.h"
 #include "resources/rows/rows.h"
 #include "resources/steps.h"
+#include "rows/columns.h"
+#include "rows/map_keys.h"
 
 // A row of ours that the file no longer has. One that lives only in its parent is taken from there; one that
 // stands by itself is deleted after what is in it. Each of those is in the plan, and may be protected, or
@@ -59,10 +59,11 @@ class UnwantedRow : public Resource {
     State state;
     if (kind_.name_column[0] != '\0') state["name"] = column(row, kind_.name_column).as_string().value_or("");
     // What it carries: it goes only as it was when the plan was made.
-    state.merge(seen_keys(RowSpec(kind_), row));
+    state.merge(rows::seen_keys(RowSpec(kind_), row));
     for (const RowKey& key : kind_.keys)
       if (std::holds_alternative<std::vector<std::string>>(key.otherwise) && !key.refers_to)
-        if (const auto value = column_attribute(key, column(row, key.column))) state[key.column] = *value;
+        if (const auto value = rows::column_attribute(key, column(row, key.column)))
+          state[key.column] = *value;
     return state;
   }
 

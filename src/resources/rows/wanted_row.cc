@@ -4,12 +4,12 @@
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
-#include "resources/rows/columns.h"
 #include "resources/rows/hold.h"
-#include "resources/rows/map_keys.h"
 #include "resources/rows/owned.h"
 #include "resources/rows/rows.h"
 #include "resources/steps.h"
+#include "rows/columns.h"
+#include "rows/map_keys.h"
 
 // A row of the file. One that the file has elsewhere by now, in another block or under another name, keeps
 // its row: it is taken from the one parent and given to the other in one transaction.
@@ -138,7 +138,7 @@ class WantedRow : public Resource {
     const ovsdb::Row& row = rows_seen(context.facts, kind_)->rows().at(*row_);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     marked_ = mark == own_mark();
-    notes_ = only_note_differs(spec, row);
+    notes_ = rows::only_note_differs(spec, row);
     if (!has_name()) return;
     std::string why =
         why_it_keeps_its_name(context, spec, name_in(row), !marked_ && !mark.value_or("").empty());
@@ -168,12 +168,12 @@ class WantedRow : public Resource {
     for (const RowKey& key : kind_.keys) {
       if (is_name(key) || spec_.empties(key.column)) continue;
       if (key.refers_to)
-        rare().references.at(key.column).show(names_in(spec_.at(key.field.name)), key.column, state);
-      else if (const auto value = column_attribute(key, column_value(key, spec_)))
+        rare().references.at(key.column).show(rows::names_in(spec_.at(key.field.name)), key.column, state);
+      else if (const auto value = rows::column_attribute(key, rows::column_value(key, spec_)))
         state[key.column] = *value;
     }
-    state.merge(wanted_keys(spec_));
-    if (notes_) state[kKeysKey] = wanted_note(spec_);
+    state.merge(rows::wanted_keys(spec_));
+    if (notes_) state[kKeysKey] = rows::wanted_note(spec_);
     if (has_label()) state[kind_.label_column] = label();
     state["protect"] = spec_.protect;
     if (!row_) leave_out_defaults(state);
@@ -188,7 +188,7 @@ class WantedRow : public Resource {
         return Unknown{*facts.unknown(kCluster, probe.look)};
     const RowsSeen* rows = rows_seen(facts, kind_);
     if (!rows) return Absent{};
-    if (std::string why = missing_column(spec_, *rows); !why.empty())
+    if (std::string why = rows::missing_column(spec_, *rows); !why.empty())
       return Foreign{std::move(why), Reason::not_possible};
     if (copied_)
       return Foreign{"more than one row of " + std::string(kind_.table) + " has the ownership mark " +
@@ -254,7 +254,7 @@ class WantedRow : public Resource {
   void refer(const Context& context, const RowKey& key) {
     References& references = own_rare().references.at(key.column);
     const RowsSeen* rows = rows_seen(context.facts, *references.kind);
-    for (const std::string& each : names_in(spec_.at(key.field.name)))
+    for (const std::string& each : rows::names_in(spec_.at(key.field.name)))
       if (const RowSpec* spec = context.desired.find(*references.kind, each)) {
         const Uuid uuid = uuid_of(context, *spec);
         references.keys.emplace(uuid, each);
@@ -297,16 +297,16 @@ class WantedRow : public Resource {
         rare()
             .references.at(key.column)
             .show(rare().references.at(key.column).names(value, facts), key.column, state);
-      else if (const auto attribute = column_attribute(key, value))
+      else if (const auto attribute = rows::column_attribute(key, value))
         state[key.column] = *attribute;
     }
-    state.merge(seen_keys(spec_, row));
-    if (notes_) state[kKeysKey] = seen_note(row);
+    state.merge(rows::seen_keys(spec_, row));
+    if (notes_) state[kKeysKey] = rows::seen_note(row);
     if (has_label()) state[kind_.label_column] = column(row, kind_.label_column).as_string().value_or("");
     state["protect"] = !protection(row).empty();
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     for (const char* name : kind_.emptied) {
-      const std::string value = text_of(column(row, name));
+      const std::string value = rows::text_of(column(row, name));
       if (value.empty() || !spec_.empties(name)) continue;
       if (!mark)
         return Foreign{"the " + std::string(kind_.called) + ' ' + own_name() + " has " + name + ' ' + value +
@@ -333,8 +333,8 @@ class WantedRow : public Resource {
     if (has_name()) row.emplace(kind_.name_column, own_name());
     for (const RowKey& key : kind_.keys)
       if (!is_name(key) && !spec_.empties(key.column))
-        row.emplace(key.column,
-                    key.refers_to ? rare().references.at(key.column).value() : column_value(key, spec_));
+        row.emplace(key.column, key.refers_to ? rare().references.at(key.column).value()
+                                              : rows::column_value(key, spec_));
     if (has_label()) row.emplace(kind_.label_column, label());
     return row;
   }
@@ -350,7 +350,7 @@ class WantedRow : public Resource {
     ovsdb::Row row = columns();
     for (const RowKey& key : kind_.keys)
       if (is_unused(key)) row.erase(key.column);
-    row["external_ids"] = marked(own_mark(), spec_.protect, wanted_note(spec_));
+    row["external_ids"] = marked(own_mark(), spec_.protect, rows::wanted_note(spec_));
     row.shrink_to_fit();
     ovsdb::Transaction transaction;
     transaction.reserve(2);
@@ -377,7 +377,7 @@ class WantedRow : public Resource {
         for (ovsdb::Mutation& each :
              references.change(std::string(name), column(row, std::string(name)), facts))
           transaction.push_back(ovsdb::Mutate{kind_.table, where, {std::move(each)}});
-    if (auto keys = change_keys(spec_, change); !keys.empty())
+    if (auto keys = rows::change_keys(spec_, change); !keys.empty())
       transaction.push_back(ovsdb::Mutate{kind_.table, where, std::move(keys)});
     if (change.touches("protect"))
       transaction.push_back(ovsdb::Mutate{kind_.table, where, set_protection(spec_.protect)});
@@ -418,7 +418,7 @@ ovsdb::Transaction take_from_parents(const Context& context, const RowKind& kind
 }
 
 void make_rows(const Context& context, const RowKind& kind, Resources& resources) {
-  if (context.placement.centrals.empty()) return;  // nobody serves them
+  if (!manages_rows(context.desired, context.placement)) return;
   if (const Rows& specs = context.desired.rows_of(kind); !specs.empty()) {
     const auto common = std::make_shared<const OfKind>(context, kind);
     for (const auto& [key, spec] : specs)

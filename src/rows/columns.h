@@ -8,7 +8,7 @@
 
 /// From keys of the file to columns and back.
 
-namespace kiln::resources {
+namespace kiln::rows {
 
 /// What the key's column is to hold.
 ovsdb::Value column_value(const RowKey& key, const RowSpec& row);
@@ -22,4 +22,4 @@ std::string missing_column(const RowSpec& row, const RowsSeen& rows);
 /// The same of a column that the file has no key for; "" if it is empty.
 std::string text_of(const ovsdb::Value& value);
 
-}  // namespace kiln::resources
+}  // namespace kiln::rows

@@ -1,11 +1,11 @@
-#include "resources/rows/map_keys.h"
+#include "rows/map_keys.h"
 
 #include <algorithm>
 
 #include "base/text.h"
 #include "model/id.h"
 
-namespace kiln::resources {
+namespace kiln::rows {
 namespace {
 
 std::string path_of(const RowKey& map, const std::string& key) {
@@ -81,4 +81,4 @@ std::vector<ovsdb::Mutation> change_keys(const RowSpec& spec, const Change& chan
   return mutations;
 }
 
-}  // namespace kiln::resources
+}  // namespace kiln::rows

@@ -11,7 +11,7 @@
 /// too. So the row has a note of which keys are kiln's (external_ids, kKeysKey): what leaves the file leaves
 /// the row, and nothing else does.
 
-namespace kiln::resources {
+namespace kiln::rows {
 
 /// Those that the file has.
 State wanted_keys(const RowSpec& spec);
@@ -27,4 +27,4 @@ bool only_note_differs(const RowSpec& spec, const ovsdb::Row& row);
 /// The mutations for what of this has changed: each key alone, and the note with them.
 std::vector<ovsdb::Mutation> change_keys(const RowSpec& spec, const Change& change);
 
-}  // namespace kiln::resources
+}  // namespace kiln::rows

@@ -1,11 +1,11 @@
-#include "resources/rows/columns.h"
+#include "rows/columns.h"
 
 #include <algorithm>
 #include <set>
 
 #include "base/address.h"
 
-namespace kiln::resources {
+namespace kiln::rows {
 namespace {
 
 struct ToColumn {
@@ -77,4 +77,4 @@ std::string text_of(const ovsdb::Value& value) {
   return value.as_uuids().empty() ? "" : value.as_uuids().front().text();
 }
 
-}  // namespace kiln::resources
+}  // namespace kiln::rows

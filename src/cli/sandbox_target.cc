@@ -1,0 +1,51 @@
+#include "cli/sandbox_target.h"
+
+#include "base/text.h"
+#include "cli/saved.h"
+#include "config/remotes.h"
+#include "sandbox/sandbox.h"
+
+namespace kiln::cli {
+namespace {
+
+bool report_dead_daemons(const Result<sandbox::Sandbox>& found, Screen& screen) {
+  if (!found) {
+    screen.error(found.error().text(), "");
+    return false;
+  }
+  const Result<> intact = found->check();
+  if (!intact)
+    screen.error(intact.error().text(), "start a new sandbox with `kiln sandbox down` and `kiln sandbox up`");
+  return intact.has_value();
+}
+
+}  // namespace
+
+bool direct_at_sandbox(Desired& desired, const std::string& file, const World& world, Screen& screen) {
+  const Result<sandbox::Sandbox> found = sandbox::find(file, world.environment);
+  if (!report_dead_daemons(found, screen)) return false;
+  std::vector<std::string> ignored;
+  if (!desired.nodes.empty()) ignored.push_back(count_of(desired.nodes.size(), "node", "nodes"));
+  if (!desired.workloads.empty())
+    ignored.push_back(count_of(desired.workloads.size(), "workload", "workloads"));
+  if (!desired.checks.empty()) ignored.push_back(count_of(desired.checks.size(), "check", "checks"));
+  if (screen.progress_mode() != render::ProgressMode::quiet &&
+      screen.progress_mode() != render::ProgressMode::json)
+    screen.talk("using the sandbox in " + found->directory + " (OVN " + found->version + ')' +
+                (ignored.empty() ? "" : "; left out: " + join(ignored, ", ")) + '\n');
+  desired = config::for_sandbox(desired, found->directory, found->remote(Database::northbound),
+                                found->remote(Database::southbound));
+  return true;
+}
+
+ExitCode run_on_sandbox(decltype(CommandSpec::run) command, const Arguments& arguments, World& world,
+                        Screen& screen) {
+  // A saved plan names its configuration itself.
+  if (is_saved_plan(arguments.file, world)) return command(arguments, world, screen);
+  const Result<sandbox::Sandbox> found = sandbox::find(arguments.file, world.environment);
+  if (!report_dead_daemons(found, screen)) return ExitCode::failed;
+  const ExitCode code = command(arguments, world, screen);
+  return report_dead_daemons(found, screen) || code != ExitCode::done ? code : ExitCode::failed;
+}
+
+}  // namespace kiln::cli

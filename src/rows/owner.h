@@ -1,0 +1,31 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "model/id.h"
+#include "ovsdb/value.h"
+
+namespace kiln::rows {
+
+/// Whoever manages some rows of a shared database. Its rows carry its ownership mark.
+class Owner {
+ public:
+  explicit Owner(std::string name) : name_(std::move(name)) {}
+
+  std::string mark(const ResourceId& id) const { return owner_mark(name_, id); }
+  /// What all its marks begin with.
+  std::string mark_prefix() const { return name_ + ':'; }
+  bool owns(const ovsdb::Row& row) const;
+
+ private:
+  std::string name_;
+};
+
+/// The ownership mark of a row, or null if it has none.
+const std::string* mark_of(const ovsdb::Row& row);
+/// True if the row must not be deleted.
+bool is_protected(const ovsdb::Row& row);
+
+}  // namespace kiln::rows

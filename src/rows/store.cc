@@ -1,0 +1,109 @@
+#include "rows/store.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace kiln::rows {
+namespace {
+
+template <typename Key>
+std::vector<Uuid> entries_for(const std::set<std::pair<Key, Uuid>>& index, const Key& key) {
+  std::vector<Uuid> found;
+  for (auto at = index.lower_bound({key, Uuid{}}); at != index.end() && at->first == key; ++at)
+    found.push_back(at->second);
+  return found;
+}
+
+/// The UUIDs in `from` that are not in `without`.
+std::vector<Uuid> uuids_only_in(const ovsdb::Value& from, const ovsdb::Value& without) {
+  ovsdb::Set atoms;
+  std::ranges::set_difference(from.atoms(), without.atoms(), std::back_inserter(atoms));
+  return ovsdb::Value::set(std::move(atoms)).as_uuids();
+}
+
+}  // namespace
+
+const RowStore::IndexedTable& RowStore::table_of(const std::string& table) const {
+  static const IndexedTable kEmpty;
+  const auto found = tables_.find(table);
+  return found == tables_.end() ? kEmpty : found->second;
+}
+
+const ovsdb::Row* RowStore::find(const std::string& table, const Uuid& uuid) const {
+  const ovsdb::Table& all = table_of(table).rows;
+  const auto found = all.find(uuid);
+  return found == all.end() ? nullptr : &found->second;
+}
+
+void RowStore::put(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
+  ovsdb::Row& stored = tables_[table].rows[uuid];
+  update_indexes(table, uuid, stored, row);
+  stored = std::move(row);
+}
+
+void RowStore::erase(const std::string& table, const Uuid& uuid) {
+  const ovsdb::Row* const stored = find(table, uuid);
+  if (!stored) return;
+  update_indexes(table, uuid, *stored, {});
+  tables_[table].rows.erase(uuid);
+}
+
+void RowStore::reset(const ovsdb::Schema& schema) {
+  tables_.clear();
+  schema_ = schema;
+}
+
+void RowStore::update_indexes(const std::string& table, const Uuid& uuid, const ovsdb::Row& before,
+                              const ovsdb::Row& after) {
+  IndexedTable& indexed = tables_[table];
+  if (const std::string* const mark = mark_of(before)) indexed.marks.erase({*mark, uuid});
+  if (const std::string* const mark = mark_of(after)) indexed.marks.emplace(*mark, uuid);
+  for (const RowKind* const kind : kinds_) {
+    if (kind->table == table) {
+      if (auto name = column(before, kind->name_column).as_string()) indexed.names.erase({*name, uuid});
+      if (auto name = column(after, kind->name_column).as_string()) indexed.names.emplace(*name, uuid);
+    }
+    if (!kind->parent || kind->parent().table != table) continue;
+    const ovsdb::Value& held = column(before, kind->held_in);
+    const ovsdb::Value& holds = column(after, kind->held_in);
+    auto& parents = tables_[kind->table].parents;
+    for (const Uuid& child : uuids_only_in(held, holds)) parents.erase({child, uuid});
+    for (const Uuid& child : uuids_only_in(holds, held)) parents.emplace(child, uuid);
+  }
+}
+
+std::vector<Uuid> RowStore::marked(const RowKind& kind, const std::string& mark) const {
+  return entries_for(table_of(kind.table).marks, mark);
+}
+
+std::vector<Uuid> RowStore::owned_by(const RowKind& kind, const Owner& owner) const {
+  const auto& marks = table_of(kind.table).marks;
+  const std::string prefix = owner.mark({kind.name, ""});
+  std::vector<Uuid> found;
+  for (auto at = marks.lower_bound({prefix, Uuid{}}); at != marks.end() && at->first.starts_with(prefix);
+       ++at)
+    found.push_back(at->second);
+  return found;
+}
+
+std::vector<Uuid> RowStore::named(const RowKind& kind, const std::string& name) const {
+  return entries_for(table_of(kind.table).names, name);
+}
+
+std::vector<Uuid> RowStore::parents_of(const RowKind& kind, const Uuid& uuid) const {
+  return entries_for(table_of(kind.table).parents, uuid);
+}
+
+std::vector<const RowKind*> RowStore::kinds_in(const RowKind& kind) const {
+  std::vector<const RowKind*> children;
+  std::ranges::copy_if(kinds_, std::back_inserter(children),
+                       [&](const RowKind* each) { return each->parent && &each->parent() == &kind; });
+  return children;
+}
+
+bool RowStore::has_column(const std::string& table, const std::string& column) const {
+  const auto found = schema_.tables.find(table);
+  return found == schema_.tables.end() || found->second.contains(column);
+}
+
+}  // namespace kiln::rows

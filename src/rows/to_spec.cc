@@ -1,0 +1,98 @@
+#include "rows/to_spec.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "base/address.h"
+#include "rows/columns.h"
+#include "rows/map_keys.h"
+#include "rows/owner.h"
+
+namespace kiln::rows {
+namespace {
+
+std::unexpected<Error> inexpressible(std::string what) {
+  return fail(ErrorCode::malformed, std::move(what));
+}
+
+/// A pair that the spec cannot hold is left out if others may write to the map too.
+Result<RowValue> map_value(const RowKind& kind, const RowKey& key, const ovsdb::Row& row,
+                           const SpecRules& rules) {
+  const State written = seen_keys(RowSpec(kind), row);
+  TextMap map;
+  for (const auto& [name, value] : column(row, key.column).as_string_map()) {
+    const std::string path = std::string(key.column) + ':' + name;
+    if (mark_of(row) && !written.contains(path)) continue;
+    const Field* const known = key.field.find_key(name);
+    if (rules.normal_text(Format::northbound_name, name) == name &&
+        rules.is_map_value(known ? *known : Field{}, value))
+      map.emplace(name, value);
+    else if (key.whole)
+      return inexpressible(path + " = " + value);
+  }
+  return map;
+}
+
+RowValue reference_value(const RowKey& key, const ovsdb::Value& value, const SpecRules& rules) {
+  std::vector<std::string> keys;
+  for (const Uuid& uuid : value.as_uuids())
+    if (auto known = rules.key_of(uuid)) keys.push_back(std::move(*known));
+  std::ranges::sort(keys);
+  if (key.refers_to_one()) return keys.empty() ? std::string() : keys.front();
+  return keys;
+}
+
+Result<RowValue> list_value(const RowKey& key, const ovsdb::Value& value, const SpecRules& rules) {
+  std::set<std::string> texts;
+  for (const std::string& text : value.as_strings()) {
+    const auto normal = rules.normal_text(key.field.format, normal_words(text));
+    if (!normal) return inexpressible("the address `" + text + '`');
+    texts.insert(*normal);
+  }
+  return std::vector<std::string>(texts.begin(), texts.end());
+}
+
+Result<RowValue> value_of_key(const RowSpec& spec, const RowKey& key, const ovsdb::Row& row,
+                              const SpecRules& rules) {
+  if (key.is_map()) return map_value(*spec.kind, key, row, rules);
+  const ovsdb::Value& value = column(row, key.column);
+  const std::string text = value.as_string().value_or("");
+  if (key.field.name == "name") {
+    if (!rules.normal_text(key.field.format, text))
+      return inexpressible("its name is not valid in the configuration");
+    return text == spec.row_name() ? key.otherwise : RowValue(text);
+  }
+  if (key.derived) return !value.empty();
+  if (key.refers_to) return reference_value(key, value, rules);
+  if (std::holds_alternative<std::vector<std::string>>(key.otherwise)) return list_value(key, value, rules);
+  if (const auto* const flag = std::get_if<bool>(&key.otherwise)) return value.as_bool().value_or(*flag);
+  if (std::holds_alternative<std::string>(key.otherwise)) return text;
+  const auto number = value.as_integer();
+  return number ? RowValue(std::optional(static_cast<int>(*number))) : key.otherwise;
+}
+
+}  // namespace
+
+Result<RowSpec> to_spec(const RowKind& kind, const std::string& key, const ovsdb::Row& row,
+                        const SpecRules& rules) {
+  for (const char* const name : kind.emptied) {
+    const std::string value = text_of(column(row, name));
+    const bool has_key = std::ranges::count(kind.keys, std::string_view(name), &RowKey::column) > 0;
+    if (!value.empty() && (!mark_of(row) || !has_key)) return inexpressible(std::string(name) + ' ' + value);
+  }
+  RowSpec spec(kind, key);
+  for (const RowKey& each : kind.keys) {
+    KILN_TRY_ASSIGN(RowValue value, value_of_key(spec, each, row, rules));
+    spec[each.field.name] = std::move(value);
+  }
+  for (const RowKey& each : kind.keys)
+    if (each.derived &&
+        column_attribute(each, column(row, each.column)) != column_attribute(each, column_value(each, spec)))
+      return inexpressible(std::string("a ") + each.column + " that differs from its addresses");
+  spec.protect = is_protected(row);
+  return spec;
+}
+
+}  // namespace kiln::rows

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string>
+
+#include "base/folder_claim.h"
+#include "sandbox/sandbox.h"
+
+namespace kiln::sandbox {
+
+/// A sandbox that ends with this object, and leaves nothing behind even if kiln is killed.
+struct TemporarySandbox {
+  Sandbox sandbox;
+  FolderClaim claim;
+  ProcessGroup processes;
+};
+
+/// Both functions return once ovn-northd works and the chassis has registered.
+Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environment& environment);
+/// Starts the sandbox for a configuration. It runs until Sandbox::stop(). No daemon of an earlier sandbox for
+/// that file may still run.
+Result<Sandbox> start_detached(const std::string& file, const Installation& ovn,
+                               const Environment& environment);
+
+}  // namespace kiln::sandbox
