@@ -46,3 +46,12 @@ install_from_conda() { # PROGRAM [PACKAGE…]   the package has the program's na
   fi
   micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]:-$1}"
 }
+
+# Prints why this machine cannot run the lab, or nothing.
+why_no_lab() {
+  if [ "$(id -u)" != 0 ]; then
+    echo "the lab needs root"
+  elif ! unshare --net --mount --pid --fork true 2>/dev/null; then
+    echo "the lab needs network, mount and process namespaces, which this machine does not allow"
+  fi
+}
