@@ -64,8 +64,7 @@ void warn_about_count(const Desired& desired, const Counts& counts, Diags& diags
 /// With [cluster] central-ips the databases are somebody else's: nothing here may need one of our own.
 void check_foreign_centrals(const Desired& desired, Diags& diags) {
   const Span& written = desired.cluster.places.at("central-ips");
-  std::string help =
-      "remove it from the configuration, or remove `central-ips` to let kiln run the databases";
+  std::string help = "remove the marked item; to let kiln run the databases instead, remove `central-ips`";
   const auto refuse = [&](const Span& span, const std::string& what) {
     Diag& diag = diags.error("foreign-central", span, what + " when [cluster] sets `central-ips`");
     diag.notes.push_back({.text = "this setting means that the databases are external", .span = written});

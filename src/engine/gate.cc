@@ -340,8 +340,8 @@ struct GateJudge {
     const std::string why =
         resources::why_not_upgraded(reports_of(wait.centrals, wait.others, facts), host, wait.release);
     return why.empty() ? holds(
-                             "ovn-northd on another node can write to the databases, or all nodes are ready "
-                             "for the new schema")
+                             "it is safe to continue: either another node's ovn-northd still works, or all "
+                             "nodes are upgraded")
                        : not_yet(why);
   }
 

@@ -126,7 +126,7 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
     if (one.why_not.empty() && (one.of == ChangeClass::updates || one.of == ChangeClass::other))
       one.why_not = halted;
     if (one.why_not.empty() && one.of == ChangeClass::updates && !is_well)
-      one.why_not = "updates wait until all hosts are reachable and healthy";
+      one.why_not = "package updates are postponed until all hosts are reachable and healthy";
     all.push_back(std::move(one));
   }
   memory.contested = std::move(contested);

@@ -108,8 +108,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   if (context.authority->rotates()) {
     plan.goes_on = true;
     plan.warnings.emplace_back(
-        "the CA is being replaced: hosts also trust the old CA until no daemon has a certificate from it; "
-        "the next round or the next apply then removes that trust");
+        "the CA is being replaced: hosts trust both CAs until every daemon has a new certificate; this apply "
+        "or the next then removes the old CA");
     for (const HostName& node : desired.rotate_without)
       if (resources::is_left_behind(desired, facts, node))
         plan.warnings.push_back(

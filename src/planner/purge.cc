@@ -36,7 +36,8 @@ void add_purge(Plan& plan, const Desired& desired, const Facts& facts) {
   std::vector<Step> steps;
   for (Step& step : plan.steps) {
     if (auto found = before.extract(step.id)) {
-      wait_for(step, {found.mapped().id}, "the archived files must be wiped first");
+      wait_for(step, {found.mapped().id},
+               "--purge first deletes the database files that are archived on the node");
       steps.push_back(std::move(found.mapped()));
     }
     steps.push_back(std::move(step));

@@ -255,9 +255,10 @@ void judge_batches(const Plan& plan, const std::map<ResourceId, Verdict>& verdic
       result.satisfied.insert(step.id);
     } else if (satisfied > 0) {
       const ResourceId& done = *std::ranges::find_if(step.resources, is_satisfied);
-      result.stale.push_back({done, step.host, "pending write", "part of " + step.id,
-                              "already up to date, but the other rows of its transaction are not",
-                              voided(plan, done)});
+      result.stale.push_back(
+          {done, step.host, "pending write", "part of " + step.id,
+           "already up to date, so the step that would write it together with other rows no longer applies",
+           voided(plan, done)});
     }
   }
 }

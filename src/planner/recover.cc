@@ -335,7 +335,8 @@ class RecoveryPlanning {
     const std::string started = start.id;
     std::vector<std::string> before = ready;
     before.insert(before.end(), told.begin(), told.end());
-    add(std::move(start), before, "the old servers must be stopped and the clients reset first");
+    add(std::move(start), before,
+        "first the old servers must stop, and the clients must forget the old cluster");
     for (const Holder* holder : others) {
       Step retire =
           step("retire-" + holder->node->name, holder->node->name,
@@ -366,7 +367,7 @@ class RecoveryPlanning {
         reset.actions.push_back(Appctl{client.target, {command}});
         reset.risk = Risk::control_plane;
         ids.push_back(reset.id);
-        add(std::move(reset), after, "no server of the lost cluster may still be running");
+        add(std::move(reset), after, "all servers of the lost cluster must be stopped first");
       }
     return ids;
   }

@@ -45,7 +45,7 @@ std::string remaining_text(const Report& report, const Style& style, bool verbos
   // If no step ran, the plan just above lists the deferred changes.
   const bool is_in_plan = report.steps.empty() && deferred_in(report) == report.changes.size();
   if ((report.changes.empty() || is_in_plan) && others.empty()) return "";
-  std::string text = "Remaining after kiln inspected the hosts again:\n";
+  std::string text = "Differences that remain after the apply:\n";
   text += listed_changes_text(change_list(report.changes), {report.silent.size(), report.silent}, style,
                               verbose, false);
   const std::size_t shown = std::min(others.size(), kShownRemaining);

@@ -304,8 +304,8 @@ void check_unheard(const NodeSpec& dead, const Desired& desired, const Facts& fa
                        std::string(schema_name(database)) + " server " +
                        std::to_string(*server->last_message_ms) + " ms ago")
           .help =
-          "to remove a running node, set `state = \"absent\"`; if it has just been powered off, apply waits "
-          "until its messages stop";
+          "to remove a running node, set `state = \"absent\"`; if it has just been powered off, kiln waits "
+          "until the cluster no longer hears from it";
       return;
     }
 }

@@ -41,7 +41,7 @@ std::vector<Kind> kinds_by_hand() {
       {.name = "guard",
        .ids = "guard/NODE",
        .what = "A timer that rolls back a step if the step makes its host unreachable. It exists only during "
-               "that step, or after a run was killed in it.",
+               "that step, and is left behind if kiln is killed meanwhile.",
        .from = "`[nodes.NAME.bridges.NAME] address`, `[firewall]`",
        .holds = "`/var/lib/kiln/guard`; unit `kiln-guard`.",
        .make = make_guards,
@@ -73,8 +73,8 @@ std::vector<Kind> kinds_by_hand() {
        .make = make_authority},
       {.name = "trust",
        .ids = "trust/NODE",
-       .what = "The CA certificates that the daemons of a node trust. While the CA is replaced, "
-               "`trust/cluster` waits for all nodes.",
+       .what = "The CA certificates that the daemons of a node trust. During a CA rotation, the resource "
+               "`trust/cluster` waits until all nodes trust the new CA.",
        .from = "`[ca]`",
        .holds = "`/etc/kiln/pki/ca.pem`.",
        .make = make_trust,
@@ -100,7 +100,7 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = "firewalld",
        .ids = "firewalld/NODE",
-       .what = "The rules of the kind `firewall`, for a node that runs firewalld.",
+       .what = "firewalld rules that restrict access to the database and tunnel ports of a node.",
        .from = "`[firewall]`",
        .holds = "The policy `kiln`, from `/etc/firewalld/policies/kiln.xml`.",
        .make = make_policies,
@@ -205,7 +205,7 @@ std::vector<Kind> kinds_by_hand() {
        .what = "ovn-controller and its settings (ovn-controller(8)). It is masked on a node in maintenance.",
        .from = "`[nodes.NAME] encap`, `datapath`, `state`",
        .holds = "Open_vSwitch `external_ids`: `system-id`, `ovn-remote`, `ovn-encap-type`, `ovn-encap-ip`, "
-                "`ovn-bridge-datapath-type`, `kiln-centrals`; its row of Chassis; "
+                "`ovn-bridge-datapath-type`, `kiln-centrals`; the node's row in the Chassis table; "
                 "`/etc/kiln/ovn-controller.env`; units `ovn-controller` (with a drop-in) and `ovn-host`.",
        .make = make_chassis,
        .marks_on = marks_of_chassis,
@@ -227,8 +227,9 @@ std::vector<Kind> kinds_by_hand() {
        .what = "The log levels of a daemon. They are set on the running daemon (`vlog/set`, ovs-appctl(8)) "
                "and at every start.",
        .from = "`[logging.DAEMON]`, `[nodes.NAME.logging.DAEMON]`",
-       .holds = "Levels of the daemon's modules (`vlog/list`); `/etc/kiln/log-DAEMON.env` and a drop-in "
-                "`60-kiln-logging.conf` of its unit.",
+       .holds =
+           "The log levels of the daemon's modules (`vlog/list`); `/etc/kiln/log-DAEMON.env` and a drop-in "
+           "`60-kiln-logging.conf` of its unit.",
        .make = make_logging,
        .marks_on = marks_of_logging,
        .no_loss = any},

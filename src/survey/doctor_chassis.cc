@@ -62,7 +62,7 @@ void judge_stranger(const Patient& patient, const std::string& name, const ovsdb
     return;
   }
   if (resources::entry_for(patient.facts(), name)) {
-    found.warn("chassis " + name, "its node was deleted from the configuration, but has not been removed yet",
+    found.warn("chassis " + name, "its node is no longer in the configuration, but is still deployed",
                "run `kiln apply` to remove it");
     return;
   }

@@ -169,7 +169,7 @@ void judge_database_files(const Patient& patient, Examination& found) {
                              "the host to rewrite the file from memory",
                              control_path(database), schema_name(database)));
     }
-  found.passed = "no write error has damaged a database file";
+  found.passed = "the database files show no damage from write errors";
 }
 
 std::vector<Probe> doctor_host_probes(const Desired& desired) {

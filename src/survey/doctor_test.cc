@@ -390,7 +390,7 @@ TEST(DoctorChassis, one_of_a_node_that_has_yet_to_leave) {
     seen = RowsSeen(rows);
   });
   EXPECT_EQ(ward.check("stale-chassis"),
-            "WARN chassis old: its node was deleted from the configuration, but has not been removed yet\n");
+            "WARN chassis old: its node is no longer in the configuration, but is still deployed\n");
 }
 
 TEST(DoctorChassis, one_that_has_a_nodes_address_or_host_name) {
@@ -731,7 +731,7 @@ TEST(DoctorDisk, a_file_that_its_server_could_not_write_is_checked) {
   Ward ward;
   const DatabaseCheckLook look{kSb};
   ward.see("n2", look, TextSeen{"a line of the log\n\n"});
-  EXPECT_EQ(ward.check("database-files"), "PASS: no write error has damaged a database file");
+  EXPECT_EQ(ward.check("database-files"), "PASS: the database files show no damage from write errors");
   ward.see("n2", look, TextSeen{"a line of the log\nrecord 6 advances commit index to 45\n"});
   EXPECT_EQ(ward.not_passed(), Slugs{"database-files"});
   EXPECT_EQ(ward.check("database-files"),

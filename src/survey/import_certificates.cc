@@ -126,7 +126,8 @@ void import_certificates(const ImportSource& source, Imported& to) {
   if (ca.anchors.empty()) return;
   ca.trust = {ca.dir + "/trusted-" + pki::sha256(ca.anchors).substr(0, 12) + ".pem"};
   to.notes["ca"].emplace_back(
-      "The hosts also trust the CAs in `trust`. Remove any that they should no longer trust.");
+      "The key `trust` below names a file with further CAs that the hosts trust. Remove unwanted ones from "
+      "that file.");
 }
 
 }  // namespace kiln::survey

@@ -99,7 +99,7 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   on n1 systemctl stop busy
   wait $!
   wait "$watcher" || [ $? = 2 ]
-  grep 'stopped for another run' watch.log
+  grep 'gave way to another run' watch.log
   assert_converged
 }
 

@@ -51,7 +51,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
     return ExitCode::usage;
   }
   if (!arguments.allowed_signers.empty()) {
-    screen.error("a saved plan has no signature: pass --allowed-signers to `kiln plan -o`",
+    screen.error("--allowed-signers checks a commit, not a saved plan: pass it to `kiln plan -o` instead",
                  "nothing was changed");
     return ExitCode::usage;
   }

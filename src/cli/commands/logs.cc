@@ -168,28 +168,29 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec logs_command() {
-  return {.name = "logs",
-          .group = CommandGroup::inspect,
-          .summary = "show the daemon logs of all nodes, merged by time",
-          .detail =
-              "Reads the systemd journals and the log files of the daemons. Give nodes or daemons to show "
-              "only those.\n\n"
-              "DAEMON is nb, sb, ovn-northd, ovn-controller, ovsdb-server or ovs-vswitchd. You can also "
-              "give a systemd unit or a service: central, chassis or switch. FILE must end in .toml or "
-              "contain a slash.\n\n"
-              "Without --follow, exits with 1 if a host is unreachable.",
-          .example = "kiln logs n2 ovn-controller -f",
-          .takes_file = true,
-          .options = {{"-f,--follow", "", "keep printing new lines until interrupted", &Arguments::follow},
-                      {"--since", "TIME",
-                       "start this long ago (90s, 15m, 2h, 3d), or at a time such as 2026-11-21T21:10Z",
-                       nullptr, take_since},
-                      {"-n,--lines", "N", "show the newest N lines (default: 100, or 10000 with --since)",
-                       nullptr, take_lines},
-                      {"--json", "", "print one JSON object per log line", &Arguments::json}},
-          .words = "NODE|DAEMON",
-          .needs_nodes = true,
-          .run = run_logs};
+  return {
+      .name = "logs",
+      .group = CommandGroup::inspect,
+      .summary = "show the daemon logs of all nodes, merged by time",
+      .detail =
+          "Reads the systemd journals and the log files of the daemons. Give nodes or daemons to show "
+          "only those.\n\n"
+          "DAEMON is nb, sb, ovn-northd, ovn-controller, ovsdb-server or ovs-vswitchd. You can also "
+          "give a systemd unit or a service: central, chassis or switch. FILE must end in .toml or "
+          "contain a slash.\n\n"
+          "Without --follow, exits with 1 if a host is unreachable.",
+      .example = "kiln logs n2 ovn-controller -f",
+      .takes_file = true,
+      .options = {{"-f,--follow", "", "keep printing new lines until interrupted", &Arguments::follow},
+                  {"--since", "TIME",
+                   "show only lines newer than a duration (90s, 15m, 2h, 3d) or a time (2026-11-21T21:10Z)",
+                   nullptr, take_since},
+                  {"-n,--lines", "N", "show the newest N lines (default: 100, or 10000 with --since)",
+                   nullptr, take_lines},
+                  {"--json", "", "print one JSON object per log line", &Arguments::json}},
+      .words = "NODE|DAEMON",
+      .needs_nodes = true,
+      .run = run_logs};
 }
 
 }  // namespace kiln::cli

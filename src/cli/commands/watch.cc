@@ -128,7 +128,7 @@ class Pass {
                           (run.refusal && run.refusal->stopped) || (run.report && run.report->interrupted);
     if (gave_way)
       watched_.notes.emplace_back(
-          "stopped for another run or after an interruption: the next pass resumes the apply");
+          "the apply was interrupted or gave way to another run; the next `kiln watch` resumes it");
     else if (run.refusal)
       watched_.errors.push_back("not applied: " + (run.refusal->text.empty()
                                                        ? "the plan needs manual approval"
@@ -260,7 +260,7 @@ ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
 CommandSpec watch_command() {
   return {.name = kWatchCommand,
           .group = CommandGroup::change,
-          .summary = "fetch from git, fix permitted drift and report the rest",
+          .summary = "fetch from git, then repair or report drift",
           .detail =
               "Runs one pass of pull mode. Start it from a timer, in a dedicated git clone. It compares "
               "the hosts with the last applied commit and makes the changes that the key `watch.apply` "

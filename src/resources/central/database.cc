@@ -456,7 +456,7 @@ class DatabaseMember : public Resource {
     step.guards.push_back({kCluster, nobody_, kAgreement});
     step.actions = hold();
     step.actions.push_back(AdoptDatabase{database_, local_address_, election_timer_ms_});
-    step.why.push_back("no other central node has rows; the old file is archived in a directory next to it");
+    step.why.push_back("only this node's database has data; kiln keeps a copy of the old database file");
     step.risk = Risk::quorum;
     step.irreversible = true;
     step.pool = raft_pool(database_);

@@ -50,8 +50,8 @@ Need need_of_own(const Context& context, const NodeSpec& node, Database database
   const auto* server = context.facts.seen<UnitSeen>(node.name, UnitLook{std::string(server_unit(database))});
   const bool runs = server && server->active_state == "active" &&
                     context.memberships.at(database).addresses.contains(node.name);
-  return {database_id(node.name, database), "ovn-central.service also starts the node's database servers",
-          runs};
+  return {database_id(node.name, database),
+          "the database must be set up first, because ovn-central.service starts its server", runs};
 }
 
 constexpr const char* kProgram = "program";
@@ -98,7 +98,7 @@ class Northd : public Resource {
     if (context.rbac && !uses_unrestricted(context.facts, node.name))
       for (const NodeSpec* central : context.nodes_with("central"))
         needs_.push_back({database_id(central->name, Database::southbound),
-                          "ovn-northd needs the southbound port without RBAC"});
+                          "ovn-northd needs the unrestricted port of the southbound database"});
     // Of a leader that leaves it knows nothing any more once it has its new arguments.
     for (const auto& [database, members] : context.memberships)
       if (!members.leader.empty() && !context.placement.has(members.leader, "central"))

@@ -30,11 +30,12 @@ class Rbac : public Resource {
       if (context.placement.has(node->name, "central"))
         probes_.push_back(
             {node->name, RoleLook{ssl_address(node->address, client_port(Database::southbound))}});
-      needs_.push_back({client_id(node->name), "the client tools move to the port without RBAC first", true});
+      needs_.push_back({client_id(node->name),
+                        "ovn-sbctl must switch to the unrestricted port before RBAC is enabled", true});
       if (context.placement.has(node->name, "central"))
         needs_.push_back(
             {northd_id(node->name),
-             "ovn-northd first moves to the port without RBAC and writes the role's permissions"});
+             "ovn-northd must first switch to the unrestricted port and write the RBAC permissions"});
     }
   }
 

@@ -96,8 +96,8 @@ constexpr Note kNotes[] = {
      {},
      "26.03"},
     {kOfOvn, "25.09", "removed",
-     "STT tunnels are removed: switch every chassis to `geneve` or `vxlan`, then compact the databases "
-     "before they are converted",
+     "this release no longer supports STT tunnels: before you upgrade, switch every chassis to `geneve` or "
+     "`vxlan`, then compact the databases",
      kNews, Where::encap_type, "stt"},
     {kOfOvn, "25.09", "removed",
      "`ovn-ofctrl-wait-before-clear` is ignored: ovn-controller determines how long to keep old flows", kNews,
@@ -112,7 +112,8 @@ constexpr Note kNotes[] = {
      "databases and OpenFlow reject TLS 1.0 and 1.1 unless `--ssl-protocols` lists them; from 3.6 they "
      "always reject them",
      kNews},
-    {kOfOpenvswitch, "3.6", "removed", "LISP and STT tunnels are removed", kNews, Where::encap_type, "stt"},
+    {kOfOpenvswitch, "3.6", "removed", "this release no longer supports LISP and STT tunnels", kNews,
+     Where::encap_type, "stt"},
     {kOfOpenvswitch, "4.0", "removed",
      "the out-of-tree Open vSwitch kernel module no longer works, and tunnels need Linux 4.3 or later",
      kNews},

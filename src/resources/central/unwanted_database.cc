@@ -224,8 +224,8 @@ class Stranger : public Resource {
     members_.why_none_may_leave = why_none_may_leave(context, database, members_, "");
     if (!members.made_by_kiln)
       members_.why_none_may_leave =
-          "kiln did not create this cluster, so it removes no member that is not a configured node; add the "
-          "host with that address to the configuration";
+          "kiln did not create this cluster, so it removes only members that are configured nodes; to remove "
+          "this one, first add its host to the configuration";
   }
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }

@@ -337,8 +337,8 @@ void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles
   for (const HostName& node : waited_for) without += " --convert-without " + node;
   troubles.push_back(
       {northd_id(back), kCluster,
-       "no reachable ovn-northd can write to the databases until they are converted, so new changes do not "
-       "reach the chassis",
+       "every reachable ovn-northd is waiting for the schema conversion, so new changes do not reach the "
+       "chassis",
        fmt::format(
            "run `kiln apply{}` to convert them; this cannot be undone, and the skipped nodes lack some "
            "flows until they are upgraded. Or downgrade one central node for now: set `ovn` in "

@@ -149,7 +149,7 @@ class ChassisOfNone : public Resource {
       : Resource(chassis_id(node.name), node.name, place_of_services(node)) {
     for (const NodeSpec* other : context.desired.nodes_in_file_order())
       needs_.push_back({database_id(other->name, Database::southbound),
-                        "ovn-remote is cleared only after the databases are removed"});
+                        "the chassis keeps its ovn-remote setting until the databases are removed"});
   }
   static bool is_told(const Facts& facts, const HostName& host) {
     const ovsdb::Value* external_ids = switch_external_ids(facts, host);
