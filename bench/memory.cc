@@ -137,7 +137,7 @@ Cost plan(const std::string& text, test::FakeCluster& cluster, Wire& wire, Plan*
   const std::int64_t allocated = allocations();
   const std::clock_t began = std::clock();
   {
-    const Desired desired = load(text);
+    const RunInput desired(load(text));
     test::NoEvents events;
     engine::Seams seams{wire, cluster.time(), cluster.random(), events};
     Result<engine::Planned> planned = engine::plan(desired, seams, {});
@@ -154,7 +154,7 @@ struct Costs {
 };
 
 Costs measure(std::size_t ports) {
-  test::Lab lab(load(file_with(0)));
+  test::Lab lab(RunInput(load(file_with(0))));
   lab.apply();
   Wire wire(lab.cluster);
   wire.freeze();

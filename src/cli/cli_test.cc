@@ -269,9 +269,9 @@ TEST(Cli, a_journal_that_cannot_be_read_is_not_taken_for_an_empty_one) {
   desired.cluster.name = "edge";
   const Ran ran = controller.in_world([&](World& world) {
     Screen screen(world, Arguments{});
-    ask_the_journal(desired, world, screen);
-    EXPECT_TRUE(desired.remembered(Database::northbound).empty());
-    EXPECT_TRUE(desired.remembered(Database::southbound).empty());
+    const engine::HistorySource history = history_of(desired, world, screen);
+    EXPECT_TRUE(history.members().empty());
+    EXPECT_TRUE(history.last_nodes().empty());
     return ExitCode::done;
   });
   EXPECT_EQ(ran.err,

@@ -60,16 +60,17 @@ std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& fi
     screen.findings(loaded.diags, loaded.sources);
     return std::nullopt;
   }
-  loaded.desired->scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
+  RunInput desired(std::move(*loaded.desired));
+  desired.options.scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
   // The plan's id covers only the text.
   if (saved.scope && planner::to_text(*saved.scope) != saved.plan.part) {
     screen.error("the scope of the saved plan was edited", "create a new plan");
     return std::nullopt;
   }
-  loaded.desired->revision = saved.plan.revision;
+  desired.revision = saved.plan.revision;
   // It rests on the commit that was applied last: another one makes it stale.
-  loaded.desired->allow_older = true;
-  return Wanted{std::move(*loaded.desired), std::move(loaded.sources)};
+  desired.options.allow_older = true;
+  return Wanted{std::move(desired), std::move(loaded.sources)};
 }
 
 bool save_plan(const std::string& path, const render::SavedPlan& saved, World& world, Screen& screen) {

@@ -28,7 +28,7 @@
 namespace kiln::cli {
 namespace {
 
-engine::Machine machine_of(const Desired& desired, World& world, const Screen& screen) {
+engine::Machine machine_of(const Desired& desired, World& world, Screen& screen) {
   const render::ProgressMode mode = screen.progress_mode();
   return {.files = world.files,
           .clock = world.clock,
@@ -44,7 +44,8 @@ engine::Machine machine_of(const Desired& desired, World& world, const Screen& s
                            : std::make_unique<Interrupts>(mode == render::ProgressMode::live);
               },
           .journal = journal_of(desired, world),
-          .version = kiln_version()};
+          .version = kiln_version(),
+          .history = history_of(desired, world, screen)};
 }
 
 engine::Limits limits_of(const Arguments& arguments) {
@@ -139,39 +140,6 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
   return true;
 }
 
-}  // namespace
-
-/// It is read when it is first asked.
-void ask_the_journal(Desired& desired, const World& world, Screen& screen) {
-  const auto read = std::make_shared<std::optional<engine::PastRuns>>();
-  const auto past = [read, path = journal_of(desired, world), &files = world.files,
-                     &screen]() -> const engine::PastRuns& {
-    if (!*read) {
-      const Result<std::string> journal = path ? files.read(*path) : path;
-      *read = journal ? engine::read_journal(*journal) : engine::PastRuns{};
-      // Without it a database that was lost looks like one that never was.
-      if (!journal && journal.error().code() != ErrorCode::not_found)
-        screen.talk(
-            "warning: the journal is unreadable, so the databases and nodes of earlier runs are unknown: " +
-            journal.error().text() + '\n');
-    }
-    return **read;
-  };
-  using Members = std::map<Database, std::set<std::string>>;
-  desired.remembered = [past, members = std::make_shared<std::optional<Members>>()](Database database) {
-    if (!*members) *members = engine::remembered_members(past());
-    return (**members)[database];
-  };
-  desired.last_nodes = [past] { return engine::remembered_nodes(past()); };
-  desired.way_to_former = [past, defaults = desired.ssh](
-                              const std::string& node, const std::string& address) -> std::optional<SshSpec> {
-    const auto way = engine::remembered_way(past(), node, address);
-    return way ? engine::ssh_of(*way, defaults) : std::nullopt;
-  };
-}
-
-namespace {
-
 /// It reads the file and what was written down on this machine, and asks no host.
 bool stays_here(const std::string& command) {
   return command == "validate" || command == "history" || command == "sudoers";
@@ -203,10 +171,6 @@ Result<> note_revision(Desired& desired, const Arguments& arguments, const Resul
     screen.talk("warning: " + revision.error().text() + '\n');
   }
   desired.revision = revision.value_or("");
-  desired.descent = [files = std::make_shared<const std::vector<std::string>>(desired.files),
-                     ours = desired.revision](const std::string& applied) {
-    return config::descent_from_applied(*files, ours, applied);
-  };
   return {};
 }
 
@@ -293,21 +257,49 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     return std::nullopt;
   }
   for (const auto& [path, text] : loaded.sources) loaded.desired->digests[path] = pki::sha256(text);
-  loaded.desired->scope = {arguments.nodes, arguments.excluded, arguments.renewals};
+  RunInput desired(std::move(*loaded.desired));
+  desired.options.scope = {arguments.nodes, arguments.excluded, arguments.renewals};
   if (heeds_pauses(arguments.command))
-    loaded.desired->heed_pauses(world.clock.now());
+    desired.heed_pauses(world.clock.now());
   else
-    loaded.desired->pauses.clear();
-  loaded.desired->purge = arguments.purge;
-  loaded.desired->new_authority = arguments.new_authority;
-  loaded.desired->new_database = arguments.new_database;
-  loaded.desired->rotate_without.insert(arguments.without.begin(), arguments.without.end());
-  loaded.desired->allow_older = arguments.allow_older;
-  loaded.desired->convert_without.insert(arguments.convert_without.begin(), arguments.convert_without.end());
+    desired.pauses.clear();
+  desired.options.purge = arguments.purge;
+  desired.options.new_authority = arguments.new_authority;
+  desired.options.new_database = arguments.new_database;
+  desired.options.rotate_without.insert(arguments.without.begin(), arguments.without.end());
+  desired.options.allow_older = arguments.allow_older;
+  desired.options.convert_without.insert(arguments.convert_without.begin(), arguments.convert_without.end());
   for (const std::string& pattern : arguments.empty_includes)
-    loaded.desired->allowed_empty_includes.insert(config::normal_pattern(pattern));
-  ask_the_journal(*loaded.desired, world, screen);
-  return Wanted{std::move(*loaded.desired), std::move(loaded.sources)};
+    desired.options.allowed_empty_includes.insert(config::normal_pattern(pattern));
+  return Wanted{std::move(desired), std::move(loaded.sources)};
+}
+
+engine::HistorySource history_of(const Desired& desired, const World& world, Screen& screen) {
+  const auto read = std::make_shared<std::optional<engine::PastRuns>>();
+  const auto past = [read, path = journal_of(desired, world), &files = world.files,
+                     &screen]() -> const engine::PastRuns& {
+    if (!*read) {
+      const Result<std::string> journal = path ? files.read(*path) : path;
+      *read = journal ? engine::read_journal(*journal) : engine::PastRuns{};
+      // Without it a database that was lost looks like one that never was.
+      if (!journal && journal.error().code() != ErrorCode::not_found)
+        screen.talk(
+            "warning: the journal is unreadable, so the databases and nodes of earlier runs are unknown: " +
+            journal.error().text() + '\n');
+    }
+    return **read;
+  };
+  return {
+      .members = [past] { return engine::remembered_members(past()); },
+      .last_nodes = [past] { return engine::remembered_nodes(past()); },
+      .way_to_former = [past, defaults = desired.ssh](const std::string& node,
+                                                      const std::string& address) -> std::optional<SshSpec> {
+        const auto way = engine::remembered_way(past(), node, address);
+        return way ? engine::ssh_of(*way, defaults) : std::nullopt;
+      },
+      .descent =
+          [files = std::make_shared<const std::vector<std::string>>(desired.files), ours = desired.revision](
+              const std::string& applied) { return config::descent_from_applied(*files, ours, applied); }};
 }
 
 render::Answers answers_of(const Desired& desired, const Facts& facts) {

@@ -8,7 +8,7 @@
 #include "cli/screen.h"
 #include "engine/observer.h"
 #include "engine/session.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "render/plan_summary.h"
 
 namespace kiln::cli {
@@ -25,7 +25,7 @@ class Session : public engine::Session {
 
 /// What the file says, and its text for the findings that come later.
 struct Wanted {
-  Desired desired;
+  RunInput desired;
   std::map<std::string, std::string> sources;
 };
 /// The file, read and checked: findings are shown, and nothing is returned if one is an error.
@@ -42,9 +42,9 @@ Result<> check_clean(const Desired& desired, const Arguments& arguments, const W
 std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const Arguments& arguments,
                                                   const World& world, Session& session, Screen& screen);
 
-/// What the journal of this machine tells of the deployment is told from then on, when somebody asks. One
-/// that is there and cannot be read tells nothing, and that is said. `world` and `screen` outlive it.
-void ask_the_journal(Desired& desired, const World& world, Screen& screen);
+/// Reads the deployment's journal when it is first needed, and warns if it is unreadable. `world` and
+/// `screen` outlive the result.
+engine::HistorySource history_of(const Desired& desired, const World& world, Screen& screen);
 
 /// The journal of the deployment on this machine; it need not be there. An error where neither HOME nor
 /// XDG_STATE_HOME says where.

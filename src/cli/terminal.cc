@@ -201,7 +201,7 @@ void Terminal::show_stale(const std::string& plan_id, const std::vector<planner:
 
 ExitCode converge(const Wanted& wanted, const std::string& command, const Arguments& arguments, World& world,
                   Screen& screen) {
-  const Desired& desired = wanted.desired;
+  const RunInput& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
   Terminal terminal(wanted, arguments, world, screen);
   engine::Policy policy = policy_of(arguments, desired, command);

@@ -1,5 +1,5 @@
 kiln_layer(engine RANK 6 COLD
-  SOURCES announcer.cc audit.cc authority_store.cc backup.cc carry_out.cc checks.cc cluster.cc converge.cc drill.cc execute.cc former_nodes.cc gate.cc gate_wait.cc git_ignore.cc global_keys.cc global_keys_quickly.cc journal.cc
+  SOURCES announcer.cc audit.cc authority_store.cc backup.cc carry_out.cc checks.cc cluster.cc converge.cc drill.cc execute.cc former_nodes.cc gate.cc gate_wait.cc git_ignore.cc global_keys.cc global_keys_quickly.cc history_source.cc journal.cc
     journal_path.cc journal_read.cc last_backup.cc lease.cc lease_self.cc look.cc observe.cc pending.cc pending_rotation.cc perform.cc plan.cc propagate.cc prove.cc quorum.cc recheck.cc record.cc remembered.cc restore.cc runner.cc safeguards.cc schedule.cc
     secret_source.cc session.cc settle.cc signature.cc tools.cc turn.cc unattended.cc watch.cc verdict.cc
   DEPENDS base ovsdb pki model catalog resources transport config planner

@@ -239,7 +239,7 @@ TEST_F(AuthorityStoreTest, set_refuses_a_ca_whose_certificates_tls_would_reject)
       "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca.pem -days 30 "
       "-subj /CN=servers -addext extendedKeyUsage=serverAuth");
   spec_.mode = "provided";
-  Desired desired;
+  RunInput desired;
   desired.nodes["n1"].name = "n1";
   const Result<bool> set = AuthorityStore(spec_, files_, random_, clock_)
                                .set(Secret(workbench.read("ca.pem") + workbench.read("key")), desired);

@@ -35,7 +35,7 @@ Report run_steps(const Plan& plan, const Desired& desired, const std::string& co
   return report;
 }
 
-Report carry_out(const Plan& plan, const Desired& desired, const std::string& command, Proof proof,
+Report carry_out(const Plan& plan, const RunInput& desired, const std::string& command, Proof proof,
                  Session& session, Observer& observer, Report rounds) {
   Report report = joined(std::move(rounds), run_steps(plan, desired, command, session, observer));
   // What is not complete needs no proof, and waiting for its checks would only take time.

@@ -4,6 +4,7 @@
 
 #include "engine/observer.h"
 #include "engine/session.h"
+#include "model/run_input.h"
 
 namespace kiln::engine {
 
@@ -16,7 +17,7 @@ Report run_steps(const Plan& plan, const Desired& desired, const std::string& co
                  Observer& observer);
 
 /// The steps, then the proof. The report is one of `rounds` too, those that this one follows.
-Report carry_out(const Plan& plan, const Desired& desired, const std::string& command, Proof proof,
+Report carry_out(const Plan& plan, const RunInput& desired, const std::string& command, Proof proof,
                  Session& session, Observer& observer, Report rounds = {});
 
 }  // namespace kiln::engine

@@ -43,13 +43,14 @@ Check make_check(const Desired& desired, const CheckSpec& spec, std::size_t numb
 
 /// Of a part of the deployment only the checks between its nodes can be proven; what is on a node in
 /// maintenance has no network.
-bool can_pass(const Desired& desired, const CheckSpec& check) {
+bool can_pass(const RunInput& desired, const CheckSpec& check) {
   for (const std::string& end : {check.from, check.to}) {
     const auto workload = desired.workloads.find(end);
     if (workload == desired.workloads.end()) continue;
     const std::string& node = workload->second.node;
     const auto spec = desired.nodes.find(node);
-    if (!desired.scope.has(node) || (spec != desired.nodes.end() && spec->second.drained())) return false;
+    if (!desired.options.scope.has(node) || (spec != desired.nodes.end() && spec->second.drained()))
+      return false;
   }
   return true;
 }
@@ -72,7 +73,7 @@ StepReport prove_one(const Check& check, const Means& means) {
 
 }  // namespace
 
-std::vector<StepReport> run_checks(const Desired& desired, const Means& means, Runner& runner,
+std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
                                    Duration deadline, const std::map<HostName, std::string>& silent) {
   std::vector<Check> checks;
   for (std::size_t at = 0; at < desired.checks.size(); ++at)

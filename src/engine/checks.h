@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/means.h"
+#include "model/run_input.h"
 
 namespace kiln::engine {
 
@@ -16,7 +17,7 @@ inline constexpr Duration kUnfinishedCheckDeadline{3000};
 
 /// Proves every [[checks]] entry, in the order of the file: "check/1", "check/2", … One that needs a node of
 /// the `silent` (model/silence.h) fails at once.
-std::vector<StepReport> run_checks(const Desired& desired, const Means& means, Runner& runner,
+std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
                                    Duration deadline, const std::map<HostName, std::string>& silent);
 
 /// What tells which nodes of the entries are silent.

@@ -21,7 +21,7 @@ class ClusterTest : public testing::Test {
     return cluster_.look(Database::northbound, {kPorts});
   }
 
-  Desired desired_ = centrals(3);
+  RunInput desired_ = centrals(3);
   FakeTransport transport_;
   Cluster cluster_{desired_, transport_, Duration{1000}};
 };

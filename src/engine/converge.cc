@@ -20,7 +20,7 @@ namespace {
 
 /// No step: the observation that says so is the proof of the `rounds` before. Where nothing was put off only
 /// the checks are left.
-Report only_checks(const Planned& planned, const Desired& desired, Session& session, Report rounds) {
+Report only_checks(const Planned& planned, const RunInput& desired, Session& session, Report rounds) {
   const Plan& plan = planned.plan;
   const Clock& clock = session.seams().clock;
   Report report = std::move(rounds);
@@ -58,7 +58,7 @@ Ending ending_of_round(const Plan& plan, const Report& report) {
 
 }  // namespace
 
-Consent pass_safeguards(const Plan& plan, const Desired& desired, const Facts& facts, const Policy& policy,
+Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& facts, const Policy& policy,
                         Session& session, Observer& observer) {
   Consent consent;
   const auto refuse = [&](std::optional<Refusal> why) {
@@ -69,7 +69,7 @@ Consent pass_safeguards(const Plan& plan, const Desired& desired, const Facts& f
     consent.asked = true;
     return !(observer.*agrees)(plan) && refuse(Refusal{Ending::refused});
   };
-  const bool loses = policy.everything_goes || (desired.new_database && makes_databases(plan));
+  const bool loses = policy.everything_goes || (desired.options.new_database && makes_databases(plan));
   if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
   if (!policy.everything_goes) {
     if (refuse(check_last_central(plan))) return consent;
@@ -87,8 +87,8 @@ Consent pass_safeguards(const Plan& plan, const Desired& desired, const Facts& f
   return consent;
 }
 
-std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& session, Observer& observer) {
-  const auto look = [&] { return plan(session.with_ways(desired), session.seams(), session.limits()); };
+std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& session, Observer& observer) {
+  const auto look = [&] { return plan(desired, session.seams(), session.limits()); };
   Result<Planned> planned = look();
   if (planned && session.ask_for_ways(planned->desired, observer)) planned = look();
   if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
@@ -117,7 +117,7 @@ Ending ending_of(const Report& report) {
   return complete && all_done(report.checks) ? Ending::done : Ending::failed;
 }
 
-Converged converge(const Desired& desired, Session& session, const Policy& policy, Observer& observer) {
+Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer) {
   Converged run;
   std::set<ResourceId> shown;  // what the rounds before this one have put off
   for (int round = 1;; ++round) {

@@ -5,6 +5,7 @@
 
 #include "engine/observer.h"
 #include "engine/session.h"
+#include "model/run_input.h"
 
 /// What whoever wants hosts to be as a file says calls: a terminal, and whatever has none.
 
@@ -21,11 +22,11 @@ struct Converged {
 /// Plan, show, ask, carry out and prove, again where what was put off may be known by then. Where somebody
 /// was asked, or another run was at work, what the plan rests on is looked at again before anything is done:
 /// Ending::stale if it changed.
-Converged converge(const Desired& desired, Session& session, const Policy& policy, Observer& observer);
+Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer);
 
 /// The first half of a round: looks at the hosts and plans, and has the observer told what was found. The
 /// plan may be shown and carried out.
-std::expected<Planned, Refusal> plan_for(const Desired& desired, Session& session, Observer& observer);
+std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& session, Observer& observer);
 
 /// Whether a plan that has been shown may begin.
 struct Consent {
@@ -36,7 +37,7 @@ struct Consent {
 /// Everything that must hold before the first change of any plan, in order: the safety checks, the approval,
 /// the backup of databases that the plan ends, and the lock. `facts` are needed only with
 /// Policy::in_pipeline.
-Consent pass_safeguards(const Plan& plan, const Desired& desired, const Facts& facts, const Policy& policy,
+Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& facts, const Policy& policy,
                         Session& session, Observer& observer);
 
 /// How a run ended that has this report, and put nothing off.

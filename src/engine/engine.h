@@ -8,10 +8,11 @@
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "engine/history_source.h"
 #include "model/event.h"
 #include "model/fact.h"
 #include "model/plan.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "transport/transport.h"
 
 /// The only place that makes things happen: observe, execute, prove.
@@ -24,6 +25,7 @@ struct Seams {
   const Clock& clock;
   Random& random;
   Events& events;
+  HistorySource history{};
 };
 
 struct Limits {
@@ -39,12 +41,12 @@ Facts observe(const Desired& desired, const std::vector<Probe>& probes, Seams& s
 
 /// Observe, then plan.
 struct Planned {
-  Desired desired;  ///< what the file says, and the nodes that it no longer has: the plan is of these
+  RunInput desired;  ///< what the file says, and the nodes that it no longer has: the plan is of these
   Facts facts;
   Plan plan;
   Diags diags;  ///< what only the hosts can tell is wrong with the file; errors: nothing may be applied
 };
-Result<Planned> plan(const Desired& desired, Seams& seams, const Limits& limits);
+Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits);
 
 /// Carries out a plan: starts every step whose needs are done (one at a time in a pool), waits for one,
 /// again. A failed step stops what needs it and nothing else. `interrupted` set: what runs is finished,
@@ -56,9 +58,9 @@ Report execute(const Plan& plan, const Desired& desired, Seams& seams, const Lim
 /// After the steps: a fresh observation must differ in nothing (Report::remaining), OVN takes up what was
 /// written (Report::wrote_northbound), then every [[checks]] entry is proven within its deadline
 /// (Report::checks).
-void prove(const Desired& desired, Seams& seams, const Limits& limits, Report& report);
+void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report);
 
 /// Only the checks: `kiln verify`.
-std::vector<StepReport> verify(const Desired& desired, Seams& seams, const Limits& limits);
+std::vector<StepReport> verify(const RunInput& desired, Seams& seams, const Limits& limits);
 
 }  // namespace kiln::engine

@@ -11,6 +11,7 @@
 #include "engine/engine.h"
 #include "engine/journal.h"
 #include "engine/runner.h"
+#include "model/run_input.h"
 
 /// Seams that a test sets: time that only sleep moves, a transport that answers from a table, a runner that
 /// ends tasks in an order that a seed decides.
@@ -147,8 +148,8 @@ inline Fact server(bool connected, bool leader, std::int64_t index = 1) {
 }
 
 /// Nodes n1, n2, … that are central, chassis and switch.
-inline Desired centrals(int count) {
-  Desired desired;
+inline RunInput centrals(int count) {
+  RunInput desired;
   desired.cluster.name = "edge";
   for (int i = 1; i <= count; ++i) {
     NodeSpec node;

@@ -42,8 +42,8 @@ int place_of(const std::string& name, const Desired& desired) {
   return static_cast<int>(desired.nodes.size() + desired.waiting.size());
 }
 
-std::optional<NodeSpec> former_node(const std::string& name, const RosterEntry& entry,
-                                    const Desired& desired) {
+std::optional<NodeSpec> former_node(const std::string& name, const RosterEntry& entry, const Desired& desired,
+                                    const WayToNode& way) {
   NodeSpec node;
   node.name = name;
   node.order = place_of(name, desired);
@@ -52,7 +52,7 @@ std::optional<NodeSpec> former_node(const std::string& name, const RosterEntry& 
   node.former = true;
   config::take_out(node);
   if (!is_normal(Format::label, name) || !is_normal(Format::ip, entry.address)) return std::nullopt;
-  const std::optional<SshSpec> ssh = desired.way_to_former(name, entry.address);
+  const std::optional<SshSpec> ssh = way(name, entry.address);
   node.out_of_reach = !ssh;
   node.ssh = ssh.value_or(desired.ssh);
   return node;
@@ -81,20 +81,21 @@ bool is_taken(const NodeSpec& former, const Desired& desired,
 }
 
 /// This machine's journal tells of a member of a database on a node that the file has not.
-bool lost_members(const Desired& desired) {
+bool lost_members(const RunInput& desired) {
   for (const Database database : {Database::northbound, Database::southbound})
-    for (const std::string& node : desired.remembered(database))
+    for (const std::string& node : desired.history.members_of(database))
       if (!desired.nodes.contains(node) && !desired.dead.contains(node)) return true;
   return false;
 }
 
 /// Where the deployment's nodes are. A file that has lost all centrals leads to no northbound that would
 /// tell: then the last one that was applied here does.
-std::map<std::string, RosterEntry> known_nodes(const Desired& desired, const Facts& facts) {
+std::map<std::string, RosterEntry> known_nodes(const RunInput& desired, const Facts& facts) {
   const bool none = facts.absent(kCluster, resources::roster_look());
-  if (!none || desired.new_database || !lost_members(desired)) return resources::roster(facts);
+  if (!none || desired.options.new_database || !lost_members(desired)) return resources::roster(facts);
   std::map<std::string, RosterEntry> nodes;
-  for (const auto& [name, address] : desired.last_nodes()) nodes[name] = {.address = address, .ssh = {}};
+  for (const auto& [name, address] : desired.history.last_nodes)
+    nodes[name] = {.address = address, .ssh = {}};
   return nodes;
 }
 
@@ -112,18 +113,16 @@ bool all_hosts_are_fresh(const Desired& desired, const Facts& facts) {
 /// Drops from the journal's members those that report having no database file. A member that is unreachable
 /// or still has its file stays remembered, and prevents a second database until the user allows one. A
 /// configured node stays remembered too: it prevents nothing, and the plan warns that it was reinstalled.
-Desired without_reinstalled_members(Desired desired, const Facts& facts) {
+RunInput without_reinstalled_members(RunInput desired, const Facts& facts) {
   std::map<Database, std::set<std::string>> members;
   for (const Database database : kClustered)
-    for (const std::string& node : desired.remembered(database)) {
+    for (const std::string& node : desired.history.members_of(database)) {
       const auto* file = facts.seen<DatabaseFileSeen>(node, DatabaseFileLook{database});
       const bool has_none = facts.absent(node, DatabaseFileLook{database}) || (file && !file->clustered);
       if (!has_none || desired.nodes.contains(node)) members[database].insert(node);
     }
-  desired.remembered = [members](Database database) {
-    return members.contains(database) ? members.at(database) : std::set<std::string>();
-  };
-  desired.last_nodes = [] { return std::map<std::string, std::string>(); };
+  desired.history.members = std::move(members);
+  desired.history.last_nodes.clear();
   return desired;
 }
 
@@ -136,13 +135,13 @@ std::optional<SshSpec> ssh_of(const std::string& way, const SshSpec& defaults) {
   return ssh;
 }
 
-Desired with_former_nodes(const Desired& desired, const Facts& facts) {
-  Desired whole = desired;
+RunInput with_former_nodes(const RunInput& desired, const Facts& facts, const WayToNode& way) {
+  RunInput whole = desired;
   if (desired.has_external_databases()) return whole;
   const std::map<std::string, RosterEntry> roster = known_nodes(desired, facts);
   for (const auto& [name, entry] : roster) {
     if (desired.nodes.contains(name) || desired.dead.contains(name)) continue;
-    std::optional<NodeSpec> former = former_node(name, entry, whole);
+    std::optional<NodeSpec> former = former_node(name, entry, whole, way);
     if (!former || is_taken(*former, desired, roster, facts)) continue;
     // Another name for the same machine: never both at once. One that has a place of its own already is left
     // alone; then the hosts tell who is there.
@@ -168,36 +167,39 @@ void reach_former_nodes(const Desired& whole, transport::Transport& transport) {
     if (node.former && !node.out_of_reach) transport.add(node);
 }
 
-std::pair<Desired, Facts> with_all_nodes(const Desired& desired, transport::Transport& transport,
-                                         const LookAt& look) {
+std::pair<RunInput, Facts> with_all_nodes(const RunInput& desired, Seams& seams, const LookAt& look) {
   // The journal may lead to a northbound, and that to others. More than that nobody has to follow: what it
   // says is anybody's.
   constexpr int kMostLooks = 4;
-  Desired whole = desired;
+  RunInput configured = desired;
+  RunInput whole = desired;
   std::optional<Facts> of_fresh_hosts;
   for (int looks = 1;; ++looks) {
     Facts facts = look(whole);
     // The journal's nodes lead to no northbound database, so they are not part of what the fresh hosts
     // become.
-    if (of_fresh_hosts && !facts.seen(kCluster, resources::roster_look()))
-      return {without_reinstalled_members(desired, facts), std::move(*of_fresh_hosts)};
-    Desired more = with_former_nodes(desired, facts);
+    if (of_fresh_hosts && !facts.seen(kCluster, resources::roster_look())) {
+      configured.history = read_history(seams.history, desired, *of_fresh_hosts);
+      return {without_reinstalled_members(configured, facts), std::move(*of_fresh_hosts)};
+    }
+    configured.history = whole.history = read_history(seams.history, whole, facts);
+    RunInput more = with_former_nodes(configured, facts, seams.history.way_to_former);
     if (looks == kMostLooks || !has_more_nodes(more, whole)) return {std::move(whole), std::move(facts)};
     if (looks == 1 && facts.absent(kCluster, resources::roster_look()) && all_hosts_are_fresh(desired, facts))
       of_fresh_hosts = std::move(facts);
-    reach_former_nodes(more, transport);
+    reach_former_nodes(more, seams.transport);
     whole = std::move(more);
   }
 }
 
-Desired find_former_nodes(const Desired& desired, Seams& seams, const Limits& limits) {
+RunInput find_former_nodes(const RunInput& desired, Seams& seams, const Limits& limits) {
   if (desired.has_external_databases()) return desired;
-  const auto look = [&](const Desired& nodes) {
+  const auto look = [&](const RunInput& nodes) {
     std::vector<Probe> probes{{kCluster, resources::roster_look()}};
     for (const auto& [name, node] : nodes.nodes) probes.push_back({name, FileLook{resources::kMarkPath}});
     return observe(nodes, probes, seams, limits);
   };
-  return with_all_nodes(desired, seams.transport, look).first;
+  return with_all_nodes(desired, seams, look).first;
 }
 
 }  // namespace kiln::engine

@@ -17,8 +17,8 @@ Facts with_roster(const std::map<std::string, std::string>& keys) {
   return facts;
 }
 
-Desired with_nodes(const std::vector<std::string>& names) {
-  Desired desired;
+RunInput with_nodes(const std::vector<std::string>& names) {
+  RunInput desired;
   for (const std::string& name : names) {
     NodeSpec& node = desired.nodes[name];
     node.name = name;
@@ -29,15 +29,17 @@ Desired with_nodes(const std::vector<std::string>& names) {
 
 /// Of the northbound's word, which anybody may have written there, only name and address count.
 TEST(FormerNodes, are_absent_and_reached_as_this_machine_knows) {
-  Desired desired = with_nodes({"n1"});
+  RunInput desired = with_nodes({"n1"});
   desired.ssh.identity_file = "/home/me/.ssh/id";
-  desired.way_to_former = [ssh = desired.ssh](const std::string& node, const std::string& address) {
+  const WayToNode way = [ssh = desired.ssh](const std::string& node, const std::string& address) {
     EXPECT_EQ(node + ' ' + address, "n4 192.0.2.14");
     return ssh_of("192.0.2.14 become=sudo jump=me@jump port=2222 user=admin", ssh);
   };
-  const Desired whole = with_former_nodes(
-      desired, with_roster({{"kiln-node-n1", "192.0.2.11"},
-                            {"kiln-node-n4", "192.0.2.14 host=evil jump=evil port=666 user=evil"}}));
+  const RunInput whole =
+      with_former_nodes(desired,
+                        with_roster({{"kiln-node-n1", "192.0.2.11"},
+                                     {"kiln-node-n4", "192.0.2.14 host=evil jump=evil port=666 user=evil"}}),
+                        way);
   ASSERT_EQ(whole.nodes.size(), 2U);
   EXPECT_FALSE(whole.nodes.at("n4").out_of_reach);
   EXPECT_EQ(whole.nodes.at("n4").ssh.host, "");
@@ -57,10 +59,10 @@ TEST(FormerNodes, are_absent_and_reached_as_this_machine_knows) {
 
 // The list of endpoints would have another order, and every ovn-northd would be started anew for it.
 TEST(FormerNodes, have_the_place_that_their_names_have) {
-  Desired desired = with_nodes({"n1", "n3", "n4"});
+  RunInput desired = with_nodes({"n1", "n3", "n4"});
   int order = 0;
   for (auto& [name, node] : desired.nodes) node.order = order++;
-  const Desired whole = with_former_nodes(
+  const RunInput whole = with_former_nodes(
       desired, with_roster({{"kiln-node-n2", "192.0.2.12"}, {"kiln-node-n5", "192.0.2.15"}}));
   std::string names;
   for (const NodeSpec* node : whole.nodes_in_file_order()) names += node->name + ' ';
@@ -68,8 +70,8 @@ TEST(FormerNodes, have_the_place_that_their_names_have) {
 }
 
 TEST(FormerNodes, whose_address_nobody_here_knows_are_not_contacted) {
-  const Desired desired = with_nodes({"n1"});
-  const Desired whole = with_former_nodes(desired, with_roster({{"kiln-node-n4", "192.0.2.14"}}));
+  const RunInput desired = with_nodes({"n1"});
+  const RunInput whole = with_former_nodes(desired, with_roster({{"kiln-node-n4", "192.0.2.14"}}));
   EXPECT_TRUE(whole.nodes.at("n4").out_of_reach);
   struct Reached : transport::Transport {
     Facts look(const HostName&, const std::vector<Look>&, Duration) override { return {}; }
@@ -87,9 +89,9 @@ TEST(FormerNodes, whose_address_nobody_here_knows_are_not_contacted) {
 }
 
 TEST(FormerNodes, are_none_where_the_file_has_all_or_calls_them_dead) {
-  Desired desired = with_nodes({"n1", "n2"});
+  RunInput desired = with_nodes({"n1", "n2"});
   desired.dead.insert(desired.nodes.extract("n2"));
-  const Desired whole = with_former_nodes(
+  const RunInput whole = with_former_nodes(
       desired, with_roster({{"kiln-node-n1", "192.0.2.11"}, {"kiln-node-n2", "192.0.2.12"}}));
   EXPECT_EQ(whole.nodes.size(), 1U);
   EXPECT_FALSE(has_more_nodes(whole, desired));
@@ -97,17 +99,14 @@ TEST(FormerNodes, are_none_where_the_file_has_all_or_calls_them_dead) {
 
 /// A file without any of its centrals leads to no northbound.
 TEST(FormerNodes, are_those_of_the_last_file_where_it_lost_all_that_hold_a_database) {
-  Desired desired = with_nodes({"n4"});
-  desired.last_nodes = [] {
-    return std::map<std::string, std::string>{
-        {"n1", "192.0.2.11"}, {"n4", "192.0.2.14"}, {"n5", "192.0.2.15"}};
-  };
+  RunInput desired = with_nodes({"n4"});
+  desired.history.last_nodes = {{"n1", "192.0.2.11"}, {"n4", "192.0.2.14"}, {"n5", "192.0.2.15"}};
   Facts facts;
   facts.set({kCluster, resources::roster_look()}, Absent{});
   // As in a bring-up: nobody was a member.
   EXPECT_EQ(with_former_nodes(desired, facts).nodes.size(), 1U);
-  desired.remembered = [](Database) { return std::set<std::string>{"n1"}; };
-  const Desired whole = with_former_nodes(desired, facts);
+  desired.history.members[Database::northbound] = {"n1"};
+  const RunInput whole = with_former_nodes(desired, facts);
   ASSERT_EQ(whole.nodes.size(), 3U);
   EXPECT_TRUE(whole.nodes.at("n1").former && whole.nodes.at("n5").former);
   EXPECT_EQ(whole.nodes.at("n5").address, "192.0.2.15");
@@ -115,19 +114,19 @@ TEST(FormerNodes, are_those_of_the_last_file_where_it_lost_all_that_hold_a_datab
   facts.set({kCluster, resources::roster_look()}, Unknown{"no member answered"});
   EXPECT_EQ(with_former_nodes(desired, facts).nodes.size(), 1U);
   facts.set({kCluster, resources::roster_look()}, Absent{});
-  desired.new_database = true;
+  desired.options.new_database = true;
   EXPECT_EQ(with_former_nodes(desired, facts).nodes.size(), 1U);
 }
 
 TEST(FormerNodes, are_none_where_the_databases_are_of_others) {
-  Desired desired = with_nodes({"n1"});
+  RunInput desired = with_nodes({"n1"});
   desired.cluster.central_ips = {"192.0.2.99"};
   EXPECT_EQ(with_former_nodes(desired, with_roster({{"kiln-node-n4", "192.0.2.14"}})).nodes.size(), 1U);
 }
 
 /// Whoever may write to the northbound must not make kiln run anything here.
 TEST(FormerNodes, are_only_what_a_file_could_say) {
-  const Desired desired = with_nodes({"n1"});
+  const RunInput desired = with_nodes({"n1"});
   for (const auto& [name, value] : std::vector<std::pair<std::string, std::string>>{
            {"n4", ""}, {"n4", "-oProxyCommand=x"}, {"n4", "not an address"}, {"../n4", "192.0.2.14"}})
     EXPECT_EQ(with_former_nodes(desired, with_roster({{"kiln-node-" + name, value}})).nodes.size(), 1U)
@@ -139,9 +138,9 @@ TEST(FormerNodes, are_only_what_a_file_could_say) {
 }
 
 TEST(FormerNodes, leave_before_another_name_comes_to_their_machine) {
-  Desired desired = with_nodes({"n1", "n9"});
+  RunInput desired = with_nodes({"n1", "n9"});
   desired.nodes.at("n9").address = "192.0.2.14";
-  const Desired whole = with_former_nodes(
+  const RunInput whole = with_former_nodes(
       desired, with_roster({{"kiln-node-n1", "192.0.2.11"}, {"kiln-node-n4", "192.0.2.14"}}));
   EXPECT_TRUE(whole.nodes.contains("n4"));
   EXPECT_FALSE(whole.nodes.contains("n9"));
@@ -151,7 +150,7 @@ TEST(FormerNodes, leave_before_another_name_comes_to_their_machine) {
 
 // An entry that somebody has written must not take a host of the file apart.
 TEST(FormerNodes, are_none_on_the_machine_of_a_node_of_the_file) {
-  const Desired desired = with_nodes({"n1", "n2"});
+  const RunInput desired = with_nodes({"n1", "n2"});
   const std::map<std::string, std::string> forged = {{"kiln-node-n1", "192.0.2.11"},
                                                      {"kiln-node-n9", "192.0.2.12"}};
   std::map<std::string, std::string> beside = forged;
@@ -162,15 +161,15 @@ TEST(FormerNodes, are_none_on_the_machine_of_a_node_of_the_file) {
   FileSeen mark;
   mark.content = "# made by kiln for edge:mark/n2; changes here are undone by the next apply\n";
   facts.set({"n2", FileLook{"/etc/kiln/deployment"}}, mark);
-  const Desired whole = with_former_nodes(desired, facts);
+  const RunInput whole = with_former_nodes(desired, facts);
   EXPECT_FALSE(whole.nodes.contains("n9"));
   EXPECT_TRUE(whole.nodes.contains("n2"));
 }
 
 TEST(FormerNodes, do_not_push_out_who_has_a_place_already) {
-  Desired desired = with_nodes({"n1", "n2"});
+  RunInput desired = with_nodes({"n1", "n2"});
   desired.nodes.at("n2").address = "192.0.2.14";
-  const Desired whole = with_former_nodes(
+  const RunInput whole = with_former_nodes(
       desired, with_roster({{"kiln-node-n2", "192.0.2.12"}, {"kiln-node-n4", "192.0.2.14"}}));
   EXPECT_TRUE(whole.nodes.contains("n2"));
   EXPECT_TRUE(whole.waiting.empty());
@@ -178,15 +177,19 @@ TEST(FormerNodes, do_not_push_out_who_has_a_place_already) {
 
 /// The journal remembers n1 and n3 as members; the configuration has only n1, which was reinstalled.
 /// `of_n3` is the answer to everything that is asked of n3.
-Desired after_reinstallation(const Fact& of_n3, const Fact& mark_of_n1 = Absent{}) {
-  Desired desired = with_nodes({"n1"});
-  desired.remembered = [](Database) { return std::set<std::string>{"n1", "n3"}; };
-  desired.last_nodes = [] {
+RunInput after_reinstallation(const Fact& of_n3, const Fact& mark_of_n1 = Absent{}) {
+  RunInput desired = with_nodes({"n1"});
+  Bench bench;
+  HistorySource& history = bench.seams.history;
+  history.members = [] {
+    return std::map<Database, std::set<std::string>>{{Database::northbound, {"n1", "n3"}},
+                                                     {Database::southbound, {"n1", "n3"}}};
+  };
+  history.last_nodes = [] {
     return std::map<std::string, std::string>{{"n1", "192.0.2.11"}, {"n3", "192.0.2.13"}};
   };
-  desired.way_to_former = [](const std::string&, const std::string&) { return std::optional(SshSpec()); };
-  FakeTransport transport;
-  const auto look = [&](const Desired& nodes) {
+  history.way_to_former = [](const std::string&, const std::string&) { return std::optional(SshSpec()); };
+  const auto look = [&](const RunInput& nodes) {
     Facts facts;
     facts.set({"n1", FileLook{resources::kMarkPath}}, mark_of_n1);
     const bool asks_n3 = nodes.nodes.contains("n3");
@@ -199,22 +202,23 @@ Desired after_reinstallation(const Fact& of_n3, const Fact& mark_of_n1 = Absent{
     }
     return facts;
   };
-  return with_all_nodes(desired, transport, look).first;
+  return with_all_nodes(desired, bench.seams, look).first;
 }
 
 TEST(FormerNodes, are_forgotten_if_they_were_reinstalled_too) {
-  const Desired whole = after_reinstallation(Absent{});
+  const RunInput whole = after_reinstallation(Absent{});
   EXPECT_EQ(whole.nodes.size(), 1U);
-  EXPECT_EQ(whole.remembered(Database::northbound), std::set<std::string>{"n1"}) << "kept for the warning";
+  EXPECT_EQ(whole.history.members_of(Database::northbound), std::set<std::string>{"n1"})
+      << "kept for the warning";
 }
 
 TEST(FormerNodes, that_may_still_hold_a_database_only_prevent_a_second_one) {
   DatabaseFileSeen member;
   member.clustered = true;
   for (const Fact& of_n3 : {Fact(Unknown{"no route to host"}), Fact(Seen(member))}) {
-    const Desired whole = after_reinstallation(of_n3);
+    const RunInput whole = after_reinstallation(of_n3);
     EXPECT_EQ(whole.nodes.size(), 1U) << "nothing is deferred on a node that is not configured";
-    EXPECT_EQ(whole.remembered(Database::northbound), (std::set<std::string>{"n1", "n3"}));
+    EXPECT_EQ(whole.history.members_of(Database::northbound), (std::set<std::string>{"n1", "n3"}));
   }
 }
 

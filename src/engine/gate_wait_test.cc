@@ -11,7 +11,7 @@ constexpr Duration kDeadline{10000};
 
 /// How often a gate that never holds is looked at, where each look takes so long.
 std::size_t looks(Duration each) {
-  const Desired desired = centrals(1);
+  const RunInput desired = centrals(1);
   Bench bench;
   bench.transport.on_look = [&](const HostName&, const std::vector<Look>&) { bench.time.sleep(each); };
   Announcer announcer(bench.seams.events, bench.seams.clock);
@@ -29,7 +29,7 @@ TEST(GateWait, leaves_a_busy_host_two_thirds_of_the_time) {
 }
 
 TEST(GateWait, tells_what_was_seen_before_it_was_interrupted) {
-  const Desired desired = centrals(1);
+  const RunInput desired = centrals(1);
   Bench bench;
   std::atomic<bool> interrupted{false};
   bench.transport.otherwise = Unknown{"it starts"};

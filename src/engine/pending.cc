@@ -31,7 +31,7 @@ std::string first_and_count(const std::vector<std::string>& texts) {
 
 }  // namespace
 
-std::vector<Probe> plan_probes(const Desired& desired) {
+std::vector<Probe> plan_probes(const RunInput& desired) {
   std::vector<Probe> probes = resources::all_probes(desired);
   probes.push_back({kController, HostLook{}});
   // Whether another run comes between this look and the first change.
@@ -51,7 +51,7 @@ bool nobody_answers(const Desired& desired, const Facts& facts) {
   });
 }
 
-Pending pending(const Desired& desired, const Facts& facts, Random& random) {
+Pending pending(const RunInput& desired, const Facts& facts, Random& random, const WayToNode& way) {
   Pending pending;
   Diags diags;
   resources::check_against_hosts(desired, facts, diags);
@@ -73,7 +73,7 @@ Pending pending(const Desired& desired, const Facts& facts, Random& random) {
       (waits_on_purpose(change, desired) ? pending.waiting : pending.unknown)
           .push_back(change.id.text() + ": " + change.why);
   }
-  for (const auto& [name, node] : with_former_nodes(desired, facts).nodes)
+  for (const auto& [name, node] : with_former_nodes(desired, facts, way).nodes)
     if (node.out_of_reach)
       pending.unknown.push_back("node/" + name + ": recorded only in the northbound database, with address " +
                                 node.address);

@@ -6,8 +6,9 @@
 #include <vector>
 
 #include "base/seams.h"
+#include "engine/history_source.h"
 #include "model/fact.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "model/state.h"
 
 namespace kiln::engine {
@@ -32,13 +33,14 @@ struct Pending {
 
 /// What planning looks at: everything of the file's nodes, and the controller's clock (certificates are made
 /// by it and must be valid on the hosts).
-std::vector<Probe> plan_probes(const Desired& desired);
+std::vector<Probe> plan_probes(const RunInput& desired);
 /// Nodes that count as ones that do not answer (model/silence.h).
 std::set<HostName> silent_hosts(const Desired& desired, const Facts& facts);
 /// There are nodes, and nothing is known of any.
 bool nobody_answers(const Desired& desired, const Facts& facts);
 /// Pure. Nodes that only the roster has are changes, and what they have is not looked at.
-Pending pending(const Desired& desired, const Facts& facts, Random& random);
+Pending pending(const RunInput& desired, const Facts& facts, Random& random,
+                const WayToNode& way = HistorySource().way_to_former);
 
 /// "3 changes: update bridge/n1/br-phys, …": at most three of them; "" for none.
 std::string changes_in_short(const Pending& pending);

@@ -19,7 +19,7 @@ class PendingTest : public testing::Test {
   }
   Pending pending() { return engine::pending(desired_, facts_, random_); }
 
-  Desired desired_ = centrals(2);
+  RunInput desired_ = centrals(2);
   Facts facts_;
   SystemRandom random_;
 };

@@ -8,11 +8,11 @@
 #include "resources/resources.h"
 
 namespace kiln::engine {
-Result<Planned> plan(const Desired& desired, Seams& seams, const Limits& limits) {
+Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits) {
   Planned planned;
-  std::tie(planned.desired, planned.facts) =
-      with_all_nodes(desired, seams.transport,
-                     [&](const Desired& nodes) { return observe(nodes, plan_probes(nodes), seams, limits); });
+  std::tie(planned.desired, planned.facts) = with_all_nodes(desired, seams, [&](const RunInput& nodes) {
+    return observe(nodes, plan_probes(nodes), seams, limits);
+  });
   // Everything that the nodes can tell is seen, absent or unknown.
   settle(planned.desired, planned.facts, seams, limits);
   // No node that the deployment ever had is forgotten: those that the file no longer has are to leave.

@@ -104,7 +104,7 @@ std::vector<std::string> propagate(const std::vector<HostName>& chassis, const M
   }
 }
 
-std::vector<std::string> propagate_to_all(const Desired& desired, const Facts& facts, Seams& seams,
+std::vector<std::string> propagate_to_all(const RunInput& desired, const Facts& facts, Seams& seams,
                                           const Limits& limits, Waiter& waiter) {
   // Gone with the last central, or not to be read: then what remains says it.
   if (!facts.seen<RowsSeen>(kCluster, resources::northbound_sequence_look())) return {};

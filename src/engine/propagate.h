@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/means.h"
+#include "model/run_input.h"
 
 /// Whether OVN has taken up what is in the northbound. A run that has written rows there raises
 /// NB_Global.nb_cfg (ovn-nb(5)) once; ovn-northd writes it to `sb_cfg` and to SB_Global when it has written
@@ -24,7 +25,7 @@ std::vector<std::string> propagate(const std::vector<HostName>& chassis, const M
 
 /// The same for all chassis that do their work, unless there is no northbound, or ovn-northd is known not to
 /// work.
-std::vector<std::string> propagate_to_all(const Desired& desired, const Facts& facts, Seams& seams,
+std::vector<std::string> propagate_to_all(const RunInput& desired, const Facts& facts, Seams& seams,
                                           const Limits& limits, Waiter& waiter);
 
 }  // namespace kiln::engine

@@ -49,7 +49,7 @@ class Propagate : public testing::Test {
   std::int64_t chassis_ = 100;
   int refused_ = 0;
   Bench bench_;
-  Desired desired_;
+  RunInput desired_;
 
  private:
   void answer(const Look& look, const Fact& fact) { bench_.transport.answers[{"n1", look}] = fact; }

@@ -39,7 +39,7 @@ std::string text_of(const Change& change) {
 
 /// A fresh observation: what it differs in, and what does not work, is what remains. Daemons that were just
 /// started may still be about to.
-Planned look_again(const Desired& desired, Seams& seams, const Limits& limits, Waiter& waiter,
+Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, Waiter& waiter,
                    Report& report) {
   const Duration start = seams.clock.monotonic();
   for (;;) {
@@ -67,7 +67,7 @@ Planned look_again(const Desired& desired, Seams& seams, const Limits& limits, W
 }
 
 /// Why pings were not answered, as far as a look shows it.
-void explain_failures(const Desired& desired, Seams& seams, const Limits& limits, Runner& runner,
+void explain_failures(const RunInput& desired, Seams& seams, const Limits& limits, Runner& runner,
                       std::vector<StepReport>& reports) {
   if (std::ranges::all_of(reports,
                           [](const StepReport& report) { return report.status == StepStatus::done; }))
@@ -151,7 +151,7 @@ void set_put_off(const Planned& planned, Report& report) {
   report.silent.assign(silent.begin(), silent.end());
 }
 
-std::vector<StepReport> verify_with(const Desired& desired, Seams& seams, const Limits& limits,
+std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const Limits& limits,
                                     Runner& runner, Waiter& waiter, Duration deadline,
                                     const std::map<HostName, std::string>& silent) {
   Announcer announcer(seams.events, seams.clock);
@@ -163,7 +163,7 @@ std::vector<StepReport> verify_with(const Desired& desired, Seams& seams, const 
   return reports;
 }
 
-std::vector<StepReport> verify(const Desired& desired, Seams& seams, const Limits& limits) {
+std::vector<StepReport> verify(const RunInput& desired, Seams& seams, const Limits& limits) {
   ThreadRunner runner;
   ThreadWaiter waiter;
   // Whoever is off now is off for as long as a check would wait for him.
@@ -171,7 +171,7 @@ std::vector<StepReport> verify(const Desired& desired, Seams& seams, const Limit
   return verify_with(desired, seams, limits, runner, waiter, kCheckDeadline, silent_nodes(desired, facts));
 }
 
-void add_checks(const Desired& desired, const Facts& facts, Seams& seams, const Limits& limits,
+void add_checks(const RunInput& desired, const Facts& facts, Seams& seams, const Limits& limits,
                 Duration start, Report& report) {
   ThreadRunner runner;
   ThreadWaiter waiter;
@@ -183,7 +183,7 @@ void add_checks(const Desired& desired, const Facts& facts, Seams& seams, const 
   report.waited_for_hosts += took;
 }
 
-void prove(const Desired& desired, Seams& seams, const Limits& limits, Report& report) {
+void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report) {
   const Duration start = seams.clock.monotonic();
   ThreadWaiter waiter;
   const Planned looked = look_again(desired, seams, limits, waiter, report);

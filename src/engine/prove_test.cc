@@ -47,7 +47,7 @@ TEST(Prove, names_what_remains_by_id_and_attribute) {
 }
 
 TEST(Prove, waits_for_what_may_pass_and_for_nothing_else) {
-  Desired desired = centrals(2);
+  RunInput desired = centrals(2);
   desired.central.election_timer_ms = 16000;
   const auto waits = [&](Passing passing, const ResourceId& resource, const std::vector<StepReport>& steps) {
     Plan plan;
@@ -69,8 +69,8 @@ TEST(Prove, waits_for_what_may_pass_and_for_nothing_else) {
   EXPECT_EQ(waits(Passing::soon, chassis, step_on("n2")), 60000);
 }
 
-Desired with_checks() {
-  Desired desired = centrals(2);
+RunInput with_checks() {
+  RunInput desired = centrals(2);
   desired.workloads["vm1"] = {
       .name = "vm1", .node = "n1", .port = "ls1/vm1", .ip = "172.16.255.11/24", .places = {}};
   desired.workloads["vm2"] = {

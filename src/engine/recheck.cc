@@ -8,14 +8,14 @@
 
 namespace kiln::engine {
 
-planner::Recheck recheck(const Plan& plan, const Desired& desired, Seams& seams, const Limits& limits) {
+planner::Recheck recheck(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits) {
   std::vector<Probe> probes = resources::probes_of(desired, planner::resources_of(plan));
   probes.push_back({kController, HostLook{}});
   const Facts facts = observe(desired, probes, seams, limits);
   return planner::recheck(plan, desired, facts, seams.random);
 }
 
-void prove_plan(const Plan& plan, const Desired& desired, Seams& seams, const Limits& limits,
+void prove_plan(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits,
                 Report& report) {
   const Duration start = seams.clock.monotonic();
   const planner::Recheck now = recheck(plan, desired, seams, limits);

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <ranges>
 
+#include "model/step_role.h"
+#include "resources/ids.h"
+
 namespace kiln::engine {
 namespace {
 
@@ -10,18 +13,15 @@ namespace {
 struct OfMember {
   std::string node;
   Database database{};
-  std::string what;
+  StepRole role{};
 };
 
 std::optional<OfMember> member_step(const std::string& id) {
-  constexpr std::string_view kKind = "database/";
-  const std::size_t colon = id.rfind(':');
-  const std::size_t slash = id.rfind('/', colon);
-  if (!id.starts_with(kKind) || colon == std::string::npos || slash < kKind.size()) return std::nullopt;
-  const std::string database = id.substr(slash + 1, colon - slash - 1);
-  for (const Database one : {Database::northbound, Database::southbound})
-    if (database == short_name(one))
-      return OfMember{id.substr(kKind.size(), slash - kKind.size()), one, id.substr(colon + 1)};
+  const std::optional<StepIdentity> step = read_step_id(id);
+  if (!step) return std::nullopt;
+  const std::string node(step->resource.parent());
+  for (const Database database : kClustered)
+    if (step->resource == resources::database_id(node, database)) return OfMember{node, database, step->role};
   return std::nullopt;
 }
 
@@ -34,20 +34,20 @@ bool became_member(const PastStep& step) {
 }  // namespace
 
 std::map<Database, std::set<std::string>> remembered_members(const PastRuns& past) {
-  static const std::set<std::string> kEnter = {"create", "join", "adopt"};
-  static const std::set<std::string> kLeave = {"retire", "kick"};
+  static const std::set<StepRole> kEnter = {StepRole::create, StepRole::join, StepRole::adopt};
+  static const std::set<StepRole> kLeave = {StepRole::retire, StepRole::kick};
   std::map<Database, std::set<std::string>> members;
   for (const PastRun& run : past.runs)
     for (const PastStep& step : run.steps) {
       const auto of = member_step(step.step);
       if (!of || step.actions.empty()) continue;
       // A cluster that kiln took over was made by nobody, and its servers are started by kiln.
-      const bool started = of->what == "start" && step.status == StepStatus::done;
+      const bool started = of->role == StepRole::start && step.status == StepStatus::done;
       // A new database replaces the previous one with all its members.
-      if (of->what == "create" && step.status == StepStatus::done) members[of->database].clear();
-      if (started || (kEnter.contains(of->what) && became_member(step)))
+      if (of->role == StepRole::create && step.status == StepStatus::done) members[of->database].clear();
+      if (started || (kEnter.contains(of->role) && became_member(step)))
         members[of->database].insert(of->node);
-      else if (kLeave.contains(of->what))
+      else if (kLeave.contains(of->role))
         members[of->database].erase(of->node);
     }
   return members;

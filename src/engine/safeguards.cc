@@ -76,8 +76,8 @@ std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authori
   return ready ? std::nullopt : std::optional(Refusal{Ending::failed, ready.error().text()});
 }
 
-std::optional<Refusal> check_replacement(const Plan& plan, const Desired& desired, Observer& observer) {
-  if (!desired.new_authority) return std::nullopt;
+std::optional<Refusal> check_replacement(const Plan& plan, const RunInput& desired, Observer& observer) {
+  if (!desired.options.new_authority) return std::nullopt;
   if (auto refusal = refusal_for(plan, Reason::cannot_sign)) return refusal;
   if (!signs(plan))
     observer.tell(

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "engine/observer.h"
+#include "model/run_input.h"
 
 /// What must hold before the first change of a plan, whoever has approved it. Nothing is returned where it
 /// does.
@@ -28,7 +29,7 @@ std::optional<Refusal> check_committed(const Desired& desired, const Facts& fact
 std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authority);
 
 /// Desired::new_authority can be done, if it is asked for. That it replaces nothing is told.
-std::optional<Refusal> check_replacement(const Plan& plan, const Desired& desired, Observer& observer);
+std::optional<Refusal> check_replacement(const Plan& plan, const RunInput& desired, Observer& observer);
 
 /// It makes a database whose rows, if it ever had any, are lost.
 bool makes_databases(const Plan& plan);

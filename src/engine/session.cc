@@ -26,7 +26,14 @@ Session::Session(const Desired& desired, Machine machine, Events& events, const 
       authority_(desired.ca, machine_.files, machine_.random, machine_.clock),
       transport_(machine_.make_transport(desired, authority_)),
       limits_(limits),
-      seams_{*transport_, machine_.clock, machine_.random, events} {}
+      seams_{*transport_, machine_.clock, machine_.random, events, machine_.history} {
+  // A node that the user has allowed is reached with the settings of [ssh].
+  seams_.history.way_to_former = [this](const std::string& node, const std::string& address) {
+    const auto way = machine_.history.way_to_former(node, address);
+    const auto answered = may_contact_.find(address);
+    return !way && answered != may_contact_.end() && answered->second ? std::optional(desired_.ssh) : way;
+  };
+}
 
 std::optional<LeaseRefusal> Session::take_lease(LeaseSelf self, const Desired& desired, Duration patience,
                                                 const std::function<void(const Lease&)>& waiting,
@@ -53,7 +60,7 @@ LeaseSelf Session::self(const std::string& command) const {
 
 Seams Session::under_lease() {
   transport::Transport& acting = leased_ ? *leased_ : *transport_;
-  return {acting, seams_.clock, seams_.random, seams_.events};
+  return {acting, seams_.clock, seams_.random, seams_.events, seams_.history};
 }
 
 bool Session::ask_for_ways(const Desired& planned, Observer& observer) {
@@ -65,17 +72,6 @@ bool Session::ask_for_ways(const Desired& planned, Observer& observer) {
     more = more || may;
   }
   return more;
-}
-
-Desired Session::with_ways(Desired desired) const {
-  if (may_contact_.empty()) return desired;
-  desired.way_to_former = [known = desired.way_to_former, may = may_contact_, ssh = desired.ssh](
-                              const std::string& node, const std::string& address) {
-    const auto way = known(node, address);
-    const auto answered = may.find(address);
-    return !way && answered != may.end() && answered->second ? std::optional(ssh) : way;
-  };
-  return desired;
 }
 
 Result<std::unique_ptr<Journal>> Session::open_journal(const Desired& planned) {

@@ -27,6 +27,7 @@ struct Machine {
   std::function<std::unique_ptr<Stop>()> listen;  ///< from now on the run can be asked to stop
   Result<std::string> journal;                    ///< its path, or why nothing is written down
   std::string version;                            ///< of this kiln
+  HistorySource history{};
 };
 
 /// Everything that it takes to work on the hosts of one file. `desired` and `events` outlive it.
@@ -55,8 +56,6 @@ class Session {
 
   /// Asks of each node that is out of reach, once, whether it may be contacted; true if one more may.
   bool ask_for_ways(const Desired& planned, Observer& observer);
-  /// The same with a way to those that may, as [ssh] says.
-  Desired with_ways(Desired desired) const;
 
   /// Where the run is written down, with how its nodes are reached: also those that the file has no more, as
   /// a run that dies has to find them again. An error says why it cannot be. The session outlives it.

@@ -10,7 +10,7 @@ namespace {
 constexpr Duration kFollowedWithin{8000};
 constexpr Duration kSettlePause{500};
 
-bool behind(const Desired& desired, const Facts& facts) {
+bool behind(const RunInput& desired, const Facts& facts) {
   std::vector<std::string> problems;  // planning says them
   const resources::Placement placement = resources::place(desired, facts, problems);
   return resources::any_behind(resources::Context(desired, placement, facts));
@@ -18,7 +18,7 @@ bool behind(const Desired& desired, const Facts& facts) {
 
 }  // namespace
 
-void settle(const Desired& desired, Facts& facts, Seams& seams, const Limits& limits, Waiter& waiter) {
+void settle(const RunInput& desired, Facts& facts, Seams& seams, const Limits& limits, Waiter& waiter) {
   const Duration start = seams.clock.monotonic();
   while (behind(desired, facts) && seams.clock.monotonic() - start < kFollowedWithin) {
     waiter.sleep(kSettlePause);
@@ -27,7 +27,7 @@ void settle(const Desired& desired, Facts& facts, Seams& seams, const Limits& li
   }
 }
 
-void settle(const Desired& desired, Facts& facts, Seams& seams, const Limits& limits) {
+void settle(const RunInput& desired, Facts& facts, Seams& seams, const Limits& limits) {
   ThreadWaiter waiter;
   settle(desired, facts, seams, limits, waiter);
 }

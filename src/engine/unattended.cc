@@ -27,7 +27,7 @@ std::optional<ChangeClass> class_of_packages(const Change& change, const Package
   if (change.verb == Verb::remove) return ChangeClass::other;
   bool updates = of_switch;  // or its daemons have yet to run one
   for (const AttributeChange& attribute : change.attributes) {
-    if (!attribute.path.starts_with("package ")) continue;
+    if (attribute_kind(attribute.path) != AttributeKind::package) continue;
     if (!attribute.from || attribute.to == AttributeValue(of_switch ? packages.ovs : packages.ovn))
       return ChangeClass::other;
     updates = true;
@@ -54,7 +54,7 @@ std::set<std::string> updates_in(const Plan& plan, const PackagesSpec& packages)
   for (const Change& change : plan.changes)
     if (class_of_packages(change, packages) == ChangeClass::updates)
       for (const AttributeChange& attribute : change.attributes)
-        if (attribute.to && attribute.path.starts_with("package "))
+        if (attribute.to && attribute_kind(attribute.path) == AttributeKind::package)
           versions.insert("OVN " + kiln::to_text(*attribute.to));
   return versions;
 }
@@ -133,17 +133,17 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
   return all;
 }
 
-Desired narrowed(Desired desired, const std::vector<Judged>& judged) {
+RunInput narrowed(RunInput desired, const std::vector<Judged>& judged) {
   const bool everything = desired.watch.applies("everything");
   bool updates = false;
   for (const Judged& one : judged) {
     const bool may = one.why_not.empty();
     updates = updates || (may && one.of == ChangeClass::updates);
-    if (may && !everything) desired.scope.unattended.insert(one.change.id);
+    if (may && !everything) desired.options.scope.unattended.insert(one.change.id);
     // Without updates these do not differ, and keep nothing back.
     const bool passes = one.of == ChangeClass::updates && one.change.id.kind != kOpenVswitchPackageKind;
     if (!may && everything && one.of != ChangeClass::unknown && !passes)
-      desired.scope.but.push_back(one.change.id.text());
+      desired.options.scope.but.push_back(one.change.id.text());
   }
   if (updates) {
     desired.rollout.batch = 1;

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "model/plan.h"
+#include "model/run_input.h"
 #include "model/run_record.h"
-#include "model/spec.h"
 
 /// What may be done with nobody there. Pure.
 
@@ -52,6 +52,6 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
                                      const std::vector<RunRecord>& runs, WatchMemory& memory, TimePoint now);
 
 /// For the run that does what may be done. It plans anew, and takes no update unless one may.
-Desired narrowed(Desired desired, const std::vector<Judged>& judged);
+RunInput narrowed(RunInput desired, const std::vector<Judged>& judged);
 
 }  // namespace kiln::engine

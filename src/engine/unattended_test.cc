@@ -37,7 +37,7 @@ class Unattended : public testing::Test {
     return std::string(to_string(judged.of)) + (judged.why_not.empty() ? "" : " held");
   }
 
-  Desired desired_;
+  RunInput desired_;
   WatchMemory memory_;
   std::vector<RunRecord> runs_;
   const Change drift_ = differs("chassis", "external_ids:ovn-remote", "x");

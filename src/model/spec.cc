@@ -7,14 +7,6 @@
 
 namespace kiln {
 
-bool Scope::excludes(const std::string& node) const {
-  return std::ranges::find(but, node) != but.end();
-}
-
-bool Scope::has(const std::string& node) const {
-  return (only.empty() || std::ranges::find(only, node) != only.end()) && !excludes(node);
-}
-
 DaemonLoggingSpec& LoggingSpec::of(std::string_view daemon) {
   if (daemon == "nb") return nb;
   if (daemon == "sb") return sb;
@@ -89,13 +81,6 @@ std::vector<SecretReference> Desired::secrets() const {
 
 bool WatchSpec::applies(std::string_view what) const {
   return std::ranges::count(apply, what) + std::ranges::count(apply, "everything") > 0;
-}
-
-void Desired::heed_pauses(TimePoint now) {
-  std::erase_if(pauses, [&](const auto& pause) { return pause.second.until <= format_utc(now); });
-  const std::set<std::string> excluded(scope.but.begin(), scope.but.end());
-  for (const auto& [name, pause] : pauses)
-    if (!excluded.contains(name)) scope.but.push_back(name);
 }
 
 const Rows& Desired::rows_of(const RowKind& kind) const {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -11,7 +10,6 @@
 #include "base/diag.h"
 #include "base/seams.h"
 #include "model/database.h"
-#include "model/descent.h"
 #include "model/id.h"
 #include "model/key_scope.h"
 #include "model/places.h"
@@ -344,20 +342,7 @@ struct PauseSpec {
   std::string text() const { return name + " is paused by " + who + " until " + until + ": " + why; }
 };
 
-/// What a run is about; the file does not say that, whoever starts the run does.
-struct Scope {
-  std::vector<std::string> only;  ///< these nodes, and what their changes need; empty: all
-  std::vector<std::string> but;   ///< all but these, which may be ids of resources too
-  bool renewals = false;          ///< of their changes nothing but certificates that are renewed
-
-  std::set<ResourceId> unattended = {};  ///< nothing but these, whatever they need; empty: all
-
-  bool whole() const { return unattended.empty() && only.empty() && but.empty() && !renewals; }
-  bool excludes(const std::string& node) const;
-  bool has(const std::string& node) const;
-  bool operator==(const Scope&) const = default;
-};
-
+/// The configuration, and the files that it was read from.
 struct Desired {
   ClusterSpec cluster;
   RemoteSpec northbound;
@@ -384,47 +369,13 @@ struct Desired {
   std::map<std::string_view, SharedRows> rows;  ///< of the northbound, by the name of their kind
   std::map<std::string, WorkloadSpec> workloads;
   std::vector<CheckSpec> checks;
-  Scope scope;
-  bool purge = false;  ///< of nodes that leave, what was put aside goes too; whoever starts the run says so
   /// How many files each pattern of `include` matches (config::normal_pattern); one without a wildcard is
   /// none.
   std::map<std::string, std::size_t> includes;
-  std::set<std::string>
-      allowed_empty_includes;  ///< that these match none is meant; whoever starts the run says
-  std::string fresh_id;        ///< a uuid for a deployment that has none, or ""
-  /// Nodes whose members leave in no step of the plan, as planning has found: the others go on knowing them.
-  std::set<std::string> staying;
-  bool new_authority = false;  ///< what hosts trust is replaced by what [ca] dir has; likewise
-  /// Nodes that need not have reported before a database is converted, nor are upgraded; likewise.
-  std::set<std::string> convert_without;
-  /// Nodes that a replacement of the authority does not wait for where they are silent; likewise.
-  std::set<std::string> rotate_without;
-  /// Fingerprints of certificates that are renewed though they are not due; likewise.
-  std::set<std::string> reissued;
-  bool new_database = false;  ///< where a database is lost for good a new one is made; likewise
-  /// Nodes that are members of a clustered database, as far as this machine's journal tells: it may be long,
-  /// and is asked where a database would be made.
-  std::function<std::set<std::string>(Database)> remembered = [](Database) {
-    return std::set<std::string>();
-  };
-  /// Addresses of the nodes that the last file had which this machine has applied, by name: the journal's,
-  /// too.
-  std::function<std::map<std::string, std::string>()> last_nodes = [] {
-    return std::map<std::string, std::string>();
-  };
-  /// How a node is reached that only the northbound knows, at this address: as a file said that this machine
-  /// has applied, or as [ssh] says where whoever runs kiln allows it. Nothing: it is not to be contacted.
-  std::function<std::optional<SshSpec>(const std::string& node, const std::string& address)> way_to_former =
-      [](const std::string&, const std::string&) { return std::optional<SshSpec>(); };
   std::vector<std::string> files;  ///< read, as given; the first is the one named on the command line
   /// The commit that they are of, and "-dirty" where they differ from it; "" outside git.
   std::string revision;
   TextMap digests;  ///< SHA-256 of `files`, by path
-                    /// How `revision` stands to another commit.
-  std::function<Descent(const std::string& other)> descent = [](const std::string&) {
-    return Descent::unknown;
-  };
-  bool allow_older = false;  ///< that newer commits have been applied is known; whoever starts the run says
 
   Mode mode() const;
   /// True if someone else runs the databases.
@@ -435,8 +386,6 @@ struct Desired {
   KeyScope key_scope() const { return connects_directly() ? KeyScope(cluster.name) : KeyScope(); }
 
   std::vector<const NodeSpec*> nodes_in_file_order() const;
-  /// Forgets the pauses that have ended, and takes the others out of the scope.
-  void heed_pauses(TimePoint now);
   /// All that the file refers to, each once.
   std::vector<SecretReference> secrets() const;
   const Rows& rows_of(const RowKind& kind) const;

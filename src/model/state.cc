@@ -6,10 +6,12 @@ namespace kiln {
 namespace {
 
 constexpr std::string_view kAtBoot = " at boot";
+constexpr std::string_view kPackage = "package ";
 
 }  // namespace
 
 AttributeKind attribute_kind(std::string_view path) {
+  if (path.starts_with(kPackage)) return AttributeKind::package;
   if (path.starts_with('/')) return AttributeKind::file;
   if (path.contains(':')) return AttributeKind::key;
   if (path.ends_with(kAtBoot)) return AttributeKind::unit_at_boot;
@@ -71,6 +73,10 @@ std::vector<AttributeChange> difference(const State& observed, const State& want
   std::ranges::sort(changes, {}, &AttributeChange::path);
   changes.shrink_to_fit();  // of many rows they are most of a plan
   return changes;
+}
+
+std::string package_path(std::string_view package) {
+  return std::string(kPackage).append(package);
 }
 
 }  // namespace kiln

@@ -27,11 +27,14 @@ enum class AttributeKind {
   unit_at_boot,  ///< at_boot()
   file,          ///< "/etc/kiln/ovn.env"
   key,           ///< of a map: "external_ids:ovn-encap-ip"
+  package,       ///< package_path()
   column         ///< or what else has a plain name
 };
 AttributeKind attribute_kind(std::string_view path);
 /// The path of whether the unit is enabled.
 std::string at_boot(std::string_view unit);
+/// The path of a package's version.
+std::string package_path(std::string_view package);
 
 /// For people: "10.0.1.11", "3", "true", "{a, b}".
 std::string to_text(const AttributeValue& value);

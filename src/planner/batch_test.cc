@@ -171,7 +171,7 @@ TEST(Batch, rows_that_move_are_counted_as_such) {
 
 /// Ports of "old", which is there, that the file has on "new".
 resources::Resources renamed_switch(std::size_t ports, Facts& facts) {
-  Desired desired;
+  RunInput desired;
   desired.cluster.name = "edge";
   ovsdb::Table rows;
   std::vector<ovsdb::Atom> uuids;

@@ -35,7 +35,7 @@ TEST(Budget, is_over_with_one_more) {
 }
 
 TEST(Budget, is_what_the_file_says) {
-  Desired desired;
+  RunInput desired;
   desired.safety.max_delete = 0;
   EXPECT_TRUE(deletions(with(1, 1000), desired).over());
   desired.safety.max_delete = 5;
@@ -44,7 +44,7 @@ TEST(Budget, is_what_the_file_says) {
 }
 
 /// Nodes n1 to `nodes`; the first `former` of them are no longer in the file and lose one thing each.
-Deletions without_nodes(int former, int nodes, Desired desired = {}) {
+Deletions without_nodes(int former, int nodes, RunInput desired = {}) {
   Plan plan = with(0, 1000);
   for (int at = 1; at <= nodes; ++at) {
     NodeSpec& node = desired.nodes["n" + std::to_string(at)];
@@ -78,21 +78,21 @@ TEST(Budget, counts_the_databases_of_nodes_that_the_file_no_longer_has) {
     change.verb = Verb::remove;
     plan.changes.push_back(change);
   }
-  Desired desired;
+  RunInput desired;
   desired.nodes["n1"].former = true;
   desired.nodes["n2"].former = false;
   EXPECT_EQ(deletions(plan, desired).lost, (std::vector<ResourceId>{{"database", "n1/nb"}}));
 }
 
 TEST(Budget, of_nodes_is_that_of_the_file_where_it_says_one) {
-  Desired desired;
+  RunInput desired;
   desired.safety.max_delete = 2;
   EXPECT_FALSE(without_nodes(2, 4, desired).over());
   EXPECT_TRUE(without_nodes(3, 4, desired).over());
 }
 
 TEST(Budget, does_not_count_a_node_that_has_another_name) {
-  Desired desired;
+  RunInput desired;
   desired.waiting["n9"].after = "n1";
   EXPECT_EQ(without_nodes(2, 4, desired).nodes, 1U);
 }
@@ -109,7 +109,7 @@ TEST(Budget, counts_only_what_the_file_has_nowhere) {
     change.verb = verb;
     plan.changes.push_back(change);
   }
-  Desired desired;
+  RunInput desired;
   desired.workloads["vm1"].node = "n2";
   const Deletions found = deletions(plan, desired);
   EXPECT_EQ(found.lost, (std::vector<ResourceId>{{"workload", "vm2@n1"}}));

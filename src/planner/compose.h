@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "model/fact.h"
 #include "model/plan.h"
+#include "model/run_input.h"
 #include "resources/resource.h"
 
 namespace kiln::planner {

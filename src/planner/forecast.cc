@@ -10,6 +10,7 @@
 
 #include "base/version.h"
 #include "model/silence.h"
+#include "model/step_role.h"
 #include "planner/planner.h"
 #include "resources/central/central.h"
 #include "resources/central/rollout.h"
@@ -32,6 +33,11 @@ class ForecastRandom : public Random {
   }
 };
 
+bool installs_upgrade(const Step& step) {
+  const std::optional<StepIdentity> identity = read_step_id(step.id);
+  return identity && identity->role == StepRole::upgrade;
+}
+
 /// The facts as the steps of an upgrade change them.
 class Projection {
  public:
@@ -42,7 +48,8 @@ class Projection {
   void apply(const Step& step) {
     if (step.resources.front() == resources::openvswitch_package_id(step.host))
       upgrade_openvswitch(step.host);
-    if (step.id == resources::packages_id(step.host).text() + ":upgrade") upgrade_ovn(step.host);
+    if (step.resources.front() == resources::packages_id(step.host) && installs_upgrade(step))
+      upgrade_ovn(step.host);
     for (const Action& action : step.actions)
       if (const auto* conversion = std::get_if<ConvertDatabase>(&action)) convert(*conversion);
   }
@@ -110,10 +117,6 @@ std::set<ResourceId> deferred_resources(const Plan& plan) {
   return ids;
 }
 
-bool installs_upgrade(const Step& step) {
-  return step.id.ends_with(":upgrade");
-}
-
 /// Whether the next round may find work that cannot be predicted, because its facts are not known yet.
 bool is_open_ended(const Plan& plan) {
   return plan.goes_on || std::ranges::any_of(plan.changes, [](const Change& change) {
@@ -131,15 +134,15 @@ Step without_future_schema(Step step, const std::string& release) {
 
 }  // namespace
 
-bool has_next_round(const Plan& plan, const Desired& desired, const Facts& facts) {
+bool has_next_round(const Plan& plan, const RunInput& desired, const Facts& facts) {
   return (plan.deferred() > 0 || plan.goes_on) && !plan.steps.empty() &&
          std::ranges::all_of(silent_nodes(desired, facts), [&](const auto& silent) {
-           return desired.convert_without.contains(silent.first) ||
-                  desired.rotate_without.contains(silent.first);
+           return desired.options.convert_without.contains(silent.first) ||
+                  desired.options.rotate_without.contains(silent.first);
          });
 }
 
-LaterRounds forecast(const Plan& plan, const Desired& desired, const Facts& facts) {
+LaterRounds forecast(const Plan& plan, const RunInput& desired, const Facts& facts) {
   LaterRounds later;
   if (!has_next_round(plan, desired, facts)) return later;
   later.incomplete = is_open_ended(plan);

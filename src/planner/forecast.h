@@ -2,7 +2,7 @@
 
 #include "model/fact.h"
 #include "model/plan.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 
 namespace kiln::planner {
 
@@ -11,10 +11,10 @@ namespace kiln::planner {
 inline constexpr int kMostRounds = 3;
 
 /// Whether `kiln apply` plans again once the steps of `plan` have succeeded.
-bool has_next_round(const Plan& plan, const Desired& desired, const Facts& facts);
+bool has_next_round(const Plan& plan, const RunInput& desired, const Facts& facts);
 
 /// Predicts the later rounds of an apply that starts with `plan`, by planning against the facts as they will
 /// be once its upgrade steps have succeeded. Pure.
-LaterRounds forecast(const Plan& plan, const Desired& desired, const Facts& facts);
+LaterRounds forecast(const Plan& plan, const RunInput& desired, const Facts& facts);
 
 }  // namespace kiln::planner

@@ -71,13 +71,13 @@ std::set<std::string> staying_unforeseen(const Plan& plan, const resources::Cont
   std::set<std::string> nodes = staying(plan);
   std::erase_if(nodes, [&](const std::string& node) {
     return context.lingers(node) || context.placement.has(node, "central") ||
-           context.desired.staying.contains(node);
+           context.input.planning.staying.contains(node);
   });
   return nodes;
 }
 
 void add_warnings(Plan& plan, const resources::Context& context, std::vector<std::string> problems) {
-  const Desired& desired = context.desired;
+  const RunInput& desired = context.input;
   const Facts& facts = context.facts;
   const auto hinder = [&](Reason reason, const std::string& why) {
     if (why.empty()) return;
@@ -110,7 +110,7 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.emplace_back(
         "the CA is being replaced: hosts trust both CAs until every daemon has a new certificate; this apply "
         "or the next then removes the old CA");
-    for (const HostName& node : desired.rotate_without)
+    for (const HostName& node : desired.options.rotate_without)
       if (resources::is_left_behind(desired, facts, node))
         plan.warnings.push_back(
             node +
@@ -149,11 +149,11 @@ HeldChanges no_longer_deferred(const Plan& before, const Plan& after) {
   return held;
 }
 
-Result<Plan> plan_holding(const Desired& desired, const Facts& facts, Random& random,
+Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& random,
                           const HeldChanges& held) {
   if (resources::identity(desired, facts).id.empty() && may_draw(desired, facts)) {
-    Desired drawn = desired;
-    drawn.fresh_id = drawn_uuid(desired, facts);
+    RunInput drawn = desired;
+    drawn.planning.fresh_id = drawn_uuid(desired, facts);
     return plan_holding(drawn, facts, random, held);
   }
   std::vector<std::string> problems;
@@ -173,10 +173,10 @@ Result<Plan> plan_holding(const Desired& desired, const Facts& facts, Random& ra
     if (const auto found = held.find(change.id); found != held.end()) return found->second;
     return std::nullopt;
   };
-  KILN_TRY_ASSIGN(Plan plan, compose(resources, facts, random, desired.scope, why_not));
+  KILN_TRY_ASSIGN(Plan plan, compose(resources, facts, random, desired.options.scope, why_not));
   if (const auto more = staying_unforeseen(plan, context); !more.empty()) {
-    Desired known = desired;
-    known.staying.insert(more.begin(), more.end());
+    RunInput known = desired;
+    known.planning.staying.insert(more.begin(), more.end());
     KILN_TRY_ASSIGN(Plan again, plan_holding(known, facts, random, held));
     // The endpoint lists now keep these members, so no update of a list holds them back any more. They must
     // stay all the same: a member leaves only after the lists have dropped it.
@@ -189,14 +189,14 @@ Result<Plan> plan_holding(const Desired& desired, const Facts& facts, Random& ra
   plan.cluster = desired.cluster.name;
   add_warnings(plan, context, std::move(problems));
   for (const auto& [name, pause] : desired.pauses) {
-    if (!desired.scope.excludes(name)) continue;
+    if (!desired.options.scope.excludes(name)) continue;
     const auto id = read_resource_id(name);
     const bool is_there =
         !id || std::ranges::any_of(resources, [&](const auto& one) { return one->id() == *id; });
     plan.warnings.push_back(is_there ? pause.text()
                                      : "there is no resource " + name + ", so its pause has no effect");
   }
-  if (desired.purge) add_purge(plan, desired, facts);
+  if (desired.options.purge) add_purge(plan, desired, facts);
   plan.id = fingerprint(plan);
   // The id is that of the content: the same plan has it again.
   return plan;
@@ -204,11 +204,11 @@ Result<Plan> plan_holding(const Desired& desired, const Facts& facts, Random& ra
 
 }  // namespace
 
-Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& random) {
+Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random) {
   return plan_holding(desired, facts, random, {});
 }
 
-void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts) {
+void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts) {
   std::vector<std::string> problems;  // the plan has them
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
@@ -217,7 +217,8 @@ void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
   for (Trouble& trouble : resources::troubles(context))
-    if (!desired.scope.excludes(trouble.host) && !desired.scope.excludes(trouble.resource.text()))
+    if (!desired.options.scope.excludes(trouble.host) &&
+        !desired.options.scope.excludes(trouble.resource.text()))
       plan.troubles.push_back(std::move(trouble));
 }
 

@@ -8,7 +8,7 @@
 #include "base/seams.h"
 #include "model/fact.h"
 #include "model/plan.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "resources/resources.h"
 
 /// From differences to an ordered plan. Pure: no host is touched, and the same input and random bytes give
@@ -22,14 +22,14 @@ std::vector<Change> diff(const resources::Resources& resources, const Facts& fac
 /// Place, make resources, diff, ask each changed resource for its steps, put them in order. Resources that
 /// cannot be planned are deferred, and so is whatever needs them; the rest goes on. Changes whose needs form
 /// a cycle are deferred too.
-Result<Plan> make_plan(const Desired& desired, const Facts& facts, Random& random);
+Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random);
 
-/// Hosts whose databases are put off: Desired::staying for whoever makes the plan's resources again.
+/// Hosts whose databases are put off: PlanningState::staying for whoever makes the plan's resources again.
 std::set<std::string> staying(const Plan& plan);
 
 /// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
 /// work, what others have, what release notes say, and what later rounds will do. No part of its id.
-void add_what_is_not_done(Plan& plan, const Desired& desired, const Facts& facts);
+void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts);
 
 /// Rows of nb and sb that are written in one transaction at most.
 inline constexpr std::size_t kRowsPerTransaction = 500;

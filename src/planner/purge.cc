@@ -20,7 +20,7 @@ Step wipe(const HostName& node, const std::vector<std::string>& earlier) {
 
 }  // namespace
 
-void add_purge(Plan& plan, const Desired& desired, const Facts& facts) {
+void add_purge(Plan& plan, const RunInput& desired, const Facts& facts) {
   std::set<HostName> staying;  // for now
   for (const Change& change : plan.changes)
     if (change.verb == Verb::defer) staying.insert(change.host);
@@ -29,7 +29,8 @@ void add_purge(Plan& plan, const Desired& desired, const Facts& facts) {
   // A node is forgotten last: while it is remembered, a run that was killed is found and finished.
   std::map<std::string, Step> before;
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
-    if (node->state != "absent" || !desired.scope.has(node->name) || staying.contains(node->name)) continue;
+    if (node->state != "absent" || !desired.options.scope.has(node->name) || staying.contains(node->name))
+      continue;
     if (!facts.seen<HostSeen>(node->name, HostLook{})) continue;
     before[resources::node_id(node->name).text() + ":key"] = wipe(node->name, earlier[node->name]);
   }

@@ -24,7 +24,7 @@ struct Leaving {
       if (step.actions == std::vector<Action>{RemoveKept{}}) ids.push_back(step.id);
     return ids;
   }
-  Desired desired;
+  RunInput desired;
   Facts facts;
   Plan plan;
 };
@@ -65,7 +65,7 @@ TEST(Purge, wipes_nothing_on_a_node_that_is_silent_or_has_not_left_yet) {
 
 TEST(Purge, heeds_the_part_that_a_run_is_about) {
   Leaving leaving;
-  leaving.desired.scope.but = {"n2"};
+  leaving.desired.options.scope.but = {"n2"};
   EXPECT_EQ(leaving.wiped(), (std::vector<std::string>{"purge/n3:wipe"}));
 }
 

@@ -22,7 +22,7 @@ constexpr Duration kReady{180000};  ///< then, until a daemon does its work
 
 class RebootPlanning {
  public:
-  RebootPlanning(const Desired& desired, const resources::Placement& placement, const Facts& facts,
+  RebootPlanning(const RunInput& desired, const resources::Placement& placement, const Facts& facts,
                  const Plan& open, const Scope& scope)
       : desired_(desired), facts_(facts), open_(open), scope_(scope), context_(desired, placement, facts) {}
 
@@ -187,7 +187,7 @@ class RebootPlanning {
     return units != units_.end() && units->second.contains(resources::kControllerUnit);
   }
 
-  const Desired& desired_;
+  const RunInput& desired_;
   const Facts& facts_;
   const Plan& open_;
   const Scope& scope_;
@@ -203,7 +203,7 @@ std::string reboot_step_id(const HostName& node) {
   return "reboot/" + node + ":reboot";
 }
 
-RollingReboot plan_reboot(const Desired& desired, const Facts& facts, const Plan& open, const Scope& scope) {
+RollingReboot plan_reboot(const RunInput& desired, const Facts& facts, const Plan& open, const Scope& scope) {
   std::vector<std::string> problems;  // they are in the plan that is open
   const resources::Placement placement = resources::place(desired, facts, problems);
   return RebootPlanning(desired, placement, facts, open, scope).run();

@@ -5,7 +5,7 @@
 
 #include "model/fact.h"
 #include "model/plan.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 
 /// Nodes that are rebooted one after the other: each hands over what it does, and the next one begins only
 /// when it works again. Docs: docs/guides/maintenance.md.
@@ -26,6 +26,6 @@ std::string reboot_step_id(const HostName& node);
 /// `open`: what an apply would do now; refused unless that is nothing, and all members of both databases are
 /// well. `scope`: which nodes. Each node is rebooted whose boot id is the one of the facts: a plan that is
 /// carried out twice reboots nobody twice.
-RollingReboot plan_reboot(const Desired& desired, const Facts& facts, const Plan& open, const Scope& scope);
+RollingReboot plan_reboot(const RunInput& desired, const Facts& facts, const Plan& open, const Scope& scope);
 
 }  // namespace kiln::planner

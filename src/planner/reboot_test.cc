@@ -59,7 +59,7 @@ class RebootTest : public testing::Test {
   RollingReboot plan(const Scope& scope = {}) { return plan_reboot(desired_, facts_, open_, scope); }
   std::string refusals(const Scope& scope = {}) { return join(plan(scope).refusals, "; "); }
 
-  Desired desired_;
+  RunInput desired_;
   Facts facts_;
   Plan open_;
 };

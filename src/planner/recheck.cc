@@ -48,7 +48,7 @@ struct Verdict {
 
 class Judge {
  public:
-  Judge(const Plan& plan, const Desired& desired, const Facts& facts, Random& random)
+  Judge(const Plan& plan, const RunInput& desired, const Facts& facts, Random& random)
       : facts_(facts), random_(random) {
     for (const Step& step : plan.steps)
       for (const ResourceId& resource : step.resources) steps_of_[resource].push_back(&step);
@@ -60,7 +60,7 @@ class Judge {
     if (!forget_databases(plan)) return;
     // What else tells of the databases tells of those that the plan has made: they are no lost ones.
     before_desired_ = desired;
-    before_desired_.new_database = true;
+    before_desired_.options.new_database = true;
     before_resources_ = resources::make_resources(
         before_desired_, resources::place(before_desired_, before_, problems), before_);
     for (const auto& resource : before_resources_) before_by_id_[resource->id()] = resource.get();
@@ -225,7 +225,7 @@ class Judge {
   std::map<ResourceId, const resources::Resource*> by_id_;
   std::map<ResourceId, Change> now_;
   std::map<HostName, std::string> silent_;
-  Desired before_desired_;
+  RunInput before_desired_;
   Facts before_;
   resources::Resources before_resources_;
   std::map<ResourceId, const resources::Resource*> before_by_id_;
@@ -352,20 +352,20 @@ void judge_commit(const Plan& plan, const Desired& desired, const Facts& facts, 
 }
 
 /// What planning has found and the plan rests on: the uuid that it draws for the deployment, and who stays.
-Desired as_planned(Desired desired, const Plan& plan) {
-  desired.staying = staying(plan);
+RunInput as_planned(RunInput desired, const Plan& plan) {
+  desired.planning.staying = staying(plan);
   for (const Change& change : plan.changes)
     for (const AttributeChange& attribute : change.attributes)
       if (const auto* id = attribute.to ? std::get_if<std::string>(&*attribute.to) : nullptr;
           id && change.id.kind == kMarkKind)
-        desired.fresh_id = *id;
+        desired.planning.fresh_id = *id;
   return desired;
 }
 
 }  // namespace
 
-Recheck recheck(const Plan& plan, const Desired& wanted, const Facts& facts, Random& random) {
-  const Desired desired = as_planned(wanted, plan);
+Recheck recheck(const Plan& plan, const RunInput& wanted, const Facts& facts, Random& random) {
+  const RunInput desired = as_planned(wanted, plan);
   const Judge judge(plan, desired, facts, random);
   Recheck result;
   std::map<ResourceId, Verdict> verdicts;

@@ -7,7 +7,7 @@
 #include "base/seams.h"
 #include "model/fact.h"
 #include "model/plan.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 
 /// Whether a plan that was made some time ago still fits: judged from what it says of its resources, so that
 /// what changed elsewhere does not matter.
@@ -32,7 +32,7 @@ struct Recheck {
 };
 
 /// `facts` must hold the answers to resources::probes_of() of the plan's resources.
-Recheck recheck(const Plan& plan, const Desired& desired, const Facts& facts, Random& random);
+Recheck recheck(const Plan& plan, const RunInput& desired, const Facts& facts, Random& random);
 
 /// Empty if the plan is what its id was made of (fingerprint.h): else somebody has edited it since it was
 /// saved.

@@ -135,7 +135,7 @@ class RecoverTest : public testing::Test {
     return text;
   }
 
-  Desired desired_;
+  RunInput desired_;
   Facts facts_;
 };
 

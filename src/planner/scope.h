@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "model/state.h"
 #include "planner/changes.h"
 #include "planner/graph.h"

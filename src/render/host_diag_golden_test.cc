@@ -166,7 +166,7 @@ std::string said(Hosts hosts, Diags& diags) {
   if (!loaded.desired) return {};
   hosts.facts.set({"n1", HostLook{}}, hosts.n1);
   config::check_identities(*loaded.desired, files, diags);
-  resources::check_against_hosts(*loaded.desired, hosts.facts, diags);
+  resources::check_against_hosts(RunInput(*loaded.desired), hosts.facts, diags);
   return render_diags(diags, loaded.sources, false);
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/error.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "render/plan_json.h"
 
 namespace kiln::render {

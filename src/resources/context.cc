@@ -11,8 +11,11 @@
 
 namespace kiln::resources {
 
-Context::Context(const Desired& the_desired, const Placement& the_placement, const Facts& the_facts)
-    : desired(the_desired),
+Context::Context(const RunInput& the_desired, const Placement& the_placement, const Facts& the_facts)
+    : input(the_desired),
+      desired(the_desired),
+      options(the_desired.options),
+      history(the_desired.history),
       placement(the_placement),
       facts(the_facts),
       authority(std::make_shared<const KnownAuthority>(known_authority(the_desired, the_facts))),

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "model/fact.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "resources/central/membership.h"
 #include "resources/host/authority.h"
 #include "resources/host/mark.h"
@@ -23,9 +23,12 @@ struct PortsInUse;
 
 /// What a kind makes its resources from. They keep nothing of it by reference.
 struct Context {
-  Context(const Desired& desired, const Placement& placement, const Facts& facts);
+  Context(const RunInput& input, const Placement& placement, const Facts& facts);
 
+  const RunInput& input;
   const Desired& desired;
+  const RunOptions& options;
+  const History& history;
   const Placement& placement;
   const Facts& facts;
   std::map<Database, Membership> memberships;       ///< of both clustered databases

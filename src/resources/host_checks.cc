@@ -433,7 +433,7 @@ std::vector<Probe> probes_of_host_checks(const Desired& desired) {
   return probes;
 }
 
-void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diags) {
+void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& diags) {
   std::vector<std::string> unplaced;  // planning says them
   const Placement placement = place(desired, facts, unplaced);
   for (const auto& [name, node] : desired.dead)
@@ -450,10 +450,10 @@ void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diag
     diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =
         upgrade_advice("Open vSwitch", "ovs", desired.packages.ovs, "3.5", "min-version");
   for (const auto& [name, node] : desired.dead)
-    if (!desired.scope.excludes(name) && why_not_dead(facts, name).empty())
+    if (!desired.options.scope.excludes(name) && why_not_dead(facts, name).empty())
       check_unheard(node, desired, facts, diags);
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
-    if (desired.scope.excludes(node->name)) continue;
+    if (desired.options.scope.excludes(node->name)) continue;
     const auto* host = facts.seen<HostSeen>(node->name, HostLook{});
     if (!host && placement.has(node->name, "central")) check_moved(*node, facts, diags);
     if (!host || check_owner(*node, desired, facts, diags)) continue;

@@ -17,7 +17,7 @@ namespace {
 /// n1 is the only central, n2 a chassis with a workload, both wired to ls1.
 Bench deployment() {
   Bench bench(2);
-  bench.desired.fresh_id = "11111111-1111-4111-8111-111111111111";
+  bench.desired.planning.fresh_id = "11111111-1111-4111-8111-111111111111";
   bench.placement.services["n2"] = {"chassis", "switch"};
   bench.placement.centrals = {"n1"};
   port_of(bench.desired, "ls1/vm1");
@@ -97,7 +97,7 @@ TEST(Kinds, all_probes_cover_every_set_of_centrals) {
 }
 
 TEST(Kinds, all_probes_find_what_the_file_no_longer_has) {
-  Desired desired = Bench().desired;
+  RunInput desired = Bench().desired;
   const std::vector<Probe> probes = all_probes(desired);
   for (const char* table : {"Logical_Switch", "Logical_Switch_Port", "Port", "Bridge"})
     EXPECT_TRUE(std::ranges::any_of(probes, [&](const Probe& probe) {

@@ -63,7 +63,7 @@ class PlacementTest : public testing::Test {
     return names;
   }
 
-  Desired desired;
+  RunInput desired;
   Facts facts;
   Placement placed;
   std::vector<std::string> problems;

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "catalog/rows_for_test.h"
+#include "model/run_input.h"
 #include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
@@ -58,7 +59,7 @@ class Bench {
  public:
   explicit Bench(int nodes = 1);
 
-  Desired desired;
+  RunInput desired;
   Placement placement;
   Facts facts;
   Names names;  ///< #1 to #9, and what the test adds

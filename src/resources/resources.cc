@@ -94,7 +94,7 @@ std::string how_to_bury(const NodeSpec& node) {
 
 enum class Which { all, not_seen_by_marks };
 
-void make(const Desired& desired, const Placement& placement, Which which,
+void make(const RunInput& desired, const Placement& placement, Which which,
           const std::function<void(const Resource&)>& use) {
   const Facts none;
   const Context context(desired, placement, none);
@@ -107,10 +107,10 @@ void make(const Desired& desired, const Placement& placement, Which which,
 /// Resources wherever the centrals turn out to be; of one id there may be several. Each central knows all
 /// others: of a thousand nodes that may become one, those that know a thousand would take all memory. So each
 /// is made alone, and all nodes beside one central, which is another the second time.
-void make_wherever(const Desired& desired, const Placement& widest, Which which,
+void make_wherever(const RunInput& desired, const Placement& widest, Which which,
                    const std::function<void(const Resource&)>& use) {
   if (std::ssize(widest.centrals) <= desired.central.count) return make(desired, widest, which, use);
-  Desired alone = desired;
+  RunInput alone = desired;
   alone.rows.clear();
   alone.workloads.clear();
   Placement beside = widest;
@@ -144,14 +144,14 @@ std::vector<Probe> probes_of_marks_on(const HostName& node) {
   return probes;
 }
 
-Resources make_resources(const Desired& desired, const Placement& placement, const Facts& facts) {
+Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts) {
   const Context context(desired, placement, facts);
   Resources resources;
   for (const Kind& kind : kinds()) kind.make(context, resources);
   return resources;
 }
 
-std::map<HostName, std::set<std::string>> units_to_run(const Desired& desired, const Placement& placement,
+std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, const Placement& placement,
                                                        const Facts& facts) {
   std::map<HostName, std::set<std::string>> units;
   for (const auto& resource : make_resources(desired, placement, facts)) {
@@ -163,7 +163,7 @@ std::map<HostName, std::set<std::string>> units_to_run(const Desired& desired, c
   return units;
 }
 
-std::vector<Probe> all_probes(const Desired& desired) {
+std::vector<Probe> all_probes(const RunInput& desired) {
   const Placement placement = widest(desired);
   std::vector<Probe> probes = probes_of_placement(desired);
   make_wherever(desired, placement, Which::not_seen_by_marks, [&](const Resource& resource) {
@@ -176,7 +176,7 @@ std::vector<Probe> all_probes(const Desired& desired) {
   return each_once(std::move(probes));
 }
 
-std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>& ids) {
+std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>& ids) {
   const Placement placement = widest(desired);
   std::vector<Probe> probes = probes_of_placement(desired);
   std::set<ResourceId> found;

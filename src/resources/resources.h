@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "model/run_input.h"
 #include "resources/placement.h"
 #include "resources/resource.h"
 
@@ -14,16 +15,16 @@
 namespace kiln::resources {
 
 /// What to look at before placement is known: everything that any node might turn out to run.
-std::vector<Probe> all_probes(const Desired& desired);
+std::vector<Probe> all_probes(const RunInput& desired);
 
 /// The same for these resources alone, for a plan that is looked at again.
-std::vector<Probe> probes_of(const Desired& desired, const std::set<ResourceId>& ids);
+std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>& ids);
 
 /// Every wanted resource, and every resource of ours in the facts that is no longer wanted. In no order.
-Resources make_resources(const Desired& desired, const Placement& placement, const Facts& facts);
+Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts);
 
 /// Units that the file wants to run, by node: those of OVN, and kiln's own.
-std::map<HostName, std::set<std::string>> units_to_run(const Desired& desired, const Placement& placement,
+std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, const Placement& placement,
                                                        const Facts& facts);
 
 /// Why the databases stay on a node where nobody else would have them; part of why their change is put off.
@@ -49,6 +50,6 @@ std::vector<Probe> probes_of_host_checks(const Desired& desired);
 /// What only the hosts can tell is wrong with the file: an address that the node does not have, an
 /// interface that is missing or carries kiln's own SSH, a disk that is full, another OVN in charge. Of all
 /// hosts; one that does not answer is not judged. Spans point into the file.
-void check_against_hosts(const Desired& desired, const Facts& facts, Diags& diags);
+void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& diags);
 
 }  // namespace kiln::resources

@@ -68,7 +68,7 @@ std::string_view to_string(CertificateInUse::Served served) {
   return "";
 }
 
-Trust read_trust(const Desired& of_file, engine::Seams& seams, const engine::Limits& limits) {
+Trust read_trust(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits) {
   std::vector<Probe> probes = engine::plan_probes(of_file);
   for (std::vector<Probe> more : {certificate_probes(of_file), served_probes(of_file)})
     probes.insert(probes.end(), more.begin(), more.end());

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/run_input.h"
 #include "survey/status.h"
 
 namespace kiln::survey {
@@ -36,6 +37,6 @@ struct Trust {
   std::string elsewhere;
 };
 
-Trust read_trust(const Desired& of_file, engine::Seams& seams, const engine::Limits& limits);
+Trust read_trust(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits);
 
 }  // namespace kiln::survey

@@ -134,7 +134,7 @@ const std::vector<DoctorCheck>& doctor_checks() {
   return kChecks;
 }
 
-std::vector<Probe> doctor_probes(const Desired& desired) {
+std::vector<Probe> doctor_probes(const RunInput& desired) {
   // What planning looks at tells who is central, what is wanted and what runs.
   std::vector<Probe> probes = engine::plan_probes(desired);
   for (std::vector<Probe> more :
@@ -151,7 +151,7 @@ std::vector<Probe> doctor_probes(const Desired& desired) {
   return probes;
 }
 
-Checkup judge_all(const Desired& desired, const Facts& facts, TimePoint now) {
+Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   std::vector<std::string> unplaced;  // every check says what it could not look at
   const resources::Placement placement = resources::place(desired, facts, unplaced);
   const resources::Context context(desired, placement, facts);
@@ -179,7 +179,7 @@ Checkup judge_all(const Desired& desired, const Facts& facts, TimePoint now) {
   return checkup;
 }
 
-Checkup examine(const Desired& desired, engine::Seams& seams, const engine::Limits& limits) {
+Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Limits& limits) {
   Facts facts = observe(desired, doctor_probes(desired), seams, limits);
   settle(desired, facts, seams, limits);
   facts.merge(observe(desired, doctor_port_probes(desired, facts), seams, limits));
@@ -191,7 +191,11 @@ Checkup examine(const Desired& desired, engine::Seams& seams, const engine::Limi
     return checkup;
   }
   const bool ended = checkup.checks.size() == 1;  // the file is not the deployment's
-  engine::Pending rest = ended ? engine::Pending{} : engine::pending(desired, facts, seams.random);
+  RunInput with_history = desired;
+  with_history.history = engine::read_history(seams.history, desired, facts);
+  engine::Pending rest =
+      ended ? engine::Pending{}
+            : engine::pending(with_history, facts, seams.random, seams.history.way_to_former);
   const auto told = [&](const std::string& error) {
     return std::ranges::any_of(checkup.checks.front().findings,
                                [&](const Finding& finding) { return finding.evidence.starts_with(error); });

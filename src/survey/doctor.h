@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/engine.h"
+#include "model/run_input.h"
 
 namespace kiln::survey {
 
@@ -54,6 +55,6 @@ struct Checkup {
 };
 
 /// Reads the hosts and judges what it sees. Changes nothing.
-Checkup examine(const Desired& desired, engine::Seams& seams, const engine::Limits& limits);
+Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Limits& limits);
 
 }  // namespace kiln::survey

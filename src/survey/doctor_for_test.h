@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "model/run_input.h"
 #include "survey/doctor_parts.h"
 
 namespace kiln::survey {
@@ -15,7 +16,7 @@ class Ward {
  public:
   Ward();
 
-  Desired desired;
+  RunInput desired;
   Facts facts;
   TimePoint now;
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/pending.h"
+#include "model/run_input.h"
 #include "resources/context.h"
 #include "resources/works.h"
 #include "survey/doctor.h"
@@ -20,7 +21,7 @@ struct Patient {
   std::vector<Trouble> troubles = resources::troubles(context);
   std::set<HostName> foreign = resources::foreign_hosts(context.desired, context.facts);
 
-  const Desired& desired() const { return context.desired; }
+  const RunInput& desired() const { return context.input; }
   const Facts& facts() const { return context.facts; }
   const resources::Placement& placement() const { return context.placement; }
 };
@@ -35,8 +36,8 @@ struct DoctorCheck {
 };
 const std::vector<DoctorCheck>& doctor_checks();
 
-std::vector<Probe> doctor_probes(const Desired& desired);
-Checkup judge_all(const Desired& desired, const Facts& facts, TimePoint now);
+std::vector<Probe> doctor_probes(const RunInput& desired);
+Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now);
 
 void judge_deployment(const Patient& patient, Examination& found);
 void judge_hosts(const Patient& patient, Examination& found);

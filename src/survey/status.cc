@@ -53,7 +53,7 @@ bool well(const CertificateStatus& certificate) {
   return certificate.problem.empty() && certificate.days_left >= 0;
 }
 
-std::vector<Probe> status_probes(const Desired& desired) {
+std::vector<Probe> status_probes(const RunInput& desired) {
   std::vector<Probe> probes = engine::plan_probes(desired);
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
   for (std::vector<Probe> more : {node_probes(desired), database_probes(desired), chassis_probes(),
@@ -93,8 +93,8 @@ bool Status::nobody_answers() const {
   return !nodes.empty() && std::ranges::none_of(nodes, &NodeStatus::reachable);
 }
 
-Status read_status(const Desired& of_file, engine::Seams& seams, const engine::Limits& limits) {
-  auto [desired, facts] = engine::with_all_nodes(of_file, seams.transport, [&](const Desired& nodes) {
+Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits) {
+  auto [desired, facts] = engine::with_all_nodes(of_file, seams, [&](const RunInput& nodes) {
     return observe(nodes, status_probes(nodes), seams, limits);
   });
   settle(desired, facts, seams, limits);
@@ -104,7 +104,7 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   Status status;
   status.cluster = desired.cluster.name;
   status.commit = resources::commit_record(facts, desired.key_scope());
-  if (!status.commit.empty() && desired.descent(status.commit) == Descent::newer)
+  if (!status.commit.empty() && seams.history.descent(status.commit) == Descent::newer)
     status.newer_commit = desired.revision;
   status.older_commit = resources::why_older(desired, facts);
   for (const auto& [name, node] : desired.nodes)
@@ -123,7 +123,7 @@ Status read_status(const Desired& of_file, engine::Seams& seams, const engine::L
   status.beside = resources::beside(context);
   for (Trouble& trouble : resources::troubles(context))
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
-  status.pending = engine::pending(desired, facts, seams.random);
+  status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former);
   return status;
 }
 

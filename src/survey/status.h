@@ -6,6 +6,7 @@
 
 #include "engine/engine.h"
 #include "engine/pending.h"
+#include "model/run_input.h"
 #include "model/run_record.h"
 #include "resources/bgp/seen.h"
 
@@ -101,6 +102,6 @@ struct Status {
 };
 
 /// Of the nodes of the file, and of those that it no longer has and that have not left.
-Status read_status(const Desired& of_file, engine::Seams& seams, const engine::Limits& limits);
+Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits);
 
 }  // namespace kiln::survey

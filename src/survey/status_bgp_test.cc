@@ -6,7 +6,7 @@
 
 #include "model/fact.h"
 #include "model/look.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "survey/status.h"
 #include "survey/status_parts.h"
 
@@ -17,7 +17,7 @@ using Prefixes = std::set<std::string>;
 
 /// What status reports as advertised by a node whose VRF has two routes of OVN.
 std::optional<Prefixes> advertised(const std::string& daemon, const std::optional<std::string>& answer) {
-  Desired desired;
+  RunInput desired;
   NodeSpec& node = desired.nodes["n1"];
   node.name = "n1";
   node.bgp.interfaces = {"eth2"};

@@ -75,7 +75,7 @@ TEST(Status, says_what_a_conversion_waits_for_and_what_to_do) {
   auto served = std::get<DatabaseSeen>(std::get<Seen>(engine::server(true, true)));
   served.schema_version = "7.11.0";
   for (const char* node : {"n1", "n2"}) answers[{node, DatabaseLook{Database::northbound}}] = Seen{served};
-  Desired desired = engine::centrals(2);
+  RunInput desired = engine::centrals(2);
   const auto next = [&] { return read_status(desired, bench.seams, bench.limits).databases[0].next_schema; };
   const std::string why = "not every node supports schema 7.18.0 yet: n2 expects 7.11.0";
   EXPECT_EQ(next(), why);
@@ -146,7 +146,7 @@ TEST(Status, what_maintenance_has_stopped_is_well) {
   stopped.active_state = "inactive";
   for (const char* unit : {"ovn-northd.service", "ovn-controller.service"})
     bench.transport.answers[{"n1", UnitLook{unit}}] = Seen{stopped};
-  Desired desired = engine::centrals(2);
+  RunInput desired = engine::centrals(2);
   desired.nodes.at("n1").state = "maintenance";
   Status status = read_status(desired, bench.seams, bench.limits);
   EXPECT_TRUE(status.nodes[0].maintenance);
@@ -169,8 +169,10 @@ TEST(Status, shows_the_nodes_that_the_file_no_longer_has) {
   rows[Uuid{}] = {{"external_ids", ovsdb::Value::string_map(
                                        {{"kiln-node-n1", "192.0.2.11"}, {"kiln-node-n2", "192.0.2.12"}})}};
   bench.transport.answers[{"n1", resources::roster_look()}] = Seen{RowsSeen(rows)};
-  Desired desired = engine::centrals(1);
-  desired.way_to_former = [](const std::string&, const std::string&) { return std::optional(SshSpec{}); };
+  RunInput desired = engine::centrals(1);
+  bench.seams.history.way_to_former = [](const std::string&, const std::string&) {
+    return std::optional(SshSpec{});
+  };
   const Status status = read_status(desired, bench.seams, bench.limits);
   ASSERT_EQ(status.nodes.size(), 2U);
   EXPECT_FALSE(status.nodes[0].former);

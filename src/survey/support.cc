@@ -27,13 +27,13 @@ std::size_t secret_in(std::string line) {
 
 }  // namespace
 
-TextMap collect_from_nodes(const Desired& desired, engine::Seams& seams, const engine::Limits& limits) {
+TextMap collect_from_nodes(const RunInput& desired, engine::Seams& seams, const engine::Limits& limits) {
   const std::vector<const NodeSpec*> nodes = desired.nodes_in_file_order();
   std::vector<TextMap> each(nodes.size());
   engine::ThreadRunner runner;
   engine::for_each(runner, nodes.size(), limits.parallel_hosts, [&](std::size_t at) {
     const std::string& name = nodes[at]->name;
-    if (!desired.scope.has(name)) return;
+    if (!desired.options.scope.has(name)) return;
     for (const char* part : transport::kSupportParts) {
       const auto ended = seams.transport.run(name, transport::support_script(part), std::chrono::minutes(2));
       each[at]["nodes/" + name + '/' + (ended ? part : "unknown") + ".txt"] =

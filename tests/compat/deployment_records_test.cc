@@ -35,8 +35,8 @@ using ::testing::Pair;
 
 const resources::Placement kOneCentral{{{"n1", {"central", "chassis", "switch"}}}, {"n1"}};
 
-Desired configuration_of(const std::string& release) {
-  return config::load(sample_path(release, "kiln.toml"), SystemFileIo()).desired.value();
+RunInput configuration_of(const std::string& release) {
+  return RunInput(config::load(sample_path(release, "kiln.toml"), SystemFileIo()).desired.value());
 }
 
 /// The rows as a server would return them, with the columns that hold their default.
@@ -58,7 +58,7 @@ Facts northbound_of(const std::string& release) {
 }
 
 /// What a plan would do with each switch and port, and with the roster.
-std::map<std::string, Verb> verbs_of(const Desired& desired, const Facts& facts) {
+std::map<std::string, Verb> verbs_of(const RunInput& desired, const Facts& facts) {
   std::map<std::string, Verb> verbs;
   for (const Change& change : planner::diff(resources::make_resources(desired, kOneCentral, facts), facts))
     if (change.id.kind.starts_with("logical-switch") || change.id.kind == kNodeKind)
@@ -82,7 +82,7 @@ TEST_P(NorthboundMarks, the_rows_are_up_to_date) {
 }
 
 TEST_P(NorthboundMarks, a_managed_port_is_deleted_unless_it_is_protected) {
-  Desired desired = configuration_of(GetParam());
+  RunInput desired = configuration_of(GetParam());
   desired.workloads.clear();
   desired.rows.erase("logical-switch-port");
   const std::map<std::string, Verb> verbs = verbs_of(desired, northbound_of(GetParam()));
@@ -101,7 +101,7 @@ INSTANTIATE_TEST_SUITE_P(Releases, NorthboundMarks, ::testing::ValuesIn(releases
 // The first release wrote none of the following.
 
 TEST(ManagedKeys, an_option_that_leaves_the_configuration_is_removed) {
-  Desired desired = configuration_of("c310742");
+  RunInput desired = configuration_of("c310742");
   desired.rows.at("logical-switch-port").change().at("ls1/b")["options"] = TextMap();
   EXPECT_EQ(verbs_of(desired, northbound_of("c310742")).at("logical-switch-port/ls1/b"), Verb::update);
 }
@@ -180,7 +180,7 @@ class SampleServer : public cli::TaciturnTransport {
 };
 
 TEST(WatcherKey, keeps_its_watcher_in_charge_during_the_term) {
-  const Desired desired = configuration_of("c310742");
+  const RunInput desired = configuration_of("c310742");
   const Fact nothing = Absent{};
   SampleServer server(nothing);
   engine::GlobalKeys keys(desired, server, Duration{1});

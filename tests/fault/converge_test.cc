@@ -211,7 +211,7 @@ TEST_F(ConvergeTest, asks_again_before_what_cannot_be_undone) {
 TEST_F(ConvergeTest, waits_for_other_members_only_where_no_step_has_failed) {
   deploy();
   lab_.desired.packages.ovn = "26.03";
-  lab_.desired.scope.only = {"n1"};
+  lab_.desired.options.scope.only = {"n1"};
   engine::Observer nobody;
   lab_.cluster.faults().fill_disk("n1");
   EXPECT_EQ(run({.approved = true}, nobody).ending, Ending::partly);
@@ -222,7 +222,7 @@ TEST_F(ConvergeTest, waits_for_other_members_only_where_no_step_has_failed) {
 // The fake makes no copies.
 TEST_F(ConvergeTest, loses_no_database_that_it_cannot_copy_first) {
   deploy();
-  lab_.desired = config::taken_out(lab_.desired);
+  lab_.desired.configuration() = config::taken_out(lab_.desired);
   Witness witness;
   const engine::Converged run = this->run({.command = "destroy", .everything_goes = true}, witness);
   EXPECT_EQ(run.ending, Ending::failed);

@@ -13,7 +13,7 @@ auto any_of(Container& container, SeededRandom& random) {
   return std::next(container.begin(), static_cast<std::ptrdiff_t>(random.below(container.size())));
 }
 
-void add_any_workload(Desired& desired, SeededRandom& random) {
+void add_any_workload(RunInput& desired, SeededRandom& random) {
   const std::string name = "w" + std::to_string(10 + random.below(80));
   if (desired.workloads.contains(name)) return;
   // An address of its own, whatever others there are.
@@ -23,14 +23,14 @@ void add_any_workload(Desired& desired, SeededRandom& random) {
   port_of(desired, "ls1/" + name)["addresses"] = Texts{"02:ac:10:ff:01:" + name.substr(1) + ' ' + ip};
 }
 
-void remove_workload(Desired& desired, const std::string& name) {
+void remove_workload(RunInput& desired, const std::string& name) {
   ports_of(desired).erase(desired.workloads.at(name).port);
   desired.workloads.erase(name);
   std::erase_if(desired.checks,
                 [&](const CheckSpec& check) { return check.from == name || check.to == name; });
 }
 
-std::vector<std::string> names_on_ls1(Desired& desired) {
+std::vector<std::string> names_on_ls1(RunInput& desired) {
   std::vector<std::string> names;
   for (const auto& [key, port] : ports_of(desired))
     if (port.parent == "ls1") names.push_back(port.name);
@@ -38,7 +38,7 @@ std::vector<std::string> names_on_ls1(Desired& desired) {
 }
 
 /// To the third switch, by the name that it has.
-void move_any_port(Desired& desired, SeededRandom& random) {
+void move_any_port(RunInput& desired, SeededRandom& random) {
   switch_of(desired, "ls3");
   const std::vector<std::string> ports = names_on_ls1(desired);
   if (ports.empty()) return;
@@ -161,7 +161,7 @@ std::string new_authority(FakeCluster& cluster, FakeHost&, SeededRandom& random)
 }
 
 /// No workload is left on it, so that it may lose what workloads need.
-void empty_node(Desired& desired, const std::string& node) {
+void empty_node(RunInput& desired, const std::string& node) {
   std::vector<std::string> there;
   for (const auto& [name, workload] : desired.workloads)
     if (workload.node == node) there.push_back(name);
@@ -169,7 +169,7 @@ void empty_node(Desired& desired, const std::string& node) {
 }
 
 /// A node leaves, or keeps only some of its services; one central at least stays.
-void change_services(Desired& desired, SeededRandom& random) {
+void change_services(RunInput& desired, SeededRandom& random) {
   if (desired.nodes.size() < 2) return;
   if (any_of(desired.nodes, random)->second.auto_services) set_centrals(desired, {"n1"});
   NodeSpec& node = std::next(desired.nodes.begin(),
@@ -189,9 +189,9 @@ void change_services(Desired& desired, SeededRandom& random) {
 
 }  // namespace
 
-Desired random_desired(SeededRandom& random) {
+RunInput random_desired(SeededRandom& random) {
   const int nodes = 1 + static_cast<int>(random.below(4));
-  Desired desired = deployment(nodes);
+  RunInput desired = deployment(nodes);
   if (nodes > 1 && random.below(4) == 0) add_userspace_bridge(desired);
   if (nodes > 1 && random.below(4) == 0) set_centrals(desired, {"n1"});
   if (nodes > 3 && random.below(3) == 0) set_centrals(desired, {"n1", "n3", "n4"});
@@ -200,8 +200,8 @@ Desired random_desired(SeededRandom& random) {
   return desired;
 }
 
-Desired another_file(const Desired& desired, SeededRandom& random) {
-  Desired other = desired;
+RunInput another_file(const RunInput& desired, SeededRandom& random) {
+  RunInput other = desired;
   const bool services_change = random.below(4) == 0;
   for (std::size_t edits = random.below(4); edits > 0; --edits) {
     switch (random.below(8)) {

@@ -20,7 +20,7 @@ constexpr const char* kNew = "192.0.2.14:";
 
 /// n4 is to take the place of n3; n5 is a chassis.
 Lab moving() {
-  Desired desired = deployment(5);
+  RunInput desired = deployment(5);
   set_centrals(desired, {"n1", "n2", "n3"});
   Lab lab(desired);
   lab.apply();
@@ -79,27 +79,27 @@ TEST(Endpoints, AreNotToldOfACentralWhoseJoinIsPutOff) {
 
 TEST(Endpoints, AreNotToldOfACentralThatIsLeftOut) {
   Lab lab = moving();
-  lab.desired.scope.but = {"n4"};
+  lab.desired.options.scope.but = {"n4"};
   expect_put_off(lab);
-  lab.desired.scope = {};
+  lab.desired.options.scope = {};
   expect_moved(lab);
 }
 
 /// One that is no central would know none of those that stay once n3 has left.
 TEST(Endpoints, OfOneThatLeavesStayWhileSomebodyIsLeftOut) {
   Lab lab = moving();
-  lab.desired.scope.but = {"n5"};
+  lab.desired.options.scope.but = {"n5"};
   EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
   EXPECT_EQ(members(lab), (std::set<HostName>{"n1", "n2", "n3", "n4"}));
   EXPECT_THAT(who_knows_the_new_one(lab), Not(Contains("n5")));
   EXPECT_THAT(lab.cluster.oracle().violations(), IsEmpty());
-  lab.desired.scope = {};
+  lab.desired.options.scope = {};
   expect_moved(lab);
 }
 
 TEST(Endpoints, OfWhoLeavesAloneAreTakenFromEverybody) {
   Lab lab = moving();
-  lab.desired.scope.only = {"n3"};
+  lab.desired.options.scope.only = {"n3"};
   expect_moved(lab);
 }
 
@@ -139,7 +139,7 @@ TEST(Endpoints, NameNoneThatHasYetToAnswer) {
 /// The scope decides what the lists name: a saved plan of a part rests on them.
 TEST(Endpoints, OfAPartAreNotStaleAtOnce) {
   Lab lab = moving();
-  lab.desired.scope.but = {"n4"};
+  lab.desired.options.scope.but = {"n4"};
   lab.desired.central.inactivity_probe_ms = 30000;
   const Plan plan = lab.plan().plan;
   ASSERT_FALSE(plan.steps.empty());

@@ -16,24 +16,24 @@ namespace {
 using ::testing::Contains;
 using ::testing::IsEmpty;
 
-using Edit = std::function<void(Desired&)>;
+using Edit = std::function<void(RunInput&)>;
 
 /// What brings one of the kinds that are written by hand.
 const std::map<std::string, Edit>& edits() {
   static const std::map<std::string, Edit> kEdits = {
       {"bridge",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          desired.nodes.at("n2").bridges["br-more"] = {
              .name = "br-more", .datapath = "netdev", .port = "eth8", .address = "10.0.8.2/24", .places = {}};
        }},
-      {"client", [](Desired& desired) { desired.nodes.at("n4").client = "admin"; }},
-      {"logging", [](Desired& desired) { desired.logging.ovn_northd.levels = {"any:file:dbg"}; }},
+      {"client", [](RunInput& desired) { desired.nodes.at("n4").client = "admin"; }},
+      {"logging", [](RunInput& desired) { desired.logging.ovn_northd.levels = {"any:file:dbg"}; }},
       {"package-files",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          desired.packages.source = "files";
          desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};
        }},
-      {"workload", [](Desired& desired) { add_workload(desired, "more", "n2"); }}};
+      {"workload", [](RunInput& desired) { add_workload(desired, "more", "n2"); }}};
   return kEdits;
 }
 
@@ -58,10 +58,10 @@ class EveryKind : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(EveryKind, OfWhichOneLeavesTheFileIsRemoved) {
   const std::string& kind = GetParam();
-  Desired never = deployment(4);
+  RunInput never = deployment(4);
   set_centrals(never, {"n1", "n2", "n3"});
   add_userspace_bridge(never);  // what such a one needs on its host stays there after it
-  Desired with = never;
+  RunInput with = never;
   if (const RowKind* row = catalog::find_row_kind(kind))
     add_example(*row, with);
   else

@@ -23,12 +23,12 @@ class Example : public ::testing::TestWithParam<const char*> {
  protected:
   void SetUp() override { std::filesystem::current_path(KILN_SOURCE_DIR); }
 
-  static Desired load() {
+  static RunInput load() {
     SystemFileIo files;
     config::Loaded loaded = config::load("examples/" + std::string(GetParam()) + ".toml", files);
     EXPECT_FALSE(loaded.diags.has_errors());
     loaded.desired->ca.dir = "/home/me/pki";
-    return *loaded.desired;
+    return RunInput(*loaded.desired);
   }
 };
 
@@ -55,7 +55,7 @@ TEST_P(AppliedExample, leaves_nothing_to_do_after_one_apply) {
 }
 
 /// Expects that the first plan fits in `most` lines on a terminal and in a pipe, and names the risky steps.
-void expect_short_first_plan(Desired desired, std::ptrdiff_t most) {
+void expect_short_first_plan(RunInput desired, std::ptrdiff_t most) {
   Lab lab(std::move(desired));
   const Plan plan = lab.plan().plan;
   ASSERT_GT(plan.steps.size(), 80U);
@@ -75,7 +75,7 @@ TEST(FirstPlan, of_three_nodes_has_at_most_40_lines) {
   SystemFileIo files;
   config::Loaded loaded = config::load(std::string(KILN_SOURCE_DIR) + "/examples/three-nodes.toml", files);
   ASSERT_TRUE(loaded.desired);
-  Desired desired = *loaded.desired;
+  RunInput desired(*loaded.desired);
   desired.ca.dir = "/home/me/pki";
   for (auto& [name, node] : desired.nodes)
     node.bridges["br-phys"] = {.name = "br-phys",
@@ -87,7 +87,7 @@ TEST(FirstPlan, of_three_nodes_has_at_most_40_lines) {
 }
 
 TEST(FirstPlan, of_fifty_nodes_has_at_most_60_lines) {
-  Desired desired = deployment(50);
+  RunInput desired = deployment(50);
   expect_short_first_plan(desired, 60);
   desired.workloads.clear();
   desired.checks.clear();

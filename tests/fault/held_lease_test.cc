@@ -139,7 +139,7 @@ TEST_F(HeldLeaseTest, that_another_run_had_until_now_says_that_things_may_have_m
 
 TEST_F(HeldLeaseTest, of_a_destroy_is_in_the_northbound_too) {
   lab_.apply();
-  lab_.desired = config::taken_out(lab_.desired);
+  lab_.desired.configuration() = config::taken_out(lab_.desired);
   auto lease = taken("a");
   EXPECT_TRUE(lease->in_northbound());
   EXPECT_EQ(in_northbound(kFenceKey), "1/a");

@@ -60,7 +60,7 @@ TEST(Identity, AFileThatLostItsCentralsMakesNoSecondDatabase) {
   Lab lab(deployment(5));
   set_centrals(lab.desired, {"n1", "n2", "n3"});
   lab.apply();
-  Desired rest = lab.desired;
+  RunInput rest = lab.desired;
   for (const char* node : {"n1", "n2", "n3"}) rest.nodes.erase(node);
   std::erase_if(rest.workloads, [&](const auto& named) { return !rest.nodes.contains(named.second.node); });
   rest.checks.clear();
@@ -71,7 +71,7 @@ TEST(Identity, AFileThatLostItsCentralsMakesNoSecondDatabase) {
   lost.execute(planned.plan);
   EXPECT_EQ(lost.cluster.raft(Database::northbound).clusters().size(), 1u);
   EXPECT_THAT(lost.cluster.oracle().violations(), IsEmpty());
-  lost.desired.new_database = true;
+  lost.desired.options.new_database = true;
   for (const Change& change : lost.plan().plan.changes)
     if (change.id.kind == "database") {
       EXPECT_EQ(change.verb, Verb::create) << change.why;
@@ -79,7 +79,7 @@ TEST(Identity, AFileThatLostItsCentralsMakesNoSecondDatabase) {
   // The others are gone for good.
   for (const char* node : {"n1", "n2", "n3"}) lost.cluster.power_off(node);
   lost.apply();
-  lost.desired.new_database = false;
+  lost.desired.options.new_database = false;
   EXPECT_THAT(lost.remaining(), IsEmpty());
   EXPECT_FALSE(lost.cluster.raft(Database::northbound).holders().empty());
 }
@@ -98,7 +98,7 @@ TEST(Identity, OutlivesTheLastCentral) {
   Lab lab(deployment(3));
   lab.apply();
   const std::set<std::string> before = uuids_of(lab);
-  const Desired whole = lab.desired;
+  const RunInput whole = lab.desired;
   lab.desired.rows.clear();
   lab.desired.workloads.clear();
   lab.desired.checks.clear();

@@ -28,7 +28,7 @@ std::vector<std::string> plan_after_import(Lab& lab) {
   Result<survey::Imported> imported = survey::import_hosts(lab.desired, names, "", seams, {});
   if (!imported) return {imported.error().text()};
   imported->desired.ca.dir = lab.desired.ca.dir;
-  lab.desired = std::move(imported->desired);
+  lab.desired = RunInput(std::move(imported->desired));
   return lab.remaining();
 }
 

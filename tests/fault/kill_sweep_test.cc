@@ -134,14 +134,14 @@ Story a_node_is_deleted(std::uint64_t seed) {
   story.name = "a node is deleted";
   story.then = story.first;
   story.then->nodes.erase("n4");
-  story.then->purge = true;
+  story.then->options.purge = true;
   return story;
 }
 
 /// n3, a central and a chassis, has two addresses, and the file comes to name the other.
 Story an_address_changes(std::uint64_t seed) {
   Story story{.name = "an address changes", .first = deployment(3), .then = deployment(3), .seed = seed};
-  for (Desired* desired : {&story.first, &*story.then}) {
+  for (RunInput* desired : {&story.first, &*story.then}) {
     desired->nodes.at("n3").encap.ip.clear();
     desired->nodes.at("n3").encap.ips = {"10.0.1.13", "192.0.2.13"};
   }
@@ -333,7 +333,7 @@ TEST(KillPoint, EveryActionMayBeSentTwice) {
 
 TEST(KilledWhileTheAuthorityIsReplaced, InEveryPhaseLeadsToTheSameEnd) {
   Story story{.name = "another authority", .first = deployment(4), .then = deployment(4), .rotates = true};
-  story.then->new_authority = true;
+  story.then->options.new_authority = true;
   const KilledEverywhere killed = kill_everywhere(story);
   EXPECT_GT(killed.kills, 80U);
   EXPECT_THAT(killed.wrong, IsEmpty());

@@ -42,20 +42,20 @@ class NoMixture {
   std::vector<std::string> wrong_;
 };
 
-Desired in_another_order(Desired desired) {
+RunInput in_another_order(RunInput desired) {
   const int last = static_cast<int>(desired.nodes.size()) - 1;
   for (auto& [name, node] : desired.nodes) node.order = last - node.order;
   return desired;
 }
 
-Desired with_more(Desired desired) {
+RunInput with_more(RunInput desired) {
   add_workload(desired, "vm9", "n3");
   return desired;
 }
 
 using Task = std::function<std::string(Applier&, Duration patience)>;
 
-Task applying(const Desired& desired) {
+Task applying(const RunInput& desired) {
   return [desired](Applier& applier, Duration patience) { return applier.apply(desired, patience); };
 }
 
@@ -134,12 +134,12 @@ void play_all(const Scene& scene, std::uint64_t count) {
 }
 
 Scene two_bring_ups_of_files_in_different_order() {
-  const Desired desired = deployment(3);
+  const RunInput desired = deployment(3);
   return {"two bring-ups", FakeCluster(desired, 1), {applying(desired), applying(in_another_order(desired))}};
 }
 
 Scene three_bring_ups() {
-  const Desired desired = deployment(2);
+  const RunInput desired = deployment(2);
   return {"three bring-ups",
           FakeCluster(desired, 2),
           {applying(desired), applying(in_another_order(desired)), applying(desired)}};
@@ -170,7 +170,7 @@ Scene a_destroy_and_an_apply() {
   lab.apply();
   return {"destroy and apply",
           lab.cluster,
-          {applying(config::taken_out(lab.desired)), applying(with_more(lab.desired))},
+          {applying(RunInput(config::taken_out(lab.desired))), applying(with_more(lab.desired))},
           false,
           {},
           {},
@@ -191,7 +191,7 @@ Scene the_leaders_host_goes_under_the_holder() {
 
 Scene two_recover() {
   const Lab lab = survivor();
-  const Desired left = lab.desired;
+  const RunInput left = lab.desired;
   const Task recovering = [left](Applier& applier, Duration patience) {
     return applier.recover(left, Database::northbound, patience);
   };

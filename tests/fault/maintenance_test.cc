@@ -16,8 +16,8 @@ using ::testing::IsEmpty;
 
 constexpr Database kBoth[] = {Database::northbound, Database::southbound};
 
-Desired drained(const std::string& node) {
-  Desired desired = deployment(3);
+RunInput drained(const std::string& node) {
+  RunInput desired = deployment(3);
   desired.nodes.at(node).state = "maintenance";
   return desired;
 }

@@ -94,7 +94,7 @@ TEST(Moves, ANewPortComesWhereOneHasLeft) {
 
 /// Somebody's machine has its way out by the bridge that is to be renamed.
 TEST(Moves, ABridgeThatSomebodyUsesKeepsItsPort) {
-  Desired desired = deployment(2);
+  RunInput desired = deployment(2);
   add_userspace_bridge(desired);
   Lab lab(desired);
   lab.apply();
@@ -177,7 +177,7 @@ TEST(Moves, AWorkloadIsProtectedWhileItsOpenVSwitchIsStopped) {
 }
 
 TEST(Moves, ABridgeChangesWhileItsOpenVSwitchIsStopped) {
-  Desired desired = deployment(3);
+  RunInput desired = deployment(3);
   add_userspace_bridge(desired);
   Lab first(desired);
   first.apply();
@@ -210,7 +210,7 @@ TEST(Moves, NoMemberLeavesWhileTheEndpointListsCannotBeUpdated) {
 }
 
 TEST(Moves, OpenVSwitchIsRemovedAfterItsBridgesWereDeletedWhileTheDaemonWasStopped) {
-  Desired desired = deployment(3);
+  RunInput desired = deployment(3);
   desired.workloads.clear();
   desired.checks.clear();
   Lab lab(desired);

@@ -25,7 +25,7 @@ namespace {
 
 /// Configurations and facts from different moments in the life of one deployment.
 std::vector<engine::Planned> snapshots() {
-  Desired desired = deployment(4);
+  RunInput desired = deployment(4);
   set_centrals(desired, {"n1", "n2", "n3"});
   Lab lab(desired);
   std::vector<engine::Planned> all;
@@ -129,7 +129,7 @@ class Mixer {
 };
 
 /// Plans, and checks what the executor relies on: step ids are unique, and needed steps come first.
-void expect_valid_plan(const Desired& desired, const Facts& facts) {
+void expect_valid_plan(const RunInput& desired, const Facts& facts) {
   SeededRandom random(1);
   Diags diags;
   resources::check_against_hosts(desired, facts, diags);
@@ -152,7 +152,7 @@ TEST(OddStates, always_give_a_valid_plan) {
   for (std::uint32_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Mixer mixer(all, seed);
-    const Desired& desired = mixer.snapshot().desired;
+    const RunInput& desired = mixer.snapshot().desired;
     EXPECT_NO_THROW(expect_valid_plan(desired, mixer.facts()));
   }
 }

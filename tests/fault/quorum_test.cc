@@ -40,7 +40,7 @@ void when_sent(Lab& lab, const std::string& after, std::function<void()> act) {
 }
 
 Lab centrals(int nodes, const std::vector<std::string>& names) {
-  Desired desired = deployment(nodes);
+  RunInput desired = deployment(nodes);
   set_centrals(desired, names);
   Lab lab(desired);
   lab.apply();
@@ -100,7 +100,7 @@ TEST(QuorumGuard, MembersThatAreNotThoseOfThePlanEndIt) {
 TEST(QuorumGuard, ADatabaseIsNotMadeOnceThereIsOne) {
   Lab lab(deployment(2));
   const Plan plan = lab.plan().plan;
-  Desired other = lab.desired;
+  RunInput other = lab.desired;
   set_centrals(other, {"n2"});
   Lab meanwhile(other, lab.cluster);
   meanwhile.apply();
@@ -142,7 +142,7 @@ TEST(WithoutAQuorum, NothingThatNeedsOneIsBegun) {
 
 /// Whether the deployment knows of it cannot be told, and cannot be written down.
 TEST(WithoutAQuorum, ANewNodeIsNotTouched) {
-  Desired whole = deployment(5);
+  RunInput whole = deployment(5);
   set_centrals(whole, {"n1", "n2", "n3"});
   Lab lab(whole);
   lab.desired.nodes.erase("n5");

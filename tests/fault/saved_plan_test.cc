@@ -79,7 +79,7 @@ TEST(SavedPlan, OfThreeNodesIsCompletedByApplyingItAgain) {
 }
 
 TEST(SavedPlan, WithAUserspaceBridgeIsCompletedByApplyingItAgain) {
-  Desired desired = deployment(2);
+  RunInput desired = deployment(2);
   add_userspace_bridge(desired);
   sweep([&] { return Lab(desired); }, "two nodes, one with a userspace bridge");
 }
@@ -88,7 +88,7 @@ TEST(SavedPlan, OfPortsAndAWorkloadThatMoveIsCompletedByApplyingItAgain) {
   Lab deployed(deployment(3));
   deployed.apply();
   deployed.cluster.settle();
-  Desired moved = with_a_renamed_switch(with_a_moved_port(deployment(3)));
+  RunInput moved = with_a_renamed_switch(with_a_moved_port(deployment(3)));
   moved.workloads.at("vm3").node = "n1";
   sweep([&] { return Lab(moved, deployed.cluster); }, "ports and a workload that move");
 }
@@ -193,7 +193,7 @@ TEST(SavedPlan, OfABringUpIsStaleOnceSomebodyElseMadeADatabase) {
   Lab lab(deployment(2));
   const Plan plan = saved(lab.plan().plan);
   // Somebody brings up n2 alone in the meantime.
-  Desired other = lab.desired;
+  RunInput other = lab.desired;
   set_centrals(other, {"n2"});
   std::swap(lab.desired, other);
   lab.apply();
@@ -206,7 +206,7 @@ TEST(SavedPlan, OfABringUpIsStaleOnceSomebodyElseMadeADatabase) {
 
 /// The question of apply was open while somebody else did something.
 TEST(WhileAsked, ACentralThatStopsVoidsTheLeaveOfAnother) {
-  Desired desired = deployment(3);
+  RunInput desired = deployment(3);
   set_centrals(desired, {"n1", "n2", "n3"});
   Lab lab(desired);
   lab.apply();
@@ -247,7 +247,7 @@ TEST(WhileAsked, ARowOfAColleaguesIsNotDeleted) {
   const Plan plan = lab.plan().plan;
   ASSERT_THAT(facts_of(lab.recheck(plan)), IsEmpty());
   // A colleague's file has it otherwise.
-  Desired other = deployment(2);
+  RunInput other = deployment(2);
   port_of(other, "ls2/idle")["addresses"] = Texts{"02:ac:10:ff:02:07"};
   std::swap(lab.desired, other);
   lab.apply();

@@ -8,7 +8,7 @@ namespace kiln::test {
 
 Lab Story::begin() const {
   // The hosts that come later are there from the start, and those that go stay.
-  Desired all = wanted();
+  RunInput all = wanted();
   for (const auto& node : first.nodes) all.nodes.insert(node);
   Lab lab(all, seed);
   lab.desired = wanted();
@@ -106,8 +106,8 @@ std::vector<std::string> dishonest(const Plan& plan, const Report& report) {
   return wrong;
 }
 
-Desired without_two() {
-  Desired desired = deployment(3);
+RunInput without_two() {
+  RunInput desired = deployment(3);
   for (const char* gone : {"n2", "n3"}) {
     auto node = desired.nodes.extract(gone);
     node.mapped().state = "dead";
@@ -131,14 +131,14 @@ Lab survivor() {
   return lab;
 }
 
-Desired with_a_moved_port(Desired desired) {
+RunInput with_a_moved_port(RunInput desired) {
   // It keeps its name in the northbound, by which the interface of a workload is bound.
   move_port(desired, "ls1/vm2", "ls2/vm2")["name"] = "ls1-vm2";
   desired.workloads.at("vm2").port = "ls2/vm2";
   return desired;
 }
 
-Desired with_a_renamed_switch(Desired desired) {
+RunInput with_a_renamed_switch(RunInput desired) {
   switches_of(desired).erase("ls1");
   switch_of(desired, "net1");
   std::vector<std::string> names;
@@ -151,7 +151,7 @@ Desired with_a_renamed_switch(Desired desired) {
   return desired;
 }
 
-Desired with_a_renamed_bridge(Desired desired) {
+RunInput with_a_renamed_bridge(RunInput desired) {
   auto& bridges = desired.nodes.at("n2").bridges;
   auto bridge = bridges.extract("br-phys");
   bridge.key() = bridge.mapped().name = "br-ext";
@@ -159,7 +159,7 @@ Desired with_a_renamed_bridge(Desired desired) {
   return desired;
 }
 
-Desired after_a_move(Desired desired) {
+RunInput after_a_move(RunInput desired) {
   desired.workloads.at("vm3").node = "n1";
   desired.workloads.erase("vm2");
   desired.checks = {{.from = "vm1", .to = "vm3", .order = 0, .places = {}}};

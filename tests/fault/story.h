@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "model/run_input.h"
 #include "support/lab.h"
 
 /// What the sweeps have in common: a deployment that is brought somewhere, kiln killed on the way, and what
@@ -15,15 +16,15 @@ namespace kiln::test {
 /// A deployment, and what the file says later (nothing, for a bring-up).
 struct Story {
   const char* name = "";
-  Desired first;
-  std::optional<Desired> then;
+  RunInput first;
+  std::optional<RunInput> then;
   std::uint64_t seed = 1;
   bool rotates = false;  ///< [ca] dir has another authority by then
 
   /// The lab before the run that is of interest.
   Lab begin() const;
   /// What the file says in that run.
-  const Desired& wanted() const { return then ? *then : first; }
+  const RunInput& wanted() const { return then ? *then : first; }
 };
 
 /// Where the undisturbed run leads.
@@ -56,19 +57,19 @@ std::vector<std::string> run_again(Lab& lab, const std::string& end);
 std::vector<std::string> dishonest(const Plan& plan, const Report& report);
 
 /// What the file of three says once n2 and n3 are known to be gone.
-Desired without_two();
+RunInput without_two();
 /// A deployment of three, of which one is left, and the file that says so.
 Lab survivor();
 
 /// vm2's port is on the second switch, by the name that it had.
-Desired with_a_moved_port(Desired desired);
+RunInput with_a_moved_port(RunInput desired);
 /// The first switch has another name, and its ports keep theirs.
-Desired with_a_renamed_switch(Desired desired);
+RunInput with_a_renamed_switch(RunInput desired);
 
 /// The bridge with the end of n2's tunnels is called br-ext.
-Desired with_a_renamed_bridge(Desired desired);
+RunInput with_a_renamed_bridge(RunInput desired);
 
 /// vm3 moves to n1; vm2 and the second switch go.
-Desired after_a_move(Desired desired);
+RunInput after_a_move(RunInput desired);
 
 }  // namespace kiln::test

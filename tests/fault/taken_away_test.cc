@@ -15,36 +15,36 @@ namespace {
 
 using ::testing::IsEmpty;
 
-using Edit = std::function<void(Desired&)>;
+using Edit = std::function<void(RunInput&)>;
 
-NodeSpec& n2(Desired& desired) {
+NodeSpec& n2(RunInput& desired) {
   return desired.nodes.at("n2");
 }
-BridgeSpec& bridge(Desired& desired) {
+BridgeSpec& bridge(RunInput& desired) {
   return n2(desired).bridges.at("br-phys");
 }
-RowSpec& port(Desired& desired) {
+RowSpec& port(RunInput& desired) {
   return port_of(desired, "ls1/vm2");
 }
-RowSpec& rule(Desired& desired) {
+RowSpec& rule(RunInput& desired) {
   return desired.row(catalog::acl(), "web/http");
 }
-RowSpec& dhcp(Desired& desired) {
+RowSpec& dhcp(RunInput& desired) {
   return desired.row(catalog::dhcp_options(), "office");
 }
-WorkloadSpec& workload(Desired& desired) {
+WorkloadSpec& workload(RunInput& desired) {
   return desired.workloads.at("vm2");
 }
 Edit levels(DaemonLoggingSpec LoggingSpec::* daemon) {
-  return [daemon](Desired& desired) { (desired.logging.*daemon).levels = {"any:file:dbg"}; };
+  return [daemon](RunInput& desired) { (desired.logging.*daemon).levels = {"any:file:dbg"}; };
 }
 Edit levels_of_n2(DaemonLoggingSpec LoggingSpec::* daemon) {
-  return [daemon](Desired& desired) { (n2(desired).logging.*daemon).levels = {"any:file:dbg"}; };
+  return [daemon](RunInput& desired) { (n2(desired).logging.*daemon).levels = {"any:file:dbg"}; };
 }
 
 /// Three nodes, one of them with a bridge that has nothing but its name.
-Desired without_keys() {
-  Desired desired = deployment(3);
+RunInput without_keys() {
+  RunInput desired = deployment(3);
   n2(desired).bridges["br-phys"].name = "br-phys";
   n2(desired).bridges["br-phys"].datapath = "netdev";
   workload(desired).ip.clear();
@@ -63,17 +63,17 @@ Desired without_keys() {
 /// By the key's place in the file: what the file says with the key that it does not say without it.
 const std::map<std::string, Edit>& edits() {
   static const std::map<std::string, Edit> kEdits = {
-      {"central.election-timer-ms", [](Desired& desired) { desired.central.election_timer_ms = 4000; }},
-      {"central.inactivity-probe-ms", [](Desired& desired) { desired.central.inactivity_probe_ms = 7000; }},
+      {"central.election-timer-ms", [](RunInput& desired) { desired.central.election_timer_ms = 4000; }},
+      {"central.inactivity-probe-ms", [](RunInput& desired) { desired.central.inactivity_probe_ms = 7000; }},
       {"central.tls.ciphers",
-       [](Desired& desired) { desired.central.tls.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384"}; }},
-      {"central.tls.min-version", [](Desired& desired) { desired.central.tls.min_version = "1.3"; }},
+       [](RunInput& desired) { desired.central.tls.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384"}; }},
+      {"central.tls.min-version", [](RunInput& desired) { desired.central.tls.min_version = "1.3"; }},
       {"clients.node",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          desired.clients["cms"].name = "cms";
          desired.clients["cms"].node = "n2";
        }},
-      {"central.northd-threads", [](Desired& desired) { desired.central.northd_threads = 4; }},
+      {"central.northd-threads", [](RunInput& desired) { desired.central.northd_threads = 4; }},
       {"logging.nb.levels", levels(&LoggingSpec::nb)},
       {"logging.sb.levels", levels(&LoggingSpec::sb)},
       {"logging.ovn-northd.levels", levels(&LoggingSpec::ovn_northd)},
@@ -81,71 +81,72 @@ const std::map<std::string, Edit>& edits() {
       {"logging.ovsdb-server.levels", levels(&LoggingSpec::ovsdb_server)},
       {"logging.ovs-vswitchd.levels", levels(&LoggingSpec::ovs_vswitchd)},
       {"nodes.bridges",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          n2(desired).bridges["br-more"] = {
              .name = "br-more", .datapath = "netdev", .port = "eth8", .address = "10.0.8.2/24", .places = {}};
        }},
-      {"nodes.bridges.address", [](Desired& desired) { bridge(desired).address = "10.0.9.2/24"; }},
+      {"nodes.bridges.address", [](RunInput& desired) { bridge(desired).address = "10.0.9.2/24"; }},
       {"nodes.bridges.datapath",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          bridge(desired).datapath = "system";
          n2(desired).datapath = "netdev";
        }},
-      {"nodes.bridges.port", [](Desired& desired) { bridge(desired).port = "eth9"; }},
-      {"nodes.client", [](Desired& desired) { n2(desired).client = "operator"; }},
-      {"nodes.datapath", [](Desired& desired) { n2(desired).datapath = "system"; }},
-      {"nodes.encap.ip", [](Desired& desired) { n2(desired).encap.ip = "192.0.2.12"; }},
-      {"nodes.encap.ips", [](Desired& desired) { n2(desired).encap.ips = {"10.0.1.12", "192.0.2.12"}; }},
+      {"nodes.bridges.port", [](RunInput& desired) { bridge(desired).port = "eth9"; }},
+      {"nodes.client", [](RunInput& desired) { n2(desired).client = "operator"; }},
+      {"nodes.datapath", [](RunInput& desired) { n2(desired).datapath = "system"; }},
+      {"nodes.encap.ip", [](RunInput& desired) { n2(desired).encap.ip = "192.0.2.12"; }},
+      {"nodes.encap.ips", [](RunInput& desired) { n2(desired).encap.ips = {"10.0.1.12", "192.0.2.12"}; }},
       {"nodes.logging.nb.levels", levels_of_n2(&LoggingSpec::nb)},
       {"nodes.logging.sb.levels", levels_of_n2(&LoggingSpec::sb)},
       {"nodes.logging.ovn-northd.levels", levels_of_n2(&LoggingSpec::ovn_northd)},
       {"nodes.logging.ovn-controller.levels", levels_of_n2(&LoggingSpec::ovn_controller)},
       {"nodes.logging.ovsdb-server.levels", levels_of_n2(&LoggingSpec::ovsdb_server)},
       {"nodes.logging.ovs-vswitchd.levels", levels_of_n2(&LoggingSpec::ovs_vswitchd)},
-      {"nodes.state", [](Desired& desired) { n2(desired).state = "maintenance"; }},
+      {"nodes.state", [](RunInput& desired) { n2(desired).state = "maintenance"; }},
       {"address-sets.addresses",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          desired.row(catalog::address_set(), "offices")["addresses"] = Texts{"198.51.100.0/24"};
        }},
       {"address-sets.protect",
-       [](Desired& desired) { desired.row(catalog::address_set(), "offices").protect = true; }},
-      {"dhcp-options.cidr", [](Desired& desired) { dhcp(desired)["cidr"] = "172.16.0.0/16"; }},
+       [](RunInput& desired) { desired.row(catalog::address_set(), "offices").protect = true; }},
+      {"dhcp-options.cidr", [](RunInput& desired) { dhcp(desired)["cidr"] = "172.16.0.0/16"; }},
       {"dhcp-options.options",
-       [](Desired& desired) { dhcp(desired)["options"] = TextMap{{"lease_time", "3600"}}; }},
-      {"dhcp-options.protect", [](Desired& desired) { dhcp(desired).protect = true; }},
+       [](RunInput& desired) { dhcp(desired)["options"] = TextMap{{"lease_time", "3600"}}; }},
+      {"dhcp-options.protect", [](RunInput& desired) { dhcp(desired).protect = true; }},
       {"port-groups.ports",
-       [](Desired& desired) { desired.row(catalog::port_group(), "web")["ports"] = Texts{"ls1/vm2"}; }},
+       [](RunInput& desired) { desired.row(catalog::port_group(), "web")["ports"] = Texts{"ls1/vm2"}; }},
       {"port-groups.protect",
-       [](Desired& desired) { desired.row(catalog::port_group(), "web").protect = true; }},
-      {"port-groups.acls.action", [](Desired& desired) { rule(desired)["action"] = "drop"; }},
-      {"port-groups.acls.direction", [](Desired& desired) { rule(desired)["direction"] = "from-lport"; }},
-      {"port-groups.acls.match", [](Desired& desired) { rule(desired)["match"] = "ip4"; }},
-      {"port-groups.acls.priority", [](Desired& desired) { rule(desired)["priority"] = 7; }},
-      {"port-groups.acls.tier", [](Desired& desired) { rule(desired)["tier"] = 1; }},
-      {"port-groups.acls.log", [](Desired& desired) { rule(desired)["log"] = true; }},
-      {"port-groups.acls.severity", [](Desired& desired) { rule(desired)["severity"] = "notice"; }},
-      {"port-groups.acls.protect", [](Desired& desired) { rule(desired).protect = true; }},
+       [](RunInput& desired) { desired.row(catalog::port_group(), "web").protect = true; }},
+      {"port-groups.acls.action", [](RunInput& desired) { rule(desired)["action"] = "drop"; }},
+      {"port-groups.acls.direction", [](RunInput& desired) { rule(desired)["direction"] = "from-lport"; }},
+      {"port-groups.acls.match", [](RunInput& desired) { rule(desired)["match"] = "ip4"; }},
+      {"port-groups.acls.priority", [](RunInput& desired) { rule(desired)["priority"] = 7; }},
+      {"port-groups.acls.tier", [](RunInput& desired) { rule(desired)["tier"] = 1; }},
+      {"port-groups.acls.log", [](RunInput& desired) { rule(desired)["log"] = true; }},
+      {"port-groups.acls.severity", [](RunInput& desired) { rule(desired)["severity"] = "notice"; }},
+      {"port-groups.acls.protect", [](RunInput& desired) { rule(desired).protect = true; }},
       {"switches.ports.addresses",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          Texts addresses = port(desired).texts("addresses");
          addresses.emplace_back("unknown");
          port(desired)["addresses"] = addresses;
        }},
-      {"switches.ports.dhcpv4-options", [](Desired& desired) { port(desired)["dhcpv4-options"] = "office"; }},
+      {"switches.ports.dhcpv4-options",
+       [](RunInput& desired) { port(desired)["dhcpv4-options"] = "office"; }},
       {"switches.ports.options",
-       [](Desired& desired) { port(desired)["options"] = TextMap{{"hostname", "vm2"}}; }},
-      {"switches.ports.enabled", [](Desired& desired) { port(desired)["enabled"] = false; }},
-      {"switches.ports.name", [](Desired& desired) { port(desired)["name"] = "other"; }},
-      {"switches.ports.port-security", [](Desired& desired) { port(desired)["port-security"] = false; }},
-      {"switches.ports.protect", [](Desired& desired) { port(desired).protect = true; }},
+       [](RunInput& desired) { port(desired)["options"] = TextMap{{"hostname", "vm2"}}; }},
+      {"switches.ports.enabled", [](RunInput& desired) { port(desired)["enabled"] = false; }},
+      {"switches.ports.name", [](RunInput& desired) { port(desired)["name"] = "other"; }},
+      {"switches.ports.port-security", [](RunInput& desired) { port(desired)["port-security"] = false; }},
+      {"switches.ports.protect", [](RunInput& desired) { port(desired).protect = true; }},
       {"switches.other-config",
-       [](Desired& desired) {
+       [](RunInput& desired) {
          switch_of(desired, "ls1")["other-config"] = TextMap{{"mcast_snoop", "true"}};
        }},
-      {"switches.protect", [](Desired& desired) { switch_of(desired, "ls1").protect = true; }},
-      {"workloads.ip", [](Desired& desired) { workload(desired).ip = "172.16.255.12/24"; }},
-      {"workloads.mtu", [](Desired& desired) { workload(desired).mtu = 1300; }},
-      {"workloads.protect", [](Desired& desired) { workload(desired).protect = true; }}};
+      {"switches.protect", [](RunInput& desired) { switch_of(desired, "ls1").protect = true; }},
+      {"workloads.ip", [](RunInput& desired) { workload(desired).ip = "172.16.255.12/24"; }},
+      {"workloads.mtu", [](RunInput& desired) { workload(desired).mtu = 1300; }},
+      {"workloads.protect", [](RunInput& desired) { workload(desired).protect = true; }}};
   return kEdits;
 }
 
@@ -292,7 +293,7 @@ class Keys {
 
 TEST(TakenAway, EveryKeyIsTriedOrExcused) {
   Keys described;
-  Desired desired;
+  RunInput desired;
   describe(described, desired);
   // What all rows have is tried with some.
   for (const RowKind* kind : catalog::row_kinds())
@@ -307,8 +308,8 @@ TEST(TakenAway, EveryKeyIsTriedOrExcused) {
 class TakenAway : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(TakenAway, LeavesNothingBehind) {
-  Desired never = without_keys();
-  Desired with = never;
+  RunInput never = without_keys();
+  RunInput with = never;
   if (edits().contains(GetParam())) {
     edits().at(GetParam())(with);
   } else {
@@ -316,10 +317,10 @@ TEST_P(TakenAway, LeavesNothingBehind) {
     const std::string row = kind->parent ? "test/test" : "test";
     add_example(*kind, with);
     never = with;
-    never.row(*kind, row)[key] = Desired().row(*kind, row)[key];
+    never.row(*kind, row)[key] = RunInput().row(*kind, row)[key];
   }
   // One machine, whatever the file says of it: NICs are there or not.
-  Desired hosts = with;
+  RunInput hosts = with;
   hosts.nodes.at("n2").bridges["spare"].port = "eth8";
   hosts.nodes.at("n2").bridges["more"].port = "eth9";
   const FakeCluster fresh(hosts, 1);

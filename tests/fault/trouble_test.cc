@@ -24,7 +24,7 @@ using ::testing::Not;
 class AtEveryAction : public ::testing::TestWithParam<FaultKind> {};
 
 TEST_P(AtEveryAction, IsHonestAndMends) {
-  const Desired desired = deployment(2);
+  const RunInput desired = deployment(2);
   Lab whole(desired);
   whole.apply();
   const std::size_t actions = whole.cluster.sent().size();

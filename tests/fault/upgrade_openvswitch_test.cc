@@ -13,8 +13,8 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 /// Three centrals and a chassis, with Open vSwitch 3.5.0.
-Desired four_nodes(const std::string& ovn, const std::string& ovs) {
-  Desired desired = deployment(4);
+RunInput four_nodes(const std::string& ovn, const std::string& ovs) {
+  RunInput desired = deployment(4);
   set_centrals(desired, {"n1", "n2", "n3"});
   desired.packages.ovn = ovn;
   desired.packages.ovs = ovs;

@@ -28,7 +28,7 @@ using ::testing::Not;
 
 /// Three central nodes and a chassis at OVN 25.03, with a configuration that asks for 26.03.
 Lab before_upgrade() {
-  Desired desired = deployment(4);
+  RunInput desired = deployment(4);
   set_centrals(desired, {"n1", "n2", "n3"});
   Lab lab = Story{.name = "", .first = desired, .then = desired}.begin();
   lab.desired.packages.ovn = "26.03";
@@ -83,9 +83,9 @@ TEST(UpgradeTotals, count_open_vswitch_which_follows_the_conversions) {
 
 TEST(UpgradeTotals, count_the_conversions_when_the_last_nodes_are_upgraded) {
   Lab lab = before_upgrade();
-  lab.desired.scope.only = {"n1", "n4"};
+  lab.desired.options.scope.only = {"n1", "n4"};
   expect_exact_forecast(lab, 0);
-  lab.desired.scope = {};
+  lab.desired.options.scope = {};
   expect_exact_forecast(lab, 2);
 }
 
@@ -94,7 +94,7 @@ TEST(UpgradeTotals, count_the_conversions_only_if_an_unreachable_node_is_left_be
   lab.cluster.power_off("n4");
   lab.cluster.settle();
   EXPECT_EQ(lab.plan().plan.later, LaterRounds{});
-  lab.desired.convert_without = {"n4"};
+  lab.desired.options.convert_without = {"n4"};
   EXPECT_EQ(render::summarize(lab.plan().plan).irreversible, 2U);
 }
 
@@ -144,9 +144,9 @@ survey::Examination plan_check(Lab& lab) {
 
 TEST(PausedUpgrade, is_reported_by_doctor_with_what_it_waits_for) {
   Lab lab = before_upgrade();
-  lab.desired.scope.only = {"n1", "n4"};
+  lab.desired.options.scope.only = {"n1", "n4"};
   apply_in_rounds(lab);
-  lab.desired.scope = {};
+  lab.desired.options.scope = {};
   for (const std::string source : {"apt", "none"}) {
     lab.desired.packages.source = source;
     const survey::Examination check = plan_check(lab);

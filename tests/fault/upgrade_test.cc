@@ -19,14 +19,14 @@ using ::testing::Contains;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-Desired upgraded(Desired desired) {
+RunInput upgraded(RunInput desired) {
   desired.packages.ovn = "26.03";
   return desired;
 }
 
 /// Three centrals and a chassis.
-Desired four_nodes() {
-  Desired desired = deployment(4);
+RunInput four_nodes() {
+  RunInput desired = deployment(4);
   set_centrals(desired, {"n1", "n2", "n3"});
   return desired;
 }
@@ -97,18 +97,18 @@ TEST(Upgrade, WhateverKeepsACanaryFromItKeepsTheOthers) {
 
 TEST(Upgrade, OneNodeIsUpgradedAlone) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
-  lab.desired.scope.only = {"n1"};
+  lab.desired.options.scope.only = {"n1"};
   apply_in_rounds(lab);
   EXPECT_EQ(lab.cluster.host("n1").packages.at("ovn-central"), "26.03.0-1");
   EXPECT_EQ(lab.cluster.host("n2").packages.at("ovn-central"), "25.03.0-1");
   EXPECT_EQ(schema(lab, Database::southbound), "20.41.0");
-  lab.desired.scope = {};
+  lab.desired.options.scope = {};
   EXPECT_THAT(run_again(lab), IsEmpty());
 }
 
 TEST(Upgrade, OfAChassisAloneTellsWhoIsMissing) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
-  lab.desired.scope.only = {"n4"};
+  lab.desired.options.scope.only = {"n4"};
   apply_in_rounds(lab);
   lab.cluster.power_off("n3");
   lab.cluster.settle();
@@ -130,7 +130,7 @@ void expect_fresh(Lab& lab) {
 
 TEST(Upgrade, IsStillWhatItWasOnceSomebodyHasSaidYes) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
-  lab.desired.scope.only = {"n1"};
+  lab.desired.options.scope.only = {"n1"};
   expect_fresh(lab);
   lab.apply();
   lab.desired.packages.ovn = "25.03";
@@ -155,7 +155,7 @@ TEST(Upgrade, WarnsOfACanaryThatIsACentral) {
 }
 
 TEST(Upgrade, HasToRunWellForAWhileBeforeMoreRestsOnIt) {
-  Desired five = deployment(5);
+  RunInput five = deployment(5);
   set_centrals(five, {"n1", "n2", "n3"});
   Lab lab = Story{.name = "", .first = five, .then = upgraded(five)}.begin();
   lab.desired.rollout.canary = {"n5"};
@@ -189,7 +189,7 @@ TEST(Upgrade, HasToRunWellForAWhileBeforeMoreRestsOnIt) {
 }
 
 TEST(Upgrade, ANodeThatFailsOrIsSilentKeepsItsPlaceInTheBatch) {
-  Desired eight = deployment(8);
+  RunInput eight = deployment(8);
   set_centrals(eight, {"n1", "n2", "n3"});
   Lab lab = Story{.name = "", .first = eight, .then = upgraded(eight)}.begin();
   lab.desired.rollout.batch = 2;
@@ -211,7 +211,7 @@ TEST(Upgrade, ANodeThatFailsOrIsSilentKeepsItsPlaceInTheBatch) {
 
 /// Which of five chassis are begun, one at a time, while these fail once they have the packages.
 std::vector<std::string> upgraded_beside(const std::vector<std::string>& full, int max_failed) {
-  Desired eight = deployment(8);
+  RunInput eight = deployment(8);
   set_centrals(eight, {"n1", "n2", "n3"});
   Lab lab = Story{.name = "", .first = eight, .then = upgraded(eight)}.begin();
   lab.desired.rollout.max_failed = max_failed;
@@ -262,13 +262,13 @@ TEST(Upgrade, OffersTwoWaysOnceNobodyIsLeftWhoCanWrite) {
                                                               HasSubstr("`kiln apply --node n1`")))));
 
   Lab converted(lab.desired, lab.cluster);
-  converted.desired.convert_without = {"n3"};
+  converted.desired.options.convert_without = {"n3"};
   apply_in_rounds(converted);
   EXPECT_EQ(schema(converted, Database::southbound), "21.8.0");
   EXPECT_TRUE(converted.cluster.host("n1").running("ovn-northd.service"));
 
   Lab back(four_nodes(), lab.cluster);
-  back.desired.scope.only = {"n1"};
+  back.desired.options.scope.only = {"n1"};
   back.apply();
   EXPECT_EQ(ovn_on(back, "n1"), "25.03");
   EXPECT_TRUE(back.cluster.host("n1").running("ovn-northd.service"));
@@ -277,7 +277,7 @@ TEST(Upgrade, OffersTwoWaysOnceNobodyIsLeftWhoCanWrite) {
 
 TEST(Upgrade, GoesBackBeforeTheConversionAndNotAfter) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
-  lab.desired.scope.only = {"n1"};
+  lab.desired.options.scope.only = {"n1"};
   apply_in_rounds(lab);
   lab.desired = four_nodes();
   EXPECT_THAT(run_again(lab), IsEmpty());
@@ -317,7 +317,7 @@ TEST(Upgrade, AWatcherMendsAtOnceAndUpdatesInItsHours) {
     memory.settled = true;
     const auto judged = engine::judge_unattended(lab.plan().plan, lab.desired, {}, memory,
                                                  TimePoint(std::chrono::hours(hour)));
-    const Desired whole = std::exchange(lab.desired, engine::narrowed(lab.desired, judged));
+    const RunInput whole = std::exchange(lab.desired, engine::narrowed(lab.desired, judged));
     EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
     lab.desired = whole;
     lab.cluster.settle();
@@ -346,14 +346,14 @@ TEST_P(LeftBehind, KeepsNobodyFromTheConversion) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
   lab.cluster.power_off(node);
   lab.cluster.settle();
-  lab.desired.convert_without = {node};
+  lab.desired.options.convert_without = {node};
   apply_in_rounds(lab);
   EXPECT_EQ(schema(lab, Database::southbound), "21.8.0");
   lab.cluster.power_on(node);
   lab.cluster.settle();
   apply_in_rounds(lab);
   EXPECT_EQ(lab.cluster.host(node).packages.at("ovn-host"), "25.03.0-1") << "the run leaves it behind";
-  lab.desired.convert_without = {};
+  lab.desired.options.convert_without = {};
   EXPECT_THAT(run_again(lab), IsEmpty());
   EXPECT_EQ(lab.cluster.host(node).packages.at("ovn-host"), "26.03.0-1");
 }
@@ -362,7 +362,7 @@ INSTANTIATE_TEST_SUITE_P(Nodes, LeftBehind, ::testing::Values("n2", "n4"));
 /// As a run leaves it that was killed there: the next one looks again at what its plan rests on.
 TEST(Upgrade, GoesOnAfterTheConversions) {
   Lab lab = Story{.name = "", .first = deployment(3), .then = upgraded(deployment(3))}.begin();
-  lab.desired.scope.only = {"n1", "n2", "n3"};
+  lab.desired.options.scope.only = {"n1", "n2", "n3"};
   apply_in_rounds(lab);
   for (const auto& [database, schema] :
        {std::pair{Database::northbound, "7.18.0"}, {Database::southbound, "21.8.0"}})
@@ -371,7 +371,7 @@ TEST(Upgrade, GoesOnAfterTheConversions) {
   lab.cluster.settle();
   lab.cluster.power_on("n1");
   lab.cluster.settle();
-  lab.desired.scope = {};
+  lab.desired.options.scope = {};
   const Plan plan = lab.plan().plan;
   EXPECT_FALSE(plan.steps.empty());
   for (const planner::Stale& stale : lab.recheck(plan).stale)
@@ -383,9 +383,9 @@ TEST(Upgrade, GoesOnAfterTheConversions) {
 
 /// It comes with the new release, and writes nothing before the databases are converted.
 TEST(Upgrade, ACentralThatComesBetweenWaits) {
-  Desired more = deployment(5);
+  RunInput more = deployment(5);
   set_centrals(more, {"n1", "n2", "n3", "n5"});
-  Desired before = more;
+  RunInput before = more;
   before.nodes.erase("n5");
   before.workloads.erase("vm5");
   std::erase_if(before.checks, [](const CheckSpec& check) { return check.to == "vm5"; });

@@ -21,10 +21,9 @@
 
 namespace kiln::test {
 
-Desired deployment(int nodes) {
-  Desired desired;
+RunInput deployment(int nodes) {
+  RunInput desired;
   desired.cluster.name = "edge";
-  desired.way_to_former = [](const std::string&, const std::string&) { return std::optional(SshSpec()); };
   desired.packages.ovn = "25.03";
   desired.central.count = std::min(nodes, 3);
   desired.ca.dir = "/home/me/pki";
@@ -47,7 +46,7 @@ Desired deployment(int nodes) {
   return desired;
 }
 
-void add_workload(Desired& desired, const std::string& name, const std::string& node) {
+void add_workload(RunInput& desired, const std::string& name, const std::string& node) {
   const std::size_t number = desired.workloads.size() + 1;
   const std::string ip = "172.16.255." + std::to_string(10 + number);
   RowSpec& port = port_of(desired, "ls1/" + name);
@@ -57,7 +56,7 @@ void add_workload(Desired& desired, const std::string& name, const std::string& 
       .name = name, .node = node, .port = "ls1/" + name, .ip = ip + "/24", .mtu = 1400, .places = {}};
 }
 
-void add_userspace_bridge(Desired& desired) {
+void add_userspace_bridge(RunInput& desired) {
   NodeSpec& node = desired.nodes.at("n2");
   BridgeSpec& bridge = node.bridges["br-phys"];
   bridge = {.name = "br-phys",
@@ -67,7 +66,7 @@ void add_userspace_bridge(Desired& desired) {
             .places = {}};
 }
 
-void set_centrals(Desired& desired, const std::vector<std::string>& nodes) {
+void set_centrals(RunInput& desired, const std::vector<std::string>& nodes) {
   for (auto& [name, node] : desired.nodes) {
     node.auto_services = false;
     node.services = {"chassis", "switch"};
@@ -80,11 +79,11 @@ void leave(NodeSpec& node) {
   config::take_out(node);
 }
 
-engine::Planned plan_as(const Desired& desired, engine::Seams& seams, engine::Runner& runner,
+engine::Planned plan_as(const RunInput& desired, engine::Seams& seams, engine::Runner& runner,
                         const engine::Limits& limits) {
   engine::Planned planned;
   std::tie(planned.desired, planned.facts) =
-      engine::with_all_nodes(desired, seams.transport, [&](const Desired& nodes) {
+      engine::with_all_nodes(desired, seams, [&](const RunInput& nodes) {
         return engine::observe_with(nodes, engine::plan_probes(nodes), seams, limits, runner);
       });
   resources::check_against_hosts(planned.desired, planned.facts, planned.diags);

@@ -5,6 +5,7 @@
 
 #include "catalog/rows_for_test.h"
 #include "engine/engine.h"
+#include "model/run_input.h"
 #include "planner/recheck.h"
 #include "support/fake_cluster.h"
 
@@ -12,32 +13,39 @@ namespace kiln::test {
 
 /// A deployment of `nodes` nodes n1, n2, …, as a file would have it: services by themselves, up to three
 /// centrals, a switch with a workload on each node, and a second switch whose only port is disabled.
-Desired deployment(int nodes);
+RunInput deployment(int nodes);
 /// n2's tunnel endpoint becomes the address of a userspace bridge `br-phys` on eth2.
-void add_userspace_bridge(Desired& desired);
+void add_userspace_bridge(RunInput& desired);
 /// A workload `name` on a port of ls1 that is made for it.
-void add_workload(Desired& desired, const std::string& name, const std::string& node);
+void add_workload(RunInput& desired, const std::string& name, const std::string& node);
 /// Explicit services: these nodes are centrals, in the order of their names.
-void set_centrals(Desired& desired, const std::vector<std::string>& nodes);
+void set_centrals(RunInput& desired, const std::vector<std::string>& nodes);
 
 /// `state = "absent"`, as a file would have it.
 void leave(NodeSpec& node);
 
+/// An empty history that lets kiln contact every former node.
+inline engine::HistorySource trusting_history() {
+  engine::HistorySource history;
+  history.way_to_former = [](const std::string&, const std::string&) { return std::optional(SshSpec()); };
+  return history;
+}
+
 /// As engine::plan does it, without its threads: hosts are asked in the order that the runner decides.
-engine::Planned plan_as(const Desired& desired, engine::Seams& seams, engine::Runner& runner,
+engine::Planned plan_as(const RunInput& desired, engine::Seams& seams, engine::Runner& runner,
                         const engine::Limits& limits = {});
 
 /// One deployment on its fake cluster, planned and applied as the program does it, step after step in an
 /// order that the seed decides.
 class Lab {
  public:
-  explicit Lab(Desired wanted, std::uint64_t seed = 1)
+  explicit Lab(RunInput wanted, std::uint64_t seed = 1)
       : desired(std::move(wanted)), cluster(desired, seed), seed_(seed) {}
   /// Goes on from what was left of another.
-  Lab(Desired wanted, const FakeCluster& left, std::uint64_t seed = 1)
+  Lab(RunInput wanted, const FakeCluster& left, std::uint64_t seed = 1)
       : desired(std::move(wanted)), cluster(left), seed_(seed) {}
 
-  Desired desired;
+  RunInput desired;
   FakeCluster cluster;
 
   /// Asserts that it can be planned.
@@ -60,11 +68,11 @@ class Lab {
   std::vector<std::string> remaining();
 
  private:
-  engine::Seams seams() { return {cluster, cluster.time(), cluster.random(), events_}; }
+  engine::Seams seams() { return {cluster, cluster.time(), cluster.random(), events_, trusting_history()}; }
   NoEvents events_;
   engine::Limits limits_;
   std::uint64_t seed_;
-  Desired whole_;  ///< what the last plan was made of
+  RunInput whole_;  ///< what the last plan was made of
 };
 
 /// "kind/name verb: path, path (why)", one for each change.

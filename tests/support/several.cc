@@ -64,22 +64,22 @@ void Applier::work_for(Duration duration) {
   several_.sleep(number_, duration);
 }
 
-std::string Applier::apply(const Desired& desired, Duration patience) {
+std::string Applier::apply(const RunInput& desired, Duration patience) {
   const auto plan = [&] {
     NoEvents events;
     SeededRunner runner(number_ + 1);
-    engine::Seams seams{*this, *this, several_.cluster_.random(), events};
+    engine::Seams seams{*this, *this, several_.cluster_.random(), events, trusting_history()};
     engine::Planned planned = plan_as(desired, seams, runner);
     return Work{std::move(planned.desired), std::move(planned.plan)};
   };
   return change(plan, patience);
 }
 
-std::string Applier::recover(const Desired& desired, Database database, Duration patience) {
+std::string Applier::recover(const RunInput& desired, Database database, Duration patience) {
   const auto plan = [&] {
     NoEvents events;
     SeededRunner runner(number_ + 1);
-    engine::Seams seams{*this, *this, several_.cluster_.random(), events};
+    engine::Seams seams{*this, *this, several_.cluster_.random(), events, trusting_history()};
     const Facts facts =
         engine::observe_with(desired, planner::recovery_probes(desired, database), seams, {}, runner);
     return Work{desired, planner::plan_recovery(desired, facts, database).plan};
@@ -106,7 +106,7 @@ std::string Applier::change(const std::function<Work()>& plan, Duration patience
   NoEvents events;
   SeededRunner runner(number_ + 1);
   engine::LeasedTransport leased(*this, lease);
-  engine::Seams acting{leased, *this, several_.cluster_.random(), events};
+  engine::Seams acting{leased, *this, several_.cluster_.random(), events, trusting_history()};
   const Report report =
       engine::execute_with(work.plan, work.desired, acting, {}, nullptr, interrupted, runner, *this);
   lease_ = nullptr;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/lease.h"
+#include "model/run_input.h"
 #include "support/fake_cluster.h"
 
 namespace kiln::test {
@@ -39,13 +40,13 @@ class Applier : public transport::Transport, public Clock, public engine::Waiter
   void sleep(Duration duration) override;
 
   /// As `kiln apply` does it: "nothing", "refused: HOLDER", "done" or "failed".
-  std::string apply(const Desired& desired, Duration patience);
+  std::string apply(const RunInput& desired, Duration patience);
   /// As `kiln recover` does it before its apply.
-  std::string recover(const Desired& desired, Database database, Duration patience);
+  std::string recover(const RunInput& desired, Database database, Duration patience);
 
  private:
   struct Work {
-    Desired desired;
+    RunInput desired;
     Plan plan;
   };
   /// Plans, waits for an answer, takes the lease, plans again and carries that out.

@@ -68,7 +68,6 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   }
   if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
     return ExitCode::failed;
-  ask_the_journal(wanted->desired, world, screen);
   Session session(wanted->desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
   if (!saved->sandbox)
@@ -82,7 +81,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
     return ExitCode::stale;
   };
   if (const auto edited = planner::edited(saved->plan); !edited.empty()) return refuse(edited);
-  const Desired desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
+  const RunInput desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
   // The plan may be about nodes that the file no longer has: they can be reached.
   const planner::Recheck now = engine::recheck(saved->plan, desired, session.seams(), session.limits());
   if (!now.stale.empty()) return refuse(now.stale);

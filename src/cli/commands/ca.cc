@@ -67,7 +67,7 @@ ExitCode bring_hosts(const Wanted& wanted, const char* command, const Arguments&
 /// this command, too.
 ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arguments, World& world,
                 Screen& screen) {
-  const Desired& desired = wanted.desired;
+  const RunInput& desired = wanted.desired;
   const bool begins = !trust.rotates && trust.elsewhere.empty();
   if (begins && !desired.ca.is_kilns()) {
     screen.error(
@@ -78,7 +78,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
     return ExitCode::gate_closed;
   }
   if (begins && std::ranges::any_of(trust.silent, [&](const auto& node) {
-        return !desired.rotate_without.contains(node.first);
+        return !desired.options.rotate_without.contains(node.first);
       })) {
     for (const std::string& silent : told_together(trust.silent)) screen.error(silent, "");
     screen.error(
@@ -87,7 +87,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
         "nothing was changed");
     return ExitCode::gate_closed;
   }
-  wanted.desired.new_authority = true;
+  wanted.desired.options.new_authority = true;
   if (!begins) return bring_hosts(wanted, "ca rotate", arguments, world, screen);
   engine::PendingRotation files(desired.ca, world.files, world.random, world.clock);
   World rotating = world.with_files(files);
@@ -133,7 +133,7 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   const Result<bool> changed = engine::AuthorityStore(ca, world.files, world.random, world.clock)
                                    .set(Secret(std::move(pem)), wanted.desired);
   audit("set_custom_ca", changed, wanted.desired, arguments, world, screen);
-  wanted.desired.new_authority = true;
+  wanted.desired.options.new_authority = true;
   if (changed && arguments.auto_approve) return bring_hosts(wanted, "ca set", arguments, world, screen);
   // Nobody can be asked by what has brought the key.
   const ExitCode code = tell_of_folder(changed, ca, screen);

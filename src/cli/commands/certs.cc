@@ -73,15 +73,15 @@ ExitCode reissue(const Certificates& chosen, const std::vector<std::string>& wor
   for (const CertificateInUse& certificate : chosen) {
     if (certificate.status.node == kController) continue;
     nodes.insert(certificate.status.node);
-    wanted.desired.reissued.insert(certificate.status.fingerprint);
+    wanted.desired.options.reissued.insert(certificate.status.fingerprint);
   }
   if (nodes.empty()) {
     screen.error("the CA certificate cannot be reissued: replace it with `kiln ca rotate`",
                  "nothing was changed");
     return ExitCode::usage;
   }
-  wanted.desired.scope.renewals = true;
-  wanted.desired.scope.only = {nodes.begin(), nodes.end()};
+  wanted.desired.options.scope.renewals = true;
+  wanted.desired.options.scope.only = {nodes.begin(), nodes.end()};
   const ExitCode code = converge(wanted, "certs reissue", arguments, world, screen);
   if (arguments.json) return code;
   const survey::Trust trust = read(wanted, arguments, world, screen);

@@ -9,7 +9,7 @@ namespace {
 ExitCode run_destroy(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  wanted->desired = config::taken_out(std::move(wanted->desired));
+  wanted->desired.configuration() = config::taken_out(wanted->desired);
   // From here the file wants nothing, and whatever kiln made is found by its marks.
   return converge(*wanted, "destroy", arguments, world, screen);
 }

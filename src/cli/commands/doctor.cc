@@ -15,7 +15,7 @@ namespace {
 ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   const survey::Checkup checkup = survey::examine(desired, session.seams(), session.limits());
   screen.progress().clear_for_result();

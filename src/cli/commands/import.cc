@@ -109,10 +109,11 @@ std::string why_no_source(const Arguments& arguments) {
 void warn_if_plan_is_not_empty(const Arguments& arguments, World& world, Screen& screen) {
   const config::Loaded loaded = config::load(arguments.file, world.files);
   if (!loaded.desired) return;
-  Session session(*loaded.desired, world, arguments, screen);
-  const Facts facts = engine::observe(*loaded.desired, engine::plan_probes(*loaded.desired), session.seams(),
-                                      session.limits());
-  const engine::Pending pending = engine::pending(*loaded.desired, facts, world.random);
+  const RunInput imported(*loaded.desired);
+  Session session(imported, world, arguments, screen);
+  const Facts facts =
+      engine::observe(imported, engine::plan_probes(imported), session.seams(), session.limits());
+  const engine::Pending pending = engine::pending(imported, facts, world.random);
   screen.progress().clear_for_result();
   if (!pending.changes.empty())
     screen.talk(

@@ -89,7 +89,7 @@ ExitCode run_lock(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   Session session(wanted->desired, world, arguments, screen);
   // A run that takes a node out of the deployment has a claim there, too.
-  const Desired desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
+  const RunInput desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
   if (arguments.word == "status") return show(desired, session, screen);
   if (arguments.reason.empty()) {
     screen.error("--reason is missing: the reason is shown to the holder of the lock", "nothing was changed");

@@ -134,7 +134,7 @@ void keep_newest(survey::LogLines& come, std::size_t most) {
 ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   const Result<Chosen> chosen = choose(arguments.words, desired);
   if (!chosen) {
     screen.error(chosen.error().text(), "");

@@ -40,7 +40,7 @@ ExitCode detailed(const engine::Planned& planned) {
 }
 
 /// What the files of the commit --since ask of the hosts.
-Result<Plan> plan_since(const Desired& now, const Arguments& arguments, World& world, Screen& screen) {
+Result<Plan> plan_since(const RunInput& now, const Arguments& arguments, World& world, Screen& screen) {
   KILN_TRY_ASSIGN(const config::FilesOfCommit commit,
                   config::files_of_commit(arguments.file, arguments.since));
   std::optional<Desired> then = config::load(arguments.file, world.files, *commit.files).desired;
@@ -52,10 +52,10 @@ Result<Plan> plan_since(const Desired& now, const Arguments& arguments, World& w
                                now.southbound.remotes.front());
   if (then->mode() == Mode::offline)
     return fail(ErrorCode::failed, "the configuration has neither nodes nor [northbound] at that commit");
-  then->scope = now.scope;
-  ask_the_journal(*then, world, screen);
-  Session session(*then, world, arguments, screen);
-  KILN_TRY_ASSIGN(engine::Planned planned, engine::plan(*then, session.seams(), session.limits()));
+  RunInput earlier(std::move(*then));
+  earlier.options.scope = now.options.scope;
+  Session session(earlier, world, arguments, screen);
+  KILN_TRY_ASSIGN(engine::Planned planned, engine::plan(earlier, session.seams(), session.limits()));
   planned.plan.revision = commit.commit;
   return std::move(planned.plan);
 }
@@ -63,7 +63,7 @@ Result<Plan> plan_since(const Desired& now, const Arguments& arguments, World& w
 ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   // From here the file is right by itself. Hosts are only looked at.
   Session session(desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
@@ -82,7 +82,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
     render::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
-    saved.scope = desired.scope;
+    saved.scope = desired.options.scope;
     saved.sandbox = arguments.sandbox;
     saved.plan.later = {};  // applying a saved plan runs only its own steps
     if (!save_plan(arguments.out, saved, world, screen)) return ExitCode::failed;

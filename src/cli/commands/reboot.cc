@@ -29,8 +29,8 @@ ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   // The options say who is rebooted; whether all is well is a question to every node.
-  const Scope scope = std::exchange(wanted->desired.scope, {});
-  const Desired& desired = wanted->desired;
+  const Scope scope = std::exchange(wanted->desired.options.scope, {});
+  const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
   auto planned = engine::plan_for(desired, session, terminal);

@@ -35,7 +35,7 @@ planner::Recovery wait_for_silence(const planner::Recovery& heard,
 /// The surgery on files, in a session of its own: the apply that follows looks at everything anew.
 ExitCode make_anew(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen,
                    Terminal& terminal) {
-  const Desired& desired = wanted.desired;
+  const RunInput& desired = wanted.desired;
   const Database database = *arguments.database;
   Session session(desired, world, arguments, screen);
   const auto plan = [&] {

@@ -43,7 +43,7 @@ std::vector<std::string> remaining(const engine::RestorePlan& left) {
 
 class Restoration {
  public:
-  Restoration(const Desired& desired, const engine::Backup& backup, const Arguments& arguments, World& world,
+  Restoration(const RunInput& desired, const engine::Backup& backup, const Arguments& arguments, World& world,
               Session& session, Terminal& terminal)
       : desired_(desired),
         backup_(backup),
@@ -89,7 +89,7 @@ class Restoration {
     whole = std::move(round);
   }
 
-  const Desired& desired_;
+  const RunInput& desired_;
   const engine::Backup& backup_;
   const Arguments& arguments_;
   World& world_;
@@ -134,7 +134,7 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   if (arguments.drill) return run_drill(arguments, world, screen);
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   if (desired.connects_directly() && arguments.database == Database::southbound)
     return refuse(Error(ErrorCode::denied, "kiln does not change the southbound database of an external OVN"),
                   screen);

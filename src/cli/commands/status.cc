@@ -15,7 +15,7 @@ namespace {
 ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
   screen.progress().clear_for_result();

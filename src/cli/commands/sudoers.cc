@@ -13,7 +13,7 @@ ExitCode run_sudoers(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   std::set<std::string> users;
   for (const auto& [name, node] : wanted->desired.nodes)
-    if (node.ssh.become == "sudo" && wanted->desired.scope.has(name)) users.insert(node.ssh.user);
+    if (node.ssh.become == "sudo" && wanted->desired.options.scope.has(name)) users.insert(node.ssh.user);
   if (users.empty()) {
     screen.error("no node has `become = \"sudo\"`", "");
     return ExitCode::failed;

@@ -13,7 +13,7 @@ namespace kiln::cli {
 namespace {
 
 TextMap support_texts(const Wanted& wanted, Session& session, const World& world) {
-  const Desired& desired = wanted.desired;
+  const RunInput& desired = wanted.desired;
   const render::Style wide{.width = 200};
   TextMap texts = survey::collect_from_nodes(desired, session.seams(), session.limits());
   texts["status.txt"] =

@@ -27,7 +27,7 @@ ExitCode run_trust(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::vector<const NodeSpec*> nodes = wanted->desired.nodes_in_file_order();
-  std::erase_if(nodes, [&](const NodeSpec* node) { return !wanted->desired.scope.has(node->name); });
+  std::erase_if(nodes, [&](const NodeSpec* node) { return !wanted->desired.options.scope.has(node->name); });
   std::vector<Result<std::string>> keys(nodes.size());
   transport::LoginThrottle throttle;
   engine::ThreadRunner runner;

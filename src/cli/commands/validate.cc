@@ -13,7 +13,7 @@ ExitCode run_validate(const Arguments& arguments, World& world, Screen& screen) 
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   if (screen.findings_for_programs()) return ExitCode::done;  // that there are none is the result
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   screen.result(fmt::format("{}: valid: cluster {}, {}, {} with {}, {}, {}\n", arguments.file,
                             desired.cluster.name, count_of(desired.nodes.size(), "node", "nodes"),
                             count_of(desired.rows_of(catalog::logical_switch()).size(), "switch", "switches"),

@@ -13,7 +13,7 @@ namespace {
 ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const Desired& desired = wanted->desired;
+  const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   const std::vector<StepReport> checks = engine::verify(desired, session.seams(), session.limits());
   screen.result([&] { return render::checks_text(checks, screen.out_style()); },

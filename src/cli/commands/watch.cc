@@ -158,7 +158,7 @@ class Pass {
 
   engine::Converged carry_out(const std::vector<engine::Judged>& judged) {
     const Wanted wanted{engine::narrowed(wanted_->desired, judged), wanted_->sources};
-    const Desired& desired = wanted.desired;
+    const RunInput& desired = wanted.desired;
     Session session(desired, world_, arguments_, screen_);
     Unwatched nobody(wanted, arguments_, world_, screen_, [&] {
       if (world_.clock.now() - elected_at_ > term_ / 3)
@@ -197,7 +197,7 @@ class Pass {
   }
 
   void tell() {
-    const Desired& desired = wanted_ ? wanted_->desired : checkout_;
+    const RunInput& desired = wanted_ ? wanted_->desired : checkout_;
     const std::string state = watched_.state_digest();
     if (watched_.stands_by())
       memory_.told.clear();  // whoever takes over says how it is
@@ -219,7 +219,7 @@ class Pass {
       watched_.errors.push_back(written.error().text());
   }
 
-  const Desired& checkout_;
+  const RunInput& checkout_;
   const Arguments& arguments_;
   World& world_;
   Screen& screen_;

@@ -111,7 +111,7 @@ void check_bgp_hosts(const Context& context, Diags& diags) {
       diags.error("bgp-not-possible", central.places.at("rbac"), std::move(why)).help =
           "set `rbac = \"auto\"` until OVN is upgraded to 25.03.2, 25.09.1 or later";
   for (const NodeSpec* node : bgp_nodes(context.desired)) {
-    if (context.desired.scope.excludes(node->name)) continue;
+    if (context.options.scope.excludes(node->name)) continue;
     check_versions(*node, context, diags);
     if (const auto seen = vrf_on(context.facts, *node)) check_table(*node, *seen, context.facts, diags);
   }

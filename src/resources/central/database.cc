@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 
+#include "model/step_role.h"
 #include "resources/central/central.h"
 #include "resources/central/firewall.h"
 #include "resources/central/joining.h"
@@ -65,7 +66,7 @@ class DatabaseMember : public Resource {
                                      : address);
       const std::string& at = context.node(member).address;
       if (address == ssl_address(at, raft_port(database)) &&
-          context.facts.seen<RaftSeen>(member, RaftLook{database}) && !context.desired.scope.excludes(member))
+          context.facts.seen<RaftSeen>(member, RaftLook{database}) && !context.options.scope.excludes(member))
         members_at_[member] = at;
     }
     for (auto earlier = order.begin(); earlier != self; ++earlier)
@@ -237,7 +238,8 @@ class DatabaseMember : public Resource {
       KILN_TRY_ASSIGN(Step enter, enter_cluster(change));
       steps.push_back(std::move(enter));
     }
-    Step run = make_step(change, "start", "start the " + std::string(schema_name(database_)) + " server");
+    Step run = make_step(change, step_name(StepRole::start),
+                         "start the " + std::string(schema_name(database_)) + " server");
     const std::string_view now = change.touches(kStatus) ? status(facts) : kWorks;
     const bool fails = now == kFailed;
     if (fails && !why_not_moved_.empty())
@@ -450,7 +452,7 @@ class DatabaseMember : public Resource {
   }
 
   Step adopt_step(const Change& change) const {
-    Step step = make_step(change, "adopt",
+    Step step = make_step(change, step_name(StepRole::adopt),
                           "convert the standalone " + std::string(schema_name(database_)) +
                               " to a one-member cluster, keeping its rows");
     step.guards.push_back({kCluster, nobody_, kAgreement});
@@ -464,7 +466,8 @@ class DatabaseMember : public Resource {
   }
 
   Step put_aside_step(const Change& change) const {
-    Step step = make_step(change, "retire", "archive the empty standalone database that the package created");
+    Step step = make_step(change, step_name(StepRole::retire),
+                          "archive the empty standalone database that the package created");
     step.actions = hold();
     step.actions.push_back(RetireDatabase{database_});
     step.risk = Risk::quorum;
@@ -474,7 +477,7 @@ class DatabaseMember : public Resource {
 
   Step retire_step(const Change& change, const DatabaseFileSeen& file) const {
     const bool is_refused = !file.refused.empty();
-    Step step = make_step(change, "retire",
+    Step step = make_step(change, step_name(StepRole::retire),
                           is_refused ? "archive the database file that ovsdb-server rejects"
                                      : "archive the file of a server that was removed from the " +
                                            std::string(schema_name(database_)) + " cluster");
@@ -514,7 +517,7 @@ class DatabaseMember : public Resource {
                       "; a database is created only when every node is reachable and none has it");
     if (!creates && !why_no_join_.empty())
       return fail(ErrorCode::precondition, host() + " cannot join " + name + " yet: " + why_no_join_);
-    Step step = make_step(change, creates ? "create" : "join",
+    Step step = make_step(change, step_name(creates ? StepRole::create : StepRole::join),
                           creates ? "create the " + name + " cluster" : "join the " + name + " cluster");
     step.guards.push_back(creates ? Gate{kCluster, nobody_, kAgreement} : guard(others_than(local_address_)));
     if (creates)

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "model/silence.h"
+#include "model/step_role.h"
 #include "resources/central/central.h"
 #include "resources/central/joining.h"
 #include "resources/steps.h"
@@ -88,7 +89,7 @@ bool keeps_its_own(const Context& context, const std::string& node, Database dat
 std::set<std::string> put_off(const Context& context, Database database, const Membership& members) {
   std::set<std::string> nodes;
   if (members.empty()) return nodes;  // the first is made, and the others join it
-  const Scope& scope = context.desired.scope;
+  const Scope& scope = context.options.scope;
   std::vector<std::string> joining;
   for (const std::string& name : context.placement.centrals)
     if (!members.has(context.node(name), database)) joining.push_back(name);
@@ -117,7 +118,7 @@ std::string why_all_stay(const Context& context, const Membership& members) {
   if (!members.why_none_may_leave.empty()) return members.why_none_may_leave;
   if (!members.put_off.empty())
     return *members.put_off.begin() + " must join the cluster first, and cannot join in this run";
-  for (const std::string& node : context.desired.scope.but)
+  for (const std::string& node : context.options.scope.but)
     if (context.desired.nodes.contains(node))
       return node + " is excluded from this run, and must get the new list of members first";
   return "";
@@ -131,8 +132,8 @@ std::set<std::string> lingering(const Context& context, Database database, const
     const bool listed = members.servers.contains(ssl_address(node->address, raft_port(database)));
     if (!listed || is_central(context, node->name)) continue;
     const auto self = std::ranges::find(all, node->name);
-    const bool stays = !members.why_all_stay.empty() || context.desired.staying.contains(node->name) ||
-                       !pulls_in(context.desired.scope, {self, all.end()});
+    const bool stays = !members.why_all_stay.empty() || context.input.planning.staying.contains(node->name) ||
+                       !pulls_in(context.options.scope, {self, all.end()});
     if (is_silent(context, node->name, database) || (stays && members.addresses.contains(node->name)))
       nodes.insert(node->name);
   }
@@ -361,8 +362,8 @@ Result<Step> kick_step(const Change& change, Database database, const Membership
   // A leader that has lost its majority still calls itself the leader for one election timeout.
   if (!members.why_lost.empty()) return fail(ErrorCode::precondition, members.why_lost);
   if (members.leader.empty()) return fail(ErrorCode::precondition, name + " has no leader");
-  Step step =
-      make_step(change, "kick", "remove the lost member " + address + " from the " + name + " cluster");
+  Step step = make_step(change, step_name(StepRole::kick),
+                        "remove the lost member " + address + " from the " + name + " cluster");
   step.host = members.leader;
   if (std::ranges::find(quorum.but, address) == quorum.but.end()) quorum.but.push_back(address);
   step.guards.push_back(guard(std::move(quorum)));

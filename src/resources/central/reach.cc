@@ -152,7 +152,7 @@ void make_reach(const Context& context, Resources& resources) {
       std::ranges::all_of(kClustered, [&](Database database) { return is_to_come(context, database); });
   std::vector<const NodeSpec*> centrals;
   for (const NodeSpec* node : context.nodes_with("central"))
-    if (!context.desired.scope.excludes(node->name)) centrals.push_back(node);
+    if (!context.options.scope.excludes(node->name)) centrals.push_back(node);
   const bool tried = all_to_come && centrals.size() > 1;
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
     if (tried && std::ranges::find(centrals, node) != centrals.end())

@@ -68,7 +68,7 @@ TEST(Reach, nobody_is_tried_where_no_database_will_be_made) {
   standalone.desired.cluster.adopt = true;
   EXPECT_EQ(standalone.all_of("reach"), "{n1, n2, n3}");
   Bench part = nothing(3);
-  part.desired.scope.but = {"n3"};
+  part.desired.options.scope.but = {"n3"};
   EXPECT_EQ(part.all_of("reach"), "{n1, n2}");
 }
 

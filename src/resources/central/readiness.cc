@@ -88,7 +88,7 @@ std::vector<std::string> warnings_of_upgrade(const Context& context) {
     if (!upgrade.other.empty() && upgrade.of(node).central)
       warnings.push_back(
           node + " is a `canary` in [rollout] but is not upgraded first: central nodes are upgraded last");
-  for (const HostName& node : context.desired.convert_without)
+  for (const HostName& node : context.options.convert_without)
     warnings.push_back(
         node + " is skipped: its ovn-controller fails to install some flows until a later apply upgrades it" +
         (context.placement.has(node, "central")

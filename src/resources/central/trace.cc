@@ -42,7 +42,7 @@ std::string told_chassis(const Context& context) {
 /// has no file it was made anew.
 std::string remembered_member(const Context& context, Database database) {
   const auto& nodes = context.desired.nodes;
-  for (const std::string& node : context.desired.remembered(database))
+  for (const std::string& node : context.history.members_of(database))
     if (const auto found = nodes.find(node); found == nodes.end() || found->second.former)
       return "the local journal records " + node + " as a member of " + std::string(schema_name(database)) +
              ", but that node is not in the configuration";
@@ -66,7 +66,7 @@ std::string warning_of_reinstalled_hosts(const Context& context) {
     if (!members.empty() || !members.unknown.empty() || !why_not_made_anew(context, database).empty())
       return "";
     // A bring-up that was killed is in the journal too, but its hosts have their marks.
-    for (const std::string& node : context.desired.remembered(database))
+    for (const std::string& node : context.history.members_of(database))
       if (context.facts.absent(node, FileLook{kMarkPath})) reinstalled.insert(node);
   }
   if (reinstalled.empty()) return "";
@@ -77,7 +77,7 @@ std::string warning_of_reinstalled_hosts(const Context& context) {
 }
 
 std::string why_not_made_anew(const Context& context, Database database) {
-  const std::string trace = context.desired.new_database ? "" : trace_of(context, database);
+  const std::string trace = context.options.new_database ? "" : trace_of(context, database);
   if (trace.empty()) return "";
   return "no new " + std::string(schema_name(database)) + " is created, because " + kMadeBefore + ": " +
          trace + "; " + kPutBack;

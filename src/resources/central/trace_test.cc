@@ -22,9 +22,7 @@ Bench bare(int nodes = 2) {
 }
 /// The journal knows these as members of OVN_Northbound.
 void remember(Bench& bench, const std::set<std::string>& nodes) {
-  bench.desired.remembered = [nodes](Database database) {
-    return database == Database::northbound ? nodes : std::set<std::string>{};
-  };
+  bench.desired.history.members = {{Database::northbound, nodes}};
 }
 void see_chassis(Bench& bench, const HostName& host, std::map<std::string, std::string> keys,
                  const std::string& cluster = "edge") {
@@ -48,7 +46,7 @@ TEST(Trace, of_a_chassis_that_was_told_of_databases) {
             "the configuration (an included file may be missing); if the old deployment is gone for good, "
             "for example because its hosts were reinstalled, run `kiln apply --new-database`");
   EXPECT_TRUE(is_refused(bench, kSb));
-  bench.desired.new_database = true;
+  bench.desired.options.new_database = true;
   EXPECT_FALSE(is_refused(bench, kNb));
   EXPECT_FALSE(is_refused(bench, kSb));
 }

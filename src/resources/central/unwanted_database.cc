@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "model/step_role.h"
 #include "resources/central/central.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
@@ -103,7 +104,7 @@ class UnwantedDatabase : public Resource {
     // The only member never finishes to leave (ovsdb-server(1), cluster/leave): its file is the backup.
     const bool last = !left_ && survivors_.empty();
     Step retire = make_step(
-        change, "retire",
+        change, step_name(StepRole::retire),
         last ? "stop the last " + name + " servers and archive the file (no rows are served afterwards)"
              : "stop the " + name + " server and archive its file");
     retire.irreversible = last;

@@ -516,11 +516,12 @@ TEST(Endpoints, name_a_central_that_joins_now_and_none_whose_join_is_put_off) {
   const std::vector<Case> cases = {
       {[](Bench&) {}, "11 12 14 after n4"},
       {[](Bench& bench) { bench.hide("n2", DatabaseFileLook{Database::northbound}); }, "11 12 13 at once"},
-      {[](Bench& bench) { bench.desired.scope.but = {"n4"}; }, "11 12 13 at once"},
-      {[](Bench& bench) { bench.desired.scope.only = {"n1"}; }, "11 12 13 at once"},
-      {[](Bench& bench) { bench.desired.scope.only = {"n3"}; }, "11 12 14 after n4"},  // it needs n4 to leave
-      {[](Bench& bench) { bench.desired.scope.only = {"n4"}; }, "11 12 13 14 after n4"},
-      {[](Bench& bench) { bench.desired.scope.but = {"n5"}; }, "11 12 13 14 after n4"},
+      {[](Bench& bench) { bench.desired.options.scope.but = {"n4"}; }, "11 12 13 at once"},
+      {[](Bench& bench) { bench.desired.options.scope.only = {"n1"}; }, "11 12 13 at once"},
+      {[](Bench& bench) { bench.desired.options.scope.only = {"n3"}; },
+       "11 12 14 after n4"},  // it needs n4 to leave
+      {[](Bench& bench) { bench.desired.options.scope.only = {"n4"}; }, "11 12 13 14 after n4"},
+      {[](Bench& bench) { bench.desired.options.scope.but = {"n5"}; }, "11 12 13 14 after n4"},
       {[](Bench& bench) {
          bench.see("n4", DatabaseFileLook{Database::northbound}, DatabaseFileSeen{});  // a standalone one
        },
@@ -547,7 +548,7 @@ TEST(Endpoints, go_on_naming_a_central_that_does_not_answer) {
 
 TEST(UnwantedDatabase, stays_while_somebody_is_left_out_who_has_to_know_who_stays) {
   Bench bench = moving();
-  bench.desired.scope.but = {"n5"};
+  bench.desired.options.scope.but = {"n5"};
   EXPECT_EQ(bench.steps(kNb),
             "refused: n3 cannot leave OVN_Northbound: n5 is excluded from this run, and must get the new "
             "list of members first");

@@ -227,12 +227,12 @@ std::string served_schema(const std::vector<HostName>& centrals, Database databa
 }
 
 Upgrade upgrade_of(const Context& context) {
-  const Desired& desired = context.desired;
+  const RunInput& desired = context.input;
   Upgrade upgrade;
   upgrade.release = desired.packages.ovn;
-  upgrade.is_of_some = !desired.scope.whole();
+  upgrade.is_of_some = !desired.options.scope.whole();
   for (const NodeSpec* node : desired.nodes_in_file_order())
-    if (node->stays() && !desired.convert_without.contains(node->name))
+    if (node->stays() && !desired.options.convert_without.contains(node->name))
       upgrade.reports.push_back(
           report_of(node->name, context.placement.has(node->name, "central"), context.facts));
   upgrade.has_databases =
@@ -248,7 +248,8 @@ Upgrade upgrade_of(const Context& context) {
     if (!is_other &&
         updates_of(context.facts, report.node, ovn_upgrade_look(desired.packages), desired.packages).empty())
       continue;
-    if (desired.packages.source != "none" && desired.scope.has(report.node)) ordered.push_back(&report);
+    if (desired.packages.source != "none" && desired.options.scope.has(report.node))
+      ordered.push_back(&report);
   }
   for (const Report& report : upgrade.reports)
     if (is_canary(report)) upgrade.canaries.insert(report.node);

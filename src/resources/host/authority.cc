@@ -171,7 +171,7 @@ struct Standing {
 };
 
 /// `in_dir` is asked for only where a host's file is another one.
-Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen* own,
+Standing standing_of(const RunInput& desired, const Facts& facts, const FileSeen* own,
                      const std::function<const Certificates&()>& in_dir) {
   Standing standing;
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
@@ -206,8 +206,8 @@ Standing standing_of(const Desired& desired, const Facts& facts, const FileSeen*
 }
 
 /// Those who go on would be cut off from the majority, or "".
-std::string why_not_without(const Desired& desired, const Facts& facts) {
-  if (desired.rotate_without.empty()) return "";
+std::string why_not_without(const RunInput& desired, const Facts& facts) {
+  if (desired.options.rotate_without.empty()) return "";
   std::size_t answering = 0;
   std::size_t members = 0;
   for (const auto& [name, node] : desired.nodes)
@@ -220,7 +220,7 @@ std::string why_not_without(const Desired& desired, const Facts& facts) {
 }
 
 /// Why the one that hosts trust is not replaced now, though somebody wants it, or "".
-std::string why_not_replaced(const Desired& desired, const Facts& facts, const FileSeen* own,
+std::string why_not_replaced(const RunInput& desired, const Facts& facts, const FileSeen* own,
                              const HostName& silent, const Besides& besides, const Others& most) {
   if (const Certificates ours = trusted_in(own);
       desired.ca.is_kilns() && !ours.empty() &&
@@ -299,11 +299,11 @@ std::vector<Probe> probes_of_trust(const Desired& desired) {
   return probes;
 }
 
-bool is_left_behind(const Desired& desired, const Facts& facts, const HostName& node) {
-  return desired.rotate_without.contains(node) && facts.unknown(node, FileLook{kTrustPath});
+bool is_left_behind(const RunInput& desired, const Facts& facts, const HostName& node) {
+  return desired.options.rotate_without.contains(node) && facts.unknown(node, FileLook{kTrustPath});
 }
 
-KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
+KnownAuthority known_authority(const RunInput& desired, const Facts& facts) {
   KnownAuthority known;
   const FileLook look = authority_look(desired.ca);
   if (facts.unknown(kController, look)) return known;
@@ -327,7 +327,7 @@ KnownAuthority known_authority(const Desired& desired, const Facts& facts) {
   if (!standing.differs) return known;
   const Besides besides(desired, facts, in_dir(), !standing.silent.empty());
   if (lacking)
-    known.elsewhere = desired.new_authority
+    known.elsewhere = desired.options.new_authority
                           ? why_not_replaced(desired, facts, own, standing.silent, besides, *most)
                           : why_elsewhere(*most, desired.ca.dir, own, in_dir(), facts);
   known.replaces = lacking && known.elsewhere.empty();

@@ -8,7 +8,7 @@
 #include "base/error.h"
 #include "model/action.h"
 #include "model/fact.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "pki/certificate.h"
 
 namespace kiln::resources {
@@ -67,7 +67,7 @@ std::vector<Probe> probes_of_trust(const Desired& desired);
 /// none; of as many on each side, two or more, the leader of the northbound decides. What a host trusts
 /// besides it goes on to trust while a certificate is of it, and so do all others what more than half of them
 /// trust; one host alone makes no other trust anybody.
-KnownAuthority known_authority(const Desired& desired, const Facts& facts);
+KnownAuthority known_authority(const RunInput& desired, const Facts& facts);
 
 /// Why no host may be told to trust what is in `pem`, or "": each certificate has to be of an authority, and
 /// to be valid by this machine's clock, where that is known; and the first needs its chain
@@ -77,6 +77,6 @@ std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& fac
 std::string why_unfit(const std::string& pem, const Desired& desired, const Facts& facts);
 
 /// It has not said whom it trusts, and whoever replaces the authority does not wait for it.
-bool is_left_behind(const Desired& desired, const Facts& facts, const HostName& node);
+bool is_left_behind(const RunInput& desired, const Facts& facts, const HostName& node);
 
 }  // namespace kiln::resources

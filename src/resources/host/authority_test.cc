@@ -101,7 +101,7 @@ class NewAuthority : public AnotherAuthority {
     bench_.see(kController, authority_look(bench_.desired.ca), file(other_));
     bench_.see(kController, authority_key_look(bench_.desired.ca), file("", 0600));
     for (const char* node : {"n1", "n2", "n3"}) bench_.see(node, kLeaf, file(leaf_));
-    bench_.desired.new_authority = true;
+    bench_.desired.options.new_authority = true;
   }
   std::string both() const { return "the authority of edge, and " + short_name(edge_); }
   static std::string short_name(const std::string& pem) {
@@ -147,7 +147,7 @@ TEST_F(NewAuthority, waits_for_every_node) {
 }
 
 TEST_F(NewAuthority, goes_on_without_being_asked_again_once_most_hosts_trust_it) {
-  bench_.desired.new_authority = false;
+  bench_.desired.options.new_authority = false;
   trust("n1", other_ + edge_);
   EXPECT_NE(known().elsewhere, "");
   trust("n2", other_ + edge_);
@@ -168,7 +168,7 @@ TEST_F(NewAuthority, is_trusted_alone_when_no_certificate_is_of_the_old_one) {
 }
 
 TEST_F(NewAuthority, is_not_taken_back_from_the_folder_of_the_old_one) {
-  bench_.desired.new_authority = false;
+  bench_.desired.options.new_authority = false;
   bench_.see(kController, authority_look(bench_.desired.ca), file(edge_));
   for (const char* node : {"n1", "n2"}) trust(node, other_ + edge_);
   EXPECT_NE(known().elsewhere.find("n1, n2 trust the CA with the SHA-256 fingerprint " +
@@ -178,10 +178,10 @@ TEST_F(NewAuthority, is_not_taken_back_from_the_folder_of_the_old_one) {
 }
 
 TEST_F(NewAuthority, is_none_because_a_folder_has_the_old_one_behind_it) {
-  bench_.desired.new_authority = false;
+  bench_.desired.options.new_authority = false;
   bench_.see(kController, authority_look(bench_.desired.ca), file(other_ + edge_));
   EXPECT_NE(known().elsewhere, "");
-  bench_.desired.new_authority = true;
+  bench_.desired.options.new_authority = true;
   EXPECT_EQ(known().elsewhere, "");
   EXPECT_TRUE(known().unknown_to_some);
 }
@@ -212,7 +212,7 @@ TEST_F(NewAuthority, is_not_begun_without_its_key_or_with_what_is_none) {
 }
 
 TEST_F(NewAuthority, of_one_host_is_nobody_elses) {
-  bench_.desired.new_authority = false;
+  bench_.desired.options.new_authority = false;
   bench_.see(kController, authority_look(bench_.desired.ca), file(edge_));
   SystemRandom random;
   const auto third = pki::Authority::create({"third", 3650}, Secret("a passphrase"), random, pki::kNow);

@@ -76,7 +76,7 @@ class CertificateResource : public Resource {
         shape_(shape_of(context.desired, node, daemon)),
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(context.authority),
-        reissued_(context.desired.reissued),
+        reissued_(context.options.reissued),
         renew_before_(read_time_span(context.desired.ca.renew_before)) {}
 
   std::vector<Probe> probes() const override {

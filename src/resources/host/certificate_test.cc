@@ -149,7 +149,7 @@ TEST(Certificate, is_renewed_when_somebody_asks_for_it_and_once) {
   const std::string pem =
       pki::sign(pki::open_edge(), pki::Workbench().request("ovn-northbound.n1"), wanted_shape());
   Bench bench = with_pem(pem);
-  bench.desired.reissued = {pki::read_certificate(pem)->fingerprint};
+  bench.desired.options.reissued = {pki::read_certificate(pem)->fingerprint};
   EXPECT_EQ(bench.verdict(kId), "renewal: due: asked for -> not due\n");
   EXPECT_EQ(bench.steps(kId), kIssue);
   const std::string next =

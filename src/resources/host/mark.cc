@@ -115,7 +115,7 @@ class UnwantedMark : public Resource {
 
 }  // namespace
 
-Identity identity(const Desired& desired, const Facts& facts) {
+Identity identity(const RunInput& desired, const Facts& facts) {
   Identity identity;
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
     const FileSeen* file = mark_on(node->name, facts);
@@ -126,7 +126,7 @@ Identity identity(const Desired& desired, const Facts& facts) {
     identity.found[id].push_back(kCluster);
   const auto most =
       std::ranges::max_element(identity.found, {}, [](const auto& of) { return of.second.size(); });
-  identity.id = most == identity.found.end() ? desired.fresh_id : most->first;
+  identity.id = most == identity.found.end() ? desired.planning.fresh_id : most->first;
   return identity;
 }
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/fact.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 
 namespace kiln::resources {
 
@@ -16,13 +16,13 @@ inline constexpr const char* kMarkPath = "/etc/kiln/deployment";
 /// Which deployment this is: a uuid that the first plan draws, in every host's mark and in the northbound.
 /// A name alone does not tell two deployments apart.
 struct Identity {
-  /// The one that is found, or else Desired::fresh_id. Of several: the one of most hosts.
+  /// The one that is found, or else PlanningState::fresh_id. Of several: the one of most hosts.
   std::string id;
   std::map<std::string, std::vector<HostName>> found;  ///< by uuid; kCluster is the northbound
 };
 
 /// By what the hosts of the file and the northbound say; marks of deployments with other names tell nothing.
-Identity identity(const Desired& desired, const Facts& facts);
+Identity identity(const RunInput& desired, const Facts& facts);
 
 /// The name of another deployment whose file `path` is on the host, or "" with none.
 struct OtherOwner {

@@ -23,7 +23,7 @@ void see_northbound(Bench& bench, const std::string& id) {
 TEST(Mark, is_written_with_a_fresh_uuid_before_anything_is_done_to_the_host) {
   Bench bench;
   bench.lack("n1", kMark);
-  bench.desired.fresh_id = kOne;
+  bench.desired.planning.fresh_id = kOne;
   EXPECT_EQ(bench.verdict(mark_id("n1")), "absent");
   EXPECT_EQ(bench.steps(mark_id("n1")), "mark/n1:write\n  write /etc/kiln/deployment\n");
   EXPECT_EQ(bench.written(mark_id("n1"), kMarkPath), marked_as(kOne));
@@ -32,7 +32,7 @@ TEST(Mark, is_written_with_a_fresh_uuid_before_anything_is_done_to_the_host) {
 
 TEST(Mark, takes_over_what_another_host_or_the_northbound_says) {
   Bench bench(2);
-  bench.desired.fresh_id = kTwo;
+  bench.desired.planning.fresh_id = kTwo;
   bench.lack("n1", kMark);
   bench.see("n2", kMark, file(marked_as(kOne)));
   EXPECT_EQ(bench.written(mark_id("n1"), kMarkPath), marked_as(kOne));

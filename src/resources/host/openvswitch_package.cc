@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/time_span.h"
 #include "base/version.h"
+#include "model/step_role.h"
 #include "resources/bgp/seen.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
@@ -23,7 +24,7 @@ namespace kiln::resources {
 namespace {
 
 constexpr const char* kSwitchPackages[] = {"openvswitch-common", "openvswitch-switch"};
-constexpr const char* kSwitchPackage = "package openvswitch-common";
+const std::string kSwitchPackage = package_path(kSwitchPackages[0]);
 constexpr const char* kOlderUnits = "units that run what was installed before";
 
 /// Its daemons on a node that run a program from before an upgrade.
@@ -67,7 +68,7 @@ class OpenVswitchPackage : public Resource {
       : Resource(openvswitch_package_id(node.name), node.name, context.desired.packages.places.at("ovs")),
         spec_(context.desired.packages),
         update_(update_of(context, node.name)),
-        is_left_behind_(context.desired.convert_without.contains(node.name)),
+        is_left_behind_(context.options.convert_without.contains(node.name)),
         why_it_waits_(turns.why_no_place.empty() ? why_canaries_soak(context, node.name)
                                                  : turns.why_no_place),
         batch_(turns.batch) {
@@ -174,7 +175,7 @@ class OpenVswitchPackage : public Resource {
     const UpgradeLook look = openvswitch_upgrade_look(spec_);
     KILN_TRY_ASSIGN(const std::vector<std::string> others,
                     changed_besides(facts, host(), look, "Open vSwitch " + spec_.ovs, spec_));
-    Step step = make_step(change, "upgrade",
+    Step step = make_step(change, step_name(StepRole::upgrade),
                           update_.empty() ? "upgrade Open vSwitch " + from + " to " + spec_.ovs
                                           : "update Open vSwitch to " + update_);
     tell_of_others(step, others);
@@ -236,7 +237,7 @@ void make_openvswitch_packages(const Context& context, Resources& resources) {
   Upgrade turns = context.upgrade();
   std::vector<const Report*> due;
   for (const Report& report : turns.reports)
-    if (!report.openvswitch.empty() && context.desired.scope.has(report.node) &&
+    if (!report.openvswitch.empty() && context.options.scope.has(report.node) &&
         (!is_of_release(report.openvswitch, packages.ovs) || !update_of(context, report.node).empty() ||
          !older_units(context.facts, report.node).empty()))
       due.push_back(&report);

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "model/step_role.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
@@ -52,7 +53,7 @@ class Packages : public Resource {
 
   std::optional<State> wanted() const override {
     State state;
-    for (const std::string& package : packages_) state[path_of(package)] = wanted_version(package);
+    for (const std::string& package : packages_) state[package_path(package)] = wanted_version(package);
     state["units held by an installation"] = std::set<std::string>{};
     for (const auto& [path, content] : conditions_) add_file_wanted(state, path);
     return state;
@@ -68,7 +69,7 @@ class Packages : public Resource {
     for (const std::string& package : packages_)
       if (const auto* seen = facts.seen<PackageSeen>(host(), PackageLook{package})) {
         any = true;
-        state[path_of(package)] = seen_version(package, seen->version);
+        state[package_path(package)] = seen_version(package, seen->version);
       }
     std::set<std::string> held;
     for (const std::string& unit : held_units())
@@ -86,7 +87,7 @@ class Packages : public Resource {
     std::vector<std::string> missing;
     bool upgrades = false;
     for (const std::string& package : packages_) {
-      if (!change.touches(path_of(package))) continue;
+      if (!change.touches(package_path(package))) continue;
       const auto* seen = facts.seen<PackageSeen>(host(), PackageLook{package});
       if (spec_.source == "none")
         return fail(
@@ -106,7 +107,7 @@ class Packages : public Resource {
       if (change.touches(path)) step.actions.push_back(WriteFile{path, content, 0644});
     if (!missing.empty()) {
       step.guards.push_back({host(), PackagesFree{}, kOthersAtWork});
-      if (comes_between_ && change.touches(path_of("ovn-central")))
+      if (comes_between_ && change.touches(package_path("ovn-central")))
         step.actions.push_back(UnitAction{kNorthdUnit, UnitVerb::mask});
       step.actions.push_back(InstallPackages{missing, held_units()});
     } else {
@@ -126,7 +127,7 @@ class Packages : public Resource {
     const Report& report = upgrade.of(node.name);
     const bool is_central = upgrade.has_databases && context.placement.has(node.name, "central");
     comes_between_ = is_central && upgrade.goes_on();
-    if (context.desired.convert_without.contains(node.name))
+    if (context.options.convert_without.contains(node.name))
       why_not_.emplace(Reason::left_out, "--convert-without skips this node");
     if (std::ranges::find(upgrade.order, node.name) == upgrade.order.end()) return;
     after_ = upgrade.before(node.name);
@@ -149,7 +150,7 @@ class Packages : public Resource {
   Steps upgrade(const Change& change, const Facts& facts, std::vector<std::string> packages) const {
     if (why_not_) return std::unexpected(*why_not_);
     Step step = make_step(
-        change, "upgrade",
+        change, step_name(StepRole::upgrade),
         updates_.empty() ? title_of_upgrade(from_, spec_.ovn) : "update OVN to " + updates_.begin()->second);
     KILN_TRY_ASSIGN(const std::vector<std::string> others,
                     changed_besides(facts, host(), ovn_upgrade_look(spec_), "OVN " + spec_.ovn, spec_));
@@ -196,7 +197,6 @@ class Packages : public Resource {
     return packages;
   }
 
-  static std::string path_of(const std::string& package) { return "package " + package; }
   bool pinned(const std::string& package) const { return !spec_.ovn.empty() && is_of_ovn(package); }
   std::string wanted_version(const std::string& package) const {
     const auto update = updates_.find(package);

@@ -53,7 +53,7 @@ TEST(TlsChecks, a_ca_whose_certificates_tls_would_reject_signs_nothing) {
 TEST(TlsChecks, such_a_ca_does_not_replace_the_one_that_hosts_trust) {
   Bench bench = with_ca(ca_with("extendedKeyUsage=serverAuth"), pki::edge_authority().certificate_pem);
   bench.desired.ca.mode = "provided";
-  bench.desired.new_authority = true;
+  bench.desired.options.new_authority = true;
   const KnownAuthority known = known_authority(bench.desired, bench.facts);
   EXPECT_FALSE(known.replaces);
   EXPECT_TRUE(known.elsewhere.contains("TLS would reject a client certificate")) << known.elsewhere;

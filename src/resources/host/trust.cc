@@ -245,7 +245,7 @@ void make_trust(const Context& context, Resources& resources) {
     else if (!context.facts.absent(node->name, FileLook{kTrustPath}))
       resources.push_back(std::make_unique<UnwantedTrust>(*node, context.facts));
   std::erase_if(
-      all, [&](const Resource* one) { return is_left_behind(context.desired, context.facts, one->host()); });
+      all, [&](const Resource* one) { return is_left_behind(context.input, context.facts, one->host()); });
   if (context.authority->is_new_to_some())
     resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority",
                                      "wait until every node trusts the new CA", std::move(all)));

@@ -56,7 +56,7 @@ class Deployment : public Resource {
     if (!context.desired.has_external_databases()) remember_identity(context);
     // Before anything of it is made: whoever comes with an older one meanwhile is told.
     const std::string& commit = context.desired.revision;
-    if (!commit.empty() && why_older(context.desired, context.facts).empty()) keys_[kCommitKey] = commit;
+    if (!commit.empty() && why_older(context.input, context.facts).empty()) keys_[kCommitKey] = commit;
     if (context.facts.unknown(kCluster, roster_look())) probes_ = commit_probes(context.desired);
     remember_includes(context);
   }
@@ -133,7 +133,7 @@ class Deployment : public Resource {
       const bool matched = recorded != before.end() && recorded->second > 0;
       if (count > 0) {
         keys_[key] = std::to_string(count);
-      } else if (matched && !context.desired.allowed_empty_includes.contains(pattern)) {
+      } else if (matched && !context.options.allowed_empty_includes.contains(pattern)) {
         allowing_ += " --allow-empty-include " + quote(pattern);
         lost_.push_back('`' + recorded->first + "` (" + count_of(recorded->second, "file", "files") +
                         (recorded->first == pattern ? ")" : ", now written `" + pattern + "`)"));
@@ -185,16 +185,24 @@ std::string last_applied_commit(const Desired& desired, const Facts& facts) {
   return is_revision(latest.commit) ? latest.commit : "";
 }
 
-std::string why_not_compared(const Desired& desired, const Facts& facts) {
+std::string why_not_compared(const RunInput& desired, const Facts& facts) {
   const std::string live = commit_record(facts, desired.key_scope());
-  if (live.empty() || !desired.revision.empty() || desired.allow_older) return "";
+  if (live.empty() || !desired.revision.empty() || desired.options.allow_older) return "";
   return "commit " + live +
          " was applied last, but the configuration is not in a git commit, so kiln cannot check that it is "
          "newer";
 }
 
-std::string why_older(const Desired& desired, const Facts& facts) {
-  if (desired.allow_older || desired.revision.empty()) return "";
+std::string applied_record(const RunInput& desired, const Facts& facts) {
+  if (desired.options.allow_older || desired.revision.empty()) return "";
+  const std::string live = last_applied_commit(desired, facts);
+  if (live.empty() || live == desired.revision) return "";
+  const std::string patches = key_of(facts, kCommitPatchesKey, desired.key_scope()).value_or("");
+  return patches.empty() ? live : live + ' ' + patches;
+}
+
+std::string why_older(const RunInput& desired, const Facts& facts) {
+  if (desired.options.allow_older || desired.revision.empty()) return "";
   const std::string live = last_applied_commit(desired, facts);
   if (live.empty() && !key_of(facts, kCommitKey, desired.key_scope()).value_or("").empty())
     return "`external_ids:" + desired.key_scope().stored(kCommitKey) +
@@ -206,8 +214,7 @@ std::string why_older(const Desired& desired, const Facts& facts) {
                                 ? " (according to the nodes, because the northbound database cannot be read)"
                                 : "") +
                            ", and the configuration is at " + desired.revision;
-  const std::string patches = key_of(facts, kCommitPatchesKey, desired.key_scope()).value_or("");
-  switch (desired.descent(patches.empty() ? live : live + ' ' + patches)) {
+  switch (desired.history.descent_from(applied_record(desired, facts))) {
     case Descent::same:
     case Descent::newer:
       return "";

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/fact.h"
-#include "model/spec.h"
+#include "model/run_input.h"
 #include "model/state.h"
 
 /// What the northbound remembers of the deployment as a whole: keys of NB_Global.external_ids.
@@ -37,12 +37,12 @@ std::vector<Probe> commit_probes(const Desired& desired);
 std::string last_applied_commit(const Desired& desired, const Facts& facts);
 
 /// A warning if the deployment has a commit and the configuration has none, or "".
-std::string why_not_compared(const Desired& desired, const Facts& facts);
+std::string why_not_compared(const RunInput& desired, const Facts& facts);
 
 /// Why the files are not to be applied where newer ones have been: they would take away what those have made.
 /// It ends with kAllowOlder. "" where they are newer, where either is in no commit, and where it is meant.
 inline constexpr const char* kAllowOlder = "; to apply it anyway, pass --allow-older";
-std::string why_older(const Desired& desired, const Facts& facts);
+std::string why_older(const RunInput& desired, const Facts& facts);
 
 /// Nothing changes but the commit that is remembered.
 bool is_only_commit(const Change& change);
@@ -56,5 +56,8 @@ std::vector<std::string> shrunk_includes(const Desired& desired, const Facts& fa
 
 /// Part of why a file whose include has lost all files is not applied.
 inline constexpr const char* kLostFiles = "matched files at the last apply, but matches none now";
+
+/// The last applied commit with its patch record, or "" if it need not be compared with the configuration's.
+std::string applied_record(const RunInput& desired, const Facts& facts);
 
 }  // namespace kiln::resources

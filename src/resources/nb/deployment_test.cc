@@ -47,7 +47,7 @@ TEST(Deployment, a_place_that_is_no_text_for_people_is_none) {
 TEST(Deployment, remembers_its_uuid) {
   Bench bench;
   see_keys(bench, {});
-  bench.desired.fresh_id = "11111111-1111-4111-8111-111111111111";
+  bench.desired.planning.fresh_id = "11111111-1111-4111-8111-111111111111";
   EXPECT_EQ(bench.steps(kDeployment),
             "deployment/edge:keys (pool rows)\n"
             "  in OVN_Northbound\n"
@@ -88,7 +88,7 @@ TEST(Deployment, a_pattern_that_matched_and_no_longer_does_is_refused_unless_it_
             "refused: the include pattern `nets/*.toml` (2 files) matched files at the last apply, but "
             "matches none now: restore the files, or allow the pattern to match nothing: kiln apply "
             "--allow-empty-include 'nets/*.toml'");
-  bench.desired.allowed_empty_includes = {"nets/*.toml"};
+  bench.desired.options.allowed_empty_includes = {"nets/*.toml"};
   EXPECT_EQ(bench.steps(kDeployment),
             "deployment/edge:keys (pool rows)\n"
             "  in OVN_Northbound\n"
@@ -112,9 +112,7 @@ TEST(Deployment, remembers_the_commit_of_what_is_applied) {
   see_keys(bench, {{"kiln-commit", "0123456789ab"}});
   EXPECT_EQ(bench.verdict(kDeployment), "as wanted") << "files that are in no commit say nothing of it";
   bench.desired.revision = "cccccccccccc";
-  bench.desired.descent = [](const std::string& other) {
-    return other == "0123456789ab" ? Descent::newer : Descent::unknown;
-  };
+  bench.desired.history.descent = {{"0123456789ab", Descent::newer}};
   EXPECT_EQ(bench.verdict(kDeployment), "commit: 0123456789ab -> cccccccccccc\n");
   EXPECT_EQ(why_older(bench.desired, bench.facts), "");
 }
@@ -127,13 +125,13 @@ TEST(Deployment, an_older_commit_is_not_wanted_unless_it_is_meant) {
        std::map<Descent, std::string>{{Descent::older, "which is older: run `git pull`"},
                                       {Descent::apart, "merge it, or rebase onto it"},
                                       {Descent::unknown, "`git fetch --unshallow`"}}) {
-    bench.desired.descent = [descent](const std::string&) { return descent; };
+    bench.desired.history.descent = {{"0123456789ab-dirty", descent}};
     const std::string why = why_older(bench.desired, bench.facts);
     EXPECT_NE(why.find(says), std::string::npos) << why;
     EXPECT_TRUE(why.ends_with(kAllowOlder)) << why;
     EXPECT_EQ(bench.verdict(kDeployment), "as wanted");
   }
-  bench.desired.allow_older = true;
+  bench.desired.options.allow_older = true;
   EXPECT_EQ(why_older(bench.desired, bench.facts), "");
   EXPECT_EQ(bench.verdict(kDeployment), "commit: 0123456789ab-dirty -> cccccccccccc\n");
 }
@@ -152,7 +150,7 @@ TEST(Deployment, refuses_when_the_commit_record_is_malformed) {
   see_keys(bench, {{"kiln-commit", "0123456789AB"}});
   bench.desired.revision = "cccccccccccc";
   EXPECT_TRUE(why_older(bench.desired, bench.facts).contains("is not a commit id"));
-  bench.desired.allow_older = true;
+  bench.desired.options.allow_older = true;
   EXPECT_EQ(why_older(bench.desired, bench.facts), "");
 }
 
@@ -160,9 +158,8 @@ TEST(Deployment, compares_with_the_patch_record_and_leaves_it_out_of_plans) {
   Bench bench;
   see_keys(bench, {{"kiln-commit", "0123456789ab"}, {"kiln-commit-patches", "1 0123456789ab x"}});
   bench.desired.revision = "cccccccccccc";
-  bench.desired.descent = [](const std::string& applied) {
-    return applied == "0123456789ab 1 0123456789ab x" ? Descent::newer : Descent::apart;
-  };
+  bench.desired.history.descent = {{"0123456789ab 1 0123456789ab x", Descent::newer},
+                                   {"0123456789ab", Descent::apart}};
   EXPECT_EQ(bench.verdict(kDeployment), "commit: 0123456789ab -> cccccccccccc\n");
 }
 
@@ -178,7 +175,7 @@ TEST(Deployment, uses_the_latest_record_of_a_node_while_the_northbound_is_unread
   }
   bench.facts.set({kCluster, roster_look()}, Unknown{"its server does not run"});
   bench.desired.revision = "cccccccccccc";
-  bench.desired.descent = [](const std::string&) { return Descent::older; };
+  bench.desired.history.descent = {{"0123456789ab", Descent::older}};
   EXPECT_TRUE(why_older(bench.desired, bench.facts).starts_with("commit 0123456789ab was applied last"));
   see_keys(bench, {{"kiln-commit", "cccccccccccc"}});
   EXPECT_EQ(why_older(bench.desired, bench.facts), "");

@@ -45,7 +45,7 @@ std::map<std::string, std::string> ports_out_of_reach(const Context& context) {
   std::set<std::string> within_reach;
   for (const auto& [host, node] : context.desired.nodes)
     for (const std::string& name : plugged_on(context, host))
-      if (context.desired.scope.excludes(host))
+      if (context.options.scope.excludes(host))
         held.emplace(name, name + " is on " + host + ", which is excluded from this run");
       else
         within_reach.insert(name);
@@ -64,7 +64,7 @@ std::map<std::string, std::string> ports_out_of_reach(const Context& context) {
 PortsInUse find_ports_in_use(const Context& context) {
   PortsInUse in_use{.out_of_reach = ports_out_of_reach(context), .names_kept = {}};
   for (const auto& [name, workload] : context.desired.workloads) {
-    const bool left_out = context.desired.scope.excludes(workload.node);
+    const bool left_out = context.options.scope.excludes(workload.node);
     if (left_out || context.facts.unknown(workload.node, HostLook{}))
       in_use.names_kept.emplace(workload.port,
                                 name + " would lose its port: " + workload.node +

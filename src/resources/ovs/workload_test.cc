@@ -263,7 +263,7 @@ TEST(Workload, takes_no_other_port_that_may_be_bound_on_a_host_that_does_not_ans
   EXPECT_NE(bench.verdict(kId).find("iface-id: "), std::string::npos) << bench.verdict(kId);
   bench.see_rows("n2", Database::open_vswitch, "Interface",
                  {{row(5), {{"name", "tap7"}, {"external_ids", ids({{"iface-id", "ls1-vm1"}})}}}});
-  bench.desired.scope.but = {"n2"};
+  bench.desired.options.scope.but = {"n2"};
   EXPECT_EQ(
       bench.verdict(kId),
       "unknown: ls1-vm1 is on n2, which is excluded from this run: two hosts would compete for the port");

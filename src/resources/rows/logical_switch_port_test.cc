@@ -206,7 +206,7 @@ TEST(LogicalSwitchPort, keeps_its_old_name_while_its_workload_cannot_learn_the_n
             "refused: vm1 would lose its port: n1 is unreachable and cannot get the port's new name");
   bench.see("n1", HostLook{}, HostSeen{});
   EXPECT_NE(bench.steps(kId).find("ls1-vm1"), std::string::npos);
-  bench.desired.scope.but = {"n1"};
+  bench.desired.options.scope.but = {"n1"};
   EXPECT_EQ(
       bench.steps(kId),
       "refused: vm1 would lose its port: n1 is excluded from this run and cannot get the port's new name");
