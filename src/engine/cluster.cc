@@ -62,7 +62,7 @@ Members remote_leader(Database database, transport::Transport& transport, Durati
   if (facts.seen(kCluster, look)) return {.usable = {kCluster}, .why = {}};
   return {.usable = {},
           .absent = facts.absent(kCluster, look),
-          .why = facts.unknown(kCluster, look).value_or("the configuration has no [southbound]")};
+          .why = facts.cause(kCluster, look).value_or("the configuration has no [southbound]")};
 }
 
 }  // namespace

@@ -102,7 +102,7 @@ std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& sessi
   }
   const std::size_t nodes = planned->desired.nodes.size();
   if (nodes == 0 && desired.connects_directly())
-    if (auto why = planned->facts.unknown(kCluster, resources::roster_look()))
+    if (auto why = planned->facts.cause(kCluster, resources::roster_look()))
       return std::unexpected(Refusal{Ending::failed, std::move(*why)});
   if (nodes > 0 && silent_nodes(planned->desired, planned->facts).size() == nodes)
     return std::unexpected(Refusal{Ending::failed, "all hosts are unreachable, so kiln cannot plan"});

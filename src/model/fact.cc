@@ -95,6 +95,11 @@ bool Facts::absent(const HostName& host, const Look& look) const {
   return std::holds_alternative<Absent>(at({host, look}));
 }
 
+std::optional<std::string> Facts::cause(const HostName& host, const Look& look) const {
+  const auto* unknown = std::get_if<Unknown>(&at({host, look}));
+  return unknown ? std::optional(unknown->why) : std::nullopt;
+}
+
 std::optional<std::string> Facts::unknown(const HostName& host, const Look& look) const {
   const auto* unknown = std::get_if<Unknown>(&at({host, look}));
   if (!unknown) return std::nullopt;

@@ -291,6 +291,9 @@ class Facts {
   /// Why it is not known, or nothing if it is Seen or Absent.
   std::optional<std::string> unknown(const HostName& host, const Look& look) const;
 
+  /// The same without the description of the look, for messages that name the cause alone.
+  std::optional<std::string> cause(const HostName& host, const Look& look) const;
+
   /// The fact if it is Seen; else null.
   const Seen* seen(const HostName& host, const Look& look) const;
   /// The payload if the fact is Seen and of this type; else null.

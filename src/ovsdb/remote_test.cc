@@ -111,10 +111,9 @@ struct Followed {
   explicit Followed(std::unique_ptr<OvsdbServer> started) : server(std::move(started)) {}
 
   void write(const Transaction& transaction) const {
-    const auto results =
-        LeaderFinder({remote_of(*server)}, {}, "Small").connect(kPatience).and_then([&](const auto& client) {
-          return client->transact("Small", transaction, kPatience);
-        });
+    const auto client = LeaderFinder({remote_of(*server)}, {}, "Small").connect(kPatience);
+ ASSERT_TRUE(client) << client.error().text();
+ const auto results = (*client)->transact("Small", transaction, kPatience);
     ASSERT_TRUE(results) << results.error().text();
   }
   /// Updates the replica once, and compares it with a fresh read.

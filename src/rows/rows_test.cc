@@ -66,10 +66,9 @@ class Edits : public testing::Test {
     return {};
   }
   void commit(const std::vector<Edit>& edits, const Owner* owner = nullptr) {
-    const Result<> sent =
-        transaction_for(edits, store, owner ? *owner : mine).and_then([&](const auto& made) {
-          return send(made);
-        });
+    const auto made = transaction_for(edits, store, owner ? *owner : mine);
+ ASSERT_TRUE(made) << made.error().text();
+ const Result<> sent = send(*made);
     ASSERT_TRUE(sent) << sent.error().text();
   }
   std::string refusal(const std::vector<Edit>& edits) const {

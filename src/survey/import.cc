@@ -207,7 +207,7 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
   for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
   for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
   const Facts facts = observe(source, probes, seams, limits);
-  if (auto why = facts.unknown(kCluster, probes.front().look))
+  if (auto why = facts.cause(kCluster, probes.front().look))
     return fail(ErrorCode::unreachable, std::move(*why));
   std::set<std::string> owners;
   bool has_unmarked = false;

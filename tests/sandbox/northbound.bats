@@ -72,8 +72,12 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
 @test "two configurations in different repositories coexist" {
   for name in shop blog; do
     git init -q "$name"
-    { networks "$name" "$name" && northbound "$OVN_NB_DB"; } > "$name/kiln.toml"
-    (cd "$name" && commit "$name")
+    networks "$name" "$name" > "$name/kiln.toml"
+    northbound "$OVN_NB_DB" >> "$name/kiln.toml"
+    (
+      cd "$name"
+      commit "$name"
+    )
   done
   kiln apply --auto-approve shop/kiln.toml > shop.log 2>&1 3>&- &
   run -0 kiln apply --auto-approve blog/kiln.toml

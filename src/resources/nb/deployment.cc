@@ -80,7 +80,8 @@ class Deployment : public Resource {
       state[attribute_of(kCommitKey)] = commit;
     for (const auto& [pattern, count] : include_record(facts, scope_))
       state[attribute_of(kIncludePrefix + pattern)] = std::to_string(count);
-    if (state.empty() && !keys_.empty()) return Absent{};
+    // A deployment without hosts may have no key but its commit. Recording the first one creates nothing.
+    if (state.empty() && keys_.size() > keys_.count(kCommitKey)) return Absent{};
     return state;
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
