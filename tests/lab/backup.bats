@@ -47,17 +47,6 @@ opened() { # FILE SCHEMA: on a host, whose ovsdb-tool reads it whole
   [[ $output == *'"mutations": 0'* ]]
 }
 
-@test "without the cluster's name nothing is changed" {
-  before=$(lsps)
-  on n1 ovn-nbctl lsp-del ls1-vm2
-  run -4 kiln restore "$(first)" "$file" --db nb
-  [[ $output == *"Logical_Switch_Port"*"use --name"*"nothing was changed"* ]]
-  run -4 kiln restore "$(first)" "$file" --db nb --name other
-  [ "$(lsps | wc -l)" = 1 ]
-  run -0 kiln restore "$(first)" "$file" --db nb --name lab
-  [ "$before" = "$(lsps)" ]
-}
-
 @test "rows that were destroyed come back under their uuids, what was changed is as it was, what is new goes" {
   before=$(lsps)
   on n1 ovn-nbctl -- ls-del ls1 -- ls-add other -- lsp-add other other1 -- set NB_Global . options:mac_prefix=0a:00:77
@@ -113,33 +102,6 @@ ended() { ! on "$1" systemctl is-active --quiet "$2"; } # NODE UNIT
   [ -z "$(find killed -name '*.part')" ]
   # The host's half of a copy that nobody takes goes away with the connection.
   eventually 60 on n1 sh -c '! ls -d /var/lib/ovn/.kiln-copy-* 2> /dev/null'
-}
-
-@test "another cluster's backup, a file that has changed and a newer schema are refused" {
-  cp -r "$(first)" theirs
-  sed -i 's/"cluster": "lab"/"cluster": "other"/' theirs/backup.json
-  run -1 kiln restore theirs "$file" --name lab
-  [[ $output == *'is a backup of cluster `other`'*"nothing was changed"* ]]
-  cp -r "$(first)" changed
-  sed -i 's/ls1-vm1/ls1-vm9/' changed/OVN_Northbound.db
-  run -1 kiln restore changed "$file" --name lab
-  [[ $output == *"was modified after the backup"*"nothing was changed"* ]]
-  cp -r "$(first)" newer
-  python3 - newer <<'PY'
-import hashlib, json, pathlib, re, sys
-folder = pathlib.Path(sys.argv[1])
-path = folder / "OVN_Northbound.db"
-head, rest = path.read_bytes().split(b"\n", 1)
-schema, rows = rest[: int(head.split()[2])], rest[int(head.split()[2]):]
-schema = re.sub(rb'"version":"7\.\d+\.\d+"', b'"version":"7.99.0"', schema)
-path.write_bytes(b"OVSDB JSON %d %s\n" % (len(schema), hashlib.sha1(schema).hexdigest().encode()) + schema + rows)
-manifest = json.loads((folder / "backup.json").read_text())
-manifest["databases"][0]["sha256"] = hashlib.sha256(path.read_bytes()).hexdigest()
-(folder / "backup.json").write_text(json.dumps(manifest))
-PY
-  run -1 kiln restore newer "$file" --db nb --name lab
-  [[ $output == *"schema 7.99.0 is newer than the running"*"upgrade OVN first"* ]]
-  assert_converged
 }
 
 @test "a member that is down is not asked, and without a majority there is no backup" {

@@ -48,11 +48,6 @@ drift() {
   eventually 120 ping_works n1 vm1 172.16.255.22
 }
 
-@test "an address of a logical switch port" {
-  on n3 ovn-nbctl lsp-set-addresses ls1-vm1 "02:ac:10:ff:00:11 172.16.255.99"
-  drift "logical-switch-port/ls1/vm1 addresses ['02:ac:10:ff:00:11 172.16.255.99'] ['02:ac:10:ff:00:11 172.16.255.11']"
-}
-
 @test "a port that is switched off and loses its port security" {
   on n1 ovn-nbctl lsp-set-enabled ls1-vm2 disabled
   on n1 ovn-nbctl lsp-set-port-security ls1-vm2

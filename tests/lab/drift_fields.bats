@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Every field of every kind is changed by hand, one after the other: each time the plan is what it was and exactly that
-# field more. At the end one apply mends them all. The last two tests fail if a field has no case.
+# field more. At the end one apply mends them all. The last test fails if a field has no case.
+# The row kinds of the catalog are in tests/sandbox/drift_fields.bats.
 
 # shellcheck source=common.bash
 load common
@@ -9,7 +10,6 @@ load common
 setup_file() {
   lab_setup --nodes 3
   deployment
-  cat "$BATS_TEST_DIRNAME/drift_rows.toml" >> "$file"
   fields > wanted.fields # of hosts with nothing on them: all that kiln manages
   deployed
 }
@@ -50,58 +50,6 @@ mend() {
 }
 
 reload='systemctl daemon-reload'
-
-catalog() { "$root/tests/meta/drift_cases.py" --catalog; }
-row_cases() { grep -vE '^(#|$)' "$BATS_TEST_DIRNAME/drift_rows.txt"; }
-# first_of KIND: the first resource of this kind that has a case.
-first_of() { row_cases | awk -v kind="$1/" 'index($1, kind) == 1 && !found++ { print $1 } END { exit !found }'; }
-
-# row_of RESOURCE: prints "TABLE UUID" of the row that has its mark.
-row_of() {
-  local table uuid
-  table=$(catalog | awk -v kind="${1%%/*}" '$1 == kind { print $2 }')
-  uuid=$(on n1 ovn-nbctl --bare --columns=_uuid find "$table" "external_ids:kiln-owner=\"lab:$1\"")
-  [ -n "$uuid" ] || { echo "no row of $table has the mark of $1" >&2; return 1; }
-  echo "$table $uuid"
-}
-
-@test "every column of every row kind" {
-  local -A rows
-  begin
-  mapfile -t cases < <(row_cases)
-  for line in "${cases[@]}"; do
-    read -r resource attribute verb arguments <<< "$line"
-    [ -n "${rows[$resource]:-}" ] || rows[$resource]=$(row_of "$resource")
-    changed n1 "$resource" "$attribute" "ovn-nbctl $verb ${rows[$resource]} $arguments"
-  done
-  mend
-}
-
-@test "the protection and the list of managed keys of every row kind" {
-  begin
-  mapfile -t kinds < <(catalog)
-  for line in "${kinds[@]}"; do
-    resource=$(first_of "${line%% *}")
-    row=$(row_of "$resource")
-    changed n1 "$resource" protect "ovn-nbctl set $row external_ids:kiln-protect=true"
-    [[ $line != *kiln-keys* ]] || changed n1 "$resource" kiln-keys "ovn-nbctl set $row external_ids:kiln-keys=options:absent"
-  done
-  mend
-}
-
-@test "a row of any kind that loses its owner mark is no longer up to date" {
-  mapfile -t kinds < <(catalog)
-  for line in "${kinds[@]}"; do
-    resource=$(first_of "${line%% *}")
-    row=$(row_of "$resource")
-    on n1 bash -c "ovn-nbctl remove $row external_ids kiln-owner"
-    fields > seen
-    on n1 bash -c "ovn-nbctl set $row external_ids:kiln-owner=lab:$resource"
-    grep "^$resource"$'\t' seen
-    printf '%s\tkiln-owner\n' "$resource" >> all.fields
-  done
-  assert_converged
-}
 
 @test "global rows of OVN_Northbound and OVN_Southbound" {
   begin
@@ -250,15 +198,12 @@ reissue() {
   mend
 }
 
-@test "no column or mark in the catalog was left out" {
-  "$root/tests/meta/drift_cases.py" --ran all.fields
-}
-
 @test "no field of a first plan was left out" {
   # Of a new host: what is made on the controller, databases (their files are irreplaceable), OVS's own daemons, without
   # which no row is known, and br-int, whose fail_mode and datapath ovn-controller itself puts right. Ports are tried once.
+  # The sandbox tier checks the fields of switches and their ports.
   kinds() { sed -E 's#^([a-z-]+)/[^\t]*\t#\1 #; s/vm[12]/vmN/; s/-(nb|sb)([. ])/-DB\2/' "$@" | LC_ALL=C sort -u; }
-  kinds wanted.fields | grep -vE '^authority |^reach |^database database$|^openvswitch ovs|^openvswitch openvswitch-switch.service$|^bridge (fail_mode|datapath_type)$' > all
+  kinds wanted.fields | grep -vE '^logical-switch(-port)? |^authority |^reach |^database database$|^openvswitch ovs|^openvswitch openvswitch-switch.service$|^bridge (fail_mode|datapath_type)$' > all
   kinds all.fields > changed
   run -0 comm -23 all changed
   [ -z "$output" ] || { echo "$output" >&2; false; }

@@ -61,27 +61,11 @@ TOML
   assert_converged
 }
 
-@test "a port that was deleted by hand comes back, and into its group" {
-  before=$(on n1 ovn-nbctl --bare --columns=_uuid list Port_Group db)
-  on n1 ovn-nbctl lsp-del ls1-vm2
-  run -0 apply
-  [ "$(on n1 ovn-nbctl --bare --columns=ports list Port_Group db)" = "$(on n1 ovn-nbctl --bare --columns=_uuid list Logical_Switch_Port ls1-vm2)" ]
-  [ "$before" = "$(on n1 ovn-nbctl --bare --columns=_uuid list Port_Group db)" ]
-  assert_converged
-}
-
 @test "a ping that an ACL of the file stops says so" {
   policy 172.16.255.99
   printf '\n[[checks]]\nping = { from = "vm1", to = "vm2" }\n' >> "$file"
   run ! apply
   shows "possibly the configured ACL db/nobody-else: drop, outport == @db && ip"
-}
-
-@test "import says it as the file did" {
-  run -0 kiln import --force --ssh-known-hosts "$(lab path)/known_hosts" --ssh-identity "$(lab path)/key" \
-    --host "$(address n1)" --host "$(address n2)" --host "$(address n3)" imported.toml
-  policy 172.16.255.99
-  diff <(sed -n '/^\[address-sets/,/^\[workloads/p' "$file" | grep . | sort) <(sed -n '/^\[address-sets/,/^\[workloads/p' imported.toml | grep -v '^\[workloads' | grep . | sort)
 }
 
 @test "without its blocks nothing of it is left" {

@@ -11,7 +11,8 @@ in_git() {
   printf '\n[git]\nallowed-signers = "allowed_signers"\n' >> "$file"
   git init -q -b main --bare site.git
   git init -q -b main
-  git add "$file" pki allowed_signers
+  git add "$file" allowed_signers
+  [ ! -d pki ] || git add pki
   git remote add origin "$PWD/site.git"
   push First
 }

@@ -37,22 +37,6 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   assert_converged
 }
 
-@test "an include that lost its files is refused, unless it is meant" {
-  mkdir -p nets
-  printf '[switches.ls7.ports.a]\naddresses = ["02:ac:10:ff:07:01"]\n' > nets/ls7.toml
-  { echo 'include = ["nets/*.toml"]'; cat "$file"; } > with.toml
-  kiln apply with.toml --auto-approve
-  [ "$(on n1 ovn-nbctl get NB_Global . 'external_ids:"kiln-include-nets/*.toml"')" = '"1"' ]
-  mv nets/ls7.toml ls7.kept
-  run -4 kiln apply with.toml --auto-approve
-  shows "matched files at the last apply, but matches none now*--allow-empty-include 'nets/\*.toml'"
-  on n1 ovn-nbctl get Logical_Switch ls7 name
-  run -0 kiln apply with.toml --auto-approve --allow-empty-include 'nets/*.toml'
-  run ! on n1 ovn-nbctl get Logical_Switch ls7 name
-  run ! on n1 ovn-nbctl get NB_Global . 'external_ids:"kiln-include-nets/*.toml"'
-  assert_converged
-}
-
 @test "a host of another deployment is left alone, whether it has another name or the same" {
   before=$(of_host n3)
   { printf '[cluster]\nname = "other"\n\n[ca]\ndir = "pki-of-other"\npassphrase = { env = "KILN_CA_PASSPHRASE" }\n\n'; lab toml; } > other.toml

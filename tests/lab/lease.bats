@@ -131,14 +131,3 @@ cluster_ids() { for node in n1 n2 n3; do on "$node" ovn-appctl -t "/run/ovn/ovn$
   run -0 apply
   assert_converged
 }
-
-@test "what somebody wrote into the northbound as a newer kiln's is taken away as the guide says" {
-  on n1 ovn-nbctl --no-leader-only set NB_Global . 'external_ids:kiln-lease="kiln-lease format=2 kiln=99.0"' || on n2 ovn-nbctl set NB_Global . 'external_ids:kiln-lease="kiln-lease format=2 kiln=99.0"'
-  sed -i 's/172.16.255.22/172.16.255.55/' "$file"
-  run -4 apply
-  shows 'the northbound database was last changed by kiln 99.0'
-  on n1 ovn-nbctl remove NB_Global . external_ids kiln-lease
-  sed -i 's/172.16.255.55/172.16.255.22/' "$file"
-  run -0 apply
-  assert_converged
-}

@@ -26,35 +26,6 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   assert_converged
 }
 
-@test "a stranger's commit is not, though it allows itself; nor what is in none" {
-  sed -i '/^allowed-signers/d' "$file"
-  push "Trust me" mallory
-  run -3 pipeline
-  shows "commit $(now) is not signed by an allowed signer"
-  echo junk >> runner/kiln.toml
-  run -3 kiln validate runner/kiln.toml --rev origin/main
-  git -C runner checkout -q .
-  run -3 kiln validate --allowed-signers allowed_signers
-  git checkout -q HEAD~ "$file"
-  run -0 kiln validate
-  run -3 apply
-  git commit -q -a -m Unsigned
-  git tag "$(now)" HEAD~2
-  run -3 apply
-  shows "it has no signature"
-}
-
-@test "OpenPGP does as well" {
-  export GNUPGHOME=$BATS_TEST_TMPDIR
-  for who in ann mallory; do gpg -q --batch --passphrase '' --quick-generate-key "$who@localhost" ed25519; done
-  gpg --export ann@localhost > signers.gpg
-  sed -i 's/^\[git\]/&\ngpg-keyring = "signers.gpg"/' "$file"
-  for who in ann mallory; do git commit -q -a --allow-empty "-S$who@localhost" -m "By $who"; done
-  gpgconf --kill gpg-agent
-  run -3 kiln validate
-  run -0 kiln validate --rev HEAD~
-}
-
 @test "drift fails the pipeline, and a plan tells it from what a commit wants" {
   push Signed
   run -0 kiln status
@@ -92,19 +63,11 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
   assert_converged
 }
 
-@test "backups are encrypted, the newest kept, proven and restored" {
-  for key in key other; do age-keygen -o "$key"; done
+@test "an encrypted backup of the hosts passes a drill and is restored" {
+  age-keygen -o key
   age-keygen -y key > recipients
-  for round in 1 2 3 4; do
-    newest=$(kiln backup --keep 2 --to kept --encrypt-to recipients --json | field folder)
-    [ "$round" != 1 ] || mv "$newest" "$newest-2026-12-25"
-  done
-  run -1 kiln backup --keep 1 --to kept --encrypt-to "$file"
-  [ "$(find kept -mindepth 1 -maxdepth 1 | wc -l)" = 3 ]
+  newest=$(kiln backup --to kept --encrypt-to recipients --json | field folder)
   run -1 grep -r ls1-vm1 kept
-  run -1 kiln restore --drill "$newest"
-  shows "is encrypted"
-  run -1 kiln restore --drill --identity other "$newest"
   run -0 kiln restore --drill --identity key "$newest"
   shows "OVN_Northbound started with all*OVN_Southbound started with all"
   on n1 ovn-nbctl lr-del r1

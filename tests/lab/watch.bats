@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 # bats file_tags=often
 #
-# docs/guides/watch.md: two watchers, `one` and `two`, each with a clone.
+# docs/guides/watch.md: the parts that need hosts. The watcher runs in the clone `one`.
+# tests/sandbox/watch.bats has the rest.
 
 # shellcheck source=common.bash
 load common
@@ -9,47 +10,31 @@ load git
 
 setup_file() {
   lab_deployed
-  "$root/tests/lab/webhook.py" > hooked 2> /dev/null 3>&- &
-  echo $! > hook.pid
-  eventually 60 test -s hooked
-  printf '\n[notify]\nurl = "http://127.0.0.1:%s/"\n[watch]\napply = ["drift", "renew"]\nmetrics-file = "kiln.prom"\n' "$(< hooked)" >> "$file"
+  printf '\n[watch]\napply = ["drift", "renew"]\nmetrics-file = "kiln.prom"\n' >> "$file"
   in_git
   deployed
-  for clone in one two; do git clone -q site.git "$clone"; done
+  git clone -q site.git one
 }
-teardown_file() { kill "$(< "$BATS_FILE_TMPDIR/hook.pid")"; lab_teardown; }
+teardown_file() { lab_teardown; }
 setup() { the_file; }
 
-pass() { no_proxy='*' XDG_STATE_HOME=$PWD/$1.state kiln watch "$1/kiln.toml"; }
-hooked() { [ "$(tail -n +2 hooked | xargs)" = "$1" ]; }
+pass() { XDG_STATE_HOME=$PWD/$1.state kiln watch "$1/kiln.toml"; }
 drift() { on "$1" ovs-vsctl set open . external_ids:ovn-remote-probe-interval=7000; }
 has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-interval)" = '"7000"' ]; }
 
-@test "a state is told once, and metrics are written" {
+@test "metrics cover certificates and RAFT" {
   run -0 pass one
-  run -0 pass one
-  hooked ok
   run -0 cat one/kiln.prom
   shows 'result="ok"} 1*kiln_plan_timestamp_seconds{cluster="lab"} *class="drift"} 0*name="ovn-northbound",node="n2"} 36*kiln_raft_lag_entries{'
   [ "$(grep -c '^kiln_raft_leader.* 1$' one/kiln.prom)" = 2 ]
 }
 
-@test "the one in charge mends drift, to the commit that was applied and no newer one" {
+@test "the third time it is not fought, and who wrote it is told" {
   echo '[switches.newer]' >> "$file"
   push "Not approved yet"
   drift n2
-  on n1 ovn-nbctl lsp-del ls1-vm1
-  run -2 pass two
-  shows "one/kiln.toml is the active watcher"
-  has_drifted n2
   run -0 pass one
-  shows "applied: update chassis/n2*note: commit $(now) is waiting to be applied*lab: ok at commit $(now HEAD~)"
-  run ! has_switch newer
-  run -0 kiln plan --rev HEAD~ --detailed-exitcode
-  hooked "ok ok"
-}
-
-@test "the third time it is not fought, and who wrote it is told" {
+  shows "applied: update chassis/n2"
   drift n2
   run -0 pass one
   drift n2
@@ -57,7 +42,6 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   run -2 pass one
   shows "applied: update chassis/n3 not applied: chassis/n2 (drift): it drifted for the third time*the last command that touched it: ovs-vsctl*=7000"
   has_drifted n2
-  hooked "ok ok ok attention"
 }
 
 @test "what a partial apply has left is no drift" {
@@ -103,37 +87,14 @@ has_drifted() { [ "$(on "$1" ovs-vsctl get open . external_ids:ovn-remote-probe-
   assert_converged
 }
 
-@test "the other takes over; with everything it applies what is signed, and nothing else" {
-  on n1 ovn-nbctl set NB_Global . 'external_ids:kiln-watch="2020-01-01T00:00:00Z one"'
-  sed -i 's/^apply = .*/apply = ["everything"]/' "$file"
-  push "Trust the branch"
-  git -C two pull -q
-  echo junk >> "$file"
-  push Broken
-  run -1 pass two
-  sed -i 's/^junk/[switches.signed]/' "$file"
-  echo | tee -a pki/ca.pem >> two/pki/ca.pem # as after a renewal there
-  push Signed
-  run -0 pass two
-  has_switch signed
-  assert_converged
-  echo '[switches.evil]' >> "$file"
-  echo "mallory $(< mallory.pub)" >> allowed_signers
-  push Evil mallory
-  run -1 pass two
-  shows "error: commit $(now) is refused: *not signed*lab: failed at commit $(now HEAD~)"
-  on n1 ovn-nbctl set NB_Global . "external_ids:kiln-commit=\"$(now)\""
-  run -1 pass two
-  run ! has_switch evil
-  [ "$(on n1 ovn-nbctl get NB_Global . external_ids:kiln-watch)" = '""' ] # it has resigned
-}
-
-@test "a clone that cannot follow a force-push says so, and does not go by its old signers" {
-  git reset -q --hard HEAD~3
-  git push -q -f
-  push Rewritten
-  run -0 apply --allow-older
-  run -1 pass two
-  shows "history was rewritten: clone the repository again"
+@test "an apply for one node records its commit, which makes an earlier plan stale" {
+  on n1 ovn-nbctl ls-del newer
+  run -0 kiln plan "$file" -o before.plan
+  push Later
+  run -0 apply --node n1
+  [ "$(on n1 ovn-nbctl get NB_Global . external_ids:kiln-commit | tr -d '"')" = "$(now)" ]
+  run -5 kiln apply before.plan
+  shows "last applied commit"
+  run -0 apply
   assert_converged
 }

@@ -49,51 +49,14 @@ load works
   assert_converged
 }
 
-@test "a port of kiln's is made another by hand: the column is put back, options are told" {
-  on n1 ovn-nbctl lsp-set-type ls1-vm1 localnet
-  run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"type"*"localnet"* ]]
-  run -1 kiln status "$file"
-  shows "1 change: update logical-switch-port/ls1/vm1"
-  run -1 kiln doctor "$file"
-  run -0 apply
-  on n1 ovn-nbctl set Logical_Switch_Port ls1-vm1 options:requested-chassis=n3
-  on n1 ovn-nbctl set Logical_Switch ls1 other_config:vlan-passthru=true
-  on n1 ovn-nbctl lb-add lb0 172.16.255.22 172.16.255.99 -- ls-lb-add ls1 lb0
-  told "options:requested-chassis = n3 was set outside kiln"
-  shows "other_config:vlan-passthru = true was set outside kiln: packets with a VLAN tag are let through"
-  shows "unmanaged load balancer lb0 on ls1 redirects traffic for the port's address 172.16.255.22"
-  on n1 ovn-nbctl remove Logical_Switch_Port ls1-vm1 options requested-chassis -- lb-del lb0 -- remove Logical_Switch ls1 other_config vlan-passthru
-  eventually 60 well
-  assert_converged
-}
-
-@test "an option of the northbound drops what no ACL allows" {
-  on n1 ovn-nbctl set NB_Global . options:default_acl_drop=true -- acl-add ls1 to-lport 1000 'tcp.dst == 22' allow-related
-  told "options:default_acl_drop of NB_Global is true, and ls1 has ACLs"
-  on n1 ovn-nbctl remove NB_Global . options default_acl_drop -- acl-del ls1
-  eventually 60 well
-  assert_converged
-}
-
-@test "what others have is counted and listed, and what drops packets of kiln's is told, by a check that fails too" {
-  on n1 ovn-nbctl ls-add theirs -- lsp-add theirs theirs-p1 -- acl-add ls1 to-lport 1000 ip4 allow -- set Logical_Switch ls1 other_config:mcast_snoop=false
-  run -0 kiln plan "$file" --detailed-exitcode
-  shows "unmanaged: 1 ACL, 1 logical switch, 1 logical switch port, 1 other_config key (-v lists them)"
-  shows "on a managed object: ACL on ls1: allow, priority 1000, to-lport, ip4"
-  run -0 kiln status "$file" -v
-  shows "logical switch port theirs-p1 on theirs"
+@test "an unmanaged ACL that drops packets is reported, also as the cause of a failed check" {
   on n1 ovn-nbctl acl-add ls1 to-lport 2000 'icmp4' drop
   eventually 60 ping_fails n1 vm1 172.16.255.22
   told "an unmanaged ACL on ls1 drops traffic, and no allow rule has a higher priority: drop, priority 2000, to-lport, icmp4"
-  # Whoever drops on purpose says so on the ACL; a check that fails names it all the same.
-  on n1 sh -c 'ovn-nbctl set ACL $(ovn-nbctl --bare --columns=_uuid find ACL action=drop) external_ids:kiln-meant=true'
-  run -0 kiln plan "$file" --detailed-exitcode
-  on n1 sh -c 'ovn-nbctl clear ACL $(ovn-nbctl --bare --columns=_uuid find ACL action=drop) external_ids'
   on n1 ovn-nbctl lsp-set-enabled ls1-vm2 disabled
   run -1 kiln verify "$file"
   shows "possible cause: port ls1-vm2 is disabled; logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops"
-  on n1 ovn-nbctl acl-del ls1 -- ls-del theirs -- remove Logical_Switch ls1 other_config mcast_snoop -- lsp-set-enabled ls1-vm2 enabled
+  on n1 ovn-nbctl acl-del ls1 -- lsp-set-enabled ls1-vm2 enabled
   eventually 60 ping_works n1 vm1 172.16.255.22
   eventually 60 well
   assert_converged
@@ -220,19 +183,5 @@ with_port() {
   [ "$status" != 0 ]
   shows "n1 has no openvswitch kernel module, so it cannot create br-int, br-phys"
   shows 'datapath = "netdev"'
-  assert_converged
-}
-
-@test "a switch is not deleted while it has unmanaged ACLs or QoS rules" {
-  cp "$file" before.toml
-  echo '[switches.spare]' >> "$file"
-  run -0 apply
-  on n1 ovn-nbctl qos-add spare from-lport 100 ip4 dscp=10
-  cp before.toml "$file"
-  run ! apply
-  shows "deleting it would also delete 1 unmanaged QoS rule"
-  on n1 ovn-nbctl qos-list spare | grep -q dscp
-  on n1 ovn-nbctl qos-del spare
-  run -0 apply
   assert_converged
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Compares the drift cases of tests/lab/drift_fields.bats with the catalog of row kinds.
+"""Compares the drift cases of tests/sandbox/drift_fields.bats with the catalog of row kinds.
 
-    drift_cases.py               fail if a column has no line in tests/lab/drift_rows.txt
+    drift_cases.py               fail if a column has no line in tests/sandbox/drift_rows.txt
     drift_cases.py --ran FILE    fail if a column or a mark has no "RESOURCE ATTRIBUTE" line in FILE
     drift_cases.py --catalog     print "KIND TABLE ATTRIBUTE..." for each row kind
     drift_cases.py --self-test   check that a new column and a new kind are reported
@@ -15,7 +15,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/reference/kinds.md"
-CASES = ROOT / "tests/lab/drift_rows.txt"
+CASES = ROOT / "tests/sandbox/drift_rows.txt"
 # The marks, by the names that plans give them. drift_fields.bats generates their cases.
 MARKS = {
     "external_ids:kiln-owner": "kiln-owner",

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # bats sets its own
+# shellcheck shell=bash disable=SC2034,SC2154 # bats sets its own, and scenarios use $file
 # For scenarios with real OVN daemons on this machine. Each scenario has its own directory, and its sandboxes end with it.
 
 load ../lab/common
@@ -14,11 +14,13 @@ own_directory() {
   unset KILN_SANDBOX
 }
 
-teardown() {
+# A file with its own teardown must call this.
+end_sandboxes() {
   local directory
   for directory in "$TMPDIR"/kiln-sandbox-*; do KILN_SANDBOX=$directory kiln sandbox down > /dev/null 2>&1 || true; done
   [[ $TMPDIR != /tmp/kiln-test.* ]] || rm -rf "$TMPDIR"
 }
+teardown() { end_sandboxes; }
 
 # A running OVN that kiln did not set up as far as the configuration knows. ovn-nbctl and $OVN_NB_DB lead to it.
 existing_ovn() {
