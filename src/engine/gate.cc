@@ -9,6 +9,7 @@
 #include "resources/bgp/seen.h"
 #include "resources/central/central.h"
 #include "resources/central/rollout.h"
+#include "resources/daemon_status.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/resources.h"

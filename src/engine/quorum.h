@@ -2,7 +2,9 @@
 
 #include <vector>
 
-#include "engine/gate.h"
+#include "engine/verdict.h"
+#include "model/condition.h"
+#include "model/plan.h"
 
 /// Whether a step may touch a member of a database's cluster now.
 

@@ -4,6 +4,7 @@
 #include "engine/cluster.h"
 #include "planner/draft.h"
 #include "planner/restore_owned.h"
+#include "resources/daemon_status.h"
 #include "resources/works.h"
 
 namespace kiln::engine {

@@ -3,11 +3,23 @@
 #include <optional>
 #include <string>
 
-#include "engine/gate.h"
+#include "model/fact.h"
 
 /// Words that all conditions share.
 
 namespace kiln::engine {
+
+/// What the facts say of a gate's condition.
+struct Verdict {
+  enum class Kind {
+    holds,
+    not_yet,  ///< look again
+    never,    ///< looking again will not help: a unit has failed
+  };
+  Kind kind = Kind::not_yet;
+  std::string seen;  ///< what was seen, in a few words
+  bool operator==(const Verdict&) const = default;
+};
 
 Verdict holds(std::string seen);
 Verdict not_yet(std::string seen);

@@ -18,6 +18,7 @@
 #include "resources/central/release_notes.h"
 #include "resources/central/trace.h"
 #include "resources/context.h"
+#include "resources/host/authority.h"
 #include "resources/host/certificate.h"
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
@@ -100,12 +101,12 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   for (std::string& warning : resources::warnings_of_certificates(context))
     plan.warnings.push_back(std::move(warning));
   for (const std::string& warning : resources::warnings_of_bgp(context)) plan.warnings.push_back(warning);
-  if (desired.central.rbac_where_possible && !context.rbac)
+  if (desired.central.rbac_where_possible && !uses_rbac(context))
     plan.warnings.push_back("`rbac` is off: " +
                             resources::why_no_rbac(desired, context.placement.centrals, facts));
-  hinder(Reason::cannot_sign, context.authority->elsewhere);
+  hinder(Reason::cannot_sign, authority_in(context)->elsewhere);
   plan.goes_on = resources::admits_for_now(context) || resources::keeps_unrestricted(context);
-  if (context.authority->rotates()) {
+  if (authority_in(context)->rotates()) {
     plan.goes_on = true;
     plan.warnings.emplace_back(
         "the CA is being replaced: hosts trust both CAs until every daemon has a new certificate; this apply "

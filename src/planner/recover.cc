@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "planner/draft.h"
 #include "resources/context.h"
+#include "resources/daemon_status.h"
 #include "resources/works.h"
 
 namespace kiln::planner {

@@ -2,7 +2,7 @@
 kiln_layer(resources RANK 4
   SOURCES
     barrier.cc beside.cc context.cc daemon.cc host_checks.cc ids.cc in_the_way.cc kinds.cc kinds_page.cc opens.cc placement.cc resources.cc steps.cc trusted.cc works.cc works_keys.cc works_links.cc works_listeners.cc works_sequence.cc works_tunnels.cc
-    host/apt.cc host/guard.cc host/openvswitch_package.cc host/package_files.cc host/packages.cc host/authority.cc host/mark.cc host/modes.cc host/own_certificate.cc host/trust.cc host/certificate.cc host/logging.cc host/tls_checks.cc
+    host/apt.cc host/guard.cc host/openvswitch_package.cc host/package_files.cc host/packages.cc host/authority.cc host/holders.cc host/mark.cc host/modes.cc host/own_certificate.cc host/trust.cc host/certificate.cc host/logging.cc host/tls_checks.cc
     central/database.cc central/unwanted_database.cc central/election_timer.cc central/joining.cc central/membership.cc central/firewall.cc central/firewalld.cc central/admitted.cc central/rbac.cc central/reach.cc central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc central/upgrade.cc central/trace.cc central/listener.cc central/northd.cc central/quorum_needed.cc central/client.cc central/listen_target.cc
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc ovs/workload.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc

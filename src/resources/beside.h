@@ -7,14 +7,6 @@
 
 namespace kiln::resources {
 
-/// ovn-nb(5), NB_Global.options and Load_Balancer.
-inline RowsLook global_options_look() {
-  return {Database::northbound, "NB_Global", {"options"}};
-}
-inline RowsLook load_balancers_look() {
-  return {Database::northbound, "Load_Balancer", {"external_ids", "name", "vips"}};
-}
-
 /// What beside() and obstacles() look at.
 std::vector<Probe> probes_of_beside(const Desired& desired, const Placement& placement);
 

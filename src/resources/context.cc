@@ -4,10 +4,6 @@
 
 #include "base/address.h"
 #include "base/text.h"
-#include "resources/bgp/bgp.h"
-#include "resources/central/upgrade.h"
-#include "resources/ovs/plugged.h"
-#include "resources/rows/owned.h"
 
 namespace kiln::resources {
 
@@ -17,10 +13,7 @@ Context::Context(const RunInput& the_desired, const Placement& the_placement, co
       options(the_desired.options),
       history(the_desired.history),
       placement(the_placement),
-      facts(the_facts),
-      authority(std::make_shared<const KnownAuthority>(known_authority(the_desired, the_facts))),
-      identity(resources::identity(the_desired, the_facts)),
-      rbac(the_desired.central.rbac && why_no_rbac(the_desired, the_placement.centrals, the_facts).empty()) {
+      facts(the_facts) {
   for (const NodeSpec* node : desired.nodes_in_file_order())
     for (const char* service : {"central", "chassis", "switch"})
       if (placement.has(node->name, service)) nodes_[service].push_back(node);
@@ -40,22 +33,6 @@ const std::vector<const NodeSpec*>& Context::nodes_with(const std::string& servi
 
 bool Context::lingers(const std::string& node) const {
   return std::ranges::any_of(memberships, [&](const auto& of) { return of.second.lingering.contains(node); });
-}
-
-const OwnedRows& Context::rows(const RowKind& kind) const {
-  std::shared_ptr<const OwnedRows>& rows = rows_[&kind];
-  if (!rows) rows = std::make_shared<const OwnedRows>(owned_rows(*this, kind));
-  return *rows;
-}
-
-const PortsInUse& Context::ports_in_use() const {
-  if (!ports_in_use_) ports_in_use_ = std::make_shared<const PortsInUse>(find_ports_in_use(*this));
-  return *ports_in_use_;
-}
-
-const Upgrade& Context::upgrade() const {
-  if (!upgrade_) upgrade_ = std::make_shared<const Upgrade>(upgrade_of(*this));
-  return *upgrade_;
 }
 
 bool Context::is_at_a_node(const std::string& endpoints) const {

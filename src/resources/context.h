@@ -4,22 +4,19 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
+#include <typeindex>
+#include <utility>
 #include <vector>
 
 #include "model/fact.h"
 #include "model/run_input.h"
 #include "resources/central/membership.h"
-#include "resources/host/authority.h"
-#include "resources/host/mark.h"
 #include "resources/ids.h"
 #include "resources/placement.h"
 #include "resources/resource.h"
 
 namespace kiln::resources {
-
-struct OwnedRows;
-struct Upgrade;
-struct PortsInUse;
 
 /// What a kind makes its resources from. They keep nothing of it by reference.
 struct Context {
@@ -31,10 +28,7 @@ struct Context {
   const History& history;
   const Placement& placement;
   const Facts& facts;
-  std::map<Database, Membership> memberships;       ///< of both clustered databases
-  std::shared_ptr<const KnownAuthority> authority;  ///< every certificate's resource asks it
-  Identity identity;
-  bool rbac;  ///< the southbound is to have its role
+  std::map<Database, Membership> memberships;  ///< of both clustered databases
 
   std::string mark(const ResourceId& id) const { return owner_mark(desired.cluster.name, id); }
   const NodeSpec& node(const std::string& name) const { return desired.nodes.at(name); }
@@ -50,10 +44,15 @@ struct Context {
   /// Needs of every central that the endpoints name. Of one that is a member already only the order matters:
   /// while it is down the others' clients are mended all the same. One that is to join has to be there.
   std::vector<Need> needs_of_members(Database database, const std::string& reason) const;
-  /// Which rows of the northbound those of the file are, found when somebody first asks.
-  const OwnedRows& rows(const RowKind& kind) const;
-  const PortsInUse& ports_in_use() const;  ///< likewise
-  const Upgrade& upgrade() const;          ///< likewise
+
+  /// The result of `compute()`, kept from the first call with the same type and key. A kind uses this for
+  /// what all its resources need, so that Context need not know the kind.
+  template <typename T, typename Compute>
+  std::shared_ptr<const T> cached(const Compute& compute, std::string_view key = {}) const {
+    std::shared_ptr<const void>& value = cache_[{typeid(T), key}];
+    if (!value) value = std::make_shared<const T>(compute());
+    return std::static_pointer_cast<const T>(value);
+  }
 
  private:
   std::string endpoints_of(Database database) const;
@@ -62,9 +61,7 @@ struct Context {
   std::map<std::string, std::vector<const NodeSpec*>> nodes_;  ///< by service
   std::set<std::string> addresses_;                            ///< of all of them
   std::map<Database, std::string> endpoints_;
-  mutable std::map<const RowKind*, std::shared_ptr<const OwnedRows>> rows_;
-  mutable std::shared_ptr<const PortsInUse> ports_in_use_;
-  mutable std::shared_ptr<const Upgrade> upgrade_;
+  mutable std::map<std::pair<std::type_index, std::string_view>, std::shared_ptr<const void>> cache_;
 };
 
 /// What tells of anything of kiln's on a node, whatever the file says of it.

@@ -11,6 +11,8 @@
 #include "resources/central/server.h"
 #include "resources/context.h"
 #include "resources/host/apt.h"
+#include "resources/host/disk.h"
+#include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -276,7 +278,7 @@ void check_renamed(const Context& context, Diags& diags) {
     if (std::ranges::all_of(context.desired.rows_of(*kind),
                             [](const auto& row) { return row.second.moved.empty(); }))
       continue;
-    const OwnedRows& rows = context.rows(*kind);
+    const OwnedRows& rows = rows_in(context, *kind);
     if (rows.unwanted.empty()) continue;
     const std::string& lost = rows.unwanted.begin()->first;
     for (const auto& [key, row] : context.desired.rows_of(*kind))
@@ -407,7 +409,7 @@ std::string places_of(const std::vector<HostName>& hosts) {
 
 /// Two deployments may have one name, and a file that has hosts of both is wrong about some of them.
 void check_identity(const Context& context, Diags& diags) {
-  const auto& found = context.identity.found;
+  const auto& found = identity_in(context).found;
   if (found.size() < 2) return;
   const ClusterSpec& cluster = context.desired.cluster;
   Diag& diag = diags.error("two-deployments", cluster.places.at("name"),

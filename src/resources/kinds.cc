@@ -10,6 +10,7 @@
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
 #include "resources/context.h"
+#include "resources/host/authority.h"
 #include "resources/host/logging.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"

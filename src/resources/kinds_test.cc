@@ -7,6 +7,8 @@
 #include <iterator>
 
 #include "resources/context.h"
+#include "resources/host/authority.h"
+#include "resources/host/mark.h"
 #include "resources/kind.h"
 #include "resources/nb/roster.h"
 #include "resources/resource_for_test.h"

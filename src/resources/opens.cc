@@ -6,6 +6,8 @@
 
 #include "resources/central/central.h"
 #include "resources/central/rbac.h"
+#include "resources/daemon_status.h"
+#include "resources/host/authority.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "resources/works_parts.h"

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "model/certified.h"
+#include "resources/host/authority.h"
 
 /// Where kiln's own files are on a host. Conffiles of packages are never touched: options live in kiln's
 /// EnvironmentFiles, which drop-ins bring in (systemd.exec(5)).

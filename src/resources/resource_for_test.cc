@@ -8,6 +8,7 @@
 #include "pki/workbench_for_test.h"
 #include "resources/beside.h"
 #include "resources/daemon.h"
+#include "resources/host/authority.h"
 #include "resources/nb/rows.h"
 #include "resources/operation_text_for_test.h"
 #include "resources/paths.h"

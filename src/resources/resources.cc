@@ -11,6 +11,7 @@
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/host/logging.h"
+#include "resources/host/mark.h"
 #include "resources/kind.h"
 #include "resources/kinds.h"
 #include "resources/nb/roster.h"

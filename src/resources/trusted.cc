@@ -1,6 +1,7 @@
 #include "resources/trusted.h"
 
 #include "base/text.h"
+#include "resources/host/authority.h"
 
 namespace kiln::resources {
 namespace {
@@ -24,7 +25,7 @@ Result<> check_served(const Facts& facts, const HostName& host, const ServedCert
 CentralsOfOthers::CentralsOfOthers(const Context& context)
     : ips_(context.desired.cluster.central_ips),
       authority_look_(authority_look(context.desired.ca)),
-      authority_(context.authority),
+      authority_(authority_in(context)),
       anchors_(context.desired.ca.anchors) {}
 
 void CentralsOfOthers::add_probes(const HostName& host, std::vector<Probe>& probes) const {

@@ -9,6 +9,8 @@
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
+#include "resources/daemon_status.h"
+#include "resources/host/disk.h"
 #include "resources/nb/rows.h"
 #include "resources/opens.h"
 #include "resources/ovs/rows.h"
@@ -375,20 +377,8 @@ class Judge {
 
 }  // namespace
 
-std::string why_no_room(const Facts& facts, const HostName& host) {
-  const auto* seen = facts.seen<HostSeen>(host, HostLook{});
-  if (!seen || seen->free_bytes < 0 || seen->free_bytes >= kLeastRoom) return "";
-  return "only " + std::to_string(seen->free_bytes >> 20) + " MiB are free in /var/lib/ovn";
-}
-
 FlowsLook flows_look(const std::string& bridge) {
   return {bridge, bridge != kIntegrationBridge};
-}
-AppctlLook northd_status_look() {
-  return {"ovn-northd", "status"};
-}
-AppctlLook connection_status_look() {
-  return {"ovn-controller", "connection-status"};
 }
 AppctlLook controller_debug_look() {
   return {"ovn-controller", "debug/status"};
@@ -408,11 +398,6 @@ std::vector<Probe> sequence_probes() {
   return {{kCluster, northbound_sequence_look()},
           {kCluster, southbound_sequence_look()},
           {kCluster, chassis_sequence_look()}};
-}
-
-std::string northd_status(const TextSeen& seen) {
-  const std::string status(trim(seen.text));
-  return status.substr(status.rfind(' ') + 1);
 }
 
 std::vector<Probe> probes_of_works(const Desired& desired, const Placement& placement) {

@@ -17,11 +17,6 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
 /// does not run, its row is another): the change says it. Sorted by resource.
 std::vector<Trouble> troubles(const Context& context);
 
-/// Less than this beside its databases, and a central is about to lose its servers: each writes its log, and
-/// one that cannot stops.
-inline constexpr std::int64_t kLeastRoom = 64 << 20;
-/// The central's disk is full, or almost: "3 MiB are free below /var/lib/ovn"; else "".
-std::string why_no_room(const Facts& facts, const HostName& host);
 /// It tells of a full disk, as `doctor`'s check `disk` does.
 inline bool is_of_disk(const Trouble& trouble) {
   return trouble.resource.kind == kDiskKind;
@@ -67,12 +62,6 @@ std::vector<const NodeSpec*> chassis_at_work(const Context& context);
 /// Every flow of a bridge of the file; of the integration bridge, whose flows are OVN's, how many.
 FlowsLook flows_look(const std::string& bridge);
 
-/// `ovn-northd status`: "active", "standby" or "paused" of "Status: active" (ovn-northd(8)).
-AppctlLook northd_status_look();
-std::string northd_status(const TextSeen& seen);
-
-/// `ovn-controller connection-status`: "connected" (ovn-controller(8)).
-AppctlLook connection_status_look();
 /// `ovn-controller debug/status`: "running", or "paused" by debug/pause (ovn-controller(8)).
 AppctlLook controller_debug_look();
 

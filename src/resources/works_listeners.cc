@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/rbac.h"
 #include "resources/works_parts.h"
@@ -25,7 +26,7 @@ std::vector<ServerPort> ports_of_server(const Context& context, const NodeSpec& 
   const bool has_row = rows && !rows->owned(context.mark(listener_id(database))).empty();
   std::vector<ServerPort> ports{{raft_port(database), false, is_member},
                                 {client_port(database), true, is_member && has_row}};
-  if (database != Database::southbound || !context.rbac) return ports;
+  if (database != Database::southbound || !uses_rbac(context)) return ports;
   const auto* unit = context.facts.seen<UnitSeen>(node.name, UnitLook{std::string(server_unit(database))});
   ports.push_back(
       {kUnrestrictedPort, false,

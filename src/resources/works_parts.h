@@ -11,12 +11,6 @@
 
 namespace kiln::resources {
 
-/// The unit runs.
-inline bool is_active(const Facts& facts, const HostName& host, const std::string& unit) {
-  const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit});
-  return seen && seen->active_state == "active";
-}
-
 /// The TOML table in which `datapath` applies to this bridge of the node.
 inline std::string datapath_table(const NodeSpec& node, const std::string& bridge) {
   const auto configured = node.bridges.find(bridge);

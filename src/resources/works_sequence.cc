@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "resources/central/central.h"
+#include "resources/daemon_status.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/works.h"

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "resources/central/central.h"
+#include "resources/daemon_status.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"

@@ -6,6 +6,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "model/silence.h"
+#include "resources/daemon_status.h"
 #include "resources/nb/overlay_networks.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"

@@ -4,6 +4,7 @@
 #include "engine/pending.h"
 #include "model/silence.h"
 #include "pki/certificate.h"
+#include "resources/host/authority.h"
 #include "resources/paths.h"
 #include "survey/status_parts.h"
 
@@ -78,8 +79,8 @@ Trust read_trust(const RunInput& of_file, engine::Seams& seams, const engine::Li
   const resources::Context context(of_file, placement, facts);
   Trust trust{.certificates = {},
               .silent = silent_nodes(of_file, facts),
-              .rotates = context.authority->rotates(),
-              .elsewhere = context.authority->elsewhere};
+              .rotates = authority_in(context)->rotates(),
+              .elsewhere = authority_in(context)->elsewhere};
   for (CertificateStatus& status : certificates_of(context, seams.clock.now()))
     trust.certificates.push_back(in_use(std::move(status), of_file, facts));
   return trust;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/run_input.h"
+#include "resources/host/authority.h"
 #include "survey/status.h"
 
 namespace kiln::survey {

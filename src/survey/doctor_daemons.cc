@@ -36,7 +36,7 @@ void judge_wanted(const Patient& patient, const HostName& host, const std::strin
   const auto* seen = patient.facts().seen<UnitSeen>(host, UnitLook{unit});
   const std::string mend =
       fmt::format("{}; `journalctl -u {}` on the host shows why it stopped", kApply, unit);
-  const resources::Upgrade& upgrade = patient.context.upgrade();
+  const resources::Upgrade& upgrade = upgrade_in(patient.context);
   if (!seen)
     found.fail(host, unit + " is not installed", kApply);
   else if (unit == kNorthdUnit && resources::is_masked(seen) &&

@@ -5,6 +5,8 @@
 #include "catalog/rows_for_test.h"
 #include "engine/fakes_for_test.h"
 #include "pki/authority.h"
+#include "resources/daemon_status.h"
+#include "resources/host/authority.h"
 #include "resources/paths.h"
 #include "resources/works.h"
 

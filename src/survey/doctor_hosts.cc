@@ -7,6 +7,8 @@
 #include "base/time_span.h"
 #include "pki/certificate.h"
 #include "resources/central/central.h"
+#include "resources/host/authority.h"
+#include "resources/host/disk.h"
 #include "resources/paths.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"
@@ -82,7 +84,7 @@ void judge_served(const Patient& patient, const NodeSpec& node, Database databas
 
 void judge_authority(const Patient& patient, Examination& found) {
   // Where [ca] dir lacks it, what the hosts trust tells as much.
-  const resources::KnownAuthority& known = *patient.context.authority;
+  const resources::KnownAuthority& known = *authority_in(patient.context);
   std::optional<pki::Certificate> authority;
   if (auto read = known.certificate(); !known.elsewhere.empty() && read)
     authority = *read;

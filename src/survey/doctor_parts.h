@@ -7,6 +7,7 @@
 #include "engine/pending.h"
 #include "model/run_input.h"
 #include "resources/context.h"
+#include "resources/host/mark.h"
 #include "resources/works.h"
 #include "survey/doctor.h"
 

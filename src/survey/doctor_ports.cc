@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/silence.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/rbac.h"
 #include "resources/host/certificate.h"
 #include "survey/doctor_parts.h"
@@ -51,7 +52,7 @@ std::vector<Probe> around_the_role(const Desired& desired, const resources::Plac
 }
 
 void judge_role(const Patient& patient, Examination& found) {
-  if (!patient.context.rbac) return;
+  if (!uses_rbac(patient.context)) return;
   for (const Probe& probe : around_the_role(patient.desired(), patient.placement())) {
     const auto* closed = patient.facts().seen<TextSeen>(probe.host, probe.look);
     const auto& look = std::get<PortsLook>(probe.look);

@@ -101,7 +101,7 @@ void judge_rbac(const Patient& patient, Examination& found) {
   const Desired& desired = patient.desired();
   for (const NodeSpec* node : desired.nodes_in_file_order())
     note_unknown(patient, node->name, HostLook{}, found);
-  if (patient.context.rbac) {
+  if (uses_rbac(patient.context)) {
     found.passed = "on: each chassis can change only its own southbound rows";
     return;
   }

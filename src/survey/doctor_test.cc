@@ -5,6 +5,9 @@
 #include <algorithm>
 
 #include "engine/fakes_for_test.h"
+#include "resources/daemon_status.h"
+#include "resources/host/authority.h"
+#include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
 #include "resources/works.h"

@@ -44,7 +44,7 @@ CertificateStatus read(const HostName& host, const std::string& name, const File
 /// Where [ca] dir lacks it, what the hosts trust tells as much.
 CertificateStatus authority_of(const resources::Context& context, TimePoint now) {
   const std::string name = "authority";
-  const resources::KnownAuthority& known = *context.authority;
+  const resources::KnownAuthority& known = *authority_in(context);
   const auto certificate = known.certificate();
   if (known.elsewhere.empty() || !certificate)
     return read(kController, name, resources::authority_look(context.desired.ca), context.facts, now);

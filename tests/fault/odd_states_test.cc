@@ -13,6 +13,7 @@
 #include "fault/story.h"
 #include "planner/planner.h"
 #include "render/plan_text.h"
+#include "resources/daemon_status.h"
 #include "resources/resources.h"
 #include "resources/works.h"
 #include "survey/doctor_parts.h"

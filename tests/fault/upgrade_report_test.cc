@@ -13,6 +13,7 @@
 #include "render/plan_json.h"
 #include "render/plan_markdown.h"
 #include "render/plan_text.h"
+#include "resources/daemon_status.h"
 #include "resources/works.h"
 #include "survey/doctor_parts.h"
 

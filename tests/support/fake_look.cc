@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "resources/daemon_status.h"
 #include "support/fake_authority.h"
 #include "support/fake_cluster.h"
 #include "support/fake_daemon.h"

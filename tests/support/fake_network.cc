@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/version.h"
+#include "resources/daemon_status.h"
 #include "resources/paths.h"
 #include "support/fake_daemon.h"
 

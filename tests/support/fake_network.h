@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "resources/daemon_status.h"
 #include "support/fake_raft.h"
 
 namespace kiln::test {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "resources/host/authority.h"
 #include "resources/paths.h"
 #include "support/fake_authority.h"
 

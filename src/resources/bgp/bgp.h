@@ -70,4 +70,7 @@ std::set<std::string> warnings_of_bgp(const Context& context);
 void check_bgp_hosts(const Context& context, Diags& diags);
 void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles);
 
+/// True if the southbound database is to use RBAC.
+bool uses_rbac(const Context& context);
+
 }  // namespace kiln::resources

@@ -118,4 +118,13 @@ void check_bgp_hosts(const Context& context, Diags& diags) {
   check_asns(context, diags);
 }
 
+bool uses_rbac(const Context& context) {
+  return *context.cached<bool>(
+      [&] {
+        return context.desired.central.rbac &&
+               why_no_rbac(context.desired, context.placement.centrals, context.facts).empty();
+      },
+      "rbac");
+}
+
 }  // namespace kiln::resources

@@ -5,10 +5,10 @@
 #include "resources/bgp/bgp.h"
 #include "resources/bgp/seen.h"
 #include "resources/context.h"
+#include "resources/daemon_status.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/owned.h"
-#include "resources/works_parts.h"
 
 // BGP that is as written, and carries nothing.
 

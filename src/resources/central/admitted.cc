@@ -7,7 +7,6 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "resources/central/firewall.h"
 #include "resources/central/rbac.h"
 #include "resources/context.h"
 #include "resources/host/certificate.h"
@@ -171,6 +170,32 @@ std::vector<std::string> firewall_says(const Facts& facts, const HostName& node,
   for (const std::string& line : split(seen ? seen->text : "", '\n'))
     if (line.starts_with(first + ' ')) lines.push_back(line.substr(first.size() + 1));
   return lines;
+}
+
+Admitted admitted_in(const std::string& rules) {
+  Admitted all;
+  for (const std::string& line : split(rules, '\n')) {
+    const std::vector<std::string> words = split(trim(line), ' ');
+    // tcp dport PORT ip saddr { A, B } accept
+    for (std::size_t at = 6; at + 2 < words.size() && words[1] == "dport"; ++at)
+      all[number_in<int>(words[2]).value_or(0)].insert(words[at].substr(0, words[at].find(',')));
+  }
+  return all;
+}
+
+Admitted admitted_in_policy(const std::string& policy) {
+  Admitted all;
+  for (const std::string& line : split(policy, '\n'))
+    if (const auto parts = split(line, '"'); parts.size() == 9)
+      all[number_in<int>(parts[5]).value_or(0)].insert(parts[3]);
+  return all;
+}
+
+Admitted admitted_on(const Facts& facts, const HostName& node) {
+  if (const auto* rules = facts.seen<FileSeen>(node, FileLook{kRulesPath}))
+    return admitted_in(rules->content);
+  const auto* policy = facts.seen<FileSeen>(node, FileLook{kPolicyPath});
+  return policy ? admitted_in_policy(policy->content) : Admitted{};
 }
 
 }  // namespace kiln::resources

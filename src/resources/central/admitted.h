@@ -33,4 +33,14 @@ std::vector<Probe> probes_of_sessions(const HostName& node, bool own_centrals);
 /// The other words of the lines of FirewallLook that begin so.
 std::vector<std::string> firewall_says(const Facts& facts, const HostName& node, const std::string& first);
 
+inline constexpr const char* kRulesPath = "/etc/kiln/firewall.nft";
+/// firewalld.policy(5)
+inline constexpr const char* kPolicyPath = "/etc/firewalld/policies/kiln.xml";
+
+/// The reverse of firewall_rules().
+Admitted admitted_in(const std::string& rules);
+Admitted admitted_in_policy(const std::string& policy);
+/// By the file of either firewall on the node.
+Admitted admitted_on(const Facts& facts, const HostName& node);
+
 }  // namespace kiln::resources

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "resources/context.h"
+#include "resources/host/authority.h"
 #include "resources/paths.h"
 
 namespace kiln::resources {

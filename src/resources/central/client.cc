@@ -2,6 +2,7 @@
 #include "resources/central/rbac.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/host/authority.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/steps.h"

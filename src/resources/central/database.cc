@@ -9,12 +9,13 @@
 #include "resources/central/trace.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/host/authority.h"
+#include "resources/host/disk.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
 #include "resources/trusted.h"
-#include "resources/works.h"
 
 // Kind `database/<node>/<nb|sb>`: one member of a RAFT cluster. The first is created, the others join, one
 // at a time. After that no unit can create, join or convert anything by itself.
@@ -46,7 +47,7 @@ class DatabaseMember : public Resource {
         hands_over_(is_only_drained(context, node)),
         adopts_(context.desired.cluster.adopt),
         authority_look_(authority_look(context.desired.ca)),
-        authority_(context.authority),
+        authority_(authority_in(context)),
         served_{node.address, raft_port(database)} {
     firewalls_ = needs_of_firewalls(context);
     lacks_trust_ = context.facts.seen(node.name, FileLook{kTrustPath}) &&

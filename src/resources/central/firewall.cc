@@ -244,17 +244,6 @@ std::string firewall_rules(const Admitted& admitted) {
   return text + "  }\n}\n";
 }
 
-Admitted admitted_in(const std::string& rules) {
-  Admitted all;
-  for (const std::string& line : split(rules, '\n')) {
-    const std::vector<std::string> words = split(trim(line), ' ');
-    // tcp dport PORT ip saddr { A, B } accept
-    for (std::size_t at = 6; at + 2 < words.size() && words[1] == "dport"; ++at)
-      all[number_in<int>(words[2]).value_or(0)].insert(words[at].substr(0, words[at].find(',')));
-  }
-  return all;
-}
-
 std::vector<Need> needs_of_firewalls(const Context& context) {
   std::set<HostName> nodes(context.placement.centrals.begin(), context.placement.centrals.end());
   for (const auto& [database, members] : context.memberships)
@@ -271,13 +260,6 @@ std::vector<Need> needs_of_firewalls(const Context& context) {
 
 std::vector<Probe> marks_of_firewall(const HostName& node) {
   return {{node, FileLook{kRulesPath}}, {node, FileLook{kPolicyPath}}};
-}
-
-Admitted admitted_on(const Facts& facts, const HostName& node) {
-  if (const auto* rules = facts.seen<FileSeen>(node, FileLook{kRulesPath}))
-    return admitted_in(rules->content);
-  const auto* policy = facts.seen<FileSeen>(node, FileLook{kPolicyPath});
-  return policy ? admitted_in_policy(policy->content) : Admitted{};
 }
 
 void make_firewalls(const Context& context, Resources& resources) {

@@ -9,18 +9,8 @@ namespace kiln::resources {
 
 struct Context;
 
-inline constexpr const char* kRulesPath = "/etc/kiln/firewall.nft";
-/// firewalld.policy(5)
-inline constexpr const char* kPolicyPath = "/etc/firewalld/policies/kiln.xml";
-
 /// For nft(8) -f: replaces the table, in one transaction.
 std::string firewall_rules(const Admitted& admitted);
-/// The other way round.
-Admitted admitted_in(const std::string& rules);
-
-/// By the file of either firewall on the node.
-Admitted admitted_on(const Facts& facts, const HostName& node);
-Admitted admitted_in_policy(const std::string& policy);
 
 /// What a node's firewall is made of, of whichever kind.
 struct Filter {

@@ -104,14 +104,6 @@ class Policy : public Resource {
 
 }  // namespace
 
-Admitted admitted_in_policy(const std::string& policy) {
-  Admitted all;
-  for (const std::string& line : split(policy, '\n'))
-    if (const auto parts = split(line, '"'); parts.size() == 9)
-      all[number_in<int>(parts[5]).value_or(0)].insert(parts[3]);
-  return all;
-}
-
 std::unique_ptr<const Resource> make_policy(const Context& context, const NodeSpec& node, Filter filter) {
   return std::make_unique<Policy>(context, node, std::move(filter));
 }

@@ -1,5 +1,6 @@
 #include "base/text.h"
 #include "pki/subject.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/listen_target.h"
 #include "resources/central/rbac.h"
@@ -26,7 +27,7 @@ class Listener : public Resource {
         target_(listen_target(context, database)),
         adopts_(context.desired.cluster.adopt),
         probe_ms_(context.desired.central.inactivity_probe_ms),
-        has_role_(context.rbac && database == Database::southbound) {
+        has_role_(uses_rbac(context) && database == Database::southbound) {
     const auto* rows = context.facts.seen<RowsSeen>(kCluster, connections());
     if (const auto uuid = has_role_ && rows ? find(*rows) : std::nullopt)
       if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole)

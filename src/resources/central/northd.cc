@@ -1,16 +1,18 @@
 #include <algorithm>
 
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/rbac.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/host/apt.h"
+#include "resources/host/authority.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
-#include "resources/works.h"
 
 // Kind `northd/<node>`: ovn-northd, one on each central; one of them is active, the others stand by.
 
@@ -95,7 +97,7 @@ class Northd : public Resource {
       needs_.push_back(need_of_own(context, node, database));
     }
     // Its port is there once their servers have been started anew.
-    if (context.rbac && !uses_unrestricted(context.facts, node.name))
+    if (uses_rbac(context) && !uses_unrestricted(context.facts, node.name))
       for (const NodeSpec* central : context.nodes_with("central"))
         needs_.push_back({database_id(central->name, Database::southbound),
                           "ovn-northd needs the unrestricted port of the southbound database"});
@@ -177,7 +179,7 @@ class Northd : public Resource {
  private:
   /// Its program is that of the packages as soon as that can write to both databases.
   void follow(const Context& context) {
-    const Upgrade& upgrade = context.upgrade();
+    const Upgrade& upgrade = upgrade_in(context);
     const Report& report = upgrade.of(host());
     turn_ = turn_of(upgrade, report);
     if (turn_ == Turn::none) return;

@@ -4,6 +4,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/listen_target.h"
 #include "resources/kinds.h"
@@ -85,7 +86,7 @@ std::string unrestricted_remote(const NodeSpec& node) {
 
 std::string unrestricted_endpoints(const Context& context) {
   const std::string& of_chassis = context.endpoints(Database::southbound);
-  if (!context.rbac || context.desired.has_external_databases()) return of_chassis;
+  if (!uses_rbac(context) || context.desired.has_external_databases()) return of_chassis;
   std::vector<std::string> endpoints;
   for (const std::string& address : addresses_in(of_chassis))
     endpoints.push_back(ssl_address(address, kUnrestrictedPort));
@@ -103,13 +104,13 @@ bool uses_unrestricted(const Facts& facts, const HostName& central) {
 }
 
 bool keeps_unrestricted(const Context& context) {
-  return !context.rbac && std::ranges::any_of(context.placement.centrals, [&](const HostName& central) {
+  return !uses_rbac(context) && std::ranges::any_of(context.placement.centrals, [&](const HostName& central) {
     return uses_unrestricted(context.facts, central);
   });
 }
 
 void make_rbac(const Context& context, Resources& resources) {
-  if (context.rbac && !context.placement.centrals.empty())
+  if (uses_rbac(context) && !context.placement.centrals.empty())
     resources.push_back(std::make_unique<Rbac>(context));
 }
 

@@ -53,7 +53,7 @@ Readiness readiness_of(const Report& report, bool is_behind, bool is_reachable,
 }  // namespace
 
 std::vector<Readiness> readiness(const Context& context) {
-  const Upgrade& upgrade = context.upgrade();
+  const Upgrade& upgrade = upgrade_in(context);
   if (!upgrade.goes_on()) return {};
   std::set<HostName> behind;
   for (const auto& [database, served] : upgrade.served)
@@ -71,7 +71,7 @@ std::vector<Readiness> readiness(const Context& context) {
 }
 
 std::vector<std::string> warnings_of_upgrade(const Context& context) {
-  const Upgrade& upgrade = context.upgrade();
+  const Upgrade& upgrade = upgrade_in(context);
   std::map<std::string, std::vector<HostName>> by_newest;
   for (const HostName& node : upgrade.other)
     if (std::string newest = newest_of_release(context.facts, node, context.desired.packages);

@@ -7,7 +7,6 @@
 
 #include "base/text.h"
 #include "base/version.h"
-#include "resources/beside.h"
 #include "resources/central/upgrade.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -217,7 +216,7 @@ std::vector<ReleaseNote> release_notes_between(std::string_view component, std::
 }
 
 std::vector<ReleaseNote> release_notes(const Context& context) {
-  const Upgrade& upgrade = context.upgrade();
+  const Upgrade& upgrade = upgrade_in(context);
   const std::string& switches = context.desired.packages.ovs;
   std::vector<std::string> ovn;
   std::vector<std::string> openvswitch;

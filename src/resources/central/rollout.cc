@@ -8,7 +8,7 @@
 #include "base/version.h"
 #include "resources/central/central.h"
 #include "resources/daemon.h"
-#include "resources/works.h"
+#include "resources/host/disk.h"
 
 namespace kiln::resources {
 namespace {

@@ -33,7 +33,7 @@ class Schema : public Resource {
   Schema(const Context& context, Database database)
       : Resource(schema_id(database), kCluster, context.desired.packages.places.at("ovn")),
         database_(database),
-        upgrade_(context.upgrade()),
+        upgrade_(upgrade_in(context)),
         leader_(context.memberships.at(database).leader),
         centrals_(upgrade_.centrals()),
         timer_ms_(context.desired.central.election_timer_ms),
@@ -123,7 +123,7 @@ class Schema : public Resource {
 }  // namespace
 
 void make_schemas(const Context& context, Resources& resources) {
-  for (const auto& [database, served] : context.upgrade().served)
+  for (const auto& [database, served] : upgrade_in(context).served)
     resources.push_back(std::make_unique<Schema>(context, database));
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "base/version.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/central/rbac.h"
 #include "resources/ids.h"
@@ -55,7 +56,7 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
   daemon.watched = {kOnlyTls13};
   if (database == Database::northbound) return daemon;
   daemon.watched.push_back(unrestricted_remote(node));
-  if (context.rbac || keeps_unrestricted(context)) {
+  if (uses_rbac(context) || keeps_unrestricted(context)) {
     daemon.options.push_back(unrestricted_remote(node));
     daemon.arguments.insert(unrestricted_remote(node));
   }

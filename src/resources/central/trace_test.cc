@@ -1,5 +1,6 @@
 #include "resources/central/trace.h"
 
+#include "resources/host/authority.h"
 #include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/ovs/rows.h"

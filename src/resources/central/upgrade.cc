@@ -11,10 +11,10 @@
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/host/apt.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
-#include "resources/works.h"
 
 namespace kiln::resources {
 namespace {
@@ -322,7 +322,7 @@ std::string why_unsupported(const std::string& from, const std::string& to) {
 }
 
 void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles) {
-  const Upgrade& upgrade = context.upgrade();
+  const Upgrade& upgrade = upgrade_in(context);
   if (!nobody_writes(upgrade.reports, upgrade.served)) return;
   std::set<HostName> waited_for;
   for (const auto& [database, served] : upgrade.served)
@@ -346,6 +346,10 @@ void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles
            "[packages] to the previous release and run `kiln apply --node {}`",
            without, back),
        Passing::by_hand});
+}
+
+const Upgrade& upgrade_in(const Context& context) {
+  return *context.cached<Upgrade>([&] { return upgrade_of(context); });
 }
 
 }  // namespace kiln::resources

@@ -82,4 +82,7 @@ std::string why_unsupported(const std::string& from, const std::string& to);
 /// and they wait for somebody before they are converted.
 void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles);
 
+/// upgrade_of(), computed once for each context.
+const Upgrade& upgrade_in(const Context& context);
+
 }  // namespace kiln::resources

@@ -5,9 +5,10 @@
 #include <optional>
 
 #include "base/text.h"
+#include "model/certified.h"
 #include "pki/chain.h"
 #include "resources/context.h"
-#include "resources/host/certificate.h"
+#include "resources/host/holders.h"
 #include "resources/host/tls_checks.h"
 #include "resources/nb/deployment.h"
 #include "resources/paths.h"
@@ -365,6 +366,10 @@ std::string why_unfit(const std::string& pem, const CaSpec& ca, const Facts& fac
          "` is an intermediate CA, and Open vSwitch verifies only the chain, so any certificate under the "
          "same root could connect, even from another intermediate (set `shared-root = true` in [ca] to "
          "accept this)";
+}
+
+std::shared_ptr<const KnownAuthority> authority_in(const Context& context) {
+  return context.cached<KnownAuthority>([&] { return known_authority(context.input, context.facts); });
 }
 
 }  // namespace kiln::resources

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "pki/certificate.h"
 
 namespace kiln::resources {
+
+struct Context;
 
 /// Part of why a change is put off that needs a signature, or would change what a host trusts.
 inline constexpr const char* kSignsNothing = "kiln issues no certificates and changes no trusted CA";
@@ -78,5 +81,8 @@ std::string why_unfit(const std::string& pem, const Desired& desired, const Fact
 
 /// It has not said whom it trusts, and whoever replaces the authority does not wait for it.
 bool is_left_behind(const RunInput& desired, const Facts& facts, const HostName& node);
+
+/// known_authority(), computed once for each context.
+std::shared_ptr<const KnownAuthority> authority_in(const Context& context);
 
 }  // namespace kiln::resources

@@ -75,7 +75,7 @@ class CertificateResource : public Resource {
         cluster_(context.desired.cluster.name),
         shape_(shape_of(context.desired, node, daemon)),
         authority_look_{kController, authority_look(context.desired.ca)},
-        authority_(context.authority),
+        authority_(authority_in(context)),
         reissued_(context.options.reissued),
         renew_before_(read_time_span(context.desired.ca.renew_before)) {}
 
@@ -238,19 +238,6 @@ std::map<std::string, std::string> daemons_of(const Context& context, const Node
 }
 
 }  // namespace
-
-std::vector<std::string> clients_on(const Desired& desired, const HostName& node) {
-  std::vector<std::string> names;
-  for (const auto& [name, client] : desired.clients)
-    if (client.node == node && desired.nodes.at(node).stays()) names.push_back(kClientPrefix + name);
-  return names;
-}
-
-std::vector<std::string> certified_on(const Desired& desired, const HostName& node) {
-  std::vector<std::string> names = daemons_with_certificate();
-  for (std::string& client : clients_on(desired, node)) names.push_back(std::move(client));
-  return names;
-}
 
 std::vector<pki::CertificateShape> possible_certificates(const Desired& desired) {
   std::vector<pki::CertificateShape> shapes;

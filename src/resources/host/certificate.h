@@ -5,16 +5,13 @@
 #include <vector>
 
 #include "model/spec.h"
+#include "resources/host/holders.h"
 #include "resources/resource.h"
 
 namespace kiln::resources {
 
 struct Context;
 
-/// As daemons_with_certificate() names daemons: those of [clients] on the node.
-std::vector<std::string> clients_on(const Desired& desired, const HostName& node);
-/// Who may have a certificate there by the file: both of them.
-std::vector<std::string> certified_on(const Desired& desired, const HostName& node);
 /// Clients that have one there, whatever the file says (marks_of_certificates).
 std::vector<std::string> clients_seen_on(const Facts& facts, const HostName& node);
 

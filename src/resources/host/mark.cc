@@ -50,7 +50,7 @@ class Mark : public Resource {
   Mark(const Context& context, const NodeSpec& node)
       : Resource(mark_id(node.name), node.name, node.places.self),
         cluster_(context.desired.cluster.name),
-        deployment_(context.identity.id) {
+        deployment_(identity_in(context).id) {
     const NotedFirst first = noted_first(context, node.name);
     if (first != NotedFirst::no)
       needs_.push_back({node_id(node.name), "a node is added to the node roster before its host is changed",
@@ -164,12 +164,16 @@ std::vector<Probe> probes_of_owner(const HostName& host) {
 
 void make_marks(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
-    if (node->stays() && !context.identity.id.empty())
+    if (node->stays() && !identity_in(context).id.empty())
       resources.push_back(std::make_unique<Mark>(context, *node));
     const FileSeen* file = mark_on(node->name, context.facts);
     if (!node->stays() && cluster_of(file) == context.desired.cluster.name)
       resources.push_back(std::make_unique<UnwantedMark>(*node));
   }
+}
+
+const Identity& identity_in(const Context& context) {
+  return *context.cached<Identity>([&] { return identity(context.input, context.facts); });
 }
 
 }  // namespace kiln::resources

@@ -10,6 +10,8 @@
 
 namespace kiln::resources {
 
+struct Context;
+
 /// Says on a host of which deployment it is, from the first action on: a line `KILN_DEPLOYMENT=<uuid>`.
 inline constexpr const char* kMarkPath = "/etc/kiln/deployment";
 
@@ -40,5 +42,8 @@ bool is_marked_as(const HostName& host, const Facts& facts);
 
 /// What other_owner() looks at.
 std::vector<Probe> probes_of_owner(const HostName& host);
+
+/// identity(), computed once for each context.
+const Identity& identity_in(const Context& context);
 
 }  // namespace kiln::resources

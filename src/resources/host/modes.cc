@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "resources/context.h"
+#include "resources/host/mark.h"
 #include "resources/kinds.h"
 #include "resources/steps.h"
 

@@ -15,7 +15,6 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/steps.h"
-#include "resources/works.h"
 
 // Kind `openvswitch-package/<node>`: Open vSwitch at the release that the file names. It follows OVN, by
 // itself: where apt changes both at once, a node loses packets until it has done so.
@@ -42,7 +41,7 @@ std::string update_of(const Context& context, const HostName& node) {
 
 /// Why the node has to wait until the release has run on the canaries, or "".
 std::string why_canaries_soak(const Context& context, const HostName& node) {
-  const Upgrade& upgrade = context.upgrade();
+  const Upgrade& upgrade = upgrade_in(context);
   const std::string& release = context.desired.packages.ovs;
   const std::optional<Duration> soak = read_time_span(context.desired.rollout.soak);
   if (!soak || upgrade.canaries.contains(node) || is_of_release(upgrade.of(node).openvswitch, release))
@@ -234,7 +233,7 @@ class OpenVswitchPackage : public Resource {
 void make_openvswitch_packages(const Context& context, Resources& resources) {
   const PackagesSpec& packages = context.desired.packages;
   if (packages.ovs.empty()) return;
-  Upgrade turns = context.upgrade();
+  Upgrade turns = upgrade_in(context);
   std::vector<const Report*> due;
   for (const Report& report : turns.reports)
     if (!report.openvswitch.empty() && context.options.scope.has(report.node) &&

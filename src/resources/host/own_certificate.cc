@@ -4,6 +4,7 @@
 #include "pki/anchor.h"
 #include "pki/verify.h"
 #include "resources/context.h"
+#include "resources/host/authority.h"
 #include "resources/host/certificate.h"
 #include "resources/ids.h"
 #include "resources/paths.h"
@@ -22,7 +23,7 @@ class OwnCertificate : public Resource {
         daemon_(daemon),
         own_(node.certs.at(daemon)),
         shape_(std::move(shape)),
-        trusted_(pki::bundle(context.authority->pem, context.desired.ca.anchors)),
+        trusted_(pki::bundle(authority_in(context)->pem, context.desired.ca.anchors)),
         authority_look_(authority_look(context.desired.ca)) {
     for (const HostName& central : context.placement.centrals)
       needs_.push_back({trust_id(central), "the central nodes must trust the certificate's CA first", true});

@@ -123,7 +123,7 @@ class Packages : public Resource {
  private:
   /// What the way to another release asks of this node.
   void follow(const Context& context, const NodeSpec& node) {
-    const Upgrade& upgrade = context.upgrade();
+    const Upgrade& upgrade = upgrade_in(context);
     const Report& report = upgrade.of(node.name);
     const bool is_central = upgrade.has_databases && context.placement.has(node.name, "central");
     comes_between_ = is_central && upgrade.goes_on();

@@ -7,6 +7,7 @@
 #include "model/certified.h"
 #include "pki/verify.h"
 #include "resources/context.h"
+#include "resources/host/authority.h"
 #include "resources/host/certificate.h"
 #include "resources/paths.h"
 
@@ -41,8 +42,8 @@ bool accepts_clients(const Facts& facts, const HostName& host, Database database
 }
 
 bool stops_trusting_a_ca(const Context& context, const HostName& host) {
-  std::string kept = pki::bundle(context.authority->pem, context.desired.ca.anchors);
-  if (const auto also = context.authority->also.find(host); also != context.authority->also.end())
+  std::string kept = pki::bundle(authority_in(context)->pem, context.desired.ca.anchors);
+  if (const auto also = authority_in(context)->also.find(host); also != authority_in(context)->also.end())
     kept = pki::bundle(kept, also->second);
   const std::vector<pki::Certificate> wanted = certificates_in(kept);
   return std::ranges::any_of(trusted_by(context.facts, host), [&](const pki::Certificate& trusted) {
@@ -79,7 +80,7 @@ std::string why_tls_would_fail(const std::string& chain, const Desired& desired)
 
 std::vector<Gate> handshakes_before_untrusting(const Context& context, const NodeSpec& node) {
   if (!stops_trusting_a_ca(context, node.name)) return {};
-  const Result<pki::Certificate> authority = context.authority->certificate();
+  const Result<pki::Certificate> authority = authority_in(context)->certificate();
   if (!authority) return {};
   const auto is_ready = [&](const HostName& host, const std::string& holder) {
     return is_ready_for_handshake(context.facts, host, holder, *authority);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pki/workbench_for_test.h"
+#include "resources/host/authority.h"
 #include "resources/paths.h"
 #include "resources/resource_for_test.h"
 

@@ -99,8 +99,8 @@ class Trust : public Resource {
   Trust(const Context& context, const NodeSpec& node)
       : Resource(trust_id(node.name), node.name, node.places.self),
         authority_look_{kController, authority_look(context.desired.ca)},
-        authority_(context.authority),
-        also_(also_on(*context.authority, node.name) + context.desired.ca.anchors),
+        authority_(authority_in(context)),
+        also_(also_on(*authority_in(context), node.name) + context.desired.ca.anchors),
         cluster_(context.desired.cluster.name),
         serves_(context.placement.has(node.name, "central") ||
                 context.facts.seen(node.name, FileLook{kNorthboundTrustPath})),
@@ -233,8 +233,8 @@ class UnwantedTrust : public Resource {
 void make_authority(const Context& context, Resources& resources) {
   if (context.desired.connects_directly() && context.desired.nodes.empty()) return;
   // What hosts trust is never replaced; whoever would sign with it says so.
-  if (!context.authority->elsewhere.empty()) return;
-  resources.push_back(std::make_unique<AuthorityResource>(context.desired, *context.authority));
+  if (!authority_in(context)->elsewhere.empty()) return;
+  resources.push_back(std::make_unique<AuthorityResource>(context.desired, *authority_in(context)));
 }
 
 void make_trust(const Context& context, Resources& resources) {
@@ -246,7 +246,7 @@ void make_trust(const Context& context, Resources& resources) {
       resources.push_back(std::make_unique<UnwantedTrust>(*node, context.facts));
   std::erase_if(
       all, [&](const Resource* one) { return is_left_behind(context.input, context.facts, one->host()); });
-  if (context.authority->is_new_to_some())
+  if (authority_in(context)->is_new_to_some())
     resources.push_back(make_barrier(trust_id(kCluster), "every node trusts the authority",
                                      "wait until every node trusts the new CA", std::move(all)));
 }

@@ -8,6 +8,8 @@
 #include "base/uuid.h"
 #include "model/run_record.h"
 #include "resources/context.h"
+#include "resources/host/authority.h"
+#include "resources/host/mark.h"
 #include "resources/kinds.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
@@ -109,10 +111,10 @@ class Deployment : public Resource {
 
  private:
   void remember_identity(const Context& context) {
-    if (!context.identity.id.empty()) keys_[kDeploymentKey] = context.identity.id;
+    if (!identity_in(context).id.empty()) keys_[kDeploymentKey] = identity_in(context).id;
     // Whoever has the authority says where it is; who only works with it does not know.
     std::string made_at = authority_record(context.facts);
-    if (context.authority->elsewhere.empty() && (made_at.empty() || context.authority->rotates()))
+    if (authority_in(context)->elsewhere.empty() && (made_at.empty() || authority_in(context)->rotates()))
       made_at = place_here(context);
     if (!made_at.empty()) keys_[kAuthorityKey] = made_at;
   }

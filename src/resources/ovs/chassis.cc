@@ -3,6 +3,7 @@
 #include "resources/central/firewall.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/host/authority.h"
 #include "resources/kinds.h"
 #include "resources/ovs/cms_options.h"
 #include "resources/ovs/rows.h"

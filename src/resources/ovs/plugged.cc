@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "resources/context.h"
 #include "resources/host/mark.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -72,6 +73,10 @@ PortsInUse find_ports_in_use(const Context& context) {
                                     " and cannot get the port's new name");
   }
   return in_use;
+}
+
+const PortsInUse& ports_in_use(const Context& context) {
+  return *context.cached<PortsInUse>([&] { return find_ports_in_use(context); });
 }
 
 }  // namespace kiln::resources

@@ -38,4 +38,7 @@ struct PortsInUse {
 /// Context::ports_in_use() is for all who ask.
 PortsInUse find_ports_in_use(const Context& context);
 
+/// find_ports_in_use(), computed once for each context.
+const PortsInUse& ports_in_use(const Context& context);
+
 }  // namespace kiln::resources

@@ -446,14 +446,14 @@ void make_workloads(const Context& context, Resources& resources) {
     make_unwanted_workloads(context, node->name, by_port, resources, elsewhere);
   if (!manages_rows(context.desired, context.placement)) return;  // nobody binds their ports
   const std::vector<Silent> silent = silent_hosts(context);
-  const std::map<std::string, std::string>& held = context.ports_in_use().out_of_reach;
+  const std::map<std::string, std::string>& held = ports_in_use(context).out_of_reach;
   for (const auto& [name, spec] : context.desired.workloads) {
     if (!context.desired.nodes.contains(spec.node)) continue;  // its node waits for its machine
     const RowSpec* port = context.desired.find(catalog::logical_switch_port(), spec.port);
     KILN_ASSERT(port != nullptr);  // config/ refuses a reference to nothing
     Elsewhere& of = elsewhere[name];
     of.silent = silent;
-    const OwnedRows& rows = context.rows(*port->kind);
+    const OwnedRows& rows = rows_in(context, *port->kind);
     if (const auto row = rows.wanted.find(port->key()); row != rows.wanted.end()) of.port = row->second;
     const bool is_here = silent.size() == 1 && silent.front().name == spec.node;
     if (const auto in_use = held.find(port->row_name()); in_use != held.end() && !is_here)

@@ -10,7 +10,7 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
                                   bool by_the_file) {
   const std::string name = spec.row_name();
   if (spec.kind != &catalog::logical_switch_port() || now == name) return "";
-  const PortsInUse& in_use = context.ports_in_use();
+  const PortsInUse& in_use = ports_in_use(context);
   // One that somebody gave another name gets its own back, whoever answers.
   if (const auto kept = in_use.names_kept.find(spec.key()); by_the_file && kept != in_use.names_kept.end())
     return kept->second;
@@ -23,7 +23,7 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
 
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name) {
   if (&kind != &catalog::logical_switch_port()) return "";
-  const auto& held = context.ports_in_use().out_of_reach;
+  const auto& held = ports_in_use(context).out_of_reach;
   const auto found = held.find(name);
   return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
 }

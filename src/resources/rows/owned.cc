@@ -90,7 +90,7 @@ bool is_in_place(const Context& context, const RowSpec& spec, const Uuid& row) {
   if (!spec.kind->parent) return true;
   const RowSpec* on = context.desired.find(spec.kind->parent(), spec.parent);
   const std::optional<Uuid> parent = on ? row_of(context, *on) : std::nullopt;
-  return parent && std::ranges::binary_search(context.rows(*spec.kind).held, std::pair(row, *parent));
+  return parent && std::ranges::binary_search(rows_in(context, *spec.kind).held, std::pair(row, *parent));
 }
 
 }  // namespace
@@ -127,7 +127,7 @@ OwnedRows owned_rows(const Context& context, const RowKind& kind) {
 
 std::optional<Uuid> row_of(const Context& context, const RowSpec& spec) {
   const RowKind& kind = *spec.kind;
-  const OwnedRows& owned = context.rows(kind);
+  const OwnedRows& owned = rows_in(context, kind);
   if (const auto own = owned.wanted.find(spec.key()); own != owned.wanted.end()) return own->second.front();
   const RowsSeen* rows = rows_seen(context.facts, kind);
   if (!context.desired.cluster.adopt || !rows || kind.name_column[0] == '\0') return std::nullopt;
@@ -153,6 +153,10 @@ Uuid fresh_uuid(const Facts& facts, const RowKind& kind, const std::string& mark
   Uuid uuid = row_uuid(mark);
   for (int turn = 2; is_of_another(uuid); ++turn) uuid = row_uuid(mark + '#' + std::to_string(turn));
   return uuid;
+}
+
+const OwnedRows& rows_in(const Context& context, const RowKind& kind) {
+  return *context.cached<OwnedRows>([&] { return owned_rows(context, kind); }, kind.name);
 }
 
 }  // namespace kiln::resources

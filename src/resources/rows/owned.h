@@ -40,4 +40,7 @@ Uuid uuid_of(const Context& context, const RowSpec& spec);
 /// moved away keeps the uuid that it was made with, so that another row of its old name needs another.
 Uuid fresh_uuid(const Facts& facts, const RowKind& kind, const std::string& mark);
 
+/// owned_rows(), computed once for each context.
+const OwnedRows& rows_in(const Context& context, const RowKind& kind);
+
 }  // namespace kiln::resources

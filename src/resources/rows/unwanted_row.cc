@@ -31,7 +31,7 @@ class UnwantedRow : public Resource {
       in_use_ = why_it_stays(context, kind, column(row, kind.name_column).as_string().value_or(""));
     if (kind.parent) {
       taken_ = take_from_parents(context, kind, uuid);
-      for (const Uuid& holder : context.rows(kind).holders_of(uuid)) keep_with(context, holder);
+      for (const Uuid& holder : rows_in(context, kind).holders_of(uuid)) keep_with(context, holder);
     }
     for (const RowKind* each : catalog::kinds_in(kind))
       for (const Uuid& held : column(row, each->held_in).as_uuids())
@@ -97,7 +97,7 @@ class UnwantedRow : public Resource {
   /// Where the block of a protected row went with all that was in it, nothing of it goes.
   void keep_with(const Context& context, const Uuid& holder) {
     const RowKind& parent = kind_.parent();
-    const std::map<std::string, Uuid>& unwanted = context.rows(parent).unwanted;
+    const std::map<std::string, Uuid>& unwanted = rows_in(context, parent).unwanted;
     const auto found = std::ranges::find(unwanted, holder, [](const auto& named) { return named.second; });
     if (found == unwanted.end() || protection(rows_seen(context.facts, parent)->rows().at(holder)).empty())
       return;

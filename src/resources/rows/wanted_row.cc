@@ -124,7 +124,7 @@ class WantedRow : public Resource {
         spec_(spec),
         kind_(*spec.kind),
         row_(row_of(context, spec)) {
-    const auto& wanted = context.rows(kind_).wanted;
+    const auto& wanted = rows_in(context, kind_).wanted;
     const auto own = wanted.find(spec.key());
     copied_ = own != wanted.end() && own->second.size() > 1;
     for (const RowKey& key : kind_.keys)
@@ -264,7 +264,7 @@ class WantedRow : public Resource {
 
   /// The parent that has its row, if that is another than its own, and what takes it from there.
   void find_place(const Context& context) {
-    const std::vector<Uuid> holders = context.rows(kind_).holders_of(*row_);
+    const std::vector<Uuid> holders = rows_in(context, kind_).holders_of(*row_);
     if (holders.empty() || std::ranges::find(holders, parent_) != holders.end()) return;
     const RowsSeen* parents = rows_seen(context.facts, kind_.parent());
     const std::string name =
@@ -411,7 +411,7 @@ class WantedRow : public Resource {
 
 ovsdb::Transaction take_from_parents(const Context& context, const RowKind& kind, const Uuid& row) {
   ovsdb::Transaction transaction;
-  for (const Uuid& holder : context.rows(kind).holders_of(row))
+  for (const Uuid& holder : rows_in(context, kind).holders_of(row))
     transaction.push_back(ovsdb::Mutate{
         kind.parent().table, ovsdb::by_uuid(holder), {{kind.held_in, "delete", ovsdb::Value(row)}}});
   return transaction;
@@ -424,13 +424,13 @@ void make_rows(const Context& context, const RowKind& kind, Resources& resources
     for (const auto& [key, spec] : specs)
       resources.push_back(std::make_unique<WantedRow>(context, spec, common));
   }
-  const std::map<std::string, Uuid>& unwanted = context.rows(kind).unwanted;
+  const std::map<std::string, Uuid>& unwanted = rows_in(context, kind).unwanted;
   if (unwanted.empty()) return;
   KeysOfRows below;  // few edits take a row away that holds others
   for (const RowKind* each : catalog::kinds_in(kind)) {
-    for (const auto& [key, rows] : context.rows(*each).wanted)
+    for (const auto& [key, rows] : rows_in(context, *each).wanted)
       for (const Uuid& row : rows) below[row] = {each->name, key};
-    for (const auto& [key, row] : context.rows(*each).unwanted) below[row] = {each->name, key};
+    for (const auto& [key, row] : rows_in(context, *each).unwanted) below[row] = {each->name, key};
   }
   for (const auto& [key, row] : unwanted) resources.push_back(unwanted_row(context, kind, key, row, below));
 }
