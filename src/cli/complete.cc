@@ -8,7 +8,7 @@
 #include "cli/options.h"
 #include "cli/session.h"
 #include "config/load.h"
-#include "engine/journal_read.h"
+#include "engine/history/journal_read.h"
 #include "model/logging.h"
 #include "model/slugs.h"
 #include "render/line.h"

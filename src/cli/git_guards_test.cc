@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "cli/world_for_test.h"
-#include "config/git_for_test.h"
-#include "engine/safeguards.h"
+#include "config/git/git_for_test.h"
+#include "engine/safety/safeguards.h"
 #include "resources/nb/roster.h"
 
 namespace kiln::cli::git_guards_test {

@@ -11,7 +11,7 @@
 #include "cli/interrupt.h"
 #include "cli/toml_text.h"
 #include "cli/write_checked.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "config/paths.h"
 
 namespace kiln::cli {

@@ -2,7 +2,7 @@
 
 #include "base/text.h"
 #include "cli/saved.h"
-#include "config/remotes.h"
+#include "config/checks/remotes.h"
 #include "sandbox/sandbox.h"
 
 namespace kiln::cli {

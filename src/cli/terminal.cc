@@ -10,8 +10,8 @@
 
 #include "base/text.h"
 #include "cli/approval.h"
-#include "engine/remembered.h"
-#include "engine/safeguards.h"
+#include "engine/history/remembered.h"
+#include "engine/safety/safeguards.h"
 #include "render/json_text.h"
 #include "render/plan_text.h"
 #include "render/put_off.h"

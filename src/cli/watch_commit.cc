@@ -2,9 +2,9 @@
 
 #include <filesystem>
 
-#include "config/git_revision.h"
-#include "config/git_squash.h"
-#include "engine/signature.h"
+#include "config/git/git_revision.h"
+#include "config/git/git_squash.h"
+#include "engine/safety/signature.h"
 
 namespace kiln::cli {
 namespace {

@@ -1,6 +1,6 @@
 #include "cli/write_checked.h"
 
-#include "config/layout.h"
+#include "config/syntax/layout.h"
 #include "render/diag.h"
 
 namespace kiln::cli {

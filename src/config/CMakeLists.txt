@@ -1,11 +1,27 @@
 kiln_layer(config RANK 4
-  SOURCES anchors.cc check.cc check_bgp.cc check_routers.cc expand.cc expand_bgp.cc expand_uplink.cc check_central.cc check_encap.cc check_filters.cc check_logging.cc check_maintenance.cc check_network.cc check_nodes.cc check_packages.cc check_references.cc check_trust.cc check_unattended.cc check_underlay.cc
-    check_workloads.cc decode.cc format.cc git_checkout.cc git_files.cc git_open.cc git_revision.cc git_squash.cc git_tree.cc identities.cc include.cc invisible.cc layout.cc leaving.cc limits.cc load.cc meant.cc merge.cc network_index.cc
-    other_words.cc other_words_list.cc package_files.cc paths.cc quotes.cc range.cc read.cc readable.cc reference.cc scan.cc schema.cc secret.cc statement.cc
-    syntax_error.cc table_reader.cc value.cc written.cc remotes.cc
+  SOURCES
+    include.cc leaving.cc limits.cc load.cc merge.cc paths.cc
+    checks/anchors.cc checks/check.cc checks/check_bgp.cc checks/check_central.cc checks/check_encap.cc
+    checks/check_filters.cc checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc
+    checks/check_nodes.cc checks/check_packages.cc checks/check_references.cc checks/check_routers.cc
+    checks/check_trust.cc checks/check_unattended.cc checks/check_underlay.cc checks/check_workloads.cc
+    checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
+    decoding/decode.cc decoding/format.cc decoding/other_words.cc decoding/other_words_list.cc
+    decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
+    git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
+    sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
+    syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
+    syntax/scan.cc syntax/statement.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
   DEPENDS base ovsdb pki model catalog
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
-  TESTS advice_test.cc defaults_test.cc check_encap_test.cc expand_uplink_test.cc format_test.cc git_checkout_test.cc git_files_test.cc git_revision_test.cc git_squash_test.cc invisible_test.cc large_config_test.cc layout_test.cc limits_test.cc load_test.cc meant_test.cc other_words_test.cc range_test.cc read_test.cc readable_test.cc reference_test.cc schema_test.cc user_text_test.cc)
+  TESTS
+    advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc user_text_test.cc
+    checks/check_encap_test.cc
+    decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
+    git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
+    sugar/expand_uplink_test.cc sugar/range_test.cc
+    syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
+    syntax/readable_test.cc)
 if(TARGET kiln_config_test)
   target_compile_definitions(kiln_config_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

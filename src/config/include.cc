@@ -6,11 +6,11 @@
 #include <filesystem>
 
 #include "base/text.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "config/merge.h"
 #include "config/paths.h"
-#include "config/readable.h"
-#include "config/scan.h"
+#include "config/syntax/readable.h"
+#include "config/syntax/scan.h"
 
 namespace kiln::config {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "base/diag.h"
 #include "base/seams.h"
-#include "config/range.h"
-#include "config/value.h"
+#include "config/sugar/range.h"
+#include "config/syntax/value.h"
 
 namespace kiln::config {
 

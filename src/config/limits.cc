@@ -12,8 +12,8 @@
 
 #include "base/diag.h"
 #include "catalog/catalog.h"
-#include "config/format.h"
-#include "config/value.h"
+#include "config/decoding/format.h"
+#include "config/syntax/value.h"
 #include "model/row.h"
 #include "model/spec.h"
 

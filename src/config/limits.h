@@ -3,11 +3,11 @@
 #include <cstddef>
 
 #include "base/diag.h"
-#include "config/value.h"
+#include "config/syntax/value.h"
 #include "model/spec.h"
 
 /// Limits on how far a small configuration may expand; docs/reference/limits.md lists them. Each is checked
-/// by arithmetic, before the memory is allocated. The limits of ranges are in config/range.h.
+/// by arithmetic, before the memory is allocated. The limits of ranges are in config/sugar/range.h.
 
 namespace kiln::config {
 

@@ -5,15 +5,15 @@
 #include <string_view>
 #include <utility>
 
-#include "config/anchors.h"
-#include "config/check.h"
-#include "config/decode.h"
-#include "config/expand.h"
+#include "config/checks/anchors.h"
+#include "config/checks/check.h"
+#include "config/checks/package_files.h"
+#include "config/decoding/decode.h"
 #include "config/include.h"
-#include "config/invisible.h"
-#include "config/package_files.h"
 #include "config/paths.h"
-#include "config/range.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/range.h"
+#include "config/syntax/invisible.h"
 
 namespace kiln::config {
 namespace {

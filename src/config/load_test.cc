@@ -5,7 +5,7 @@
 
 #include <cstdlib>
 
-#include "config/identities.h"
+#include "config/checks/identities.h"
 
 namespace kiln::config::load_test {
 namespace {

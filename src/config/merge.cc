@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 
 namespace kiln::config {
 namespace {

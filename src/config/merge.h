@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/diag.h"
-#include "config/value.h"
+#include "config/syntax/value.h"
 
 namespace kiln::config {
 

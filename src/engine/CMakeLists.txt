@@ -1,11 +1,32 @@
-kiln_layer(engine RANK 6 COLD
-  SOURCES announcer.cc audit.cc authority_store.cc backup.cc carry_out.cc checks.cc cluster.cc converge.cc drill.cc execute.cc former_nodes.cc gate.cc gate_wait.cc git_ignore.cc global_keys.cc global_keys_quickly.cc history_source.cc journal.cc
-    journal_path.cc journal_read.cc last_backup.cc lease.cc lease_self.cc look.cc observe.cc pending.cc pending_rotation.cc perform.cc plan.cc propagate.cc prove.cc quorum.cc recheck.cc record.cc remembered.cc restore.cc runner.cc safeguards.cc schedule.cc
-    secret_source.cc session.cc settle.cc signature.cc tools.cc turn.cc unattended.cc watch.cc verdict.cc
-  DEPENDS base ovsdb pki model catalog resources transport config planner
+kiln_layer(engine RANK 7 COLD
+  SOURCES
+    carry_out.cc converge.cc plan.cc session.cc tools.cc watch.cc
+    backup/backup.cc backup/drill.cc backup/last_backup.cc backup/restore.cc
+    credentials/authority_store.cc credentials/git_ignore.cc credentials/pending_rotation.cc
+    credentials/secret_source.cc
+    execution/announcer.cc execution/execute.cc execution/gate.cc execution/gate_wait.cc execution/perform.cc
+    execution/quorum.cc execution/runner.cc execution/schedule.cc execution/verdict.cc
+    history/audit.cc history/history_source.cc history/journal.cc history/journal_path.cc
+    history/journal_read.cc history/record.cc history/remembered.cc
+    observation/cluster.cc observation/former_nodes.cc observation/global_keys.cc
+    observation/global_keys_quickly.cc observation/look.cc observation/observe.cc observation/pending.cc
+    observation/settle.cc
+    proof/checks.cc proof/propagate.cc proof/prove.cc
+    safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
+    safety/turn.cc safety/unattended.cc
+  DEPENDS base ovsdb pki model catalog resources health transport config planner
   LINK nlohmann_json::nlohmann_json
-  TESTS ../pki/workbench_for_test.cc audit_test.cc authority_store_test.cc backup_test.cc cluster_test.cc execute_test.cc former_nodes_test.cc gate_test.cc gate_wait_test.cc journal_read_test.cc journal_test.cc last_backup_test.cc lease_self_test.cc
-    observe_test.cc pending_test.cc propagate_test.cc prove_test.cc quorum_test.cc remembered_test.cc schedule_test.cc unattended_test.cc)
+  TESTS
+    ../pki/workbench_for_test.cc
+    backup/backup_test.cc backup/last_backup_test.cc
+    credentials/authority_store_test.cc
+    execution/execute_test.cc execution/gate_test.cc execution/gate_wait_test.cc execution/quorum_test.cc
+    execution/schedule_test.cc
+    history/audit_test.cc history/journal_read_test.cc history/journal_test.cc history/remembered_test.cc
+    observation/cluster_test.cc observation/former_nodes_test.cc observation/observe_test.cc
+    observation/pending_test.cc
+    proof/propagate_test.cc proof/prove_test.cc
+    safety/lease_self_test.cc safety/unattended_test.cc)
 if(TARGET kiln_engine_test)
   target_compile_definitions(kiln_engine_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

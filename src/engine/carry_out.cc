@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "engine/recheck.h"
-#include "engine/record.h"
+#include "engine/history/record.h"
+#include "engine/safety/recheck.h"
 
 namespace kiln::engine {
 namespace {

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "base/text.h"
+#include "engine/backup/last_backup.h"
 #include "engine/carry_out.h"
-#include "engine/last_backup.h"
-#include "engine/prove.h"
-#include "engine/recheck.h"
-#include "engine/safeguards.h"
-#include "engine/turn.h"
+#include "engine/proof/prove.h"
+#include "engine/safety/recheck.h"
+#include "engine/safety/safeguards.h"
+#include "engine/safety/turn.h"
 #include "model/silence.h"
 #include "planner/forecast.h"
 #include "resources/nb/roster.h"

@@ -8,7 +8,7 @@
 
 #include "base/error.h"
 #include "base/seams.h"
-#include "engine/history_source.h"
+#include "engine/history/history_source.h"
 #include "model/event.h"
 #include "model/fact.h"
 #include "model/plan.h"

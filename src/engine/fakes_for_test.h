@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "engine/engine.h"
-#include "engine/journal.h"
-#include "engine/runner.h"
+#include "engine/execution/runner.h"
+#include "engine/history/journal.h"
 #include "model/run_input.h"
 
 /// Seams that a test sets: time that only sleep moves, a transport that answers from a table, a runner that

@@ -1,9 +1,10 @@
 #include <tuple>
 
 #include "engine/engine.h"
-#include "engine/former_nodes.h"
-#include "engine/pending.h"
-#include "engine/settle.h"
+#include "engine/observation/former_nodes.h"
+#include "engine/observation/pending.h"
+#include "engine/observation/settle.h"
+#include "health/host_checks.h"
 #include "planner/planner.h"
 #include "resources/resources.h"
 
@@ -16,7 +17,7 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   // Everything that the nodes can tell is seen, absent or unknown.
   settle(planned.desired, planned.facts, seams, limits);
   // No node that the deployment ever had is forgotten: those that the file no longer has are to leave.
-  resources::check_against_hosts(planned.desired, planned.facts, planned.diags);
+  health::check_against_hosts(planned.desired, planned.facts, planned.diags);
   planned.diags.sort();
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
   KILN_TRY_ASSIGN(planned.plan, planner::make_plan(planned.desired, planned.facts, seams.random));

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "engine/lease_self.h"
 #include "engine/observer.h"
+#include "engine/safety/lease_self.h"
 #include "resources/nb/roster.h"
 
 namespace kiln::engine {

@@ -6,12 +6,12 @@
 #include <optional>
 #include <string>
 
-#include "engine/audit.h"
-#include "engine/authority_store.h"
+#include "engine/credentials/authority_store.h"
 #include "engine/engine.h"
-#include "engine/journal.h"
-#include "engine/lease.h"
-#include "engine/runner.h"
+#include "engine/execution/runner.h"
+#include "engine/history/audit.h"
+#include "engine/history/journal.h"
+#include "engine/safety/lease.h"
 #include "engine/stop.h"
 
 namespace kiln::engine {

@@ -2,7 +2,7 @@
 
 #include "base/text.h"
 #include "base/time_span.h"
-#include "engine/secret_source.h"
+#include "engine/credentials/secret_source.h"
 #include "model/lease.h"
 #include "pki/digest.h"
 #include "transport/run_script.h"

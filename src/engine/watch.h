@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/global_keys.h"
+#include "engine/observation/global_keys.h"
+#include "engine/safety/unattended.h"
 #include "engine/tools.h"
-#include "engine/unattended.h"
 
 /// The parts of `kiln watch` that ask somebody.
 

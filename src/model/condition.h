@@ -9,8 +9,8 @@
 #include "model/id.h"
 #include "model/plan_field.h"
 
-/// The closed list of things that a gate can wait for. Each is judged from facts alone (engine/gate.h), and
-/// told once (model/plan_field.h).
+/// The closed list of things that a gate can wait for. Each is judged from facts alone
+/// (engine/execution/gate.h), and told once (model/plan_field.h).
 
 namespace kiln {
 

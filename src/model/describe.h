@@ -11,10 +11,10 @@
 #include "model/field.h"
 #include "model/spec.h"
 
-/// The fields of the file's tables, each described once; config/file.h has the top of the file.
+/// The fields of the file's tables, each described once; config/decoding/file.h has the top of the file.
 /// `describe(visit, spec)` calls the visitor for every field of a table with its description and its member;
-/// from that come the decoder (config/decode.cc), the JSON schema (config/schema.cc) and the reference. A
-/// field's default is what its member holds in a fresh struct.
+/// from that come the decoder (config/decoding/decode.cc), the JSON schema (config/decoding/schema.cc) and
+/// the reference. A field's default is what its member holds in a fresh struct.
 ///
 /// A visitor has
 ///   operator()(const Field&, std::string& | bool& | int& | std::vector<std::string>& | TextMap& |

@@ -8,7 +8,8 @@
 
 namespace kiln {
 
-/// What a text has to look like; config/format.cc says it in words and brings it into its normal form.
+/// What a text has to look like; config/decoding/format.cc says it in words and brings it into its normal
+/// form.
 enum class Format {
   text,             ///< printable
   label,            ///< RFC 1123, lower case: clusters and nodes

@@ -87,7 +87,7 @@ struct RowKind {
   std::vector<const char*> also_read = {};  ///< columns that others look at
   std::vector<const char*> telling = {};    ///< columns that tell most of a new one
   Steers steers = Steers::when_changed;
-  std::vector<RowKey> sugar = {};  ///< keys without a column: config/expand.h makes other rows of them
+  std::vector<RowKey> sugar = {};  ///< keys without a column: config/sugar/expand.h makes other rows of them
   bool has_uplinks = false;        ///< likewise
   /// A row is not deleted while one of these columns holds anything.
   std::vector<UnmanagedChildren> unmanaged_children = {};

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <map>
 
+#include "health/beside.h"
+#include "health/works.h"
 #include "model/silence.h"
 #include "planner/budget.h"
 #include "planner/compose.h"
 #include "planner/fingerprint.h"
 #include "planner/forecast.h"
 #include "planner/purge.h"
-#include "resources/beside.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/firewall.h"
 #include "resources/central/quorum_needed.h"
@@ -24,7 +25,6 @@
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
 #include "resources/resources.h"
-#include "resources/works.h"
 
 namespace kiln::planner {
 namespace {
@@ -86,7 +86,7 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.push_back(why);
   };
   plan.warnings = former_nodes(desired);
-  if (desired.connects_directly() && resources::never_had_northd(facts))
+  if (desired.connects_directly() && health::never_had_northd(facts))
     plan.warnings.emplace_back(
         "no ovn-northd has ever connected to this northbound database, so its rows have no effect yet");
   hinder(Reason::older_commit, resources::why_older(desired, facts));
@@ -214,10 +214,10 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
   plan.later = forecast(plan, desired, facts);
-  plan.beside = resources::beside(context);
+  plan.beside = health::beside(context);
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
-  for (Trouble& trouble : resources::troubles(context))
+  for (Trouble& trouble : health::troubles(context))
     if (!desired.options.scope.excludes(trouble.host) &&
         !desired.options.scope.excludes(trouble.resource.text()))
       plan.troubles.push_back(std::move(trouble));

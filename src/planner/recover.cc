@@ -6,10 +6,10 @@
 #include <tuple>
 
 #include "base/text.h"
+#include "health/works.h"
 #include "planner/draft.h"
 #include "resources/context.h"
 #include "resources/daemon_status.h"
-#include "resources/works.h"
 
 namespace kiln::planner {
 namespace {

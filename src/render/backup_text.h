@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "engine/restore.h"
+#include "engine/backup/restore.h"
 #include "render/style.h"
 
 namespace kiln::render {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal_read.h"
+#include "engine/history/journal_read.h"
 #include "model/run_record.h"
 #include "render/style.h"
 

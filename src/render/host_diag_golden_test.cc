@@ -4,8 +4,9 @@
 #include <functional>
 #include <map>
 
-#include "config/identities.h"
+#include "config/checks/identities.h"
 #include "config/load.h"
+#include "health/host_checks.h"
 #include "model/slugs.h"
 #include "render/diag.h"
 #include "render/golden_for_test.h"
@@ -166,7 +167,7 @@ std::string said(Hosts hosts, Diags& diags) {
   if (!loaded.desired) return {};
   hosts.facts.set({"n1", HostLook{}}, hosts.n1);
   config::check_identities(*loaded.desired, files, diags);
-  resources::check_against_hosts(RunInput(*loaded.desired), hosts.facts, diags);
+  health::check_against_hosts(RunInput(*loaded.desired), hosts.facts, diags);
   return render_diags(diags, loaded.sources, false);
 }
 

@@ -283,7 +283,7 @@ std::string pending_changes_html(const engine::Pending& pending) {
   return element("ul", items) + element("p", message_html("Run `kiln plan` to see the details."));
 }
 
-void add_found(const survey::Status& status, Page& page) {
+void add_status(const survey::Status& status, Page& page) {
   std::string rows;
   for (const survey::NodeStatus& node : status.nodes) {
     std::vector<std::string> states;
@@ -335,7 +335,7 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
   for (const Step& step : plan.later.steps)
     later += table_row({host_text(step.host), step.title, tags_of(step)}, !step.irreversible);
   page.add(kLaterHeading, html_table({"node", "step", "risk"}, later));
-  if (status) add_found(*status, page);
+  if (status) add_status(*status, page);
   const PlanSummary sum = summarize(plan);
   return page.text(
       plan.cluster, verdict_text(plan),
@@ -354,7 +354,7 @@ std::string status_html(const survey::Status& status, const Desired& desired, co
   page.add("Problems", status_problems_html(status));
   page.add("Pending changes", pending_changes_html(status.pending));
   page.add("Picture", picture_html(make_picture(desired, &status, nullptr)));
-  add_found(status, page);
+  add_status(status, page);
   return page.text(status.cluster, status.healthy() ? "healthy" : "needs attention",
                    status.healthy() ? "good" : "bad",
                    "Inspected " + made_at +

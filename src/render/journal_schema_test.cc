@@ -5,7 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "engine/journal.h"
+#include "engine/history/journal.h"
 #include "render/samples_for_test.h"
 #include "render/schema_for_test.h"
 

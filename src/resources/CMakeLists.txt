@@ -1,7 +1,7 @@
 # pki's workbench makes the certificates that certificate_test.cc and trust_test.cc show to the resources.
 kiln_layer(resources RANK 4
   SOURCES
-    barrier.cc beside.cc context.cc daemon.cc host_checks.cc ids.cc in_the_way.cc kinds.cc kinds_page.cc opens.cc placement.cc resources.cc steps.cc trusted.cc works.cc works_keys.cc works_links.cc works_listeners.cc works_sequence.cc works_tunnels.cc
+    barrier.cc context.cc daemon.cc ids.cc kinds.cc kinds_page.cc placement.cc resources.cc steps.cc trusted.cc
     host/apt.cc host/guard.cc host/openvswitch_package.cc host/package_files.cc host/packages.cc host/authority.cc host/holders.cc host/mark.cc host/modes.cc host/own_certificate.cc host/trust.cc host/certificate.cc host/logging.cc host/tls_checks.cc
     central/database.cc central/unwanted_database.cc central/election_timer.cc central/joining.cc central/membership.cc central/firewall.cc central/firewalld.cc central/admitted.cc central/rbac.cc central/reach.cc central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc central/upgrade.cc central/trace.cc central/listener.cc central/northd.cc central/quorum_needed.cc central/client.cc central/listen_target.cc
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc ovs/workload.cc
@@ -10,14 +10,15 @@ kiln_layer(resources RANK 4
     rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc
   DEPENDS base ovsdb pki model catalog rows
   TESTS
-    ../pki/workbench_for_test.cc resource_for_test.cc operation_text_for_test.cc beside_test.cc host_checks_test.cc in_the_way_test.cc kinds_test.cc maintenance_test.cc opens_test.cc placement_test.cc works_listeners_test.cc works_test.cc
+    ../pki/workbench_for_test.cc resource_for_test.cc operation_text_for_test.cc kinds_test.cc maintenance_test.cc placement_test.cc
     bgp/bgp_test.cc
     host/certificate_test.cc host/logging_test.cc host/openvswitch_package_test.cc host/packages_test.cc host/trust_test.cc host/authority_test.cc host/mark_test.cc host/tls_checks_test.cc
     central/client_test.cc central/database_test.cc central/unwanted_database_test.cc central/trace_test.cc central/election_timer_test.cc central/firewall_test.cc central/listener_test.cc central/northd_test.cc central/reach_test.cc central/release_notes_test.cc central/schema_test.cc central/upgrade_test.cc central/quorum_needed_test.cc
     ovs/bridge_test.cc ovs/chassis_test.cc ovs/integration_bridge_test.cc ovs/openvswitch_test.cc
     ovs/workload_test.cc ovs/unwanted_workload_test.cc ovs/leaving_test.cc
     nb/roster_test.cc nb/deployment_test.cc
-    rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc)
+    rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc
+  TEST_LINK kiln_health)
 if(TARGET kiln_resources_test)
   target_compile_definitions(kiln_resources_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "health/probes.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/host/mark.h"
@@ -68,7 +69,7 @@ TEST(Kinds, all_probes_cover_every_placement_and_none_twice) {
   Bench bench = deployment();
   bench.desired.packages.ovn = "26.03";
   bench.desired.packages.ovs = "3.5";
-  const std::vector<Probe> probes = all_probes(bench.desired);
+  const std::vector<Probe> probes = health::all_probes(bench.desired);
   EXPECT_TRUE(std::ranges::is_sorted(probes));
   EXPECT_EQ(std::ranges::adjacent_find(probes), probes.end());
   for (const auto& resource : make_resources(bench.desired, bench.placement, bench.facts))
@@ -80,7 +81,7 @@ TEST(Kinds, all_probes_cover_every_placement_and_none_twice) {
 TEST(Kinds, all_probes_cover_every_set_of_centrals) {
   Bench bench(4);
   bench.desired.packages.ovn = "25.03";
-  const std::vector<Probe> probes = all_probes(bench.desired);
+  const std::vector<Probe> probes = health::all_probes(bench.desired);
   for (unsigned centrals = 1; centrals < 16; ++centrals) {
     Placement placement;
     unsigned left = centrals;
@@ -100,7 +101,7 @@ TEST(Kinds, all_probes_cover_every_set_of_centrals) {
 
 TEST(Kinds, all_probes_find_what_the_file_no_longer_has) {
   RunInput desired = Bench().desired;
-  const std::vector<Probe> probes = all_probes(desired);
+  const std::vector<Probe> probes = health::all_probes(desired);
   for (const char* table : {"Logical_Switch", "Logical_Switch_Port", "Port", "Bridge"})
     EXPECT_TRUE(std::ranges::any_of(probes, [&](const Probe& probe) {
       const auto* look = std::get_if<RowsLook>(&probe.look);
@@ -113,7 +114,7 @@ TEST(Kinds, all_probes_find_what_the_file_no_longer_has) {
 TEST(Kinds, a_node_without_services_is_asked_for_what_it_may_have_had) {
   Bench bench;
   bench.desired.nodes["n1"].auto_services = false;
-  const std::vector<Probe> probes = all_probes(bench.desired);
+  const std::vector<Probe> probes = health::all_probes(bench.desired);
   for (const Probe& probe : probes) {
     if (probe.host == kCluster) {
       EXPECT_EQ(probe.look, Look{roster_look()}) << describe(probe.look);
@@ -129,7 +130,7 @@ TEST(Kinds, a_node_that_leaves_is_asked_whom_it_trusts_and_a_dead_one_only_wheth
   bench.desired.nodes["n2"].state = "absent";
   bench.desired.nodes["n3"].state = "dead";
   bench.desired.dead.insert(bench.desired.nodes.extract("n3"));
-  const std::vector<Probe> probes = all_probes(bench.desired);
+  const std::vector<Probe> probes = health::all_probes(bench.desired);
   EXPECT_TRUE(std::ranges::binary_search(probes, Probe{"n2", FileLook{kTrustPath}}));
   for (const Probe& probe : probes) {
     if (probe.host == "n3") {

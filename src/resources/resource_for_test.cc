@@ -4,9 +4,10 @@
 #include <chrono>
 
 #include "base/assert.h"
+#include "health/beside.h"
+#include "health/probes.h"
 #include "pki/anchor.h"
 #include "pki/workbench_for_test.h"
-#include "resources/beside.h"
 #include "resources/daemon.h"
 #include "resources/host/authority.h"
 #include "resources/nb/rows.h"
@@ -50,7 +51,7 @@ void Bench::hide(const HostName& host, const Look& look) {
 }
 
 Look Bench::rows_look(Database database, const std::string& table) const {
-  for (const Probe& probe : all_probes(desired))
+  for (const Probe& probe : health::all_probes(desired))
     if (const auto* look = std::get_if<RowsLook>(&probe.look))
       if (look->database == database && look->table == table) return *look;
   ADD_FAILURE() << "nothing looks at " << table;
@@ -61,7 +62,7 @@ void Bench::see_rows(const HostName& host, Database database, const std::string&
   // Switches refer to them.
   if (table == "Logical_Switch" && !facts.seen(host, load_balancers_look()))
     see_rows(host, database, "Load_Balancer", {});
-  for (const Probe& probe : probes_of_beside(desired, placement))
+  for (const Probe& probe : health::probes_of_beside(desired, placement))
     if (const auto* look = std::get_if<RowsLook>(&probe.look);
         look && look->database == database && look->table == table &&
         (table == "Load_Balancer" || table == "Logical_Router"))

@@ -20,26 +20,9 @@
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
-#include "resources/works.h"
 
 namespace kiln::resources {
 namespace {
-
-/// Every node runs everything that it might turn out to run.
-Placement widest(const Desired& desired) {
-  Placement placement;
-  for (const NodeSpec* node : desired.nodes_in_file_order()) {
-    std::set<std::string>& services = placement.services[node->name];
-    if (!node->auto_services)
-      services = {node->services.begin(), node->services.end()};
-    else if (!desired.has_external_databases())
-      services = {"central", "chassis", "switch"};
-    else
-      services = {"chassis", "switch"};
-    if (services.contains("central")) placement.centrals.push_back(node->name);
-  }
-  return placement;
-}
 
 /// What tells who is central, and whether the host answers.
 std::vector<Probe> probes_of_placement(const Desired& desired) {
@@ -137,6 +120,21 @@ std::vector<Probe> each_once(std::vector<Probe> probes) {
 
 }  // namespace
 
+Placement widest(const Desired& desired) {
+  Placement placement;
+  for (const NodeSpec* node : desired.nodes_in_file_order()) {
+    std::set<std::string>& services = placement.services[node->name];
+    if (!node->auto_services)
+      services = {node->services.begin(), node->services.end()};
+    else if (!desired.has_external_databases())
+      services = {"central", "chassis", "switch"};
+    else
+      services = {"chassis", "switch"};
+    if (services.contains("central")) placement.centrals.push_back(node->name);
+  }
+  return placement;
+}
+
 std::vector<Probe> probes_of_marks_on(const HostName& node) {
   std::vector<Probe> probes;
   for (const Kind& kind : kinds())
@@ -164,15 +162,13 @@ std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, 
   return units;
 }
 
-std::vector<Probe> all_probes(const RunInput& desired) {
+std::vector<Probe> probes_of_resources(const RunInput& desired) {
   const Placement placement = widest(desired);
   std::vector<Probe> probes = probes_of_placement(desired);
   make_wherever(desired, placement, Which::not_seen_by_marks, [&](const Resource& resource) {
     for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
   });
   for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));
-  for (Probe& probe : probes_of_host_checks(desired)) probes.push_back(std::move(probe));
-  for (Probe& probe : probes_of_works(desired, placement)) probes.push_back(std::move(probe));
   for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
   return each_once(std::move(probes));
 }

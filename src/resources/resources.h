@@ -14,8 +14,11 @@
 
 namespace kiln::resources {
 
+/// Every node runs everything that it might turn out to run.
+Placement widest(const Desired& desired);
+
 /// What to look at before placement is known: everything that any node might turn out to run.
-std::vector<Probe> all_probes(const RunInput& desired);
+std::vector<Probe> probes_of_resources(const RunInput& desired);
 
 /// The same for these resources alone, for a plan that is looked at again.
 std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>& ids);
@@ -43,13 +46,5 @@ bool moves(const ResourceId& removed, const Desired& desired);
 /// Of what can be removed, whatever could not be looked at: "what the file no longer has on n2 is not known:
 /// …".
 std::vector<std::string> unread_marks(const Desired& desired, const Placement& placement, const Facts& facts);
-
-/// What check_against_hosts() looks at besides what the kinds do.
-std::vector<Probe> probes_of_host_checks(const Desired& desired);
-
-/// What only the hosts can tell is wrong with the file: an address that the node does not have, an
-/// interface that is missing or carries kiln's own SSH, a disk that is full, another OVN in charge. Of all
-/// hosts; one that does not answer is not judged. Spans point into the file.
-void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& diags);
 
 }  // namespace kiln::resources

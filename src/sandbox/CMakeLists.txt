@@ -1,3 +1,3 @@
-kiln_layer(sandbox RANK 7 COLD
+kiln_layer(sandbox RANK 8 COLD
   SOURCES daemon.cc fetch.cc installation.cc sandbox.cc start.cc
   DEPENDS base ovsdb pki model transport)

@@ -1,7 +1,7 @@
 #include "survey/certificates.h"
 
-#include "engine/observe.h"
-#include "engine/pending.h"
+#include "engine/observation/observe.h"
+#include "engine/observation/pending.h"
 #include "model/silence.h"
 #include "pki/certificate.h"
 #include "resources/host/authority.h"

@@ -7,12 +7,13 @@
 #include <utility>
 
 #include "base/text.h"
-#include "engine/settle.h"
+#include "engine/observation/settle.h"
+#include "health/host_checks.h"
+#include "health/works.h"
 #include "model/silence.h"
 #include "resources/central/trace.h"
 #include "resources/host/mark.h"
 #include "resources/resources.h"
-#include "resources/works.h"
 #include "survey/doctor_parts.h"
 #include "survey/external.h"
 #include "survey/status_parts.h"
@@ -232,7 +233,7 @@ Examination judge_plan(const engine::Pending& pending) {
 void judge_deployment(const Patient& patient, Examination& found) {
   static const std::set<std::string> kOfWhom = {"host-of-another-deployment", "two-deployments"};
   Diags diags;
-  resources::check_against_hosts(patient.desired(), patient.facts(), diags);
+  health::check_against_hosts(patient.desired(), patient.facts(), diags);
   for (const Diag& diag : diags.all()) {
     if (!kOfWhom.contains(diag.slug)) continue;
     std::string evidence = diag.message;
@@ -253,7 +254,7 @@ void judge_works(const Patient& patient, Examination& found) {
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     note_unknown(patient, node->name, HostLook{}, found);
   for (const Trouble& trouble : patient.troubles)
-    if (!resources::is_of_member(trouble) && !resources::is_of_disk(trouble) &&  // `quorum` and `disk` do
+    if (!health::is_of_member(trouble) && !health::is_of_disk(trouble) &&  // `quorum` and `disk` do
         !(patient.desired().connects_directly() && trouble.resource.kind == kNorthdKind))
       found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host, trouble.seen,
                  trouble.mend);
@@ -261,7 +262,7 @@ void judge_works(const Patient& patient, Examination& found) {
       "bridge ports and network interfaces exist, ovn-controller is connected, one ovn-northd is active";
   if (patient.desired().connects_directly() && patient.desired().nodes.empty()) {
     found.passed = "no row or key of another manager interferes with the configured networks";
-    if (patient.facts().unknown(kCluster, resources::northd_options_look()))
+    if (patient.facts().unknown(kCluster, health::northd_options_look()))
       found.unknown("OVN_Northbound", "the database cannot be read");
   }
   for (const BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {

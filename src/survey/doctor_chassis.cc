@@ -5,9 +5,9 @@
 #include <set>
 
 #include "base/address.h"
+#include "health/works.h"
 #include "resources/nb/roster.h"
 #include "resources/ovs/rows.h"
-#include "resources/works.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"
 
@@ -81,14 +81,14 @@ void judge_stranger(const Patient& patient, const std::string& name, const ovsdb
 void judge_followers(const Patient& patient, const RowsSeen& chassis, Examination& found) {
   const Facts& facts = patient.facts();
   for (const RowsLook& look :
-       {resources::chassis_sequence_look(), resources::southbound_sequence_look(), timestamp_look()})
+       {health::chassis_sequence_look(), health::southbound_sequence_look(), timestamp_look()})
     if (note_unknown(patient, kCluster, look, found)) return;
-  const auto* rows = facts.seen<RowsSeen>(kCluster, resources::chassis_sequence_look());
+  const auto* rows = facts.seen<RowsSeen>(kCluster, health::chassis_sequence_look());
   if (!rows) return;
   const std::int64_t asked =
-      resources::sequence_of(facts.seen<RowsSeen>(kCluster, resources::southbound_sequence_look()), "nb_cfg");
+      health::sequence_of(facts.seen<RowsSeen>(kCluster, health::southbound_sequence_look()), "nb_cfg");
   const std::int64_t at_ms =
-      resources::sequence_of(facts.seen<RowsSeen>(kCluster, timestamp_look()), "sb_cfg_timestamp");
+      health::sequence_of(facts.seen<RowsSeen>(kCluster, timestamp_look()), "sb_cfg_timestamp");
   const std::int64_t ago_ms =
       std::chrono::duration_cast<Duration>(patient.now.time_since_epoch()).count() - at_ms;
   for (const auto& [name, uuid] : rows->names()) {
@@ -170,8 +170,8 @@ void judge_duplicate_chassis(const Patient& patient, Examination& found) {
 
 std::vector<Probe> doctor_chassis_probes() {
   std::vector<Probe> probes;
-  for (const RowsLook& look : {registered_look(), encaps_look(), resources::chassis_sequence_look(),
-                               resources::southbound_sequence_look(), timestamp_look()})
+  for (const RowsLook& look : {registered_look(), encaps_look(), health::chassis_sequence_look(),
+                               health::southbound_sequence_look(), timestamp_look()})
     probes.push_back({kCluster, look});
   return probes;
 }

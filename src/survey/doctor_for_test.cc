@@ -4,11 +4,11 @@
 
 #include "catalog/rows_for_test.h"
 #include "engine/fakes_for_test.h"
+#include "health/works.h"
 #include "pki/authority.h"
 #include "resources/daemon_status.h"
 #include "resources/host/authority.h"
 #include "resources/paths.h"
-#include "resources/works.h"
 
 namespace kiln::survey {
 namespace {
@@ -90,7 +90,7 @@ Ward::Ward() : desired(engine::centrals(3)), now(kNow) {
     see(name, PackageLook{"openvswitch-switch"}, PackageSeen{"3.5.0-1+b1"});
     see(name, resources::northd_status_look(), TextSeen{node == 1 ? "Status: active" : "Status: standby"});
     see(name, resources::connection_status_look(), TextSeen{"connected"});
-    see(name, resources::flows_look("br-int"), FlowsSeen{312, {}, {}});
+    see(name, health::flows_look("br-int"), FlowsSeen{312, {}, {}});
     for (const char* daemon : {"ovn-northd", "ovn-controller"})
       see(name, AppctlLook{daemon, "version"},
           TextSeen{std::string(daemon) + " 25.03.0\nOpen vSwitch Library 3.5.0"});

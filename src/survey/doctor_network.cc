@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "health/works.h"
+#include "health/works_parts.h"
 #include "resources/ovs/rows.h"
-#include "resources/works.h"
-#include "resources/works_parts.h"
 #include "survey/doctor_parts.h"
 
 // Checks of `kiln doctor`: logical ports on the hosts, and the tunnels between them.
@@ -73,7 +73,7 @@ void judge_mtu(const Patient& patient, Examination& found) {
   const Largest overlay = largest(patient);
   int least = 0;
   const auto judge = [&](const NodeSpec& node, const std::string& ip, const HostSeen& host) {
-    const LinkSeen* link = resources::underlay(node, ip, host);
+    const LinkSeen* link = health::underlay(node, ip, host);
     if (!link) {
       found.fail(node.name, "no link has the encap address " + ip,
                  std::string(kApply) + ", or add that address to the host");
@@ -83,10 +83,10 @@ void judge_mtu(const Patient& patient, Examination& found) {
       found.unknown(node.name, link->name + " is down, so its MTU cannot be checked");
       return;
     }
-    const int overhead = resources::tunnel_overhead(node, ip);
+    const int overhead = health::tunnel_overhead(node, ip);
     const int left = link->mtu - overhead;
     if (least == 0 || left < least) least = left;
-    if (left < overlay.mtu && resources::has_peers(patient.context))
+    if (left < overlay.mtu && health::has_peers(patient.context))
       found.fail(node.name,
                  fmt::format("{} has an MTU of {} and the tunnel overhead is {} bytes, which leaves {}; "
                              "workload {} sends up to {}, so large packets are lost",
@@ -105,7 +105,7 @@ void judge_mtu(const Patient& patient, Examination& found) {
   }
   found.passed = fmt::format("tunnels carry packets of up to {} bytes", least) +
                  (overlay.mtu == 0 ? "" : fmt::format("; workloads send up to {}", overlay.mtu));
-  if (!resources::has_peers(patient.context)) found.passed += "; a single chassis uses no tunnel";
+  if (!health::has_peers(patient.context)) found.passed += "; a single chassis uses no tunnel";
 }
 
 std::vector<Probe> doctor_network_probes(const Desired& desired) {

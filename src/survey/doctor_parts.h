@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "engine/pending.h"
+#include "engine/observation/pending.h"
+#include "health/works.h"
 #include "model/run_input.h"
 #include "resources/context.h"
 #include "resources/host/mark.h"
-#include "resources/works.h"
 #include "survey/doctor.h"
 
 /// examine() in parts: what the checks look at, and what each makes of the facts. All are pure.
@@ -19,7 +19,7 @@ namespace kiln::survey {
 struct Patient {
   const resources::Context& context;
   TimePoint now;  ///< of the controller's clock
-  std::vector<Trouble> troubles = resources::troubles(context);
+  std::vector<Trouble> troubles = health::troubles(context);
   std::set<HostName> foreign = resources::foreign_hosts(context.desired, context.facts);
 
   const RunInput& desired() const { return context.input; }

@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "engine/fakes_for_test.h"
+#include "health/works.h"
 #include "resources/daemon_status.h"
 #include "resources/host/authority.h"
 #include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
-#include "resources/works.h"
 #include "survey/doctor_for_test.h"
 
 namespace kiln::survey::doctor_test {

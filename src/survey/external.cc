@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "resources/works.h"
+#include "health/works.h"
 #include "survey/status_parts.h"
 
 namespace kiln::survey {
@@ -85,9 +85,9 @@ Examination judge_remotes(const Patient& patient) {
 
 Examination judge_external_northd(const Patient& patient) {
   Examination found{"northd", "ovn-northd has processed every change that was waited for", {}};
-  if (patient.facts().unknown(kCluster, resources::northd_options_look()))
+  if (patient.facts().unknown(kCluster, health::northd_options_look()))
     found.unknown("OVN_Northbound", "the database cannot be read");
-  else if (resources::never_had_northd(patient.facts()))
+  else if (health::never_had_northd(patient.facts()))
     found.warn("ovn-northd", "none has ever connected to this database, so its rows have no effect",
                "start ovn-northd");
   for (const Trouble& trouble : patient.troubles)

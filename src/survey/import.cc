@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "model/logging.h"
 #include "model/silence.h"
 #include "resources/bgp/bgp.h"

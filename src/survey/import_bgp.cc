@@ -7,7 +7,7 @@
 #include "resources/bgp/bgp.h"
 #include "survey/import.h"
 
-// config/expand_bgp.cc and expand_uplink.cc, backwards.
+// config/sugar/expand_bgp.cc and expand_uplink.cc, backwards.
 
 namespace kiln::survey {
 namespace {

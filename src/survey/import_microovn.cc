@@ -2,7 +2,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "survey/import.h"
 
 // A deployment of MicroOVN, from what was recorded of its hosts: its snap's `data` folder, in which ovn.env

@@ -5,8 +5,8 @@
 
 #include "base/address.h"
 #include "base/text.h"
-#include "config/check.h"
-#include "config/format.h"
+#include "config/checks/check.h"
+#include "config/decoding/format.h"
 #include "resources/nb/rows.h"
 #include "rows/to_spec.h"
 #include "survey/import.h"

@@ -4,7 +4,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "model/logging.h"
 #include "resources/central/central.h"
 #include "resources/host/logging.h"

@@ -5,7 +5,7 @@
 #include <thread>
 #include <tuple>
 
-#include "engine/runner.h"
+#include "engine/execution/runner.h"
 #include "model/silence.h"
 
 namespace kiln::survey {

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/former_nodes.h"
-#include "engine/settle.h"
-#include "resources/beside.h"
+#include "engine/observation/former_nodes.h"
+#include "engine/observation/settle.h"
+#include "health/beside.h"
+#include "health/works.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/readiness.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
-#include "resources/works.h"
 #include "survey/external.h"
 #include "survey/status_parts.h"
 
@@ -120,8 +120,8 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   status.certificates = certificates_of(context, seams.clock.now());
   status.bgp = bgp_of(desired, facts);
   status.readiness = resources::readiness(context);
-  status.beside = resources::beside(context);
-  for (Trouble& trouble : resources::troubles(context))
+  status.beside = health::beside(context);
+  for (Trouble& trouble : health::troubles(context))
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
   status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former);
   return status;

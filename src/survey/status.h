@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/engine.h"
-#include "engine/pending.h"
+#include "engine/observation/pending.h"
 #include "model/run_input.h"
 #include "model/run_record.h"
 #include "resources/bgp/seen.h"

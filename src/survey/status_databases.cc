@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "engine/cluster.h"
+#include "engine/observation/cluster.h"
 #include "survey/status_parts.h"
 
 // The two clustered databases and their members.

@@ -4,8 +4,8 @@
 #include <cctype>
 
 #include "base/text.h"
-#include "engine/runner.h"
-#include "engine/secret_source.h"
+#include "engine/credentials/secret_source.h"
+#include "engine/execution/runner.h"
 #include "transport/run_script.h"
 
 namespace kiln::survey {

@@ -12,8 +12,9 @@
 #include "cli/world_for_test.h"
 #include "compat/samples.h"
 #include "config/load.h"
-#include "engine/global_keys.h"
+#include "engine/observation/global_keys.h"
 #include "engine/watch.h"
+#include "health/probes.h"
 #include "model/lease.h"
 #include "model/run_record.h"
 #include "ovsdb/standalone.h"
@@ -51,7 +52,7 @@ RowsSeen northbound_rows(const std::string& release, const RowsLook& look) {
 /// Everything that a plan reads from the northbound database. Hosts are unknown.
 Facts northbound_of(const std::string& release) {
   Facts facts;
-  for (const Probe& probe : resources::all_probes(configuration_of(release)))
+  for (const Probe& probe : health::all_probes(configuration_of(release)))
     if (const auto* look = std::get_if<RowsLook>(&probe.look); look && look->database == Database::northbound)
       facts.set(probe, Seen(northbound_rows(release, *look)));
   return facts;

@@ -3,7 +3,7 @@
 #include <atomic>
 
 #include "config/leaving.h"
-#include "engine/lease.h"
+#include "engine/safety/lease.h"
 #include "support/lab.h"
 #include "transport/through.h"
 

@@ -11,11 +11,12 @@
 #include <vector>
 
 #include "fault/story.h"
+#include "health/host_checks.h"
+#include "health/works.h"
 #include "planner/planner.h"
 #include "render/plan_text.h"
 #include "resources/daemon_status.h"
 #include "resources/resources.h"
-#include "resources/works.h"
 #include "survey/doctor_parts.h"
 
 // Hosts are inspected one by one while they change, so the facts of one run can contradict each other. Any
@@ -133,7 +134,7 @@ class Mixer {
 void expect_valid_plan(const RunInput& desired, const Facts& facts) {
   SeededRandom random(1);
   Diags diags;
-  resources::check_against_hosts(desired, facts, diags);
+  health::check_against_hosts(desired, facts, diags);
   Result<Plan> plan = planner::make_plan(desired, facts, random);
   ASSERT_TRUE(plan) << plan.error().text();
   planner::add_what_is_not_done(*plan, desired, facts);

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <set>
 
-#include "engine/journal.h"
+#include "engine/history/journal.h"
 #include "fault/drift.h"
 #include "fault/story.h"
 #include "planner/planner.h"

@@ -3,7 +3,7 @@
 #include <functional>
 #include <set>
 
-#include "config/file.h"
+#include "config/decoding/file.h"
 #include "fault/story.h"
 #include "support/example_row.h"
 

@@ -5,8 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/pending.h"
+#include "engine/observation/pending.h"
 #include "fault/story.h"
+#include "health/works.h"
 #include "planner/forecast.h"
 #include "planner/planner.h"
 #include "render/html.h"
@@ -14,7 +15,6 @@
 #include "render/plan_markdown.h"
 #include "render/plan_text.h"
 #include "resources/daemon_status.h"
-#include "resources/works.h"
 #include "survey/doctor_parts.h"
 
 // What plan and doctor report before and during an upgrade.

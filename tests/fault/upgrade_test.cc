@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "engine/safeguards.h"
-#include "engine/unattended.h"
+#include "engine/safety/safeguards.h"
+#include "engine/safety/unattended.h"
 #include "fault/story.h"
 #include "resources/host/apt.h"
 

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/assert.h"
-#include "engine/journal_read.h"
+#include "engine/history/journal_read.h"
 #include "fuzz.h"
 #include "render/history_json.h"
 #include "render/history_text.h"

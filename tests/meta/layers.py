@@ -16,7 +16,8 @@ import sys
 import tempfile
 
 RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "catalog": 3, "rows": 3, "resources": 4,
-         "transport": 4, "config": 4, "planner": 5, "engine": 6, "survey": 7, "sandbox": 7, "render": 8, "cli": 9}
+         "transport": 4, "config": 4, "health": 5, "planner": 6, "engine": 7, "survey": 8, "sandbox": 8,
+         "render": 9, "cli": 10}
 PRINTERS = {"render", "cli"}
 # assert.cc prints because kiln is about to abort.
 MAY_PRINT = {"base/assert.cc"}
@@ -53,6 +54,9 @@ def check_include(name, quote, target, heavy):
         return None
     other = target.split("/")[0]
     if other == layer:
+        return None
+    # The tests of resources set the facts that a whole plan looks at, and health/ lists those.
+    if (layer, other) == ("resources", "health") and "_test." in name:
         return None
     if other not in RANKS:
         return f'"{target}" is not written from src/, or its folder has no rank'

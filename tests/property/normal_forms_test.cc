@@ -5,7 +5,7 @@
 #include "base/every_for_test.h"
 #include "base/spelling_for_test.h"
 #include "base/text.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "ovsdb/reply.h"
 #include "planner/planner.h"
 #include "resources/resource_for_test.h"

@@ -4,8 +4,8 @@
 
 #include "base/assert.h"
 #include "base/text.h"
-#include "config/decode.h"
-#include "config/read.h"
+#include "config/decoding/decode.h"
+#include "config/syntax/read.h"
 
 /// Of each kind of row one with the values that docs/reference/configuration.md shows as examples.
 

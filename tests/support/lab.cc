@@ -7,13 +7,14 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "config/leaving.h"
-#include "engine/checks.h"
-#include "engine/execute.h"
-#include "engine/former_nodes.h"
-#include "engine/observe.h"
-#include "engine/pending.h"
-#include "engine/prove.h"
-#include "engine/recheck.h"
+#include "engine/execution/execute.h"
+#include "engine/observation/former_nodes.h"
+#include "engine/observation/observe.h"
+#include "engine/observation/pending.h"
+#include "engine/proof/checks.h"
+#include "engine/proof/prove.h"
+#include "engine/safety/recheck.h"
+#include "health/host_checks.h"
 #include "planner/planner.h"
 #include "planner/reboot.h"
 #include "planner/recover.h"
@@ -86,7 +87,7 @@ engine::Planned plan_as(const RunInput& desired, engine::Seams& seams, engine::R
       engine::with_all_nodes(desired, seams, [&](const RunInput& nodes) {
         return engine::observe_with(nodes, engine::plan_probes(nodes), seams, limits, runner);
       });
-  resources::check_against_hosts(planned.desired, planned.facts, planned.diags);
+  health::check_against_hosts(planned.desired, planned.facts, planned.diags);
   planned.diags.sort();
   auto plan = planner::make_plan(planned.desired, planned.facts, seams.random);
   KILN_ASSERT(plan.has_value());

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/seams.h"
-#include "engine/runner.h"
-#include "engine/waiter.h"
+#include "engine/execution/runner.h"
+#include "engine/execution/waiter.h"
 #include "model/event.h"
 
 /// Seams that make a run a function of its seed: a clock that only sleep moves, random bytes and an order of

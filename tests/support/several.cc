@@ -3,8 +3,8 @@
 #include <atomic>
 
 #include "base/assert.h"
-#include "engine/execute.h"
-#include "engine/observe.h"
+#include "engine/execution/execute.h"
+#include "engine/observation/observe.h"
 #include "planner/recover.h"
 #include "support/lab.h"
 

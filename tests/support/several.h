@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "engine/lease.h"
+#include "engine/safety/lease.h"
 #include "model/run_input.h"
 #include "support/fake_cluster.h"
 

@@ -1,4 +1,4 @@
-#include "engine/backup.h"
+#include "engine/backup/backup.h"
 
 #include <nlohmann/json.hpp>
 

@@ -6,7 +6,7 @@
 #include "cli/explain_resource.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
-#include "config/git_revision.h"
+#include "config/git/git_revision.h"
 #include "model/slugs.h"
 #include "render/line.h"
 #include "render/plan_graph.h"

@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "cli/commands/commands.h"
-#include "config/layout.h"
+#include "config/syntax/layout.h"
 #include "render/diag.h"
 
 namespace kiln::cli {

@@ -12,7 +12,7 @@
 #include "cli/write_checked.h"
 #include "config/load.h"
 #include "config/paths.h"
-#include "engine/pending.h"
+#include "engine/observation/pending.h"
 #include "ovsdb/remote.h"
 
 namespace kiln::cli {

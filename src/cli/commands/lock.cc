@@ -4,10 +4,10 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
-#include "engine/former_nodes.h"
-#include "engine/lease.h"
-#include "engine/observe.h"
-#include "engine/turn.h"
+#include "engine/observation/former_nodes.h"
+#include "engine/observation/observe.h"
+#include "engine/safety/lease.h"
+#include "engine/safety/turn.h"
 #include "resources/nb/roster.h"
 
 namespace kiln::cli {

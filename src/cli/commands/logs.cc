@@ -12,7 +12,7 @@
 #include "cli/log_since.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
-#include "engine/runner.h"
+#include "engine/execution/runner.h"
 #include "model/logging.h"
 #include "model/silence.h"
 

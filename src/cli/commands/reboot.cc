@@ -9,7 +9,7 @@
 #include "cli/option_values.h"
 #include "cli/terminal.h"
 #include "engine/carry_out.h"
-#include "engine/turn.h"
+#include "engine/safety/turn.h"
 #include "render/reboot_text.h"
 
 namespace kiln::cli {

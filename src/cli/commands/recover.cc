@@ -9,8 +9,8 @@
 #include "cli/option_values.h"
 #include "cli/terminal.h"
 #include "engine/carry_out.h"
-#include "engine/runner.h"
-#include "engine/turn.h"
+#include "engine/execution/runner.h"
+#include "engine/safety/turn.h"
 #include "render/recovery_text.h"
 
 namespace kiln::cli {

@@ -1,4 +1,4 @@
-#include "engine/restore.h"
+#include "engine/backup/restore.h"
 
 #include <fmt/format.h>
 
@@ -7,9 +7,9 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
+#include "engine/backup/drill.h"
 #include "engine/carry_out.h"
-#include "engine/drill.h"
-#include "engine/turn.h"
+#include "engine/safety/turn.h"
 #include "render/backup_text.h"
 
 namespace kiln::cli {

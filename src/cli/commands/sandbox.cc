@@ -5,7 +5,7 @@
 #include "base/quote.h"
 #include "cli/commands/commands.h"
 #include "cli/screen.h"
-#include "config/format.h"
+#include "config/decoding/format.h"
 #include "config/load.h"
 #include "sandbox/fetch.h"
 #include "sandbox/start.h"

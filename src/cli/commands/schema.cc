@@ -1,4 +1,4 @@
-#include "config/schema.h"
+#include "config/decoding/schema.h"
 
 #include "cli/commands/commands.h"
 

@@ -2,7 +2,7 @@
 #include "cli/option_values.h"
 #include "cli/screen.h"
 #include "cli/session.h"
-#include "engine/runner.h"
+#include "engine/execution/runner.h"
 #include "transport/login_throttle.h"
 #include "transport/private_directory.h"
 #include "transport/ssh_options.h"

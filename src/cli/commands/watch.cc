@@ -10,7 +10,7 @@
 #include "cli/terminal.h"
 #include "cli/watch_commit.h"
 #include "config/paths.h"
-#include "engine/lease_self.h"
+#include "engine/safety/lease_self.h"
 #include "model/run_record.h"
 #include "render/watch.h"
 #include "resources/nb/deployment.h"

@@ -9,7 +9,7 @@
 #include "model/trouble.h"
 #include "resources/resource.h"
 
-/// BGP on the hosts; its rows and bridges are made by config/expand.h.
+/// BGP on the hosts; its rows and bridges are made by config/sugar/expand.h.
 
 namespace kiln::resources {
 

@@ -1,5 +1,5 @@
+#include "health/works.h"
 #include "resources/resource_for_test.h"
-#include "resources/works.h"
 
 // The schema of a database whose members have all reported the next one.
 

@@ -1,5 +1,6 @@
 #include "resources/central/trace.h"
 
+#include "health/probes.h"
 #include "resources/host/authority.h"
 #include "resources/host/mark.h"
 #include "resources/nb/roster.h"
@@ -97,7 +98,7 @@ TEST(Trace, of_an_earlier_deployment_on_reinstalled_hosts_is_a_warning) {
     return warning_of_reinstalled_hosts(Context(bench.desired, bench.placement, bench.facts));
   };
   for (const char* node : {"n1", "n2"}) {
-    for (const Probe& probe : all_probes(bench.desired))
+    for (const Probe& probe : health::all_probes(bench.desired))
       if (probe.host == node) bench.lack(node, probe.look);
     bench.see(node, HostLook{}, HostSeen{});
   }

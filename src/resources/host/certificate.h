@@ -15,8 +15,6 @@ struct Context;
 /// Clients that have one there, whatever the file says (marks_of_certificates).
 std::vector<std::string> clients_seen_on(const Facts& facts, const HostName& node);
 
-/// There only of one that is somebody else's (LinkCertificate).
-FileLook origin_look(const std::string& daemon);
 /// `shape`: that of kiln's own for this daemon.
 std::unique_ptr<const Resource> own_certificate(const Context& context, const NodeSpec& node,
                                                 const std::string& daemon, pki::CertificateShape shape);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/certified.h"
+#include "resources/paths.h"
 
 namespace kiln::resources {
 
@@ -17,6 +18,10 @@ std::vector<std::string> certified_on(const Desired& desired, const HostName& no
   std::vector<std::string> names = daemons_with_certificate();
   for (std::string& client : clients_on(desired, node)) names.push_back(std::move(client));
   return names;
+}
+
+FileLook origin_look(const std::string& daemon) {
+  return {certificate_directory(daemon) + "/from"};
 }
 
 }  // namespace kiln::resources

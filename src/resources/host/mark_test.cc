@@ -1,5 +1,6 @@
 #include "resources/host/mark.h"
 
+#include "health/host_checks.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
 #include "resources/resource_for_test.h"
@@ -57,7 +58,7 @@ TEST(Mark, two_of_one_name_are_told) {
   bench.see("n2", kMark, file(marked_as(kTwo)));
   see_northbound(bench, kOne);
   Diags diags;
-  check_against_hosts(bench.desired, bench.facts, diags);
+  health::check_against_hosts(bench.desired, bench.facts, diags);
   ASSERT_EQ(diags.size(), 1U);
   EXPECT_EQ(diags.all().front().slug, "two-deployments");
   EXPECT_EQ(diags.all().front().notes.front().text, "n1, the northbound database: " + kOne);
@@ -70,7 +71,7 @@ TEST(Mark, is_told_by_older_files_too) {
   HostSeen host;
   bench.see("n1", HostLook{}, host);
   Diags diags;
-  check_against_hosts(bench.desired, bench.facts, diags);
+  health::check_against_hosts(bench.desired, bench.facts, diags);
   ASSERT_EQ(diags.size(), 1U);
   EXPECT_EQ(diags.all().front().slug, "host-of-another-deployment");
 }

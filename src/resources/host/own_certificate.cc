@@ -104,10 +104,6 @@ class OwnCertificate : public Resource {
 
 }  // namespace
 
-FileLook origin_look(const std::string& daemon) {
-  return {certificate_directory(daemon) + "/from"};
-}
-
 std::unique_ptr<const Resource> own_certificate(const Context& context, const NodeSpec& node,
                                                 const std::string& daemon, pki::CertificateShape shape) {
   return std::make_unique<OwnCertificate>(context, node, daemon, std::move(shape));

@@ -26,8 +26,8 @@ std::string authority_record(const Facts& facts);
 inline constexpr const char* kCommitKey = "kiln-commit";
 std::string commit_record(const Facts& facts, const KeyScope& keys = {});
 
-/// `kiln-commit-patches`: the patch record of that commit (config/git_squash.h). It is written after a run
-/// and is not part of any plan.
+/// `kiln-commit-patches`: the patch record of that commit (config/git/git_squash.h). It is written after a
+/// run and is not part of any plan.
 inline constexpr const char* kCommitPatchesKey = "kiln-commit-patches";
 
 /// The probes that last_applied_commit() needs.

@@ -1,0 +1,105 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/assert.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/checks/check.h"
+#include "config/decoding/format.h"
+
+// Does every key that names a thing of another table name one that is there?
+
+namespace kiln::config {
+namespace {
+
+/// The places of all things of a kind, by name.
+using Defined = std::map<std::string, Span>;
+
+/// What a key may name.
+struct Table {
+  std::string_view one;
+  Defined defined;
+};
+
+template <typename Named>
+Defined places_of(const std::map<std::string, Named>& things) {
+  Defined places;
+  for (const auto& [name, thing] : things) places.emplace(name, thing.places.self);
+  return places;
+}
+
+/// By what Field::reference calls it.
+Table table_of(std::string_view name, const Desired& desired) {
+  if (name == "nodes") return {"node", places_of(desired.nodes)};
+  if (name == "workloads") return {"workload", places_of(desired.workloads)};
+  const auto& kinds = catalog::row_kinds();
+  const auto kind = std::ranges::find(kinds, name, [](const RowKind* each) { return each->block.name; });
+  KILN_ASSERT(kind != kinds.end());
+  return {(*kind)->one, places_of(desired.rows_of(**kind))};
+}
+
+std::vector<std::string> names_in(const Defined& places) {
+  std::vector<std::string> names;
+  for (const auto& [name, place] : places) names.push_back(name);
+  return names;
+}
+
+/// "n1, n2, n3", and how many more.
+std::string some_of(const std::vector<std::string>& names) {
+  constexpr std::size_t kShown = 10;
+  if (names.size() <= kShown) return join(names, ", ");
+  return fmt::format("{} and {} more",
+                     join({names.begin(), names.begin() + static_cast<std::ptrdiff_t>(kShown)}, ", "),
+                     names.size() - kShown);
+}
+
+/// The port that is meant by a name without its switch: by its name in OVN_Northbound, or by its own where
+/// one switch alone has it. "" if there is none.
+std::string port_meant(const std::string& name, const Desired& desired) {
+  std::vector<std::string> found;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    if (port.row_name() == name) return key;
+    if (port.name == name) found.push_back(key);
+  }
+  return found.size() == 1 ? found.front() : "";
+}
+
+}  // namespace
+
+void check_references(const Decoded& decoded, Diags& diags) {
+  // Names that are near are looked for as long as somebody reads them: a search takes all names.
+  constexpr std::size_t kSearches = 100;
+  std::map<std::string_view, Table> tables;
+  for (const Reference& reference : decoded.references) {
+    const auto [table, is_new] = tables.try_emplace(reference.table);
+    if (is_new) table->second = table_of(reference.table, decoded.desired);
+    const auto& [kind, defined] = table->second;
+    if (defined.contains(reference.name)) continue;
+    Diag& diag = diags.error("unknown-reference", reference.span,
+                             fmt::format("`{}` in {} refers to {} {}, which is not defined", reference.key,
+                                         reference.where, kind, in_backticks(reference.name)));
+    if (defined.empty()) {
+      diag.help = fmt::format(
+          "no {} is defined; define one as [{}]", kind,
+          kind == "port" ? "switches.<switch>.ports.<port>" : fmt::format("{}.<name>", reference.table));
+      continue;
+    }
+    if (diags.size() > kSearches) continue;
+    const std::vector<std::string> names = names_in(defined);
+    diag.notes.push_back({.text = fmt::format("defined names: {}", some_of(names)), .span = {}});
+    if (kind == "port" && reference.name.find('/') == std::string::npos) {
+      const std::string meant = port_meant(reference.name, decoded.desired);
+      diag.help = meant.empty() ? "include the switch: <switch>/<port>" : fmt::format("write \"{}\"", meant);
+      continue;
+    }
+    const auto near = near_names(reference.name, names);
+    if (near.empty()) continue;
+    diag.notes.push_back({.text = fmt::format("{} `{}` is defined here", kind, near.front()),
+                          .span = defined.at(near.front())});
+    diag.help = fmt::format("did you mean `{}`?", near.front());
+  }
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,58 @@
+#include "config/decoding/decode.h"
+
+#include "catalog/catalog.h"
+#include "config/decoding/file.h"
+#include "config/decoding/table_reader.h"
+#include "config/leaving.h"
+#include "config/limits.h"
+
+namespace kiln::config {
+namespace {
+
+/// Rows stand in the block of their parent in the file, and beside it after that.
+void take_from_blocks(Rows& rows, Desired& desired) {
+  for (auto& [key, row] : rows) {
+    row.fresh.clear();
+    for (auto& [kind, below] : row.blocks) {
+      for (auto& [name, each] : below) each.parent = key;
+      take_from_blocks(below, desired);
+      while (!below.empty()) {
+        auto each = below.extract(below.begin());
+        each.key() = each.mapped().key();
+        Rows& all = desired.rows[each.mapped().kind->name].change();
+        all.insert(std::move(each));
+      }
+    }
+    row.blocks.clear();
+  }
+}
+
+/// What the file leaves to kiln and what depends on other tables.
+void derive(Desired& desired) {
+  for (const auto file : {&RemoteSpec::private_key, &RemoteSpec::certificate, &RemoteSpec::ca_cert})
+    if ((desired.southbound.*file).empty()) desired.southbound.*file = desired.northbound.*file;
+  for (auto& [name, node] : desired.nodes) {
+    if (!node.stays()) take_out(node);
+  }
+  for (const RowKind* kind : catalog::row_kinds())
+    if (!kind->parent) take_from_blocks(desired.rows[kind->name].change(), desired);
+}
+
+}  // namespace
+
+Decoded decode(const Value& root, Diags& diags) {
+  Decoded decoded;
+  decoded.desired.cluster.places.self = root.span;  // where there is no [cluster], the file is to blame
+  if (!check_inherited_size(root, diags)) {
+    decoded.refused.insert(root.span);  // nothing is decoded, so nothing is reported as missing
+    return decoded;
+  }
+  TableReader reader(root, "", root.span,
+                     {.diags = diags, .references = decoded.references, .refused = decoded.refused}, nullptr);
+  describe(reader, decoded.desired);
+  reader.finish();
+  derive(decoded.desired);
+  return decoded;
+}
+
+}  // namespace kiln::config

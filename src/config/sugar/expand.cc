@@ -1,0 +1,110 @@
+#include "config/sugar/expand.h"
+
+#include <set>
+
+#include "base/address.h"
+#include "catalog/catalog.h"
+#include "config/checks/check_encap.h"
+#include "config/checks/first_use.h"
+#include "config/checks/network_index.h"
+#include "config/limits.h"
+#include "model/bgp.h"
+
+namespace kiln::config {
+namespace {
+
+void wire_router_ports(Expansion& to) {
+  Desired& desired = to.desired();
+  for (auto& [key, port] : desired.rows[catalog::logical_router_port().name].change()) {
+    if (port.text("mac").empty()) port["mac"] = stable_mac(desired.cluster.name, port.row_name());
+    const std::string& on = port.text("switch");
+    if (on.empty()) continue;
+    to.at(port.places.at("switch"));
+    to.add(catalog::logical_switch_port(), on + "/to." + port.parent + '.' + port.name,
+           {{"type", "router"},
+            {"addresses", std::vector<std::string>{"router"}},
+            {"options", TextMap{{"router-port", port.row_name()}}}});
+  }
+}
+
+/// By the switches' ports: an imported file has those, and no `switch`.
+void give_gateways(Desired& desired) {
+  std::map<std::string, const RowSpec*> router_ports;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
+    router_ports[port.row_name()] = &port;
+  if (router_ports.empty()) return;
+  std::set<std::string> with_workloads;
+  for (const auto& [name, workload] : desired.workloads)
+    with_workloads.insert(workload.port.substr(0, workload.port.find('/')));
+  std::set<std::pair<std::string, std::string>> joined;    // switch and router port
+  std::map<std::string, std::vector<IpInterface>> listed;  // by switch
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    const auto& options = std::get<TextMap>(port.at("options"));
+    const auto named = options.find("router-port");
+    if (named == options.end() || !router_ports.contains(named->second)) continue;
+    if (!with_workloads.contains(port.parent) || !joined.emplace(port.parent, named->second).second) continue;
+    for (const std::string& network : router_ports.at(named->second)->texts("networks"))
+      listed[port.parent].push_back(*IpInterface::parse(network));
+  }
+  std::map<std::string, NetworkIndex> gateways;
+  for (auto& [on, networks] : listed) gateways.emplace(on, std::move(networks));
+  for (auto& [name, workload] : desired.workloads) {
+    const auto own = IpInterface::parse(workload.ip);
+    const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
+    const auto index = port ? gateways.find(port->parent) : gateways.end();
+    if (!own || index == gateways.end()) continue;
+    if (const auto& inside = index->second.inside(*own); !inside.empty())
+      workload.gateway = index->second.at(inside.front()).address.text;
+  }
+}
+
+/// A gateway router would share the packets out between the two.
+void check_advertised(const Desired& desired, Diags& diags) {
+  for (const auto& [name, node] : desired.nodes) {
+    if (!node.bgp.is_on()) continue;
+    FirstUse prefixes;
+    for (const RowSpec* route :
+         desired.rows_in(*desired.find(catalog::logical_router(), bgp_router(name)), catalog::static_route()))
+      if (const auto* first = prefixes.claim(route->text("ip-prefix"), route->name, route->places.self))
+        report_twice(diags, "bad-address", route->places.self,
+                     "two routers would advertise " + route->text("ip-prefix") + " through " + name, *first)
+            .help = "give each router its own addresses";
+  }
+}
+
+}  // namespace
+
+void expand(Desired& desired, Diags& diags) {
+  if (!check_generated_rows(desired, diags)) return;
+  Expansion to(desired, diags);
+  expand_bgp(to);
+  expand_uplinks(to);
+  wire_router_ports(to);
+  give_gateways(desired);
+  check_advertised(desired, diags);
+  check_vxlan(desired, diags);
+}
+
+void Expansion::add(const RowKind& kind, const std::string& key,
+                    std::vector<std::pair<const char*, RowValue>> values) {
+  if (const RowSpec* other = desired_.find(kind, key))
+    return report_taken(kind.called + (" `" + key + '`'), other->places.self);
+  RowSpec& row = desired_.row(kind, key);
+  row.places.self = span_;
+  for (auto& [name, value] : values) row[name] = std::move(value);
+}
+
+void Expansion::add_bridge(NodeSpec& node, BridgeSpec bridge) {
+  bridge.places.self = span_;
+  const auto [other, is_new] = node.bridges.emplace(bridge.name, bridge);
+  if (!is_new) report_taken("bridge `" + bridge.name + '`', other->second.places.self);
+}
+
+void Expansion::report_taken(const std::string& what, const Span& other) {
+  Diag& diag =
+      diags_.error("bad-name", other, "the " + what + " has the same name as one that kiln generates");
+  diag.notes.push_back({.text = "this setting makes kiln generate that name", .span = span_});
+  diag.help = "rename the one that you defined";
+}
+
+}  // namespace kiln::config

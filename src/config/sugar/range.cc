@@ -1,0 +1,329 @@
+#include "config/sugar/range.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <expected>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "config/decoding/format.h"
+#include "config/limits.h"
+
+namespace kiln::config {
+namespace {
+
+constexpr std::size_t kMostDigits = 6;
+constexpr std::size_t kMostOctets = std::size_t{64} << 20;
+constexpr std::size_t kOctetsOfAValue = 64;
+
+/// At most `kMostDigits` digits and nothing else.
+std::optional<int> number_of(std::string_view text) {
+  if (text.size() > kMostDigits || text.starts_with('-')) return std::nullopt;
+  return number_in<int>(text);
+}
+
+/// "vm[01-20]".
+struct Range {
+  std::string before;
+  std::string after;
+  int first = 0;
+  int last = 0;
+  int width = 0;  ///< of numbers that are written with zeros in front
+
+  std::size_t size() const { return static_cast<std::size_t>(last - first) + 1; }
+  std::string name(int number) const { return fmt::format("{}{:0{}}{}", before, number, width, after); }
+};
+
+bool has_brackets(std::string_view name) {
+  return name.find_first_of("[]") != std::string_view::npos;
+}
+
+std::optional<Range> parse_range(std::string_view name) {
+  const std::size_t open = name.find('[');
+  const std::size_t dash = name.find('-', std::min(open, name.size()));
+  const std::size_t close = name.find(']', std::min(dash, name.size()));
+  if (close == std::string_view::npos) return std::nullopt;
+  const std::string_view first = name.substr(open + 1, dash - open - 1);
+  const std::string_view last = name.substr(dash + 1, close - dash - 1);
+  const auto from = number_of(first);
+  const auto to = number_of(last);
+  const bool padded = first.size() > 1 && first.front() == '0';
+  if (!from || !to || (padded && first.size() != last.size())) return std::nullopt;
+  Range range{.before = std::string(name.substr(0, open)),
+              .after = std::string(name.substr(close + 1)),
+              .first = *from,
+              .last = *to,
+              .width = padded ? static_cast<int>(first.size()) : 0};
+  if (has_brackets(range.before) || has_brackets(range.after)) return std::nullopt;
+  return range;
+}
+
+/// What was meant by `n{1-3}`, `n[1..3]` or `n[1:3]`: "n[1-3]"; "" if it looks like no range.
+std::string range_meant_by(std::string_view name) {
+  const std::size_t open = name.find_first_of("[{(");
+  const std::size_t close = name.find_last_of("]})");
+  if (open == std::string_view::npos || close == std::string_view::npos || close < open) return "";
+  const std::string_view inside = name.substr(open + 1, close - open - 1);
+  const std::size_t first = std::min(inside.find_first_not_of("0123456789"), inside.size());
+  const std::size_t last = inside.find_last_not_of("0123456789") + 1;  // npos + 1 is 0
+  if (first == 0 || last <= first || last == inside.size()) return "";
+  if (inside.substr(first, last - first).find_first_not_of("-.:, ") != std::string_view::npos) return "";
+  std::string meant = fmt::format("{}[{}-{}]{}", name.substr(0, open), inside.substr(0, first),
+                                  inside.substr(last), name.substr(close + 1));
+  return parse_range(meant) ? meant : "";
+}
+
+std::string as_part(const Range& range, int first, int last) {
+  if (first == last) {
+    const std::string name = range.name(first);
+    return name.find('.') == std::string::npos ? name : '"' + name + '"';
+  }
+  return fmt::format("\"{}[{:0{}}-{:0{}}]{}\"", range.before, first, range.width, last, range.width,
+                     range.after);
+}
+
+/// The range in parts, of which one is `name` alone, a name that it makes: what to write where that has a
+/// table of its own too.
+std::string split_at(const std::string& path, std::string_view range_name, std::string_view name) {
+  const std::optional<Range> range = parse_range(range_name);
+  if (!range) return "";
+  name.remove_prefix(range->before.size());
+  name.remove_suffix(range->after.size());
+  const int number = number_of(name).value_or(range->first);
+  std::vector<std::string> parts;
+  const auto add = [&](int first, int last) {
+    if (first <= last) parts.push_back(fmt::format("[{}.{}]", path, as_part(*range, first, last)));
+  };
+  add(range->first, number - 1);
+  add(number, number);
+  add(number + 1, range->last);
+  return "a name in a range cannot also have its own table; split the range into " + join(parts, ", ");
+}
+
+/// One name of a range, while its block is copied for it.
+struct Turn {
+  const std::string& name;
+  int number;
+};
+
+/// What `{body}` stands for; else what is wrong with it.
+std::expected<std::string, std::string> fill(std::string_view body, const Turn& turn) {
+  if (body == "name") return turn.name;
+  const bool hex = body.starts_with('x');
+  const auto shift = body.size() < 3 ? std::nullopt : number_of(body.substr(2));
+  const bool shifted = shift && (body[1] == '+' || body[1] == '-');
+  if (body.empty() || (!hex && body.front() != 'n') || (body.size() > 1 && !shifted)) {
+    std::string close_up(body);
+    std::erase(close_up, ' ');
+    const bool has_spaces = close_up.size() < body.size() && fill(close_up, turn).has_value();
+    return std::unexpected(fmt::format("unknown placeholder {}; expected {}",
+                                       in_backticks('{' + std::string(body) + '}'),
+                                       has_spaces ? fmt::format("`{{{}}}`, without spaces", close_up)
+                                                  : "`{n}`, `{x}`, `{n+10}`, `{x-1}` or `{name}`"));
+  }
+  const int number = turn.number + (shifted ? (body[1] == '+' ? 1 : -1) * shift.value_or(0) : 0);
+  if (number < 0 || (hex && number > 0xff))
+    return std::unexpected(
+        fmt::format("`{{{}}}` is {} for {}; expected a number {}", body, number, in_backticks(turn.name),
+                    hex ? "from 0 to 255 (two hexadecimal digits)" : "that is not negative"));
+  return hex ? fmt::format("{:02x}", number) : std::to_string(number);
+}
+
+class Expander {
+ public:
+  Expander(Ranges& ranges, Diags& diags) : ranges_(ranges), diags_(diags) {}
+
+  /// The named things in `table`, which is at `path`.
+  void expand(Value& table, const std::string& path) {
+    std::vector<Entry> expanded;
+    struct Known {
+      Span place;
+      std::string key;  ///< as it is written: its range, where it is of one
+    };
+    std::map<std::string, Known, std::less<>> known;
+    for (Entry& entry : table.entries) {
+      const std::string key = entry.key;
+      // A port may be called `vlan(10.20)`.
+      std::vector<Entry> made = entries_of(std::move(entry), path.ends_with(".ports"));
+      for (Entry& one : made) {
+        const auto [first, is_new] = known.emplace(one.key, Known{one.place(), key});
+        if (is_new)
+          expanded.push_back(std::move(one));
+        else
+          report_twice(path, one, first->second.place,
+                       has_brackets(key) == has_brackets(first->second.key)
+                           ? ""
+                           : split_at(path, has_brackets(key) ? key : first->second.key, one.key));
+      }
+    }
+    table.entries = std::move(expanded);
+  }
+
+  bool complete() const { return complete_; }
+
+ private:
+  /// Itself, or one for each name of its range.
+  std::vector<Entry> entries_of(Entry&& entry, bool any_name) {
+    std::vector<Entry> made;
+    if (!has_brackets(entry.key) && (any_name || range_meant_by(entry.key).empty())) {
+      made.push_back(std::move(entry));
+      return made;
+    }
+    const std::optional<Range> range = parse_range(entry.key);
+    if (!range) {
+      const std::string meant = range_meant_by(entry.key);
+      refuse("bad-range", entry.key_span,
+             fmt::format("{} is not a valid range; expected a range such as `{}`, or a name without brackets",
+                         in_backticks(entry.key), meant.empty() ? "vm[1-20]" : meant));
+      return {};
+    }
+    if (!fits(*range, entry)) return {};
+    note_places(entry);
+    for (int number = range->first; number <= range->last; ++number) {
+      const std::string name = range->name(number);
+      Entry copy = entry;
+      copy.key = name;
+      if (!fill_in(copy.value, {name, number})) return {};
+      if (ranges_.octets > kMostOctets) {
+        refuse("bad-range", entry.key_span,
+               fmt::format("expanding the ranges takes more than {1} MiB; the limit is reached at {0}",
+                           in_backticks(name), kMostOctets >> 20));
+        return {};
+      }
+      made.push_back(std::move(copy));
+    }
+    return made;
+  }
+
+  bool fits(const Range& range, const Entry& entry) {
+    if (range.last < range.first) {
+      refuse("bad-range", entry.key_span,
+             fmt::format("{} ends before it begins; put the smaller number first", in_backticks(entry.key)));
+      return false;
+    }
+    ranges_.names += range.size();
+    if (ranges_.names <= kMostRangeNames) return true;
+    refuse("bad-range", entry.key_span,
+           fmt::format("{} and the ranges before it expand to {} names; at most {} are allowed",
+                       in_backticks(entry.key), ranges_.names, kMostRangeNames));
+    return false;
+  }
+
+  /// Puts what the placeholders stand for into every text.
+  bool fill_in(Value& value, const Turn& turn) {
+    ranges_.octets += kOctetsOfAValue + value.text.size();
+    if (ranges_.octets > kMostOctets) return true;  // the caller refuses it
+    if (value.is(Value::Type::string)) return fill_in_text(value, turn);
+    for (Value& item : value.items)
+      if (!fill_in(item, turn)) return false;
+    for (Entry& entry : value.entries) {
+      ranges_.octets += entry.key.size();
+      if (!fill_in(entry.value, turn)) return false;
+    }
+    return true;
+  }
+
+  bool fill_in_text(Value& value, const Turn& turn) {
+    std::string text;
+    std::string_view rest = value.text;
+    for (std::size_t open = rest.find('{'); open != std::string_view::npos; open = rest.find('{')) {
+      const std::size_t close = rest.find('}', open);
+      const auto filled = close == std::string_view::npos
+                              ? std::unexpected("a placeholder starts with `{` but has no closing `}`")
+                              : fill(rest.substr(open + 1, close - open - 1), turn);
+      if (!filled) {
+        refuse("bad-placeholder", value.span, filled.error());
+        return false;
+      }
+      // `{name}` can be much longer than the placeholder, which is all that was counted.
+      ranges_.octets += filled->size() - std::min(filled->size(), close - open + 1);
+      if (ranges_.octets > kMostOctets) return true;  // the caller refuses it
+      text.append(rest.substr(0, open)).append(*filled);
+      rest.remove_prefix(close + 1);
+    }
+    value.text = text.append(rest);
+    return true;
+  }
+
+  void note_places(const Entry& entry) {
+    ranges_.places.insert({entry.key_span, entry.place(), entry.value.span});
+    note_places(entry.value);
+  }
+  void note_places(const Value& value) {
+    for (const Value& item : value.items) {
+      ranges_.places.insert(item.span);
+      note_places(item);
+    }
+    for (const Entry& entry : value.entries) note_places(entry);
+  }
+
+  void report_twice(const std::string& path, const Entry& entry, const Span& first, std::string help) {
+    Diag& diag = diags_.error("duplicate-definition", entry.place(),
+                              fmt::format("[{}.{}] is defined twice", path, entry.key));
+    diag.notes.push_back({.text = "first defined here", .span = first});
+    diag.help = std::move(help);
+  }
+
+  void refuse(std::string slug, const Span& span, std::string message) {
+    complete_ = false;
+    diags_.error(std::move(slug), span, std::move(message));
+  }
+
+  Ranges& ranges_;
+  Diags& diags_;
+  bool complete_ = true;
+};
+
+/// The table of this name, or null.
+Value* table_in(Value& table, std::string_view key) {
+  for (Entry& entry : table.entries)
+    if (entry.key == key && entry.value.is(Value::Type::table)) return &entry.value;
+  return nullptr;
+}
+
+}  // namespace
+
+bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
+  const bool keys_fit = drop_long_keys(root, diags);
+  Expander expander(ranges, diags);
+  for (const char* const named : {"nodes", "workloads"})
+    if (Value* const table = table_in(root, named)) expander.expand(*table, named);
+  if (Value* const switches = table_in(root, "switches"))
+    for (Entry& on : switches->entries)
+      if (Value* const ports = table_in(on.value, "ports"))
+        expander.expand(*ports, fmt::format("switches.{}.ports", on.key));
+  return expander.complete() && keys_fit;
+}
+
+void say_once(const Ranges& ranges, Diags& diags) {
+  if (ranges.places.empty()) return;
+  std::vector<Diag> kept;
+  std::vector<std::size_t> more;
+  std::map<std::pair<std::string, Span>, std::size_t> first;
+  for (const Diag& diag : diags.all()) {
+    const bool of_range = ranges.places.contains(diag.span);
+    const auto [at, is_new] = first.emplace(std::pair(diag.slug, diag.span), kept.size());
+    if (of_range && !is_new) {
+      ++more[at->second];
+      continue;
+    }
+    kept.push_back(diag);
+    more.push_back(0);
+  }
+  Diags once;
+  for (std::size_t i = 0; i < kept.size(); ++i) {
+    if (more[i] > 0)
+      kept[i].notes.push_back({.text = fmt::format("the same problem occurs {} in this range",
+                                                   count_of(more[i], "more time", "more times")),
+                               .span = {}});
+    once.add(std::move(kept[i]));
+  }
+  diags = std::move(once);
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,81 @@
+#include "engine/history/record.h"
+
+#include "base/text.h"
+#include "config/git/git_squash.h"
+#include "engine/execution/runner.h"
+#include "engine/observation/global_keys.h"
+#include "engine/safety/lease_self.h"
+#include "resources/nb/deployment.h"
+
+namespace kiln::engine {
+namespace {
+
+/// Nobody is to wait long for what only explains.
+constexpr Duration kRecordTimeout{5000};
+
+std::string result_of(const Plan& plan, const Report& report) {
+  if (report.interrupted) return "interrupted";
+  if (!all_done(report.steps)) return "failed";
+  return plan.left_out + plan.deferred() > 0 ? "partial" : "complete";
+}
+
+/// Not those on which a step has failed: they may answer no more.
+std::vector<HostName> changed_hosts(const Plan& plan, const Report& report, const Desired& desired) {
+  std::map<std::string, StepStatus> ends;
+  for (const StepReport& step : report.steps) ends[step.step] = step.status;
+  std::set<HostName> hosts;
+  for (const Step& step : plan.steps)
+    if (const auto node = desired.nodes.find(step.host); node != desired.nodes.end() &&
+                                                         node->second.stays() && !step.actions.empty() &&
+                                                         ends[step.id] == StepStatus::done)
+      hosts.insert(step.host);
+  for (const StepReport& step : report.steps)
+    if (step.status == StepStatus::failed) hosts.erase(step.host);
+  return {hosts.begin(), hosts.end()};
+}
+
+Result<> record_in_northbound(const RunRecord& record, const Desired& desired, GlobalKeys& keys) {
+  KILN_TRY_ASSIGN(TextMap now, keys.read());
+  if (now[resources::kCommitKey] == record.commit) {
+    const std::string& stored = now[resources::kCommitPatchesKey];
+    const std::string patches = config::make_patch_record(desired.files, record.commit);
+    if (!patches.empty() && patches != stored)
+      KILN_TRY(keys.swap(resources::kCommitPatchesKey, stored, patches));
+  }
+  std::vector<std::string> lines{record.text()};
+  for (const RunRecord& earlier : read_run_records(now[kRunsKey]))
+    if (lines.size() < kRecordedRuns) lines.push_back(earlier.text());
+  return keys.swap(kRunsKey, now[kRunsKey], join(lines, "\n"));
+}
+
+}  // namespace
+
+void record_run(const Plan& plan, const Report& report, const Desired& desired, const std::string& command,
+                Session& session, Observer& observer) {
+  if (!session.lease() || !session.lease()->lost_to().empty() || report.mutations == 0) return;
+  const Seams seams = session.under_lease();
+  const RunRecord record{.at = format_utc(seams.clock.now()),
+                         .command = command,
+                         .by = user_at_host(),
+                         .kiln = session.self(command).lease.kiln,
+                         .plan = plan.id,
+                         .commit = plan.revision,
+                         .result = result_of(plan, report)};
+  const std::vector<HostName> hosts = changed_hosts(plan, report, desired);
+  std::vector<Result<transport::Outcome>> written(hosts.size());
+  ThreadRunner runner;
+  for_each(runner, hosts.size(), session.limits().parallel_hosts, [&](std::size_t at) {
+    written[at] = seams.transport.act(hosts[at], WriteFile{kAppliedPath, record.text() + '\n', 0644},
+                                      session.limits().look_timeout);
+  });
+  GlobalKeys keys(desired, seams.transport, kRecordTimeout);
+  const Result<> noted = record_in_northbound(record, desired, keys);
+  if (record.result != "complete") return;
+  for (std::size_t at = 0; at < hosts.size(); ++at)
+    if (!written[at])
+      observer.tell("warning: this run is not recorded on " + hosts[at] + ": " + written[at].error().text());
+  if (!noted && noted.error().code() != ErrorCode::not_found)
+    observer.tell("warning: this run is not recorded in the northbound database: " + noted.error().text());
+}
+
+}  // namespace kiln::engine

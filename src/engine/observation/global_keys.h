@@ -1,0 +1,31 @@
+#pragma once
+
+#include <string>
+
+#include "engine/observation/cluster.h"
+
+namespace kiln::engine {
+
+/// external_ids of NB_Global: what runs tell each other, and no plan is about. `desired` and `transport`
+/// outlive it.
+class GlobalKeys {
+ public:
+  GlobalKeys(const Desired& desired, transport::Transport& transport, Duration timeout)
+      : transport_(transport),
+        timeout_(timeout),
+        scope_(desired.key_scope()),
+        cluster_(desired, transport, timeout) {}
+
+  /// The keys of this configuration, under their plain names. not_found: the deployment has no northbound.
+  Result<TextMap> read();
+  /// Compares and swaps: nothing changes where the key is there with another value than `expected`.
+  Result<> swap(const std::string& key, const std::string& expected, const std::string& wanted);
+
+ private:
+  transport::Transport& transport_;
+  Duration timeout_;
+  KeyScope scope_;
+  Cluster cluster_;
+};
+
+}  // namespace kiln::engine

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "engine/execution/means.h"
+#include "model/run_input.h"
+
+namespace kiln::engine {
+
+/// How long a [[checks]] entry may take to come true.
+inline constexpr Duration kCheckDeadline{30000};
+
+/// The same where the hosts are known to differ from the file: what does not work is not waited for long.
+inline constexpr Duration kUnfinishedCheckDeadline{3000};
+
+/// Proves every [[checks]] entry, in the order of the file: "check/1", "check/2", … One that needs a node of
+/// the `silent` (model/silence.h) fails at once.
+std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
+                                   Duration deadline, const std::map<HostName, std::string>& silent);
+
+/// What tells which nodes of the entries are silent.
+std::vector<Probe> probes_of_checks(const Desired& desired);
+
+/// The entry that a report of run_checks() is about, or null.
+const CheckSpec* check_of(const Desired& desired, const std::string& step);
+
+}  // namespace kiln::engine

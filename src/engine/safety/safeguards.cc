@@ -1,0 +1,107 @@
+#include "engine/safety/safeguards.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/credentials/authority_store.h"
+#include "planner/budget.h"
+#include "resources/nb/deployment.h"
+
+namespace kiln::engine {
+namespace {
+
+/// One of its actions is of these sorts.
+template <typename... Sorts>
+bool has_any(const Plan& plan) {
+  return std::ranges::any_of(plan.steps, [](const Step& step) {
+    return std::ranges::any_of(
+        step.actions, [](const Action& action) { return (std::holds_alternative<Sorts>(action) || ...); });
+  });
+}
+
+bool signs(const Plan& plan) {
+  return has_any<CreateAuthority, WriteTrust, IssueCertificate>(plan);
+}
+
+std::optional<Refusal> refusal_for(const Plan& plan, Reason reason) {
+  const auto found = std::ranges::find(plan.hindrances, reason, &Hindrance::reason);
+  if (found == plan.hindrances.end()) return std::nullopt;
+  return Refusal{Ending::refused, found->why};
+}
+
+}  // namespace
+
+std::optional<Refusal> check_last_central(const Plan& plan) {
+  for (const Change& change : plan.changes)
+    if (!change.waits && (change.is_put_off(Reason::last_central) || change.is_put_off(Reason::seems_lost)))
+      return Refusal{Ending::refused, change.why};
+  return std::nullopt;
+}
+
+std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, std::size_t allowed) {
+  const planner::Deletions found = planner::deletions(plan, desired);
+  if (!found.over() || found.lost.size() <= allowed) return std::nullopt;
+  constexpr std::size_t kShown = 10;
+  std::string text = "the plan " + planner::to_text(found) + ':';
+  for (std::size_t at = 0; at < std::min(kShown, found.lost.size()); ++at)
+    text += "\n  - " + found.lost[at].text();
+  if (found.lost.size() > kShown) text += fmt::format("\n  and {} more", found.lost.size() - kShown);
+  return Refusal{.ending = Ending::refused, .text = text, .deletions = found.lost.size()};
+}
+
+std::optional<Refusal> check_history(const Plan& plan) {
+  return refusal_for(plan, Reason::older_commit);
+}
+
+std::optional<Refusal> check_committed(const Desired& desired, const Facts& facts) {
+  const auto is_clean = [](const std::string& revision) {
+    return !revision.empty() && !revision.ends_with("-dirty");
+  };
+  const std::string live = resources::last_applied_commit(desired, facts);
+  if (is_clean(desired.revision) || !is_clean(live)) return std::nullopt;
+  const std::string problem = desired.revision.empty()
+                                  ? "the configuration is not in a git commit"
+                                  : "the configuration has uncommitted changes (" + desired.revision + ')';
+  return Refusal{Ending::invalid,
+                 fmt::format("{}, and the last apply was from the clean commit {}: commit the files, or set "
+                             "CI=false to apply them as they are",
+                             problem, live)};
+}
+
+std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authority) {
+  // It signs, or makes hosts trust who signs: key and certificate have to fit each other before that.
+  if (!signs(plan)) return std::nullopt;
+  const Result<> ready = authority.check_ready();
+  return ready ? std::nullopt : std::optional(Refusal{Ending::failed, ready.error().text()});
+}
+
+std::optional<Refusal> check_replacement(const Plan& plan, const RunInput& desired, Observer& observer) {
+  if (!desired.options.new_authority) return std::nullopt;
+  if (auto refusal = refusal_for(plan, Reason::cannot_sign)) return refusal;
+  if (!signs(plan))
+    observer.tell(
+        "--new-authority has no effect: the hosts already trust the CA in `[ca] dir`. To replace that CA, "
+        "first move its ca.pem and ca.key away");
+  return std::nullopt;
+}
+
+bool makes_databases(const Plan& plan) {
+  return has_any<CreateDatabase, AdoptDatabase>(plan);
+}
+
+bool waits_for_members(const Plan& plan) {
+  return std::ranges::any_of(plan.changes, [](const Change& change) {
+    return change.verb == Verb::defer &&
+           (change.id.kind == kSchemaKind || change.reason == Reason::gate_closed);
+  });
+}
+
+const Change* refused_change(const Plan& plan) {
+  const auto found = std::ranges::find_if(plan.changes, [](const Change& change) {
+    return change.is_put_off(Reason::seems_lost) || change.is_put_off(Reason::cannot_sign);
+  });
+  return found == plan.changes.end() ? nullptr : &*found;
+}
+
+}  // namespace kiln::engine

@@ -1,0 +1,23 @@
+#include "health/probes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "health/host_checks.h"
+#include "health/works.h"
+#include "resources/resources.h"
+
+namespace kiln::health {
+
+std::vector<Probe> all_probes(const RunInput& desired) {
+  std::vector<Probe> probes = resources::probes_of_resources(desired);
+  for (Probe& probe : probes_of_host_checks(desired)) probes.push_back(std::move(probe));
+  for (Probe& probe : probes_of_works(desired, resources::widest(desired)))
+    probes.push_back(std::move(probe));
+  std::ranges::sort(probes);
+  const auto repeated = std::ranges::unique(probes);
+  probes.erase(repeated.begin(), repeated.end());
+  return probes;
+}
+
+}  // namespace kiln::health
