@@ -186,14 +186,14 @@ Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Lim
   facts.merge(observe(desired, doctor_port_probes(desired, facts), seams, limits));
   facts.merge(observe(desired, doctor_handshake_probes(desired, facts), seams, limits));
   // Everything that is judged is seen, absent or unknown.
-  Checkup checkup = judge_all(desired, facts, seams.clock.now());
+  RunInput with_history = desired;
+  with_history.history = engine::read_history(seams.history, desired, facts);
+  Checkup checkup = judge_all(with_history, facts, seams.clock.now());
   if (engine::nobody_answers(desired, facts)) {  // all else is unknown for the same reasons
     std::erase_if(checkup.checks, [](const Examination& check) { return check.check != kHosts; });
     return checkup;
   }
   const bool ended = checkup.checks.size() == 1;  // the file is not the deployment's
-  RunInput with_history = desired;
-  with_history.history = engine::read_history(seams.history, desired, facts);
   engine::Pending rest =
       ended ? engine::Pending{}
             : engine::pending(with_history, facts, seams.random, seams.history.way_to_former);
