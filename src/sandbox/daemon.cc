@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <sys/prctl.h>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -28,7 +29,21 @@ std::unexpected<Error> system_failure(const std::string& doing, int number) {
               doing + ": " + std::generic_category().message(number));
 }
 
-/// For a process that is not in the foreground.
+std::vector<std::string> assignments(const Variables& variables) {
+  std::vector<std::string> environment;
+  for (const auto& [name, value] : variables) environment.push_back(name + '=' + value);
+  return environment;
+}
+
+std::vector<char*> pointers(std::vector<std::string>& texts) {
+  std::vector<char*> list;
+  list.reserve(texts.size() + 1);
+  for (std::string& text : texts) list.push_back(text.data());
+  list.push_back(nullptr);
+  return list;
+}
+
+/// The process group and the streams of a daemon.
 struct Background {
   pid_t group;  ///< 0: a new one
   int input;    ///< -1: /dev/null
@@ -36,15 +51,8 @@ struct Background {
 };
 
 Result<pid_t> spawn_process(std::vector<std::string> command, const Variables& variables,
-                            const std::optional<Background>& background) {
-  std::vector<std::string> environment;
-  for (const auto& [name, value] : variables) environment.push_back(name + '=' + value);
-  const auto pointers = [](std::vector<std::string>& texts) {
-    std::vector<char*> list;
-    for (std::string& text : texts) list.push_back(text.data());
-    list.push_back(nullptr);
-    return list;
-  };
+                            const Background& background) {
+  std::vector<std::string> environment = assignments(variables);
   posix_spawn_file_actions_t files;
   posix_spawnattr_t attributes;
   posix_spawn_file_actions_init(&files);
@@ -55,19 +63,17 @@ Result<pid_t> spawn_process(std::vector<std::string> command, const Variables& v
   sigaddset(&signals, SIGPIPE);  // kiln ignores it
   posix_spawnattr_setsigdefault(&attributes, &signals);
   posix_spawnattr_setflags(&attributes, static_cast<short>(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF |
-                                                           (background ? POSIX_SPAWN_SETPGROUP : 0)));
-  if (background) {
-    posix_spawnattr_setpgroup(&attributes, background->group);
-    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-      const int source = stream == STDIN_FILENO ? background->input : background->output;
-      if (source < 0)
-        posix_spawn_file_actions_addopen(&files, stream, "/dev/null", O_RDWR, 0);
-      else
-        posix_spawn_file_actions_adddup2(&files, source, stream);
-    }
-    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    posix_spawn_file_actions_addchdir_np(&files, "/");
+                                                           POSIX_SPAWN_SETPGROUP));
+  posix_spawnattr_setpgroup(&attributes, background.group);
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    const int source = stream == STDIN_FILENO ? background.input : background.output;
+    if (source < 0)
+      posix_spawn_file_actions_addopen(&files, stream, "/dev/null", O_RDWR, 0);
+    else
+      posix_spawn_file_actions_adddup2(&files, source, stream);
   }
+  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
+  posix_spawn_file_actions_addchdir_np(&files, "/");
   pid_t child = 0;
   const int error = ::posix_spawnp(&child, command.front().c_str(), &files, &attributes,
                                    pointers(command).data(), pointers(environment).data());
@@ -148,7 +154,20 @@ Result<int> run_in_foreground(const std::vector<std::string>& command, const Var
   // env(1) searches the new PATH for the program.
   std::vector<std::string> words{"/usr/bin/env", "--"};
   words.insert(words.end(), command.begin(), command.end());
-  KILN_TRY_ASSIGN(const pid_t child, spawn_process(words, all, std::nullopt));
+  std::vector<std::string> environment = assignments(all);
+  const std::vector<char*> argv = pointers(words);
+  const std::vector<char*> envp = pointers(environment);
+  const pid_t parent = ::getpid();
+  // posix_spawn(3) cannot make the command end when kiln is killed.
+  const pid_t child = ::fork();
+  if (child < 0) return system_failure("cannot start `" + command.front() + '`', errno);
+  if (child == 0) {
+    constexpr int kCannotRun = 127;
+    static_cast<void>(::signal(SIGPIPE, SIG_DFL));  // kiln ignores it
+    if (::prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && ::getppid() == parent)
+      ::execve(argv.front(), argv.data(), envp.data());
+    ::_exit(kCannotRun);
+  }
   return wait_for_exit(child);
 }
 

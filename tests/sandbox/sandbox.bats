@@ -118,11 +118,13 @@ TOML
 
 @test "a temporary sandbox leaves nothing after SIGKILL at any time" {
   for delay in 0.01 0.03 0.06 0.1 0.2 0.4 1.5; do
-    setsid "$KILN" sandbox run -- sleep 60 > /dev/null 2>&1 3>&- &
-    sleep "$delay"
-    eventually 10 kill -KILL -- "-$!"
-    wait "$!" || true
-    eventually 20 nothing_left
+    for group in - ''; do # kiln with its process group, and kiln alone
+      setsid "$KILN" sandbox run -- bash -c 'exec -a "$TMPDIR/kiln-sandbox-command" sleep 60' > /dev/null 2>&1 3>&- &
+      sleep "$delay"
+      eventually 10 kill -KILL -- "$group$!"
+      wait "$!" || true
+      eventually 20 nothing_left
+    done
   done
 }
 
@@ -172,4 +174,11 @@ TOML
       sh -c '"$KILN" apply --sandbox --auto-approve && "$KILN" plan --sandbox --detailed-exitcode'
     shows "OVN $release.*no changes"
   done
+}
+
+@test "down with a file leaves the sandbox of another file running" {
+  kiln sandbox up
+  run -0 kiln sandbox down mistyped.toml
+  shows "no sandbox runs for mistyped.toml"
+  run -0 kiln sandbox status
 }

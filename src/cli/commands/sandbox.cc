@@ -89,7 +89,11 @@ ExitCode sandbox_run(const std::string& release, const Arguments& arguments, con
 }
 
 ExitCode use_sandbox(const Arguments& arguments, const World& world, Screen& screen) {
-  const Result<sandbox::Sandbox> found = sandbox::find(arguments.file, world.environment);
+  // `down FILE` never stops the sandbox of a neighboring file.
+  const bool only_its_own = arguments.word == "down" && arguments.file != Arguments{}.file;
+  const Result<sandbox::Sandbox> found =
+      only_its_own ? sandbox::open(sandbox::directory_for(arguments.file, world.environment))
+                   : sandbox::find(arguments.file, world.environment);
   if (!found && found.error().code() == ErrorCode::not_found && arguments.word == "down") {
     screen.result("no sandbox runs for " + arguments.file + '\n');
     return ExitCode::done;
