@@ -48,6 +48,20 @@ bool is_approved(const Plan& plan, const std::set<ResourceId>& shown) {
          });
 }
 
+/// With [northbound], no database server stops, but `kiln destroy` deletes the rows.
+std::optional<Refusal> back_up_external_rows(const Desired& desired, const std::string& under,
+                                             Session& session, Observer& observer) {
+  if (desired.mode() != Mode::northbound) return std::nullopt;
+  BackupOf of;
+  of.databases = {Database::northbound};
+  const Result<Backup> backup =
+      take_backup(desired, session.seams(), session.limits(), session.files(), under, of);
+  if (!backup) return Refusal{Ending::failed, "the backup failed: " + backup.error().text()};
+  observer.tell("the northbound database is backed up in " + backup->folder +
+                "; `kiln restore` can restore the rows from there");
+  return std::nullopt;
+}
+
 /// A failure is told by the report; what was put off makes it no better, and no step that failed waits.
 Ending ending_of_round(const Plan& plan, const Report& report) {
   if (plan.deferred() == 0 || report.taken_back() != TakenBack::no) return ending_of(report);
@@ -82,6 +96,8 @@ Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& 
     }
     if (!policy.approved && declined(&Observer::approves)) return consent;
   }
+  if (policy.everything_goes && refuse(back_up_external_rows(desired, policy.backups, session, observer)))
+    return consent;
   if (refuse(back_up_what_ends(plan, desired, policy.backups, session, observer))) return consent;
   refuse(take_turn(plan, desired, policy, session, observer));
   return consent;

@@ -413,6 +413,23 @@ std::string places_of(const std::vector<HostName>& hosts) {
   return join(names, ", ");
 }
 
+RowsLook listener_marks_look() {
+  return {Database::northbound, "Connection", {"external_ids"}};
+}
+
+/// A deployment that runs this database under the same name owns the same rows, but takes another lock.
+void check_external_name(const Context& context, Diags& diags) {
+  const ClusterSpec& cluster = context.desired.cluster;
+  const auto* listeners = context.facts.seen<RowsSeen>(kCluster, listener_marks_look());
+  if (!listeners || context.desired.mode() != Mode::northbound) return;
+  if (std::ranges::any_of(listeners->rows(),
+                          [&](const auto& row) { return is_of(row.second, cluster.name); }))
+    diags
+        .error("two-deployments", cluster.places.at("name"),
+               "the kiln deployment that runs this northbound database is also named `" + cluster.name + '`')
+        .help = "choose another name, or add the networks to that deployment's configuration";
+}
+
 /// Two deployments may have one name, and a file that has hosts of both is wrong about some of them.
 void check_identity(const Context& context, Diags& diags) {
   const auto& found = identity_in(context).found;
@@ -432,6 +449,7 @@ void check_identity(const Context& context, Diags& diags) {
 
 std::vector<Probe> probes_of_host_checks(const Desired& desired) {
   std::vector<Probe> probes = probes_of_tls(desired);
+  if (desired.mode() == Mode::northbound) probes.push_back({kCluster, listener_marks_look()});
   for (const auto& [name, node] : desired.nodes)
     for (Probe& probe : probes_of_owner(name)) probes.push_back(std::move(probe));
   for (const auto& [name, node] : desired.nodes) {
@@ -451,6 +469,7 @@ void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& dia
   check_centrals_at_work(desired, placement, diags);
   const Context context(desired, placement, facts);
   check_identity(context, diags);
+  check_external_name(context, diags);
   check_renamed(context, diags);
   check_bgp_hosts(context, diags);
   check_listen_address(context, diags);

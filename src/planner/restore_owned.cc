@@ -25,7 +25,11 @@ rows::RowStore store_of(const ovsdb::Standalone& backup, const ovsdb::Tables& ta
 class OwnedRestore {
  public:
   OwnedRestore(const std::string& cluster, const ovsdb::Standalone& backup, const ovsdb::Tables& now)
-      : backup_(backup), owner_(cluster), then_(store_of(backup, backup.rows)), now_(store_of(backup, now)) {}
+      : backup_(backup),
+        tables_(now),
+        owner_(cluster),
+        then_(store_of(backup, backup.rows)),
+        now_(store_of(backup, now)) {}
 
   Result<Restore> run() && {
     for (const RowKind* const kind : catalog::row_kinds()) {
@@ -35,6 +39,7 @@ class OwnedRestore {
         if (!then_.find(kind->table, uuid))
           add({.verb = rows::Edit::Verb::remove, .kind = kind, .uuid = uuid}).deleted++;
     }
+    KILN_TRY(check_foreign_references());
     auto transaction = rows::transaction_for(edits_, now_, owner_);
     if (!transaction) return fail(transaction.error(), "cannot restore this configuration's rows");
     restore_.transaction = std::move(*transaction);
@@ -44,6 +49,25 @@ class OwnedRestore {
  private:
   RowsRestored& add(rows::Edit edit) {
     return restore_.tables[edits_.emplace_back(std::move(edit)).kind->table];
+  }
+
+  /// The server would remove a weak reference to a deleted row from another manager's row.
+  Result<> check_foreign_references() const {
+    std::map<Uuid, const RowKind*> deleted;
+    for (const rows::Edit& edit : edits_)
+      if (edit.verb == rows::Edit::Verb::remove) deleted.emplace(edit.uuid, edit.kind);
+    for (const auto& [table, content] : tables_)
+      for (const auto& [uuid, row] : content) {
+        if (owner_.owns(row)) continue;
+        for (const auto& [name, value] : row)
+          for (const Uuid& target : value.as_uuids())
+            if (const auto found = deleted.find(target); found != deleted.end())
+              return fail(ErrorCode::denied, "the restore would delete " +
+                                                 std::string(found->second->called) + ' ' + target.text() +
+                                                 ", which the unmanaged " + table + " row " + uuid.text() +
+                                                 " refers to in `" + name + "`; remove that reference first");
+      }
+    return {};
   }
 
   void restore_row(const RowKind& kind, const Uuid& uuid) {
@@ -89,10 +113,11 @@ class OwnedRestore {
     return changed;
   }
 
-  /// The keys in `paths` ("COLUMN:KEY") as they were, and all other keys as they are.
+  /// The keys in `paths` ("COLUMN:KEY") as they were, and all other keys as they are. A deleted row gets all
+  /// its keys back.
   static ovsdb::Value merged_map(const std::string& name, const std::set<std::string>& paths,
                                  const ovsdb::Row& then, const ovsdb::Row& now) {
-    TextMap merged = column(now, name).as_string_map();
+    TextMap merged = column(now.empty() ? then : now, name).as_string_map();
     std::erase_if(merged, [&](const auto& pair) { return paths.contains(name + ':' + pair.first); });
     for (const auto& [key, value] : column(then, name).as_string_map())
       if (paths.contains(name + ':' + key)) merged[key] = value;
@@ -107,15 +132,18 @@ class OwnedRestore {
     };
     const std::vector<Uuid> earlier = column(then, key.column).as_uuids();
     ovsdb::Set merged;
+    // A deleted row gets back its references to those rows of others that still exist.
+    for (const Uuid& uuid : column(now.empty() ? then : now, key.column).as_uuids())
+      if (now_.find(key.refers_to().table, uuid) && !is_owned(now_, uuid) && !is_owned(then_, uuid))
+        merged.emplace_back(uuid);
+    if (key.refers_to_one() && !merged.empty()) return ovsdb::Value::set(std::move(merged));
     for (const Uuid& uuid : earlier)
       if (is_owned(then_, uuid) || is_owned(now_, uuid)) merged.emplace_back(uuid);
-    if (key.refers_to_one() && !merged.empty()) return ovsdb::Value::set(std::move(merged));
-    for (const Uuid& uuid : column(now, key.column).as_uuids())
-      if (!is_owned(now_, uuid)) merged.emplace_back(uuid);
     return ovsdb::Value::set(std::move(merged));
   }
 
   const ovsdb::Standalone& backup_;
+  const ovsdb::Tables& tables_;
   const rows::Owner owner_;
   const rows::RowStore then_;
   const rows::RowStore now_;

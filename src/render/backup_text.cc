@@ -23,8 +23,11 @@ std::string backup_text(const engine::Backup& backup, const Style& style) {
     table.row({std::string(schema_name(copy.database)), copy.schema_version, bytes_text(copy.bytes),
                copy.member, std::to_string(copy.term), std::to_string(copy.index)});
   return table.text(style, 0) + '\n' +
-         hanging("", "backed up both databases of " + backup.cluster + " to " + backup.folder, style,
-                 Tone::good);
+         hanging("",
+                 std::string("backed up ") +
+                     (backup.databases.size() == 1 ? "the database" : "both databases") + " of " +
+                     backup.cluster + " to " + backup.folder,
+                 style, Tone::good);
 }
 
 std::string restore_text(const engine::Backup& backup, const engine::RestorePlan& restore,

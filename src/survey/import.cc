@@ -222,6 +222,11 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
   imported.desired.cluster.adopt = has_unmarked;
   imported.desired.northbound = source.northbound;
   if (cluster.empty() && !has_one_owner) note_guess(imported);
+  if (owners.contains(imported.desired.cluster.name))
+    imported.notes["cluster"].emplace_back(
+        "A kiln configuration with this name already manages rows in the database, and this file replaces "
+        "it: if you remove one of its objects here, apply deletes that object. To add a second "
+        "configuration, import with another --name.");
   if (has_unmarked)
     imported.notes["cluster"].emplace_back(
         "If another program manages some of the objects below, remove them from this file before you apply "

@@ -143,6 +143,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   apply
   run -0 kiln import --northbound "$OVN_NB_DB" imported.toml
   grep -qx 'name = "shop"' imported.toml
+  grep -q 'A kiln configuration with this name already manages rows' imported.toml
   run -0 --separate-stderr kiln plan --json imported.toml
   [[ $output != *'"verb": "delete"'* && $output != *'"verb": "create"'* ]]
 }
@@ -166,4 +167,35 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   ovn-nbctl set NB_Global . nb_cfg=100
   run -2 kiln doctor
   shows "FAIL ovn-northd*has not processed*check: northd"
+}
+
+@test "a row that another manager refers to is deleted neither by apply nor by restore" {
+  kiln backup
+  cp "$file" kept.toml
+  printf '[switches.later.ports.p]\n' >> "$file"
+  apply
+  ovn-nbctl pg-add their_group later-p
+  group=$(ovn-nbctl list Port_Group their_group)
+  cp kept.toml "$file"
+  run -7 apply
+  shows "the unmanaged port group their_group refers to it"
+  run -1 kiln restore --name shop backups/shop-*
+  shows "which the unmanaged Port_Group row*refers to"
+  [ "$(ovn-nbctl list Port_Group their_group)" = "$group" ]
+  ovn-nbctl pg-del their_group
+  run -0 apply
+  assert_converged
+}
+
+@test "destroy takes a backup, from which a row returns with what others had added to it" {
+  apply
+  ovn-nbctl lb-add their-balancer 10.0.1.100:80 10.0.1.11:80 -- ls-lb-add web their-balancer \
+    -- set Logical_Switch web external_ids:note=theirs
+  run -0 kiln destroy --name shop --out saved
+  [ "$(ports)" = theirs-1 ]
+  run -0 kiln restore --name shop saved/shop-*
+  [ "$(ports)" = "theirs-1 web-web1 web-web2" ]
+  [ "$(ovn-nbctl get Logical_Switch web external_ids:note)" = theirs ]
+  run -0 ovn-nbctl ls-lb-list web
+  shows their-balancer
 }

@@ -58,7 +58,8 @@ CommandSpec backup_command() {
           "snapshot. kiln checks on the host that the copy is readable, and verifies its checksum after the "
           "transfer. A failed backup leaves no directory.\n\n"
           "If a database has lost its quorum, use --survivor to read the database files of one node. "
-          "Its servers need not be running.",
+          "Its servers need not be running.\n\nWith [northbound], copies that database through its remotes, "
+          "and the southbound database too if there is a [southbound] table.",
       .example = "kiln backup --out /srv/backups",
       .takes_file = true,
       .options = {{"--survivor", "NODE", "back up this node's database files; needs no quorum", nullptr,

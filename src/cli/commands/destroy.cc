@@ -25,7 +25,7 @@ CommandSpec destroy_command() {
               "confirm with the cluster name, takes a backup and runs the plan.\n\n"
               "The database files are also archived on their nodes, in /var/lib/ovn/kiln-left-TIME. The "
               "configuration and the CA are kept. So are protected resources and the resources that they "
-              "depend on.",
+              "depend on.\n\nWith [northbound], deletes the rows of this configuration from that database.",
           .example = "kiln destroy --name edge",
           .takes_file = true,
           .options = {{"--name", "NAME", "confirm with the cluster name instead of a prompt", nullptr,

@@ -153,6 +153,9 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   if (!restore) return refuse(restore.error(), screen);
   if (restore->plan.steps.empty()) {
     screen.talk("every row already matches the backup\n");
+    if (desired.connects_directly())
+      screen.talk("only rows with the ownership mark of " + desired.cluster.name +
+                  " were compared; the backup's other rows are never restored\n");
     return terminal.end(Report{});
   }
   screen.talk(render::restore_text(*backup, *restore, screen.err_style()) + '\n');

@@ -62,9 +62,10 @@ void check_speaker(const NodeSpec& node, const Desired& desired, Diags& diags) {
   const Span& place = bgp.places.at("interfaces");
   if (!desired.cluster.central_ips.empty())
     diags
-        .error(
-            "bad-value", place,
-            "BGP needs rows in the northbound database, which kiln does not manage when `central-ips` is set")
+        .error("bad-value", place,
+               desired.connects_directly() ? "kiln does not manage BGP on the chassis of an external OVN"
+                                           : "BGP needs rows in the northbound database, which kiln does not "
+                                             "manage when `central-ips` is set")
         .help = "remove `bgp`";
   if (!node.auto_services && !node.has("chassis"))
     diags.error("bad-value", place, node.name + " has `bgp` but is not a chassis").help =

@@ -17,6 +17,37 @@
 namespace kiln::resources {
 namespace {
 
+/// For each row that a row without this cluster's mark refers to, that row: "port group web".
+struct ForeignReferences {
+  std::map<Uuid, std::string> by_target;
+};
+
+ForeignReferences find_foreign_references(const Context& context) {
+  ForeignReferences found;
+  for (const RowKind* kind : catalog::row_kinds()) {
+    const RowsSeen* seen = rows_seen(context.facts, *kind);
+    if (!seen) continue;
+    for (const auto& [uuid, row] : seen->rows()) {
+      if (is_of(row, context.desired.cluster.name)) continue;
+      for (const RowKey& key : kind->keys)
+        if (key.refers_to)
+          for (const Uuid& target : column(row, key.column).as_uuids())
+            found.by_target.emplace(target,
+                                    std::string(kind->called) + ' ' +
+                                        column(row, kind->name_column).as_string().value_or(uuid.text()));
+    }
+  }
+  return found;
+}
+
+/// The server would remove a weak reference from another manager's row, and so change that row.
+std::string why_referenced(const Context& context, const Uuid& uuid) {
+  const auto references = context.cached<ForeignReferences>([&] { return find_foreign_references(context); });
+  const auto found = references->by_target.find(uuid);
+  if (found == references->by_target.end()) return "";
+  return "the unmanaged " + found->second + " refers to it; remove that reference first";
+}
+
 class UnwantedRow : public Resource {
  public:
   UnwantedRow(const Context& context, const RowKind& kind, const std::string& key, const Uuid& uuid,
@@ -29,6 +60,7 @@ class UnwantedRow : public Resource {
     const ovsdb::Row& row = rows_seen(context.facts, kind)->rows().at(uuid);
     if (kind.name_column[0] != '\0')
       in_use_ = why_it_stays(context, kind, column(row, kind.name_column).as_string().value_or(""));
+    if (in_use_.empty() && context.desired.connects_directly()) in_use_ = why_referenced(context, uuid);
     if (kind.parent) {
       taken_ = take_from_parents(context, kind, uuid);
       for (const Uuid& holder : rows_in(context, kind).holders_of(uuid)) keep_with(context, holder);
