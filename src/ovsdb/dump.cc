@@ -12,27 +12,27 @@ namespace kiln::ovsdb {
 namespace {
 
 /// One record of ovsdb(5), Standalone Format.
-std::string file_record(std::string json) {
-  json += '\n';
+std::string file_record(std::string encoded) {
+  encoded += '\n';
   std::array<unsigned char, SHA_DIGEST_LENGTH> digest{};
-  SHA1(reinterpret_cast<const unsigned char*>(json.data()), json.size(), digest.data());
-  return "OVSDB JSON " + std::to_string(json.size()) + ' ' +
-         hexadecimal(std::string(digest.begin(), digest.end())) + '\n' + json;
+  SHA1(reinterpret_cast<const unsigned char*>(encoded.data()), encoded.size(), digest.data());
+  return "OVSDB JSON " + std::to_string(encoded.size()) + ' ' +
+         hexadecimal(std::string(digest.begin(), digest.end())) + '\n' + encoded;
 }
 
 std::string tables_json(const Tables& tables) {
-  std::string json = R"({"_comment":"produced by kiln backup")";
+  std::string encoded = R"({"_comment":"produced by kiln backup")";
   for (const auto& [table, rows] : tables) {
     if (rows.empty()) continue;
-    json += ',' + notation(Value(table)) + ':';
+    encoded += ',' + notation(Value(table)) + ':';
     char separator = '{';
     for (const auto& [uuid, row] : rows) {
-      json += separator + ('"' + uuid.text() + "\":" + notation(row));
+      encoded += separator + ('"' + uuid.text() + "\":" + notation(row));
       separator = ',';
     }
-    json += '}';
+    encoded += '}';
   }
-  return json + '}';
+  return encoded + '}';
 }
 
 }  // namespace

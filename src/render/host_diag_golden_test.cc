@@ -5,6 +5,7 @@
 #include <map>
 
 #include "config/checks/identities.h"
+#include "config/checks/remotes.h"
 #include "config/load.h"
 #include "health/host_checks.h"
 #include "model/slugs.h"
@@ -146,6 +147,7 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
        rows[Uuid{}]["external_ids"] = ovsdb::Value::string_map({{"kiln-node-n2", "192.0.2.22"}});
        hosts.facts.set({kCluster, resources::roster_look()}, RowsSeen(std::move(rows)));
      }},
+    {"no-nodes", [](Hosts& hosts) { hosts.file = "[cluster]\nname = \"edge\"\n"; }},
     {"too-little-disk", [](Hosts& hosts) { hosts.n1.free_bytes = std::int64_t{100} << 20; }},
     {"two-deployments",
      [](Hosts& hosts) {
@@ -166,6 +168,7 @@ std::string said(Hosts hosts, Diags& diags) {
   EXPECT_TRUE(loaded.desired) << render_diags(loaded.diags, loaded.sources, false);
   if (!loaded.desired) return {};
   hosts.facts.set({"n1", HostLook{}}, hosts.n1);
+  config::require_target(*loaded.desired, diags);
   config::check_identities(*loaded.desired, files, diags);
   health::check_against_hosts(RunInput(*loaded.desired), hosts.facts, diags);
   return render_diags(diags, loaded.sources, false);

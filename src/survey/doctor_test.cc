@@ -140,6 +140,17 @@ TEST(Doctor, where_nothing_was_ever_applied_nothing_works) {
   EXPECT_EQ(bench.transport.acted, Slugs{});
 }
 
+TEST(Doctor, fails_if_only_the_journal_knows_the_members) {
+  engine::Bench bench;
+  bench.transport.otherwise = Absent{};
+  bench.seams.history.members = [] {
+    return std::map<Database, std::set<std::string>>{{Database::northbound, {"n9"}}};
+  };
+  const Checkup checkup = examine(engine::centrals(3), bench.seams, bench.limits);
+  ASSERT_EQ(checkup.checks.size(), 1U);
+  EXPECT_TRUE(checkup.checks.front().findings.front().evidence.contains("the local journal records n9"));
+}
+
 // `kiln apply` would refuse the file, and whoever was sent there come back.
 TEST(Doctor, where_the_file_does_not_fit_the_hosts_that_comes_before_an_apply) {
   engine::Bench bench;

@@ -124,7 +124,7 @@ with tempfile.TemporaryDirectory() as folder:
             if word not in commands:
                 wrong.append(f"{name}: there is no command `kiln {word}`")
                 continue
-            for option in re.findall(r"(?<=\s)(--?[a-z][a-z-]*)", rest):
+            for option in re.findall(r"(?<=\s)(--?[a-z][a-z-]*)", rest.split(" -- ")[0]):
                 if not re.search(rf"(?<![\w-]){option}(?![\w-])", help_of(word)):
                     wrong.append(f"{name}: `kiln {word}` has no option {option}")
 

@@ -11,7 +11,7 @@ class Runner(ScratchRepository):
     def setUp(self):
         super().setUp()
         self.copy("check", ".ci/results.py", "tests/lab/run", "tests/lab/common.bash")
-        self.write(".ci/install.sh", "install_packages() { :; }\n")
+        self.write(".ci/install.sh", "install_packages() { :; }\nwhy_no_lab() { :; }\n")
         self.write("bin/cmake", "#!/bin/sh\n")
         self.write("bin/npm", "#!/bin/sh\n")
         self.write("lab/lab", '#!/bin/sh\n[ "$1" = apart ] || exit 0\nshift\nexec "$@"\n')

@@ -9,7 +9,8 @@
 namespace kiln::config {
 namespace {
 
-void check_remote_table(const RemoteSpec& spec, const std::string& table, Diags& diags) {
+void check_remote_table(const RemoteSpec& spec, const RemoteSpec& northbound, const std::string& table,
+                        Diags& diags) {
   std::vector<std::string> unencrypted;
   bool uses_tls = false;
   for (const std::string& text : spec.remotes) {
@@ -27,7 +28,8 @@ void check_remote_table(const RemoteSpec& spec, const std::string& table, Diags&
   for (const auto& [key, path] :
        {std::pair("private-key", spec.private_key), std::pair("certificate", spec.certificate),
         std::pair("ca-cert", spec.ca_cert)})
-    if (path.empty() && !spec.places.has(key)) missing.push_back('`' + std::string(key) + '`');
+    if (path.empty() && !spec.places.has(key) && !northbound.places.has(key))
+      missing.push_back('`' + std::string(key) + '`');
   if (uses_tls && !missing.empty())
     diags
         .error("missing-key", spec.places.at("remote"),
@@ -38,8 +40,8 @@ void check_remote_table(const RemoteSpec& spec, const std::string& table, Diags&
 }  // namespace
 
 void check_remotes(const Desired& desired, Diags& diags) {
-  check_remote_table(desired.northbound, "northbound", diags);
-  check_remote_table(desired.southbound, "southbound", diags);
+  check_remote_table(desired.northbound, desired.northbound, "northbound", diags);
+  check_remote_table(desired.southbound, desired.northbound, "southbound", diags);
   const Span& northbound = desired.northbound.places.self;
   if (desired.southbound.places.self.known() && !northbound.known())
     diags.error("missing-key", desired.southbound.places.self, "[southbound] needs a [northbound] table")
