@@ -58,7 +58,7 @@ Result<RowValue> value_of_key(const RowSpec& spec, const RowKey& key, const ovsd
                               const SpecRules& rules) {
   if (key.is_map()) return map_value(*spec.kind, key, row, rules);
   const ovsdb::Value& value = column(row, key.column);
-  const std::string text = value.as_string().value_or("");
+  std::string text = value.as_string().value_or("");
   if (key.field.name == "name") {
     if (!rules.normal_text(key.field.format, text))
       return inexpressible("its name is not valid in the configuration");

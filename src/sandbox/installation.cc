@@ -29,14 +29,16 @@ Result<Installation> locate(const std::vector<std::string>& program_directories,
   Installation found;
   std::vector<std::string> missing;
   for (const char* const name :
-       {"ovsdb-tool", "ovsdb-server", "ovs-vswitchd", "ovn-northd", "ovn-controller"})
-    if ((found.programs[name] = find_file(program_directories, name, X_OK)).empty())
-      missing.emplace_back(name);
+       {"ovsdb-tool", "ovsdb-server", "ovs-vswitchd", "ovn-northd", "ovn-controller"}) {
+    found.programs[name] = find_file(program_directories, name, X_OK);
+    if (found.programs[name].empty()) missing.emplace_back(name);
+  }
   for (const auto& [database, name] : {std::pair(Database::northbound, "ovn/ovn-nb.ovsschema"),
                                        std::pair(Database::southbound, "ovn/ovn-sb.ovsschema"),
-                                       std::pair(Database::open_vswitch, "openvswitch/vswitch.ovsschema")})
-    if ((found.schemas[database] = find_file(share_directories, name, R_OK)).empty() && missing.empty())
-      missing.emplace_back(name);
+                                       std::pair(Database::open_vswitch, "openvswitch/vswitch.ovsschema")}) {
+    found.schemas[database] = find_file(share_directories, name, R_OK);
+    if (found.schemas[database].empty() && missing.empty()) missing.emplace_back(name);
+  }
   if (!missing.empty()) return fail(ErrorCode::not_found, "missing: " + join(missing, ", "));
   KILN_TRY_ASSIGN(
       const transport::Ended ended,

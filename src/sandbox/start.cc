@@ -170,7 +170,7 @@ Result<Sandbox> start_detached(const std::string& file, const Installation& ovn,
   for (fs::directory_iterator entry(directory, error), end; !error && entry != end; entry.increment(error))
     fs::remove_all(entry->path(), error);
   KILN_TRY_ASSIGN(ProcessGroup processes, ProcessGroup::start(directory));
-  const Sandbox sandbox = new_sandbox(directory, canonical_path(file), ovn, processes.id());
+  Sandbox sandbox = new_sandbox(directory, canonical_path(file), ovn, processes.id());
   KILN_TRY(Startup(sandbox, ovn, processes).run());
   KILN_TRY(processes.detach());
   return sandbox;

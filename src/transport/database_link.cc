@@ -96,7 +96,7 @@ Result<std::string> DatabaseLink::swap_lease(const std::string& expected, const 
   KILN_TRY_ASSIGN(const Lease lease, read_lease(wanted));
   for (int attempt = 0;; ++attempt) {
     KILN_TRY_ASSIGN(const auto ids, global_ids(timeout));
-    const std::string now = ids && northbound ? lease_in(*ids, keys_) : "";
+    std::string now = ids && northbound ? lease_in(*ids, keys_) : "";
     if (northbound && now != expected) return now;
     KILN_TRY_ASSIGN(const auto write, !ids         ? first_lease(database_, lease, keys_)
                                       : northbound ? write_lease(*ids, wanted, keys_)
