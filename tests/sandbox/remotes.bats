@@ -99,7 +99,7 @@ refused() {
 @test "a read-only connection can plan, but not apply" {
   ovsdb-tool create nb.db "$schemas/ovn-nb.ovsschema"
   printf '{"remotes": {"pssl:6641:%s": {"read-only": true}}, "databases": {"%s": {}}}' "$loopback.9" "$PWD/nb.db" > server.json
-  server read-only --config-file=server.json
+  server read-only --config-file="$PWD/server.json"
   configure "ssl:$loopback.9:6641"
   run -2 kiln plan --detailed-exitcode
   refused "the connection is read-only"
