@@ -88,7 +88,6 @@ TOML
 @test "then all of it, and no packet is lost" {
   ping_begins n1 vm1 172.16.255.55 0.02
   eventually 120 reachable "$(address n4)"
-  eventually 120 on n4 sh -c 'ovn-appctl -t ovn-controller connection-status | grep -qx connected'
   run -0 apply
   ping_ends n1
   converted=$(at "did convert")

@@ -16,8 +16,7 @@ convert_database() {
   brings=$(ovsdb-tool schema-version "$schema")
   [ "$brings" = "$5" ] || { echo "the installed packages now provide schema $brings, not the planned one" >&2; exit 1; }
   make_copy_folder /var/lib/ovn/.kiln-copy-
-  brings=$(ovsdb-tool schema-version "$8")
-  [ "$brings" = "$(ovsdb-client -t "$limit" get-schema-version "unix:$7" "$6")" ] || converted_copy "$6" "unix:$7" "$8"
+  check_other_database "$6" "unix:$7" "$8"
   # The server may write the file anew meanwhile: what it has added to this one is still there.
   exec 9<"$file"
   size=$(stat -c %s "$file")
@@ -30,6 +29,21 @@ convert_database() {
     FILENAME ~ /changed$/ { changed[$1] = 1; next }
     !($2 in changed) && n++ < 5 { printf("%s%s %s", (n > 1 ? ", " : ""), $1, $2) }' "$d/changed" "$d/others")
   [ -z "$lost" ] || { echo "$database was converted to schema $5, but the conversion changed or lost these rows: $lost" >&2; exit 1; }
+}
+
+# check_other_database DATABASE SERVER SCHEMA-FILE   fails unless it has that schema or a copy can be converted to it
+#
+# Its own conversion may run at the same time, and closes every connection to its server.
+check_other_database() {
+  brings=$(ovsdb-tool schema-version "$3")
+  tries=1
+  until served=$(ovsdb-client -t "$limit" get-schema-version "$2" "$1") &&
+    { [ "$served" = "$brings" ] || ovsdb-client -t "$limit" --no-leader-only backup "$2" "$1" >"$d/copy"; }; do
+    [ "$tries" -lt 3 ] || exit 1
+    tries=$((tries + 1))
+    sleep 1
+  done
+  [ "$served" = "$brings" ] || ovsdb-tool convert "$d/copy" "$3"
 }
 
 # converted_copy DATABASE SERVER SCHEMA-FILE   into $d/copy
