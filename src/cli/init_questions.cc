@@ -153,7 +153,8 @@ class Questions {
       return std::string();
     };
     std::string interfaces;
-    if (!ask_optional("BGP interfaces of every chassis, such as eth2+eth3", interfaces, check)) return false;
+    if (!ask_optional("BGP interfaces of every chassis, separated by + (eth2+eth3)", interfaces, check))
+      return false;
     for (InitNode& node : answers_.nodes)
       if (node.services.empty() || std::ranges::count(node.services, "chassis") > 0)
         node.bgp = split(interfaces, '+');

@@ -39,9 +39,9 @@ CommandSpec completion_command() {
           .group = CommandGroup::other,
           .summary = "print a shell completion script",
           .detail =
-              "SHELL is bash, zsh or fish. The script completes commands, options, nodes, daemons, run ids, "
-              "the names of error messages, and the resource and step ids of saved plans (`*.plan`). "
-              "Completion contacts no "
+              "SHELL is bash, zsh or fish. The script completes commands, options, nodes, daemons, run ids "
+              "and the names of error messages. For a saved plan (`*.plan`), it also completes resource ids "
+              "and step ids. Completion contacts no "
               "host.",
           .example = "source <(kiln completion bash)",
           .word = "SHELL",

@@ -39,7 +39,7 @@ void check_moved(const RowSpec& thing, const std::string& name, const Span* stil
         fmt::format("`{}` is marked as renamed from `{}`, but the configuration still defines `{}`", name,
                     thing.moved, thing.moved));
     diag.notes.push_back({.text = "the old name is defined here", .span = *still_there});
-    diag.help = "remove `moved`; it is not needed after the rename has been applied";
+    diag.help = "to rename it, remove the old definition; if it was already renamed, remove `moved`";
   } else if (const auto* first = used.claim(thing.moved, name, place)) {
     report_twice(
         diags, "moved-twice", place,
