@@ -249,7 +249,7 @@ Result<Installation> fetch(const std::string& release, const Environment& enviro
       if (is_of_release(present.version, release)) return std::move(present);
   if (::access("/usr/bin/apt-get", X_OK) != 0)
     return fail(ErrorCode::not_found,
-                "fetching needs apt: on this system, install OVN with its package manager");
+                "downloading OVN needs apt; install OVN with this system's package manager instead");
   KILN_TRY(Download::make_directory(fs::path(cache).parent_path()));
   ::mkdir(cache.c_str(), 0755);
   KILN_TRY(check_private(cache));

@@ -260,7 +260,7 @@ text = re.sub(r"(?m)^\[nodes\.n3[.\]](?:.*\n)(?:(?!\[).*\n)*", "", text)
 open(sys.argv[1], "w").write(text)
 PY
   run -0 found stranger-members FAIL OVN_Northbound "at ssl:$(address n3):6643 is a member, but matches no node in the configuration"
-  run -0 found stale-chassis WARN "chassis n3" "its node was deleted from the configuration"
+  run -0 found stale-chassis WARN "chassis n3" "its node is no longer in the configuration"
   mv all.toml "$file"
   run -0 all_well
 }

@@ -107,7 +107,7 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   kiln plan "$file" > plan.log
   grep -q 'n4 is no longer in the configuration and will be removed' plan.log
   run -1 kiln doctor "$file" --json
-  [[ $output == *"its node was deleted from the configuration"* ]]
+  [[ $output == *"its node is no longer in the configuration"* ]]
   run -1 kiln status "$file"
   shows "n4 $(address n4) not configured * chassis (not configured)"
   timeout -s KILL 3 "$KILN" apply "$file" --auto-approve > killed.log 2>&1 || true
