@@ -112,8 +112,8 @@ struct Followed {
 
   void write(const Transaction& transaction) const {
     const auto client = LeaderFinder({remote_of(*server)}, {}, "Small").connect(kPatience);
- ASSERT_TRUE(client) << client.error().text();
- const auto results = (*client)->transact("Small", transaction, kPatience);
+    ASSERT_TRUE(client) << client.error().text();
+    const auto results = (*client)->transact("Small", transaction, kPatience);
     ASSERT_TRUE(results) << results.error().text();
   }
   /// Updates the replica once, and compares it with a fresh read.

@@ -67,8 +67,8 @@ class Edits : public testing::Test {
   }
   void commit(const std::vector<Edit>& edits, const Owner* owner = nullptr) {
     const auto made = transaction_for(edits, store, owner ? *owner : mine);
- ASSERT_TRUE(made) << made.error().text();
- const Result<> sent = send(*made);
+    ASSERT_TRUE(made) << made.error().text();
+    const Result<> sent = send(*made);
     ASSERT_TRUE(sent) << sent.error().text();
   }
   std::string refusal(const std::vector<Edit>& edits) const {

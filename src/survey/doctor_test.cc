@@ -147,7 +147,7 @@ TEST(Doctor, fails_if_only_the_journal_knows_the_members) {
     return std::map<Database, std::set<std::string>>{{Database::northbound, {"n9"}}};
   };
   const Checkup checkup = examine(engine::centrals(3), bench.seams, bench.limits);
-  ASSERT_EQ(checkup.checks.size(), 1U);
+  ASSERT_EQ(checkup.checks.front().findings.size(), 1U);
   EXPECT_TRUE(checkup.checks.front().findings.front().evidence.contains("the local journal records n9"));
 }
 
