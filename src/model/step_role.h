@@ -7,7 +7,7 @@
 
 #include "model/id.h"
 
-/// The steps that other code has to recognize. Saved plans and journals store a step's resource and role as
+/// The steps that other code has to recognise. Saved plans and journals store a step's resource and role as
 /// its id, "database/n1/nb:join", so the names are part of those formats.
 
 namespace kiln {

@@ -89,7 +89,7 @@ ExitCode sandbox_run(const std::string& release, const Arguments& arguments, con
 }
 
 ExitCode use_sandbox(const Arguments& arguments, const World& world, Screen& screen) {
-  // `down FILE` never stops the sandbox of a neighboring file.
+  // `down FILE` never stops the sandbox of a neighbouring file.
   const bool only_its_own = arguments.word == "down" && arguments.file != Arguments{}.file;
   const Result<sandbox::Sandbox> found =
       only_its_own ? sandbox::open(sandbox::directory_for(arguments.file, world.environment))
