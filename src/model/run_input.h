@@ -27,7 +27,7 @@ struct Scope {
   bool operator==(const Scope&) const = default;
 };
 
-/// The choices of whoever starts a run.
+/// The command-line options of a run.
 struct RunOptions {
   Scope scope;
   bool purge = false;          ///< also delete the archived files of nodes that leave

@@ -132,7 +132,7 @@ class OwnedRestore {
     };
     const std::vector<Uuid> earlier = column(then, key.column).as_uuids();
     ovsdb::Set merged;
-    // A deleted row gets back its references to those rows of others that still exist.
+    // A deleted row gets back its references to unmanaged rows that still exist.
     for (const Uuid& uuid : column(now.empty() ? then : now, key.column).as_uuids())
       if (now_.find(key.refers_to().table, uuid) && !is_owned(now_, uuid) && !is_owned(then_, uuid))
         merged.emplace_back(uuid);

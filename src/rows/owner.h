@@ -9,7 +9,7 @@
 
 namespace kiln::rows {
 
-/// Whoever manages some rows of a shared database. Its rows carry its ownership mark.
+/// One manager of a shared database. Its rows carry its ownership mark.
 class Owner {
  public:
   explicit Owner(std::string name) : name_(std::move(name)) {}

@@ -24,7 +24,7 @@ ovsdb::Transaction guarded_first(Database database, const ovsdb::Transaction& tr
 bool guard_failed(const Error& error, const ovsdb::Transaction& guarded);
 
 /// Writes the fence where `external_ids` is what the row holds; fails (precondition) if it has changed. What
-/// holds a fence of somebody who came later is refused (is_fenced()).
+/// holds the fence of a later lock holder is refused (is_fenced()).
 Result<ovsdb::Transaction> raise_fence(Database database, const ovsdb::Value& external_ids,
                                        const Fence& fence, const KeyScope& keys = {});
 

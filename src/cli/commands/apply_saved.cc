@@ -74,7 +74,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
     if (const auto closed = check_saved_commit(wanted->desired, arguments, world, session, screen))
       return terminal.end(*closed);
   engine::Policy policy = policy_of(arguments, wanted->desired, "apply");
-  policy.approved = true;  // whoever saved the plan has seen it
+  policy.approved = true;  // the user saw the plan when saving it
   const auto refuse = [&](const std::vector<planner::Stale>& stale) {
     terminal.show_stale(saved->plan.id, stale, true);
     screen.talk("create a new plan: kiln plan -o " + arguments.file + ' ' + saved->file + '\n');
