@@ -59,131 +59,127 @@ TEST_F(RejectedRowsTest, a_bad_match_is_reported_once_at_its_line) {
   const Span place{.file = "kiln.toml", .line = 12};
   desired_.row(catalog::acl(), "g/block").places.keys["match"] = place;
   const auto found = rejected(
-      {
-    R"log(lflow|WARN|error parsing match "reg0[10] == 1 && (outport == @g && ipv4)log" : Syntax error at `ipv4' expecting field name.)", R"log(lflow|WARN|error parsing match "reg0[9] == 1 && (outport == @g && ipv4)log"
-        : Syntax error at `ipv4' expecting field name.)"}); ASSERT_EQ(found.size(), 1U); EXPECT_EQ(
-              found[0].resource.text(), "acl/g/block");
-    EXPECT_EQ(found[0].place, place);
-    EXPECT_EQ(found[0].reason,
-              "ovn-controller cannot parse the match, so the ACL has no effect: Syntax error at `ipv4' "
-              "expecting field name.");
-    EXPECT_TRUE(found[0].self_contained);
+      {R"log(lflow|WARN|error parsing match "reg0[10] == 1 && (outport == @g && ipv4)": Syntax error at `ipv4' expecting field name.)log",
+       R"log(lflow|WARN|error parsing match "reg0[9] == 1 && (outport == @g && ipv4)": Syntax error at `ipv4' expecting field name.)log"});
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].resource.text(), "acl/g/block");
+  EXPECT_EQ(found[0].place, place);
+  EXPECT_EQ(found[0].reason,
+            "ovn-controller cannot parse the match, so the ACL has no effect: Syntax error at `ipv4' "
+            "expecting field name.");
+  EXPECT_TRUE(found[0].self_contained);
 }
 
 TEST_F(RejectedRowsTest, a_match_may_have_quotes_and_newlines) {
-    add(catalog::acl(), "g/web", {{"match", "outport == \"a-a1\" &&\n tcp.dport == 1"}});
-    EXPECT_EQ(
-        names({"lflow|WARN|error parsing match \"reg0[8] == 1 && (outport == \"a-a1\" &&\n tcp.dport == "
-               "1)\": Syntax error at `tcp.dport' expecting field name."}),
-        "acl/g/web");
+  add(catalog::acl(), "g/web", {{"match", "outport == \"a-a1\" &&\n tcp.dport == 1"}});
+  EXPECT_EQ(names({"lflow|WARN|error parsing match \"reg0[8] == 1 && (outport == \"a-a1\" &&\n tcp.dport == "
+                   "1)\": Syntax error at `tcp.dport' expecting field name."}),
+            "acl/g/web");
 }
 
 TEST_F(RejectedRowsTest, a_match_that_is_only_part_of_the_bad_one_is_not_blamed) {
-    add(catalog::acl(), "g/fine", {{"match", "ip4"}});
-    EXPECT_EQ(names({R"log(lflow|WARN|error parsing match "bogus && (ip4)": Syntax error at `bogus')log"}),
-              "");
+  add(catalog::acl(), "g/fine", {{"match", "ip4"}});
+  EXPECT_EQ(names({"lflow|WARN|error parsing match \"bogus && (ip4)\": Syntax error at `bogus'"}), "");
 }
 
 TEST_F(RejectedRowsTest, an_unknown_set_counts_only_while_the_configuration_lacks_it) {
-    add(catalog::acl(), "g/x", {{"match", "outport == @g && ip4.src == $nope"}});
-    const Texts log = {
-        R"log(lflow|WARN|error parsing match "(reg0[9] == 1) && outport == @g && ip4.src == $nope": Syntax error at `$nope' expecting address set name.)log"};
-    ASSERT_EQ(names(log), "acl/g/x");
-    EXPECT_FALSE(rejected(log)[0].self_contained);
-    add(catalog::address_set(), "nope");
-    EXPECT_EQ(names(log), "");
+  add(catalog::acl(), "g/x", {{"match", "outport == @g && ip4.src == $nope"}});
+  const Texts log = {
+      R"log(lflow|WARN|error parsing match "(reg0[9] == 1) && outport == @g && ip4.src == $nope": Syntax error at `$nope' expecting address set name.)log"};
+  ASSERT_EQ(names(log), "acl/g/x");
+  EXPECT_FALSE(rejected(log)[0].self_contained);
+  add(catalog::address_set(), "nope");
+  EXPECT_EQ(names(log), "");
 }
 
 TEST_F(RejectedRowsTest, a_group_needs_a_port_on_every_switch_of_the_acl) {
-    add(catalog::acl(), "g/x", {{"match", "inport == @web"}});
-    add(catalog::port_group(), "web", {{"ports", Texts{"b/b1"}}});
-    const Texts log = {
-        R"log(lflow|WARN|error parsing match "inport == @web": Syntax error at `@web' expecting port group name.)log"};
-    ASSERT_EQ(names(log), "acl/g/x");
-    EXPECT_TRUE(rejected(log)[0].fix.contains("$web_ip4"));
-    add(catalog::port_group(), "web", {{"ports", Texts{"a/a1", "b/b1"}}});
-    EXPECT_EQ(names(log), "");
+  add(catalog::acl(), "g/x", {{"match", "inport == @web"}});
+  add(catalog::port_group(), "web", {{"ports", Texts{"b/b1"}}});
+  const Texts log = {
+      R"log(lflow|WARN|error parsing match "inport == @web": Syntax error at `@web' expecting port group name.)log"};
+  ASSERT_EQ(names(log), "acl/g/x");
+  EXPECT_TRUE(rejected(log)[0].fix.contains("$web_ip4"));
+  add(catalog::port_group(), "web", {{"ports", Texts{"a/a1", "b/b1"}}});
+  EXPECT_EQ(names(log), "");
 }
 
 TEST_F(RejectedRowsTest, dhcp_options_count_until_they_change) {
-    TextMap options{{"server_id", "10.1.0.1"},
-                    {"server_mac", "02:00:00:00:01:fe"},
-                    {"lease_time", "3600"},
-                    {"colour", "1"}};
-    add(catalog::dhcp_options(), "d", {{"cidr", "10.1.0.0/24"}, {"options", options}});
-    add(catalog::dhcp_options(), "elsewhere", {{"cidr", "10.2.0.0/24"}, {"options", options}});
-    const Texts log = {
-        R"log(lflow|WARN|error parsing actions "reg0[3] = put_dhcp_opts(offerip = 10.1.0.11, colour = 1, lease_time = 3600, netmask = 255.255.255.0, server_id = 10.1.0.1); next;": Syntax error at `colour' expecting DHCPv4 option name.)log"};
-    EXPECT_EQ(names(log), "dhcp-options/d");
-    options.erase("colour");
-    add(catalog::dhcp_options(), "d", {{"options", options}});
-    EXPECT_EQ(names(log), "");
+  TextMap options{{"server_id", "10.1.0.1"},
+                  {"server_mac", "02:00:00:00:01:fe"},
+                  {"lease_time", "3600"},
+                  {"colour", "1"}};
+  add(catalog::dhcp_options(), "d", {{"cidr", "10.1.0.0/24"}, {"options", options}});
+  add(catalog::dhcp_options(), "elsewhere", {{"cidr", "10.2.0.0/24"}, {"options", options}});
+  const Texts log = {
+      R"log(lflow|WARN|error parsing actions "reg0[3] = put_dhcp_opts(offerip = 10.1.0.11, colour = 1, lease_time = 3600, netmask = 255.255.255.0, server_id = 10.1.0.1); next;": Syntax error at `colour' expecting DHCPv4 option name.)log"};
+  EXPECT_EQ(names(log), "dhcp-options/d");
+  options.erase("colour");
+  add(catalog::dhcp_options(), "d", {{"options", options}});
+  EXPECT_EQ(names(log), "");
 }
 
 TEST_F(RejectedRowsTest, options_of_router_advertisements_count_until_they_change) {
-    const Texts log = {
-        R"log(lflow|WARN|error parsing actions "reg0[5] = put_nd_ra_opts(addr_mode = "slaac", slla = 02:00:00:00:00:01, rdnss = bad, prefix = fd00:1::/64); next;": Syntax error at `bad' expecting constant.)log"};
-    add(catalog::logical_router_port(), "r/pa",
-        {{"ipv6-ra-configs", TextMap{{"address_mode", "slaac"}, {"rdnss", "bad"}}}});
-    EXPECT_EQ(names(log), "logical-router-port/r/pa");
-    add(catalog::logical_router_port(), "r/pa",
-        {{"ipv6-ra-configs", TextMap{{"address_mode", "slaac"}, {"rdnss", "fd00::53"}}}});
-    EXPECT_EQ(names(log), "");
+  const Texts log = {
+      R"log(lflow|WARN|error parsing actions "reg0[5] = put_nd_ra_opts(addr_mode = "slaac", slla = 02:00:00:00:00:01, rdnss = bad, prefix = fd00:1::/64); next;": Syntax error at `bad' expecting constant.)log"};
+  add(catalog::logical_router_port(), "r/pa",
+      {{"ipv6-ra-configs", TextMap{{"address_mode", "slaac"}, {"rdnss", "bad"}}}});
+  EXPECT_EQ(names(log), "logical-router-port/r/pa");
+  add(catalog::logical_router_port(), "r/pa",
+      {{"ipv6-ra-configs", TextMap{{"address_mode", "slaac"}, {"rdnss", "fd00::53"}}}});
+  EXPECT_EQ(names(log), "");
 }
 
 TEST_F(RejectedRowsTest, next_hops_count_in_every_release_until_a_port_reaches_them) {
-    add(catalog::static_route(), "r/x", {{"ip-prefix", "10.7.0.0/24"}, {"nexthop", "10.9.0.1"}});
-    add(catalog::router_policy(), "r/p", {{"priority", std::optional(10)}, {"nexthops", Texts{"10.9.0.2"}}});
-    const std::vector<Texts> logs = {
-        {"northd|WARN|No path for static route 10.7.0.0/24; next hop 10.9.0.1",
-         "northd|WARN|No path for routing policy priority 10; next hop 10.9.0.2"},
-        {"northd|WARN|No path for static route 10.7.0.0/24 on router r; next hop 10.9.0.1",
-         "northd|WARN|Logical Router: r, policy (chain: '<Default>', match: 'ip4.dst == 10.2.0.0/24', "
-         "priority "
-         "10): no path for next hop 10.9.0.2"}};
-    for (const Texts& log : logs) EXPECT_EQ(names(log), "router-policy/r/p static-route/r/x");
-    add(catalog::logical_router_port(), "r/late", {{"networks", Texts{"10.9.0.254/24"}}});
-    for (const Texts& log : logs) EXPECT_EQ(names(log), "");
+  add(catalog::static_route(), "r/x", {{"ip-prefix", "10.7.0.0/24"}, {"nexthop", "10.9.0.1"}});
+  add(catalog::router_policy(), "r/p", {{"priority", std::optional(10)}, {"nexthops", Texts{"10.9.0.2"}}});
+  const std::vector<Texts> logs = {
+      {"northd|WARN|No path for static route 10.7.0.0/24; next hop 10.9.0.1",
+       "northd|WARN|No path for routing policy priority 10; next hop 10.9.0.2"},
+      {"northd|WARN|No path for static route 10.7.0.0/24 on router r; next hop 10.9.0.1",
+       "northd|WARN|Logical Router: r, policy (chain: '<Default>', match: 'ip4.dst == 10.2.0.0/24', "
+       "priority "
+       "10): no path for next hop 10.9.0.2"}};
+  for (const Texts& log : logs) EXPECT_EQ(names(log), "router-policy/r/p static-route/r/x");
+  add(catalog::logical_router_port(), "r/late", {{"networks", Texts{"10.9.0.254/24"}}});
+  for (const Texts& log : logs) EXPECT_EQ(names(log), "");
 }
 
 TEST_F(RejectedRowsTest, values_that_ovn_northd_quotes_lead_to_their_rows) {
-    add(catalog::logical_switch(), "a",
-        {{"other-config", TextMap{{"subnet", "10.1.0.1/32"}, {"ipv6_prefix", "fd00::/48"}}}});
-    add(catalog::load_balancer(), "l", {{"vips", TextMap{{"10.8.0.1:80", "10.1.0.11"}}}});
-    add(catalog::nat(), "r/f",
-        {{"type", "dnat"}, {"external-ip", "10.2.0.100"}, {"logical-ip", "10.1.0.0/24"}});
-    EXPECT_EQ(names({"ipam|WARN|36c3955c-b0bd-473e-8d7e-138a756ef3a7: bad 'subnet' 10.1.0.1/32"}),
-              "logical-switch/a");
-    EXPECT_EQ(
-        names({"ipam|WARN|36c3955c-b0bd-473e-8d7e-138a756ef3a7: bad 'ipv6_prefix' fd00::/48: must be /64"}),
-        "logical-switch/a");
-    EXPECT_EQ(
-        names({"lb|WARN|Failed to initialize LB VIP: 10.1.0.11: should be an IP address and a port number "
-               "with : as a separator."}),
-        "load-balancer/l");
-    EXPECT_EQ(
-        names({"northd|WARN|bad ip 10.1.0.0/24 for dnat in router 27bc7ccf-46ad-4209-8738-eadf170f8ff1"}),
-        "nat/r/f");
+  add(catalog::logical_switch(), "a",
+      {{"other-config", TextMap{{"subnet", "10.1.0.1/32"}, {"ipv6_prefix", "fd00::/48"}}}});
+  add(catalog::load_balancer(), "l", {{"vips", TextMap{{"10.8.0.1:80", "10.1.0.11"}}}});
+  add(catalog::nat(), "r/f",
+      {{"type", "dnat"}, {"external-ip", "10.2.0.100"}, {"logical-ip", "10.1.0.0/24"}});
+  EXPECT_EQ(names({"ipam|WARN|36c3955c-b0bd-473e-8d7e-138a756ef3a7: bad 'subnet' 10.1.0.1/32"}),
+            "logical-switch/a");
+  EXPECT_EQ(
+      names({"ipam|WARN|36c3955c-b0bd-473e-8d7e-138a756ef3a7: bad 'ipv6_prefix' fd00::/48: must be /64"}),
+      "logical-switch/a");
+  EXPECT_EQ(
+      names({"lb|WARN|Failed to initialize LB VIP: 10.1.0.11: should be an IP address and a port number "
+             "with : as a separator."}),
+      "load-balancer/l");
+  EXPECT_EQ(names({"northd|WARN|bad ip 10.1.0.0/24 for dnat in router 27bc7ccf-46ad-4209-8738-eadf170f8ff1"}),
+            "nat/r/f");
 }
 
 TEST_F(RejectedRowsTest, bad_port_security_is_found_at_both_log_levels) {
-    add(catalog::logical_switch_port(), "a/a2", {{"addresses", Texts{"unknown"}}, {"port-security", true}});
-    add(catalog::logical_switch_port(), "a/open", {{"addresses", Texts{"unknown"}}});
-    EXPECT_EQ(names({"lflow|INFO|invalid syntax 'unknown' in port security. No MAC address found"}),
-              "logical-switch-port/a/a2");
-    EXPECT_EQ(
-        names({"lflow|WARN|invalid syntax 'unknown' in port security for LSP a-a2: No MAC address found"}),
-        "logical-switch-port/a/a2");
+  add(catalog::logical_switch_port(), "a/a2", {{"addresses", Texts{"unknown"}}, {"port-security", true}});
+  add(catalog::logical_switch_port(), "a/open", {{"addresses", Texts{"unknown"}}});
+  EXPECT_EQ(names({"lflow|INFO|invalid syntax 'unknown' in port security. No MAC address found"}),
+            "logical-switch-port/a/a2");
+  EXPECT_EQ(
+      names({"lflow|WARN|invalid syntax 'unknown' in port security for LSP a-a2: No MAC address found"}),
+      "logical-switch-port/a/a2");
 }
 
 TEST_F(RejectedRowsTest, harmless_warnings_are_ignored) {
-    add(catalog::logical_switch_port(), "a/a1", {{"options", TextMap{{"requested-chassis", "n1"}}}});
-    EXPECT_EQ(
-        names({"vif_plug_provider|WARN|failed to initialize representor VIF plug provider class: No such "
-               "file or directory",
-               "northd|WARN|Unknown chassis 'n1' set in options:requested-chassis on LSP 'a-a1'.",
-               "lflow|WARN|Dropped 3 log messages in last 1 seconds", "|WARN|", ""}),
-        "");
+  add(catalog::logical_switch_port(), "a/a1", {{"options", TextMap{{"requested-chassis", "n1"}}}});
+  EXPECT_EQ(names({"vif_plug_provider|WARN|failed to initialize representor VIF plug provider class: No such "
+                   "file or directory",
+                   "northd|WARN|Unknown chassis 'n1' set in options:requested-chassis on LSP 'a-a1'.",
+                   "lflow|WARN|Dropped 3 log messages in last 1 seconds", "|WARN|", ""}),
+            "");
 }
 
 }  // namespace
