@@ -1,0 +1,109 @@
+#include "match/expression.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/address.h"
+#include "base/text.h"
+
+namespace kiln::match {
+namespace {
+
+std::uint64_t low_word(const Bits& bits) {
+  return (bits & Bits(UINT64_MAX)).to_ullong();
+}
+
+/// The low `count` octets of the masked value, in network order.
+std::string masked_octets(const Constant& constant, std::size_t count) {
+  const Bits bits = constant.mask ? constant.value & *constant.mask : constant.value;
+  std::string octets;
+  for (std::size_t i = count; i-- > 0;) octets += static_cast<char>(low_word(bits >> (8 * i)) & 0xff);
+  return octets;
+}
+
+void collect_leaves(const Expression& expression, bool negated, std::vector<Leaf>& found) {
+  if (expression.kind == Expression::Kind::comparison) found.push_back({expression.comparison, negated});
+  for (const Expression& operand : expression.operands)
+    collect_leaves(operand, negated != (expression.kind == Expression::Kind::negation), found);
+}
+
+}  // namespace
+
+int significant_bits(const Bits& bits) {
+  std::size_t count = bits.size();
+  while (count > 0 && !bits[count - 1]) --count;
+  return static_cast<int>(count);
+}
+
+int Constant::width() const {
+  if (mask) return significant_bits(*mask);
+  if (kind == Kind::ipv4) return 32;
+  if (kind == Kind::ipv6) return 128;
+  if (kind == Kind::mac) return 48;
+  return significant_bits(value);
+}
+
+std::uint64_t Constant::number() const {
+  return low_word(value);
+}
+
+std::uint64_t Constant::number_mask() const {
+  return mask ? low_word(*mask) : UINT64_MAX;
+}
+
+IpAddress Constant::address() const {
+  return *IpAddress::from_octets(masked_octets(*this, kind == Kind::ipv6 ? 16 : 4));
+}
+
+std::optional<int> Constant::prefix_length() const {
+  const std::size_t size = kind == Kind::ipv6 ? 128 : 32;
+  if (!mask) return static_cast<int>(size);
+  std::size_t length = 0;
+  while (length < size && (*mask)[size - 1 - length]) ++length;
+  if (length != mask->count()) return std::nullopt;
+  return static_cast<int>(length);
+}
+
+std::string Constant::mac() const {
+  std::vector<std::string> parts;
+  for (const char octet : masked_octets(*this, 6)) parts.push_back(hexadecimal(std::string_view(&octet, 1)));
+  return join(parts, ":");
+}
+
+std::string_view to_string(Operator op) {
+  switch (op) {
+    case Operator::none:
+      return "";
+    case Operator::equal:
+      return "==";
+    case Operator::not_equal:
+      return "!=";
+    case Operator::less:
+      return "<";
+    case Operator::less_equal:
+      return "<=";
+    case Operator::greater:
+      return ">";
+    case Operator::greater_equal:
+      return ">=";
+  }
+  return "";
+}
+
+std::string Comparison::written() const {
+  if (!bits) return field;
+  const std::string high = bits->high == bits->low ? "" : ".." + std::to_string(bits->high);
+  return field + '[' + std::to_string(bits->low) + high + ']';
+}
+
+std::vector<Leaf> leaves(const Expression& expression) {
+  std::vector<Leaf> found;
+  collect_leaves(expression, false, found);
+  return found;
+}
+
+}  // namespace kiln::match
