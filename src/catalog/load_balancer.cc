@@ -19,7 +19,8 @@ const RowKind& load_balancer() {
                  .doc =
                      "Load_Balancer.vips: maps each virtual address to a comma-separated list of backends. "
                      "Give a port for both the virtual address and its backends, or for neither.",
-                 .example = "{ \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\" }"},
+                 .example = "{ \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\" }",
+                 .may_be_empty = true},
             .otherwise = TextMap(),
             .column = "vips",
             .whole = true},
@@ -29,9 +30,11 @@ const RowKind& load_balancer() {
                       .example = "\"tcp\""},
             .column = "protocol"},
            {.field = {.name = "selection-fields",
-                      .doc = "Load_Balancer.selection_fields: the packet fields that select the backend. By "
-                             "default, it is selected per connection.",
-                      .choices = {"eth_src", "eth_dst", "ip_src", "ip_dst", "tp_src", "tp_dst"},
+                      .doc =
+                          "Load_Balancer.selection_fields: the packet fields that select the backend. By "
+                          "default, it is selected per connection. `ipv6_src` and `ipv6_dst` need OVN 25.03.",
+                      .choices = {"eth_src", "eth_dst", "ip_src", "ip_dst", "ipv6_src", "ipv6_dst", "tp_src",
+                                  "tp_dst"},
                       .example = "[\"ip_src\"]"},
             .otherwise = std::vector<std::string>(),
             .column = "selection_fields"},

@@ -56,7 +56,9 @@ const RowKind& logical_router_port() {
             .refers_to = ha_chassis_group},
            {.field = {.name = "ipv6-ra-configs",
                       .doc = "Logical_Router_Port.ipv6_ra_configs, with OVN's key names.",
-                      .example = "{ address_mode = \"slaac\" }"},
+                      .example = "{ address_mode = \"slaac\" }",
+                      .keys = {{.name = "address_mode",
+                                .choices = {"slaac", "dhcpv6_stateful", "dhcpv6_stateless"}}}},
             .otherwise = TextMap(),
             .column = "ipv6_ra_configs"},
            {.field =

@@ -130,7 +130,10 @@ class ByHand : public ::testing::Test {
     rows(kCluster, resources::look_of(catalog::dhcp_options()),
          {{row(31),
            {{"cidr", "172.16.255.0/24"},
-            {"options", ids({{"lease_time", "3600"}, {"dns_server", "{10.0.0.1, 10.0.0.2}"}})},
+            {"options", ids({{"server_id", "172.16.255.1"},
+                             {"server_mac", "02:ac:10:ff:00:01"},
+                             {"lease_time", "3600"},
+                             {"dns_server", "{10.0.0.1, 10.0.0.2}"}})},
             {"external_ids", ids({{kOwnerKey, "edge:dhcp-options/office"}})}}},
           {row(32), {{"cidr", "10.0.0.0/24"}}}});
   }

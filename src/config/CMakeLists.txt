@@ -5,18 +5,22 @@ kiln_layer(config RANK 4
     checks/check_filters.cc checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc
     checks/check_nodes.cc checks/check_packages.cc checks/check_references.cc checks/check_routers.cc
     checks/check_trust.cc checks/check_unattended.cc checks/check_underlay.cc checks/check_workloads.cc
+    checks/check_chassis_names.cc checks/check_dhcp.cc checks/check_gateways.cc checks/check_ipam.cc
+    checks/check_load_balancers.cc checks/check_match_ports.cc checks/check_matches.cc checks/check_port_references.cc
+    checks/check_router_addresses.cc checks/check_routing.cc checks/check_switch_ports.cc checks/check_tunnel_keys.cc
+    checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
     checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
-    decoding/decode.cc decoding/format.cc decoding/other_words.cc decoding/other_words_list.cc
+    decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
     syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
-    syntax/scan.cc syntax/statement.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
-  DEPENDS base ovsdb pki model catalog
+    syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
+  DEPENDS base ovsdb pki model match catalog
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TESTS
     advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc user_text_test.cc
-    checks/check_encap_test.cc
+    checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
     sugar/expand_uplink_test.cc sugar/range_test.cc

@@ -7,6 +7,7 @@
 
 #include "config/checks/anchors.h"
 #include "config/checks/check.h"
+#include "config/checks/logical_network.h"
 #include "config/checks/package_files.h"
 #include "config/decoding/decode.h"
 #include "config/include.h"
@@ -48,10 +49,11 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
     if (!desired.ca.places.has("dir")) desired.ca.dir = absolute_path(desired.ca.dir, path);
     find_package_files(desired.packages, files, loaded.diags);
     read_anchors(desired.ca, files, loaded.diags);
-    check(decoded, loaded.diags);
+    check(decoded, document.sources, loaded.diags);
     // The tables fit each other, or an error says so.
     if (!loaded.diags.has_errors()) expand(desired, loaded.diags);
     if (!loaded.diags.has_errors()) check_port_names(desired, loaded.diags);
+    if (!loaded.diags.has_errors()) check_logical_network(desired, document.sources, loaded.diags);
     // What keys stand for is there as rows and bridges.
     desired.files = document.files;
     desired.includes = document.includes;

@@ -69,8 +69,6 @@ const std::vector<Field>& all_fields() {
       {"icmp6", nominal_predicate, 1, kIcmp6},
       {"icmp6.type", nominal, 8, kIcmp6},
       {"icmp6.code", nominal, 8, kIcmp6},
-      {"icmp4.frag_mtu", nominal, 16, kAll},
-      {"icmp6.frag_mtu", nominal, 32, kAll},
       {"igmp", nominal_predicate, 1, kIgmp},
       {"mldv1", nominal_predicate, 1, kIcmp6},
       {"mldv2", nominal_predicate, 1, kIcmp6},

@@ -103,6 +103,7 @@ TEST(Match, ChecksComparisonsAgainstTheField) {
                                     {"ip.ttl < 5", "<", "list"},
                                     {"tcp.dst < {1, 2}", "<", "set"},
                                     {"tcp.dst", "tcp.dst", "missing comparison"},
+                                    {"icmp4.frag_mtu == 5", "icmp4.frag_mtu", "crash"},
                                     {"tcp.dst[16]", "tcp.dst[16]", "0 to 15"},
                                     {"ip.proto[0]", "ip.proto[0]", "whole"}});
 }
@@ -127,9 +128,9 @@ TEST(Match, OnlyWarnsWhereTheReleaseOrTheChassisDecides) {
 }
 
 TEST(Match, WarnsOfAcceptedMistakes) {
-  expect_one(Problem::Kind::suspicious, {{"tcp && udp", "udp", "contradicts"},
-                                         {"ip4 && ip6.src == ::1", "ip6.src == ::1", "contradicts"},
-                                         {"arp && (tcp || udp)", "(tcp || udp)", "contradicts"},
+  expect_one(Problem::Kind::suspicious, {{"tcp && udp", "udp", "contradictory"},
+                                         {"ip4 && ip6.src == ::1", "ip6.src == ::1", "contradictory"},
+                                         {"arp && (tcp || udp)", "(tcp || udp)", "contradictory"},
                                          {"tcp.dst == 80 && tcp.dst == 443", "tcp.dst == 443", "`||`"},
                                          {"ip4.src == 10.0.1.5/24", "10.0.1.5/24", "10.0.1.0/24"},
                                          {"ip6.dst == 10.0.0.1", "10.0.0.1", "`ip4.dst`"},

@@ -105,6 +105,11 @@ std::string intended_field(std::string_view written) {
 }  // namespace
 
 Problem unknown_field(std::string_view name, Range range) {
+  // OVN parses these, but ovn-controller crashes when it turns the match into flows.
+  if (name == "icmp4.frag_mtu" || name == "icmp6.frag_mtu")
+    return {.range = range,
+            .message = "action-only field `" + std::string(name) + '`',
+            .help = "remove the test; it makes ovn-controller crash"};
   Problem problem{.range = range, .message = "unknown field `" + std::string(name) + '`'};
   const std::string intended = intended_field(name);
   problem.help = intended.empty() ? "compare it with the fields that ovn-sb(5) lists for your OVN release"

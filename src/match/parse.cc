@@ -246,10 +246,10 @@ class Parser {
     if (field->since.empty() && field->removed.empty()) return;
     report({.kind = Problem::Kind::unverified,
             .range = range,
-            .message = "field `" + std::string(name) + "` needs " +
-                       (field->since.empty() ? "an OVN older than " + std::string(field->removed)
-                                             : "OVN " + std::string(field->since) + " or later"),
-            .help = "check that every chassis runs such a release"});
+            .message = "release-specific field `" + std::string(name) + '`',
+            .help = "check the release of every chassis; the field needs " +
+                    (field->since.empty() ? "an OVN older than " + std::string(field->removed)
+                                          : "OVN " + std::string(field->since) + " or later")});
   }
 
   void read_field(Comparison& comparison) {

@@ -69,8 +69,8 @@ struct ContradictionSearch {
       found.push_back(
           {.kind = Problem::Kind::suspicious,
            .range = operand.range,
-           .message = '`' + std::string(operand.range.in(text)) + "` contradicts an earlier condition",
-           .help = "no packet satisfies both; join alternatives with `||` inside parentheses"});
+           .message = "contradictory condition `" + std::string(operand.range.in(text)) + '`',
+           .help = "no packet satisfies it and the conditions before it; join alternatives with `||`"});
       return protocols::kAll;
     }
     return possible;

@@ -27,7 +27,7 @@ Result<RowValue> map_value(const RowKind& kind, const RowKey& key, const ovsdb::
     if (mark_of(row) && !written.contains(path)) continue;
     const Field* const known = key.field.find_key(name);
     if (rules.normal_text(Format::northbound_name, name) == name &&
-        rules.is_map_value(known ? *known : Field{}, value))
+        rules.is_map_value(known ? *known : Field{.may_be_empty = key.field.may_be_empty}, value))
       map.emplace(name, value);
     else if (key.whole)
       return inexpressible(path + " = " + value);

@@ -111,6 +111,10 @@ class Network {
       for (const auto& [vip, backends] : column(row, "vips").as_string_map())
         if (!config::is_vip(vip, backends))
           return fail(ErrorCode::malformed, "vips:" + vip + " = " + backends);
+    const auto is_dynamic = [](const std::string& address) { return address.contains("dynamic"); };
+    if (&kind == &catalog::logical_switch_port() && spec.flag("port-security") &&
+        std::ranges::any_of(spec.texts("addresses"), is_dynamic))
+      return fail(ErrorCode::malformed, "OVN does not enforce its port_security with `dynamic`");
     return spec;
   }
 

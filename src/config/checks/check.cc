@@ -6,7 +6,7 @@
 
 namespace kiln::config {
 
-void check(const Decoded& decoded, Diags& diags) {
+void check(const Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   const bool readable = !diags.has_errors();
   Diags found;
   check_references(decoded, found);
@@ -20,6 +20,7 @@ void check(const Decoded& decoded, Diags& diags) {
   check_underlay(decoded.desired, found);
   check_network(decoded.desired, found);
   check_filters(decoded.desired, found);
+  check_matches(decoded.desired, sources, found);
   check_workloads(decoded.desired, found);
   check_unattended(decoded.desired, found);
   check_bgp(decoded.desired, found);

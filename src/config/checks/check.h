@@ -1,12 +1,13 @@
 #pragma once
 
 #include "config/decoding/decode.h"
+#include "config/syntax/string_places.h"
 
 namespace kiln::config {
 
 /// What no single key can tell: do the tables fit each other, and is the whole a deployment that works? A
 /// value that was refused before holds its default here and is not reported again.
-void check(const Decoded& decoded, Diags& diags);
+void check(const Decoded& decoded, const SourceTexts& sources, Diags& diags);
 
 // The parts of `check`, each in the file of its name.
 void check_references(const Decoded& decoded, Diags& diags);
@@ -19,6 +20,7 @@ void check_maintenance(const Desired& desired, Diags& diags);
 void check_underlay(const Desired& desired, Diags& diags);
 void check_network(const Desired& desired, Diags& diags);
 void check_filters(const Desired& desired, Diags& diags);
+void check_matches(const Desired& desired, const SourceTexts& sources, Diags& diags);
 void check_workloads(const Desired& desired, Diags& diags);
 
 void check_unattended(const Desired& desired, Diags& diags);

@@ -2,6 +2,7 @@
 
 #include "catalog/catalog.h"
 #include "config/decoding/file.h"
+#include "config/decoding/map_value.h"
 #include "config/decoding/table_reader.h"
 #include "config/leaving.h"
 #include "config/limits.h"
@@ -36,6 +37,7 @@ void derive(Desired& desired) {
   }
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent) take_from_blocks(desired.rows[kind->name].change(), desired);
+  for (auto& [key, port] : desired.rows[catalog::logical_switch_port().name].change()) quote_host_name(port);
 }
 
 }  // namespace

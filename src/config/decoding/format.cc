@@ -440,6 +440,7 @@ bool is_in_range(const Field& field, std::string_view text) {
 }
 
 bool may_be_value(const Field& field, std::string_view text) {
+  if (text.empty() && field.may_be_empty) return true;
   if (!field.choices.empty()) return std::ranges::find(field.choices, text) != field.choices.end();
   return field.maximum > 0 ? is_in_range(field, text) : is_normal(field.format, text);
 }

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "config/decoding/file.h"
 #include "config/decoding/format.h"
+#include "config/decoding/map_value.h"
 
 namespace kiln::config {
 namespace {
@@ -69,7 +70,10 @@ class TableRows {
     for (const std::string& element : member) elements.push_back('"' + element + '"');
     add(field, array_type(field), elements.empty() ? "" : fmt::format("`[{}]`", join(elements, ", ")));
   }
-  void operator()(const Field& field, TextMap& /*member*/) { add(field, "table of strings"); }
+  void operator()(const Field& field, TextMap& /*member*/) {
+    add(field,
+        has_typed_values(field) ? "table of strings, integers, booleans and arrays" : "table of strings");
+  }
   void operator()(const Field& field, Services /*member*/) {
     add(field, "`\"auto\"`, or an " + array_type(field), "`\"auto\"`");
   }

@@ -5,6 +5,7 @@
 
 #include "config/decoding/file.h"
 #include "config/decoding/format.h"
+#include "config/decoding/map_value.h"
 
 namespace kiln::config {
 namespace {
@@ -42,7 +43,12 @@ class SchemaWriter {
     add(field, {{"anyOf", {text_of(field), list_of(field)}}});
   }
   void operator()(const Field& field, TextMap& /*member*/) {
-    add(field, {{"type", "object"}, {"additionalProperties", text_of({})}});
+    Json value = text_of({.may_be_empty = field.may_be_empty});
+    if (has_typed_values(field))
+      value = {{"anyOf",
+                {value, Json{{"type", "integer"}}, Json{{"type", "boolean"}},
+                 list_of({.minimum = 1, .repeats = true})}}};
+    add(field, {{"type", "object"}, {"additionalProperties", value}});
   }
   void operator()(const Field& field, Services /*member*/) {
     add(field, {{"anyOf", {Json{{"type", "string"}, {"enum", {"auto"}}}, list_of(field)}}})["default"] =

@@ -10,6 +10,7 @@
 #include "base/secret.h"
 #include "base/text.h"
 #include "config/decoding/format.h"
+#include "config/decoding/map_value.h"
 #include "config/decoding/other_words.h"
 #include "config/decoding/secret.h"
 #include "config/paths.h"
@@ -174,7 +175,9 @@ void TableReader::operator()(const Field& field, TextMap& member) {
   const std::string prefix = prefix_ + entry->key + '.';
   TableReader reader(entry->value, join_path(entry->key), entry->place(), run_, nullptr);
   reader.kind_ = kind_of(field);
-  const std::vector<std::string> keys = field.all_keys();
+  // The valid DHCP options depend on the IP version, so check_dhcp reports unknown ones.
+  const std::vector<std::string> keys =
+      has_typed_values(field) ? std::vector<std::string>() : field.all_keys();
   for (const Entry& each : entry->value.entries) reader.read_text_map_entry(field, keys, each, member);
   if (places_) replace_places(*places_, prefix, entry->value);
 }
@@ -187,28 +190,31 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
                                  name.error().wanted));
     return;
   }
-  // One that is like none of them may be of a later OVN.
-  if (const auto meant = near_names(entry.key, keys); !meant.empty() && meant.front() != entry.key) {
+  // A key that resembles a known one may still be valid in another OVN release.
+  if (const auto meant = near_names(entry.key, keys); !meant.empty() && meant.front() != entry.key)
     run_.diags
-        .error("unknown-key", entry.key_span,
-               fmt::format("unknown key {} in {}", in_backticks(entry.key), where()))
+        .warning("unknown-option", entry.key_span,
+                 fmt::format("unknown key {} in {}", in_backticks(entry.key), where()))
         .help = help_for_similar(entry.key, meant.front(), table_);
-    return;
-  }
   const Field* known = field.find_key(entry.key);
-  Field key = known ? *known : Field{.name = entry.key};
+  Field key = known ? *known : Field{.name = entry.key, .may_be_empty = field.may_be_empty};
   // `true` and 7 are texts in OVN's maps.
   std::string as_text;
   if (entry.value.is(Value::Type::boolean)) as_text = fmt::format("\"{}\"", entry.value.boolean);
   if (entry.value.is(Value::Type::integer)) as_text = fmt::format("\"{}\"", entry.value.integer);
-  if (!as_text.empty()) key.example = as_text;
+  if (!as_text.empty() && !has_typed_values(field)) key.example = as_text;
   std::string& text = member[entry.key];
-  if (entry.value.is(Value::Type::unreadable))
+  if (entry.value.is(Value::Type::unreadable)) {
     run_.refused.insert(entry.value.span);
-  else if (!entry.value.is(Value::Type::string))
-    wrong_type(key, entry.value, string_wanted(key));
-  else
-    text = text_of(key, entry.value).value_or("");
+  } else if (auto converted = map_value_text(field, entry.key, entry.value)) {
+    Value value;
+    value.span = entry.value.span;
+    value.text = std::move(*converted);
+    text = text_of(key, value).value_or("");
+  } else {
+    wrong_type(key, entry.value,
+               has_typed_values(field) ? std::string(typed_value_wanted(entry.key)) : string_wanted(key));
+  }
 }
 
 void TableReader::operator()(const Field& field, Services member) {

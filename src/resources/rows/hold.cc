@@ -28,4 +28,9 @@ std::string why_it_stays(const Context& context, const RowKind& kind, const std:
   return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
 }
 
+/// Before OVN 26.03.2, a port keeps its `tag`, and stays in the VLAN, when only `tag_request` is cleared.
+const char* column_filled_from(const RowKind& kind, std::string_view column) {
+  return &kind == &catalog::logical_switch_port() && column == "tag_request" ? "tag" : nullptr;
+}
+
 }  // namespace kiln::resources

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "model/spec.h"
 
@@ -16,5 +17,8 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
                                   bool by_the_file);
 /// That it is there at all.
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name);
+
+/// The column that ovn-northd fills from `column` and does not clear with it, or null.
+const char* column_filled_from(const RowKind& kind, std::string_view column);
 
 }  // namespace kiln::resources

@@ -116,6 +116,7 @@ TEST(LogicalSwitchPort, what_would_make_another_port_of_it_is_put_back) {
   EXPECT_EQ(bench.steps(kId), update_of("parent_name={}"));
   bench = with_column("tag_request", std::int64_t{5});
   EXPECT_EQ(bench.verdict(kId), "tag_request: 5 -> not wanted\n");
+  EXPECT_EQ(bench.steps(kId), update_of("tag={} tag_request={}"));
   bench = with_column("ha_chassis_group", row(9));
   EXPECT_EQ(bench.steps(kId), update_of("ha_chassis_group={}"));
   EXPECT_EQ(with_column("type", "").verdict(kId), "as wanted");

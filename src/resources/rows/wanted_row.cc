@@ -366,6 +366,10 @@ class WantedRow : public Resource {
     for (const char* name : kind_.emptied)
       if (change.touches(name))
         changed.emplace(name, std::string_view(name) == "type" ? ovsdb::Value("") : ovsdb::Value::set({}));
+    for (const char* name : kind_.emptied)
+      if (const char* filled = column_filled_from(kind_, name);
+          filled && change.touches(name) && spec_.empties(name))
+        changed.emplace(filled, ovsdb::Value::set({}));
     const ovsdb::Where where = ovsdb::by_uuid(*row_);
     ovsdb::Transaction transaction;
     if (change.touches(kOwnerKey))

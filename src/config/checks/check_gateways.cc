@@ -1,0 +1,101 @@
+#include <fmt/format.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/address.h"
+#include "base/diag.h"
+#include "catalog/catalog.h"
+#include "config/checks/logical_network.h"
+#include "config/checks/network_index.h"
+#include "config/checks/topology.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// NAT rules and load balancers of a router work only on a gateway: a router that is bound to one chassis, or
+// a router port with an HA chassis group.
+
+namespace kiln::config {
+namespace {
+
+constexpr const char* kWaysToGetAGateway =
+    "set `ha-chassis-group` on the router's external port, set options.chassis on the router, or add an "
+    "`uplink`";
+
+void report_no_gateway(const Desired& desired, const RowSpec& router,
+                       const std::vector<const RowSpec*>& rules, Diags& diags) {
+  if (!router.texts("load-balancers").empty())
+    diags
+        .warning("ignored-setting", router.places.at("load-balancers"),
+                 fmt::format("router `{}` has no gateway in the configuration; without one, its load "
+                             "balancers have no effect",
+                             router.name))
+        .help = kWaysToGetAGateway;
+  if (rules.empty()) return;
+  const Span& place = rules.front()->places.self;
+  const std::string message = fmt::format(
+      "router `{}` has no gateway in the configuration; without one, its NAT rules translate nothing",
+      router.name);
+  // In an OVN that someone else runs, other tools often assign the gateway.
+  (desired.has_external_databases() ? diags.warning("ignored-setting", place, message)
+                                    : diags.error("nat-without-gateway", place, message))
+      .help = kWaysToGetAGateway;
+}
+
+void check_gateway_port(const Desired& desired, const RowSpec& router, const RowSpec& port, Diags& diags) {
+  if (!port.places.has("ha-chassis-group")) return;
+  const RowSpec& group = *desired.find(catalog::ha_chassis_group(), port.text("ha-chassis-group"));
+  const Span& place = port.places.at("ha-chassis-group");
+  if (!map_entry(router, "options", "chassis").empty()) {
+    Diag& diag = diags.warning(
+        "ignored-setting", place,
+        fmt::format("OVN ignores `ha-chassis-group` of port `{}`, because its router is bound to one chassis",
+                    port.key()));
+    diag.notes.push_back(
+        {.text = "the router's chassis is set here", .span = router.places.at("options.chassis")});
+    diag.help = "remove one of the two settings";
+  } else if (desired.rows_in(group, catalog::ha_chassis()).empty()) {
+    diags
+        .warning("ignored-setting", place,
+                 fmt::format(
+                     "HA chassis group `{}` has no members in the configuration, so port `{}` has no gateway",
+                     group.name, port.key()))
+        .help = fmt::format("add [ha-chassis-groups.{}.members.<name>] with a `chassis-name`", group.name);
+  }
+}
+
+/// With several gateway ports, OVN picks the one whose network contains the external address.
+void check_gateway_choice(const std::vector<const RowSpec*>& gateways,
+                          const std::vector<const RowSpec*>& rules, Diags& diags) {
+  std::vector<IpInterface> networks;
+  for (const RowSpec* port : gateways)
+    for (const IpInterface& network : networks_of(*port)) networks.push_back(network);
+  const NetworkIndex index(std::move(networks));
+  for (const RowSpec* rule : rules)
+    if (!index.first_containing(*IpAddress::parse(rule->text("external-ip"))))
+      diags
+          .warning("ignored-setting", rule->places.at("external-ip"),
+                   fmt::format("router `{}` has several gateway ports, and {} is in the network of none; OVN "
+                               "ignores NAT rule `{}`",
+                               rule->parent, rule->text("external-ip"), rule->name))
+          .help = "use an address in the network of one gateway port";
+}
+
+}  // namespace
+
+void check_gateways(const Desired& desired, Diags& diags) {
+  for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
+    std::vector<const RowSpec*> gateways;
+    for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port())) {
+      check_gateway_port(desired, router, *port, diags);
+      if (!port->text("ha-chassis-group").empty()) gateways.push_back(port);
+    }
+    if (!map_entry(router, "options", "chassis").empty()) continue;
+    const std::vector<const RowSpec*> rules = desired.rows_in(router, catalog::nat());
+    if (gateways.empty()) report_no_gateway(desired, router, rules, diags);
+    if (gateways.size() > 1) check_gateway_choice(gateways, rules, diags);
+  }
+}
+
+}  // namespace kiln::config

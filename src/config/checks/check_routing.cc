@@ -1,0 +1,92 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/address.h"
+#include "base/diag.h"
+#include "catalog/catalog.h"
+#include "config/checks/logical_network.h"
+#include "config/checks/network_index.h"
+#include "config/checks/topology.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// The networks of a router's ports, and the next hops of its policies.
+
+namespace kiln::config {
+namespace {
+
+void check_policy(const RowSpec& policy, const NetworkIndex& networks, Diags& diags) {
+  const std::vector<std::string>& hops = policy.texts("nexthops");
+  const Span& place = policy.places.at("nexthops");
+  if ((policy.text("action") == "reroute") == hops.empty()) {
+    diags
+        .warning(
+            "ignored-setting", place,
+            hops.empty()
+                ? fmt::format("policy `{}` has no `nexthops` to reroute to", policy.key())
+                : fmt::format("OVN ignores `nexthops` of policy `{}`, because its action is not `reroute`",
+                              policy.key()))
+        .help = "set action = \"reroute\" and `nexthops` together";
+    return;
+  }
+  for (const std::string& hop : hops) {
+    const IpAddress address = *IpAddress::parse(hop);
+    if (address.v6 != hops.front().contains(':')) {
+      diags
+          .error("bad-address", place,
+                 fmt::format("the next hops of policy `{}` mix IPv4 and IPv6", policy.key()))
+          .help = "write one policy for each IP family";
+      return;
+    }
+    if (!networks.first_containing(address))
+      diags
+          .error("bad-address", place,
+                 fmt::format("next hop {} is not in any network of router `{}`", hop, policy.parent))
+          .help = "use a next hop in one of the router's networks; OVN would ignore the policy";
+  }
+}
+
+/// Compares each network with the widest one that contains its address.
+void check_overlaps(const std::vector<const RowSpec*>& ports, Diags& diags) {
+  std::vector<std::pair<IpInterface, const RowSpec*>> owned;
+  for (const RowSpec* port : ports)
+    // Generated ports share networks on purpose.
+    if (port->places.has("networks") && port->flag("enabled"))
+      for (const IpInterface& network : networks_of(*port))
+        if (!network.address.text.starts_with("fe80:")) owned.emplace_back(network, port);
+  std::ranges::stable_sort(owned, {}, [](const auto& entry) { return entry.first.prefix_length; });
+  std::vector<IpInterface> networks;
+  for (const auto& [network, port] : owned) networks.push_back(network);
+  const NetworkIndex index(std::move(networks));
+  for (const auto& [network, port] : owned) {
+    const auto& [widest, other] = owned[*index.first_containing(network.address)];
+    if (other == port) continue;
+    Diag& diag = diags.warning("router-networks-overlap", port->places.at("networks"),
+                               fmt::format("{} of router port `{}` overlaps {} of `{}`; the shared addresses "
+                                           "are reached through only one port",
+                                           network.text(), port->key(), widest.text(), other->key()));
+    diag.notes.push_back({.text = "the other network is set here", .span = other->places.at("networks")});
+    diag.help = "give each port of a router its own network";
+  }
+}
+
+}  // namespace
+
+void check_routing(const Desired& desired, Diags& diags) {
+  for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
+    const std::vector<const RowSpec*> ports = desired.rows_in(router, catalog::logical_router_port());
+    check_overlaps(ports, diags);
+    std::vector<IpInterface> connected;
+    for (const RowSpec* port : ports)
+      for (const IpInterface& network : networks_of(*port)) connected.push_back(network);
+    const NetworkIndex networks(std::move(connected));
+    for (const RowSpec* policy : desired.rows_in(router, catalog::router_policy()))
+      if (policy->places.has("action")) check_policy(*policy, networks, diags);
+  }
+}
+
+}  // namespace kiln::config

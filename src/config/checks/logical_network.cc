@@ -1,0 +1,26 @@
+
+#include "config/checks/logical_network.h"
+#include "base/diag.h"
+#include "config/checks/topology.h"
+#include "config/syntax/string_places.h"
+#include "model/spec.h"
+
+namespace kiln::config {
+
+void check_logical_network(const Desired& desired, const SourceTexts& sources, Diags& diags) {
+  Topology topology(desired);
+  check_chassis_names(desired, diags);
+  check_dhcp(desired, diags);
+  check_gateways(desired, diags);
+  check_ipam(desired, diags);
+  check_load_balancers(desired, diags);
+  check_match_ports(desired, topology, sources, diags);
+  check_port_references(desired, topology, diags);
+  check_router_addresses(desired, topology, diags);
+  check_routing(desired, diags);
+  check_switch_ports(desired, diags);
+  check_tunnel_keys(desired, diags);
+  check_virtual_addresses(desired, topology, diags);
+}
+
+}  // namespace kiln::config

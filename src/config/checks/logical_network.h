@@ -1,0 +1,31 @@
+#pragma once
+
+#include "base/diag.h"
+#include "config/checks/topology.h"
+#include "config/syntax/string_places.h"
+#include "model/spec.h"
+
+/// Checks for rows that the northbound database accepts, but that OVN then ignores or misreads. A finding is
+/// an error if the configuration alone shows that the row cannot work. It is a warning if an unmanaged row or
+/// key could make it work.
+
+namespace kiln::config {
+
+/// Runs all the checks below. The configuration must be expanded and have no errors.
+void check_logical_network(const Desired& desired, const SourceTexts& sources, Diags& diags);
+
+// Each is in the file of its name.
+void check_chassis_names(const Desired& desired, Diags& diags);
+void check_dhcp(const Desired& desired, Diags& diags);
+void check_gateways(const Desired& desired, Diags& diags);
+void check_ipam(const Desired& desired, Diags& diags);
+void check_load_balancers(const Desired& desired, Diags& diags);
+void check_match_ports(const Desired& desired, Topology& topology, const SourceTexts& sources, Diags& diags);
+void check_port_references(const Desired& desired, Topology& topology, Diags& diags);
+void check_router_addresses(const Desired& desired, const Topology& topology, Diags& diags);
+void check_routing(const Desired& desired, Diags& diags);
+void check_switch_ports(const Desired& desired, Diags& diags);
+void check_tunnel_keys(const Desired& desired, Diags& diags);
+void check_virtual_addresses(const Desired& desired, const Topology& topology, Diags& diags);
+
+}  // namespace kiln::config

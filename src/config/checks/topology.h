@@ -1,0 +1,53 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "base/address.h"
+#include "config/checks/suggestions.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+namespace kiln::config {
+
+/// An entry of one of the row's maps, or an empty string.
+const std::string& map_entry(const RowSpec& row, const char* map, const std::string& key);
+
+/// The addresses of a router port.
+std::vector<IpInterface> networks_of(const RowSpec& router_port);
+
+/// The IP addresses that a switch port lists.
+std::vector<IpAddress> addresses_of(const RowSpec& switch_port);
+
+/// How the rows of a valid, expanded configuration are connected. It must not outlive the configuration.
+class Topology {
+ public:
+  /// A router port and the switch that it is attached to.
+  struct Attachment {
+    const RowSpec* router_port;
+    const RowSpec* switch_port;
+  };
+
+  explicit Topology(const Desired& desired);
+
+  /// The switch port or router port with this name in the northbound database, or null.
+  const RowSpec* port_named(const std::string& name);
+  /// The northbound name of the port that `name` probably stands for, or an empty string. If `kind` is not
+  /// null, only ports of that kind are considered.
+  std::string intended_port(const std::string& name, const RowKind* kind);
+  /// The attachments of each router, by its name.
+  const std::map<std::string, std::vector<Attachment>>& attachments() const { return attachments_; }
+
+ private:
+  void index_ports(const RowKind& kind);
+
+  const Desired& desired_;
+  std::unordered_map<std::string, const RowSpec*> ports_;
+  bool has_switch_ports_ = false;  ///< There can be very many, so they are indexed only when needed.
+  std::map<std::string, std::vector<Attachment>> attachments_;
+  Suggestions suggestions_;
+};
+
+}  // namespace kiln::config
