@@ -142,7 +142,7 @@ tells() { run kiln status "$file"; shows "$1"; }
 }
 
 @test "without the key nothing is left but a rule, and what others have" {
-  sed -i '/^bgp = {/d; /^\[\[routers.r1.uplink/,/^$/d' "$file"
+  sed -i '/^bgp = {/d; /^\[\[routers.r1.uplink/,/^$/d; /^\[routers.r1.nat/,/^$/d; /^load-balancers = /d; /^\[load-balancers/,/^$/d' "$file"
   run -0 apply --allow-delete 100
   for node in n2 n3; do
     run -0 on "$node" sh -c 'ip -br link; ip route show table all; ovs-vsctl show; ovs-vsctl get open . external_ids

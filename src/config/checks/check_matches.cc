@@ -111,7 +111,7 @@ class MatchChecker {
                    .help = "use `==` or `!=`"});
     const match::Field* field = match::find_field(leaf.field);
     const int width = set->second.width;
-    if (!field || width == 0 || width == field->width || leaf.bits) return;
+    if (!field || width == 0 || width == field->width || (leaf.bits && width < field->width)) return;
     const bool unparsable =
         width > field->width && (!set->second.group || has_address(*set->second.group, width == 128));
     report(row, {.kind = unparsable ? match::Problem::Kind::error : match::Problem::Kind::suspicious,

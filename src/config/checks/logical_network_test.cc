@@ -129,6 +129,7 @@ TEST(LogicalNetwork, matches_that_ovn_cannot_parse) {
       {acl_written(R"("ip4\u00a0&& tcp")"), R"(error bad-match at \u00a0)", "U+00A0"},
       {acl("ip4.src == $v6"), "error bad-match at $v6", "`ip6.src`"},
       {acl("ip4.src == {$db_ip4, $db_ip6}"), "error bad-match at $db_ip6"},
+      {acl("tcp.dst[0..7] == $v6"), "error bad-match at $v6"},
       {acl("ip6.src < $v6"), "error bad-match at <"},
       {policy("tcp.dport == 80"), "error bad-match at tcp.dport", "policy `edge/p`"},
       {policy("inport == @web"), "error bad-match at @web", "$web_ip4"},
