@@ -202,10 +202,10 @@ Token Lexer::unmasked_number() {
 }
 
 Token Lexer::number() {
-  const Token value = unmasked_number();
+  Token value = unmasked_number();
   if (value.kind == Token::Kind::invalid || peek() != '/') return value;
   ++at_;
-  const Token mask = unmasked_number();
+  Token mask = unmasked_number();
   if (mask.kind == Token::Kind::invalid) return mask;
   Token token = finish(Token::Kind::constant);
   const Constant::Kind kind = value.constant.kind;

@@ -9,6 +9,7 @@
 #include "base/diag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/checks/first_use.h"
 #include "config/checks/logical_network.h"
 #include "config/checks/network_index.h"
 #include "config/checks/topology.h"
