@@ -57,6 +57,13 @@ const RowKind& logical_switch() {
                 .example = "\"ls0\""},
       .also_read = {"acls", "copp", "dns_records", "forwarding_groups", "load_balancer_group", "qos_rules"},
       .steers = Steers::never,
+      .sugar =
+          {{.field = {.name = "exclusive",
+                      .doc =
+                          "If true, an unmanaged ACL on this switch is drift, and `kiln apply` removes it.",
+                      .example = "true"},
+            .otherwise = false,
+            .column = ""}},
       .unmanaged_children = {
           {"acls", "ACL"}, {"forwarding_groups", "forwarding group"}, {"qos_rules", "QoS rule"}}};
   return kKind;

@@ -28,7 +28,14 @@ const RowKind& port_group() {
             .column = "ports",
             .refers_to = logical_switch_port}},
       .unique_names = true,
-      .telling = {"ports"}};
+      .telling = {"ports"},
+      .sugar = {
+          {.field =
+               {.name = "exclusive",
+                .doc = "If true, an unmanaged ACL on this port group is drift, and `kiln apply` removes it.",
+                .example = "true"},
+           .otherwise = false,
+           .column = ""}}};
   return kKind;
 }
 

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <tuple>
 
 #include "engine/engine.h"
@@ -5,10 +6,27 @@
 #include "engine/observation/pending.h"
 #include "engine/observation/settle.h"
 #include "health/host_checks.h"
+#include "health/live_network.h"
+#include "planner/impacts.h"
 #include "planner/planner.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
+namespace {
+
+/// Port bindings are as many as ports, so they are read only for a plan that may interrupt some.
+void observe_bindings_if_needed(Planned& planned, Seams& seams, const Limits& limits) {
+  const Mode mode = planned.desired.mode();
+  if (mode == Mode::chassis || !planner::may_have_impacts(planned.plan, planned.desired)) return;
+  const std::vector<Probe> probes = health::binding_probes();
+  const auto is_made = [&](const Probe& probe) { return planned.facts.all().contains(probe); };
+  if (std::ranges::all_of(probes, is_made)) return;
+  const Facts found = observe(planned.desired, probes, seams, limits);
+  for (const Probe& probe : probes) planned.facts.set(probe, found.at(probe));
+}
+
+}  // namespace
+
 Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits) {
   Planned planned;
   std::tie(planned.desired, planned.facts) = with_all_nodes(desired, seams, [&](const RunInput& nodes) {
@@ -21,6 +39,7 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   planned.diags.sort();
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
   KILN_TRY_ASSIGN(planned.plan, planner::make_plan(planned.desired, planned.facts, seams.random));
+  observe_bindings_if_needed(planned, seams, limits);
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts);
   return planned;
 }

@@ -10,11 +10,13 @@
 #include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
+#include "health/live_network.h"
 #include "health/works_parts.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
+#include "resources/rows/exclusive.h"
 #include "rows/map_keys.h"
 
 namespace kiln::health {
@@ -87,6 +89,7 @@ struct Acl {
 struct Owner {
   std::string name;
   std::string record;
+  bool exclusive = false;
 };
 
 class Neighbours {
@@ -147,16 +150,24 @@ class Neighbours {
     return on->second;
   }
 
+  bool holds_exclusively(const RowKind& kind, const ovsdb::Row& row) const {
+    const RowSpec* spec = spec_of(context_, kind, row);
+    return spec && is_exclusive(*spec);
+  }
+
   /// Of each switch the ACLs of its own, and those of groups that one of kiln's ports on it is in.
   void find_acls() {
     for (const auto& [uuid, row] : switches_)
       for (const Uuid& acl : column(row, "acls").as_uuids())
-        note_acl(uuid, acl, {row_name(row), "Logical_Switch " + uuid.text()});
+        note_acl(uuid, acl,
+                 {row_name(row), "Logical_Switch " + uuid.text(),
+                  holds_exclusively(catalog::logical_switch(), row)});
     for (const auto& [uuid, row] : groups_) {
       std::set<Uuid> on;
       for (const Uuid& port : column(row, "ports").as_uuids())
         if (const auto of = our_switch_of(port); of && is_ours(ports_, port)) on.insert(*of);
-      const Owner owner{"port group " + row_name(row), "Port_Group " + uuid.text()};
+      const Owner owner{"port group " + row_name(row), "Port_Group " + uuid.text(),
+                        holds_exclusively(catalog::port_group(), row)};
       for (const Uuid& acl : column(row, "acls").as_uuids()) {
         owner_of_acl_.emplace(acl, owner);
         for (const Uuid& of : on) note_acl(of, acl, owner);
@@ -258,6 +269,7 @@ class Neighbours {
     for (const auto& [on, acls] : acls_of_) {
       if (!is_ours(switches_, on)) continue;
       const std::string name = row_name(switches_.at(on));
+      const RowSpec* spec = context_.desired.find(catalog::logical_switch(), name);
       if (rest_is_dropped)
         troubles_.push_back(
             {logical_switch_id(name), kCluster,
@@ -271,12 +283,13 @@ class Neighbours {
         });
         if (!acl.drops() || acl.meant || of_a_policy) continue;
         const Owner& owner = owner_of_acl_.at(acl.uuid);
+        if (owner.exclusive) continue;  // the plan removes it
         troubles_.push_back({logical_switch_id(name), kCluster,
                              "an unmanaged ACL on " + owner.name +
                                  " drops traffic, and no allow rule has a higher priority: " + acl.text(),
                              "run `ovn-nbctl remove " + owner.record + " acls " + acl.uuid.text() + '`' +
                                  or_meant("ACL " + acl.uuid.text()),
-                             Passing::by_hand});
+                             Passing::by_hand, spec ? spec->places.self : Span{}});
       }
     }
   }

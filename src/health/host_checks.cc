@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/version.h"
 #include "catalog/catalog.h"
+#include "health/networks.h"
 #include "health/works.h"
 #include "health/works_parts.h"
 #include "resources/bgp/bgp.h"
@@ -472,6 +473,7 @@ void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& dia
   check_external_name(context, diags);
   check_renamed(context, diags);
   check_bgp_hosts(context, diags);
+  check_networks(context, diags);
   check_listen_address(context, diags);
   if (std::string why = why_not_this_tls(context); !why.empty())
     diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =

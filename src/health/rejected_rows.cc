@@ -164,7 +164,12 @@ std::vector<LogRule> rules_of_switches() {
       {{"invalid syntax '*' in address"},
        logical_switch_port,
        "addresses",
-       [](const Suspect& s) { return s.lists("addresses", 0); },
+       [](const Suspect& s) {
+         // ovn-controller also logs this for the keywords, which are valid.
+         const std::string& address = s.said[0];
+         return address != "unknown" && address != "router" && !address.contains("dynamic") &&
+                s.lists("addresses", 0);
+       },
        "ignores an address of the port",
        "write a MAC address followed by IP addresses"},
       {{"More than one dynamic address configured for logical switch port '*'"},
@@ -521,7 +526,7 @@ void apply_log_rule(const Desired& desired, const LogRule& rule, const std::stri
                     std::vector<RejectedRow>& found) {
   for (const std::string_view pattern : rule.patterns) {
     const std::optional<Captures> said = capture(pattern, message);
-    if (!said) continue;
+    if (!said || std::ranges::any_of(*said, &std::string::empty)) continue;
     for (const auto& [key, row] : desired.rows_of(rule.kind()))
       if (rule.applies({desired, row, *said}))
         found.push_back({resources::row_id(row), row.places.at(rule.key),

@@ -6,6 +6,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "health/beside.h"
+#include "health/networks.h"
 #include "health/opens.h"
 #include "health/works_parts.h"
 #include "resources/bgp/bgp.h"
@@ -431,8 +432,8 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
                                  {kCluster, chassis_sequence_look()}});
   if (desired.connects_directly())
     probes.insert(probes.end(), {{kCluster, northbound_sequence_look()}, {kCluster, northd_options_look()}});
-  for (std::vector<Probe> more :
-       {probes_of_openings(desired, placement), probes_of_beside(desired, placement)})
+  for (std::vector<Probe> more : {probes_of_openings(desired, placement),
+                                  probes_of_beside(desired, placement), network_probes(desired, placement)})
     probes.insert(probes.end(), more.begin(), more.end());
   return probes;
 }
@@ -440,6 +441,7 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
 std::vector<Trouble> troubles(const Context& context) {
   std::vector<Trouble> found = Judge(context).all();
   add_sequence_troubles(context, found);
+  add_network_troubles(context, found);
   std::ranges::stable_sort(found, {}, &Trouble::resource);
   return found;
 }

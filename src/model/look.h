@@ -122,6 +122,8 @@ struct LogLook {
   int most = 0;
   std::string journal_cursor;  ///< where an earlier look ended (LogSeen), or ""
   std::string file_cursor;
+  /// Instead of all that: the distinct warnings and errors in the file since the daemon last started.
+  bool only_warnings = false;
   auto operator<=>(const LogLook&) const = default;
 };
 /// Which process holds dpkg's lock (dpkg(1)), as a text: "unattended-upgr (process 812)". Absent: none.

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "base/diag.h"
 #include "model/id.h"
 
 namespace kiln {
@@ -20,6 +22,7 @@ struct Trouble {
   std::string seen;  ///< what shows it, with the daemons' own words where they have any
   std::string mend;  ///< what would mend it
   Passing passing = Passing::soon;
+  Span place = {};  ///< the line of the configuration, for a problem of a logical network
   bool operator==(const Trouble&) const = default;
 };
 
@@ -33,9 +36,21 @@ struct Beside {
   bool operator==(const Beside&) const = default;
 };
 
+/// Ports or gateways that are in use, and that a change of the plan interrupts.
+struct Impact {
+  std::string effect;              ///< "draining n2 disconnects 2 bound ports"
+  std::vector<std::string> names;  ///< "ls1-vm2", "vm9 (unmanaged)"
+  bool operator==(const Impact&) const = default;
+};
+
+/// " (kiln.toml:12)", or "" if the place is not known.
+inline std::string place_suffix(const Span& place) {
+  return place.known() ? " (" + std::string(place.file.text()) + ':' + std::to_string(place.line) + ')' : "";
+}
+
 /// "northd/n1 on n1: ovn-northd is paused"
 inline std::string to_text(const Trouble& trouble) {
-  return trouble.resource.text() + " on " + trouble.host + ": " + trouble.seen;
+  return trouble.resource.text() + " on " + trouble.host + ": " + trouble.seen + place_suffix(trouble.place);
 }
 
 }  // namespace kiln

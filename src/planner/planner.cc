@@ -4,12 +4,14 @@
 #include <map>
 
 #include "health/beside.h"
+#include "health/networks.h"
 #include "health/works.h"
 #include "model/silence.h"
 #include "planner/budget.h"
 #include "planner/compose.h"
 #include "planner/fingerprint.h"
 #include "planner/forecast.h"
+#include "planner/impacts.h"
 #include "planner/purge.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/firewall.h"
@@ -89,6 +91,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   if (desired.connects_directly() && health::never_had_northd(facts))
     plan.warnings.emplace_back(
         "no ovn-northd has ever connected to this northbound database, so its rows have no effect yet");
+  for (std::string& unchecked : health::unchecked_networks(context))
+    plan.warnings.push_back(std::move(unchecked));
   hinder(Reason::older_commit, resources::why_older(desired, facts));
   if (std::string why = resources::why_not_compared(desired, facts); !why.empty())
     plan.warnings.push_back(std::move(why));
@@ -215,6 +219,7 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   const resources::Context context(desired, placement, facts);
   plan.later = forecast(plan, desired, facts);
   plan.beside = health::beside(context);
+  plan.impacts = impacts_of(plan, context);
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
   for (Trouble& trouble : health::troubles(context))

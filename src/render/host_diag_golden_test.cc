@@ -147,6 +147,15 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
        rows[Uuid{}]["external_ids"] = ovsdb::Value::string_map({{"kiln-node-n2", "192.0.2.22"}});
        hosts.facts.set({kCluster, resources::roster_look()}, RowsSeen(std::move(rows)));
      }},
+    {"unusable-in-ovn",
+     [](Hosts& hosts) {
+       hosts.file +=
+           "\n[port-groups.web.acls.offices]\ndirection = \"to-lport\"\npriority = 1000\n"
+           "match = \"outport == @web && ip4.src == $ofices\"\naction = \"drop\"\n";
+       hosts.facts.set({kCluster, resources::switches_look()}, RowsSeen(ovsdb::Table{}));
+       hosts.facts.set({kCluster, resources::look_of(catalog::address_set())},
+                       RowsSeen(ovsdb::Table{{Uuid{}, {{"name", "offices"}}}}));
+     }},
     {"no-nodes", [](Hosts& hosts) { hosts.file = "[cluster]\nname = \"edge\"\n"; }},
     {"too-little-disk", [](Hosts& hosts) { hosts.n1.free_bytes = std::int64_t{100} << 20; }},
     {"two-deployments",

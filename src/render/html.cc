@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "base/text.h"
+#include "render/network_status.h"
 #include "render/picture.h"
+#include "render/plan_risks.h"
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
 #include "render/plan_words.h"
@@ -129,6 +131,7 @@ std::string plan_problems_html(const Plan& plan) {
     list.warning("deferred:",
                  fmt::format("{}{}: {}", ids.front(),
                              ids.size() > 1 ? fmt::format(" and {} more", ids.size() - 1) : "", why));
+  for (const Impact& impact : plan.impacts) list.warning("in use:", impact_text(impact, impact.names.size()));
   for (const std::string& warning : plan.warnings) list.warning("warning:", warning);
   return list.html();
 }
@@ -181,6 +184,7 @@ std::string status_problems_html(const survey::Status& status) {
   list.add(status.troubles);
   for (const std::string& error : status.pending.errors) list.problem(error);
   for (const std::string& pause : status.pauses) list.warning("warning:", pause);
+  for (const std::string& unchecked : status.networks.unchecked) list.warning("unknown:", unchecked);
   list.warning("warning:", status.older_commit);
   list.warning("unknown:", engine::unknown_in_short(status.pending));
   list.warning("waiting:", engine::waiting_in_short(status.pending));
@@ -311,6 +315,10 @@ void add_status(const survey::Status& status, Page& page) {
                        join(chassis.encaps, ", "), std::to_string(chassis.ports)},
                       !chassis.node.empty());
   page.add("Chassis", html_table({"chassis", "encaps", "ports"}, std::exchange(rows, {})));
+  for (const NetworkTable& table : network_tables(status.networks, true)) {
+    for (const NetworkTable::Line& line : table.lines) rows += table_row(line.cells, line.healthy);
+    page.add(table.heading, html_table(table.columns, std::exchange(rows, {})));
+  }
   for (const survey::BgpStatus& link : status.bgp)
     rows += table_row({link.node, link.interface, link.session.peer, link.session.state, link.session.since},
                       link.asn == 0 || link.session.is_established());

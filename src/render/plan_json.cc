@@ -23,10 +23,12 @@ json gate_json(const Gate& gate) {
 }
 
 json trouble_json(const Trouble& trouble) {
-  return {{"resource", trouble.resource.text()},
-          {"host", trouble.host},
-          {"seen", trouble.seen},
-          {"mend", trouble.mend}};
+  json object{{"resource", trouble.resource.text()},
+              {"host", trouble.host},
+              {"seen", trouble.seen},
+              {"mend", trouble.mend}};
+  if (trouble.place.known()) object["span"] = to_json(trouble.place);
+  return object;
 }
 
 json release_notes_json(const std::vector<ReleaseNote>& notes) {
@@ -127,6 +129,8 @@ json frame_json(const Plan& plan, const Answers& answers) {
                                     {"title", step.title},
                                     {"risk", to_string(step.risk)},
                                     {"irreversible", step.irreversible}});
+  for (const Impact& impact : plan.impacts)
+    frame["impacts"].push_back({{"effect", impact.effect}, {"names", impact.names}});
   if (plan.later.incomplete) frame["totals_incomplete"] = true;
   if (!plan.since.empty()) frame["since"] = plan.since;
   for (const auto& [step, origin] : plan.origins) frame["origins"][step] = to_string(origin);

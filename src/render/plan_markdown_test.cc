@@ -19,6 +19,16 @@ TEST(PlanMarkdown, is_a_comment_that_is_found_again) {
   expect_golden("plan/nothing/comment.md", plan_markdown(samples::nothing(), samples::all_of(3)));
 }
 
+TEST(PlanMarkdown, names_the_ports_in_use_among_the_risks) {
+  Plan plan = samples::drift();
+  plan.impacts = {{"draining n2 disconnects 2 bound ports", {"ls1-vm2", "vm9 (unmanaged)"}}};
+  const std::string text = plan_markdown(plan, samples::all_of(3));
+  EXPECT_TRUE(
+      text.contains("- **Interrupts ports and gateways that are in use**\n  - cluster: draining n2 "
+                    "disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)\n"))
+      << text;
+}
+
 TEST(PlanMarkdown, is_cut_on_whole_steps_and_says_so) {
   const Plan plan = samples::bring_up();
   const std::string whole = plan_markdown(plan, samples::all_of(3));

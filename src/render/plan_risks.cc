@@ -52,8 +52,20 @@ void add_risky_steps(const Plan& plan, std::vector<RiskGroup>& groups) {
 
 }  // namespace
 
+std::string impact_text(const Impact& impact, std::size_t most_names) {
+  std::vector<std::string> names = impact.names;
+  if (names.size() > most_names) {
+    names.resize(most_names);
+    names.push_back("and " + std::to_string(impact.names.size() - most_names) + " more");
+  }
+  return impact.effect + ": " + join(names, ", ");
+}
+
 std::vector<RiskGroup> risk_groups(const Plan& plan, std::size_t most_names) {
   std::vector<RiskGroup> groups;
+  if (!plan.impacts.empty()) groups.push_back({"Interrupts ports and gateways that are in use", {}});
+  for (const Impact& impact : plan.impacts)
+    groups.back().rows.push_back({{kCluster}, one_line(impact_text(impact, most_names))});
   add_lost_resources(plan, Verb::remove, "Deletes", most_names, groups);
   add_lost_resources(plan, Verb::replace, "Replaces", most_names, groups);
   add_risky_steps(plan, groups);

@@ -20,6 +20,9 @@ struct RiskGroup {
 /// steps of later rounds. The worst come first. `most_names` is as for resource_rows().
 std::vector<RiskGroup> risk_groups(const Plan& plan, std::size_t most_names);
 
+/// "draining n2 disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)"
+std::string impact_text(const Impact& impact, std::size_t most_names);
+
 /// The section "Risks", which names all of them. Empty if the plan has none.
 std::string risks_text(const Plan& plan, const Answers& answers, const Style& style);
 

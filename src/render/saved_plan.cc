@@ -160,8 +160,11 @@ void read_findings(const Fields& fields, Plan& plan) {
     return fields.has(key) ? fields.at(key).items() : std::vector<Fields>{};
   };
   for (const Fields& one : items("troubles"))
-    plan.troubles.push_back(
-        {read_id(one.at("resource")), one.at("host").text(), one.at("seen").text(), one.at("mend").text()});
+    plan.troubles.push_back({read_id(one.at("resource")), one.at("host").text(), one.at("seen").text(),
+                             one.at("mend").text(), Passing::soon,
+                             one.has("span") ? read_span(one.at("span")) : Span{}});
+  for (const Fields& one : items("impacts"))
+    plan.impacts.push_back({one.at("effect").text(), one.at("names").texts()});
   for (const Fields& one : items("beside"))
     plan.beside.push_back({one.at("kind").line(), one.at("text").text(), one.at("on_ours").flag()});
   for (const Fields& one : items("release_notes"))

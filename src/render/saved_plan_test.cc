@@ -159,6 +159,10 @@ TEST(SavedPlan, that_is_nested_deeply_is_refused) {
 TEST(SavedPlan, keeps_the_findings_that_have_no_step) {
   Plan plan = samples::one_host();
   plan.troubles = {{{"northd", "n1"}, "n1", "ovn-northd is paused", "resume it"}};
+  plan.troubles.push_back(
+      {{"acl", "g/x"}, kCluster, "no field", "correct it", Passing::soon, {"kiln.toml", 3, 1, 3, 9}});
+  plan.impacts = {{"the plan deletes 1 bound port", {"ls1-vm1 on n1"}}};
+  EXPECT_EQ(schema_problems("schemas/plan.schema.json", json::parse(saved_plan_text(saved(plan)))), "");
   plan.beside = {{"ACL", "of ls1: drop", true}};
   plan.release_notes = {{"OVN 25.09", "changed", "a default differs", "NEWS", {"router r1"}}};
   const auto read = read_saved_plan(saved_plan_text(saved(plan)));

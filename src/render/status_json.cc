@@ -4,6 +4,7 @@
 
 #include "render/certificates.h"
 #include "render/history_json.h"
+#include "render/json_text.h"
 #include "render/plan_json.h"
 
 namespace kiln::render {
@@ -91,6 +92,27 @@ json bgp_json(const survey::BgpStatus& link) {
           {"ecmp", link.vrf ? json(link.vrf->multipath) : json()}};
 }
 
+json router_json(const survey::RouterStatus& router) {
+  return {{"name", router.name},
+          {"port", router.port},
+          {"state", router.state},
+          {"chassis", router.chassis},
+          {"candidates", router.candidates}};
+}
+
+json vip_json(const survey::VipStatus& vip) {
+  return {{"load_balancer", vip.load_balancer},
+          {"vip", vip.vip},
+          {"protocol", vip.protocol},
+          {"backends", vip.backends},
+          {"attached_to", vip.attached_to}};
+}
+
+json down_port_json(const survey::DownPort& port) {
+  return {
+      {"name", port.name}, {"workload", port.workload}, {"node", port.node}, {"span", to_json(port.place)}};
+}
+
 }  // namespace
 
 json status_json(const survey::Status& status) {
@@ -107,6 +129,10 @@ json status_json(const survey::Status& status) {
           {"applied", applied_json(status)},
           {"bgp", list_of(status.bgp, bgp_json)},
           {"certificates", list_of(status.certificates, certificate_json)},
+          {"routers", list_of(status.networks.routers, router_json)},
+          {"vips", list_of(status.networks.vips, vip_json)},
+          {"down_ports", list_of(status.networks.down_ports, down_port_json)},
+          {"unchecked", status.networks.unchecked},
           {"troubles", troubles_json(status.troubles)},
           {"beside", beside_json(status.beside)},
           {"pending",

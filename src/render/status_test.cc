@@ -52,6 +52,28 @@ TEST(CertificatesText, in_use) {
   expect_golden("cli/status/certificates.json", json_text(certificates_json(certificates)));
 }
 
+TEST(StatusText, logical_networks) {
+  survey::Status status;
+  status.cluster = "edge";
+  status.networks = {
+      .routers = {{"edge", "edge-out", "active", "n2", {"n1", "n2"}},
+                  {"inner", "", "distributed", "", {}},
+                  {"vpn", "", "unbound", "", {"n3"}}},
+      .vips = {{"web", "203.0.113.80:80", "tcp", {"10.0.1.11:80", "10.0.1.12:80"}, {"edge", "web"}}},
+      .down_ports = {{"web-vm1", "vm1", "n3", {.file = "kiln.toml", .line = 12}}},
+      .unchecked = {"kiln cannot check physnet public: add a [southbound] table"}};
+  status.troubles = {{{"logical-router", "vpn"},
+                      kCluster,
+                      "the gateway is unbound: chassis n3 has not claimed it",
+                      "check that ovn-controller runs there and is connected",
+                      Passing::after_steps,
+                      {.file = "kiln.toml", .line = 31, .column = 1, .end_line = 31, .end_column = 8}}};
+  expect_golden("cli/status/networks.json", json_text(status_json(status)));
+  for (int i = 1; i <= 22; ++i)
+    status.networks.down_ports.push_back({"web-spare" + std::to_string(i), "", "", {}});
+  expect_golden("cli/status/networks.txt", status_text(status, {false, true, 100}));
+}
+
 TEST(StatusJson, troubled) {
   expect_golden("cli/status/troubled.json", json_text(status_json(samples::troubled_status())));
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "model/silence.h"
 #include "render/certificates.h"
 #include "render/line.h"
+#include "render/network_status.h"
 #include "render/plan_text.h"
 #include "render/plan_words.h"
 #include "render/readiness.h"
@@ -159,6 +161,25 @@ std::string bgp_text(const survey::Status& status, const Style& style) {
   return section("BGP sessions", sessions, {}, style) + section("BGP routes", routes, {}, style);
 }
 
+std::string networks_text(const survey::NetworkStatus& networks, const Style& style, bool verbose) {
+  std::string text;
+  for (NetworkTable& one : network_tables(networks, verbose)) {
+    for (std::string& column : one.columns)
+      for (char& letter : column) letter = static_cast<char>(std::toupper(letter));
+    Table table(one.columns);
+    for (const NetworkTable::Line& line : one.lines) {
+      std::vector<Table::Cell> cells;
+      for (const std::string& cell : line.cells)
+        cells.emplace_back(one_line(cell), line.healthy ? Tone::plain : Tone::bad);
+      table.row(std::move(cells));
+    }
+    text += section(one.heading, table, {}, style);
+  }
+  for (const std::string& unchecked : networks.unchecked)
+    text += hanging("warning: ", one_line(unchecked), style, Tone::warn) + '\n';
+  return text;
+}
+
 /// Which commit runs, and whether the file at hand is older.
 std::string commit_text(const survey::Status& status, const Style& style) {
   std::string text = status.commit.empty() ? "" : "last applied commit: " + status.commit + '\n';
@@ -200,12 +221,14 @@ std::string status_text(const survey::Status& status, const Style& style, bool v
     return nodes_text(status, style) +
            style.paint(Tone::bad, status.cluster + ": no host is reachable, so the status is unknown") + '\n';
   std::string text = nodes_text(status, style) + databases_text(status, style) + chassis_text(status, style) +
-                     bgp_text(status, style) + certificates_text(status, style) +
-                     troubles_text(status.troubles, style) + pending_text(status.pending, style) +
-                     commit_text(status, style) + beside_text(status.beside, style, verbose);
-  const std::string sentence = !status.healthy()       ? "unhealthy; see the problems above"
-                               : status.pauses.empty() ? "healthy"
-                                                       : "healthy; paused resources were not compared";
+                     networks_text(status.networks, style, verbose) + bgp_text(status, style) +
+                     certificates_text(status, style) + troubles_text(status.troubles, style) +
+                     pending_text(status.pending, style) + commit_text(status, style) +
+                     beside_text(status.beside, style, verbose);
+  std::string sentence = !status.healthy()       ? "unhealthy; see the problems above"
+                         : status.pauses.empty() ? "healthy"
+                                                 : "healthy; paused resources were not compared";
+  if (status.healthy() && !status.networks.unchecked.empty()) sentence += "; some parts were not checked";
   return text + style.paint(status.healthy() ? Tone::good : Tone::bad, status.cluster + ": " + sentence) +
          '\n';
 }

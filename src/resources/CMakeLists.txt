@@ -7,7 +7,7 @@ kiln_layer(resources RANK 4
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc ovs/workload.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
     nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
-    rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc
+    rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc
   DEPENDS base ovsdb pki model catalog rows
   TESTS
     ../pki/workbench_for_test.cc resource_for_test.cc operation_text_for_test.cc kinds_test.cc maintenance_test.cc placement_test.cc

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "engine/observation/settle.h"
 #include "health/host_checks.h"
+#include "health/networks.h"
 #include "health/works.h"
 #include "model/silence.h"
 #include "resources/central/trace.h"
@@ -149,6 +150,8 @@ std::vector<Probe> doctor_probes(const RunInput& desired) {
     return probe.host == kCluster &&
            (!desired.connects_directly() || (rows && rows->database != Database::northbound));
   });
+  for (Probe& probe : health::network_probes(desired, resources::widest(desired)))
+    probes.push_back(std::move(probe));
   return probes;
 }
 
@@ -256,8 +259,11 @@ void judge_works(const Patient& patient, Examination& found) {
   for (const Trouble& trouble : patient.troubles)
     if (!health::is_of_member(trouble) && !health::is_of_disk(trouble) &&  // `quorum` and `disk` do
         !(patient.desired().connects_directly() && trouble.resource.kind == kNorthdKind))
-      found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host, trouble.seen,
-                 trouble.mend);
+      found.fail(trouble.host == kCluster ? trouble.resource.text() : trouble.host,
+                 trouble.seen + place_suffix(trouble.place), trouble.mend);
+  for (std::string& unchecked : health::unchecked_networks(patient.context))
+    found.findings.push_back({Health::unknown, kSubject, std::move(unchecked),
+                              "give kiln access to that data, then run `kiln doctor` again"});
   found.passed =
       "bridge ports and network interfaces exist, ovn-controller is connected, one ovn-northd is active";
   if (patient.desired().connects_directly() && patient.desired().nodes.empty()) {

@@ -3,15 +3,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "catalog/catalog.h"
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/settle.h"
 #include "health/beside.h"
+#include "health/live_network.h"
 #include "health/works.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/readiness.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
 #include "survey/external.h"
+#include "survey/status_networks.h"
 #include "survey/status_parts.h"
 
 namespace kiln::survey {
@@ -59,6 +62,8 @@ std::vector<Probe> status_probes(const RunInput& desired) {
   for (std::vector<Probe> more : {node_probes(desired), database_probes(desired), chassis_probes(),
                                   certificate_probes(desired), external_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
+  if (desired.mode() != Mode::chassis && !desired.rows_of(catalog::logical_router()).empty())
+    for (Probe& probe : health::binding_probes()) probes.push_back(std::move(probe));
   return probes;
 }
 
@@ -119,6 +124,7 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   const resources::Context context(desired, placement, facts);
   status.certificates = certificates_of(context, seams.clock.now());
   status.bgp = bgp_of(desired, facts);
+  status.networks = networks_of(context);
   status.readiness = resources::readiness(context);
   status.beside = health::beside(context);
   for (Trouble& trouble : health::troubles(context))

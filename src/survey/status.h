@@ -80,6 +80,36 @@ struct BgpStatus {
   std::optional<resources::VrfSeen> vrf;
 };
 
+/// A managed router, or one of its gateway ports.
+struct RouterStatus {
+  std::string name;
+  std::string port;                     ///< the gateway port; "" for a gateway router or without a gateway
+  std::string state;                    ///< "active", "unbound", "unknown", "distributed" or "disabled"
+  std::string chassis;                  ///< the active gateway, or ""
+  std::vector<std::string> candidates;  ///< by falling priority
+};
+/// One virtual address of a managed load balancer.
+struct VipStatus {
+  std::string load_balancer;
+  std::string vip;
+  std::string protocol;
+  std::vector<std::string> backends;
+  std::vector<std::string> attached_to;  ///< names of switches and routers
+};
+/// A managed VM port that no chassis has bound. Only a port with a workload is expected to be up.
+struct DownPort {
+  std::string name;
+  std::string workload;  ///< or ""
+  std::string node;      ///< of the workload, or ""
+  Span place;
+};
+struct NetworkStatus {
+  std::vector<RouterStatus> routers;
+  std::vector<VipStatus> vips;
+  std::vector<DownPort> down_ports;    ///< those with a workload come first
+  std::vector<std::string> unchecked;  ///< what could not be checked, and why
+};
+
 struct Status {
   std::string cluster;
   std::string commit;                     ///< of the files that were applied last, or ""
@@ -96,6 +126,7 @@ struct Status {
   std::vector<Trouble> troubles;  ///< what else runs and does not do its work
   std::vector<Beside> beside;     ///< what others have, no problem by itself
   engine::Pending pending;        ///< what is not as the file says
+  NetworkStatus networks = {};
   bool healthy() const;
   /// There are nodes, and none answers: nothing else is known.
   bool nobody_answers() const;

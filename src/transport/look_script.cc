@@ -153,6 +153,8 @@ Call daemon_call(const AppctlLook& look) {
 
 Call log_call(const LogLook& look) {
   const LoggedDaemon* const daemon = find_logged_daemon(look.daemon);
+  if (look.only_warnings)
+    return {{shell::look_warnings}, "look_at_warnings", quote_words({daemon ? daemon->file : ""})};
   const std::size_t colon = look.file_cursor.find(':');
   return {{shell::look_log},
           "look_at_log",

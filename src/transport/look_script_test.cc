@@ -399,6 +399,28 @@ TEST_F(LookScriptRun, takes_a_file_that_cannot_be_read_for_one_with_rows) {
   }
 }
 
+TEST_F(LookScriptRun, reads_each_warning_once_and_only_since_the_daemon_started) {
+  const Look look =
+      LogLook{.daemon = "ovn-controller", .journal_cursor = {}, .file_cursor = {}, .only_warnings = true};
+  make_file("log",
+            "2026-11-21T21:10:01.000Z|00009|lflow|WARN|before the restart\n"
+            "2026-11-21T21:10:02.000Z|00004|main|INFO|OVN internal version is : [25.03.0-20.41.0-78.8]\n"
+            "2026-11-21T21:10:03.000Z|00005|lflow|WARN|first line\n second line\n"
+            "2026-11-21T21:10:04.000Z|00006|binding|INFO|Claiming lport\n more of it\n"
+            "2026-11-21T21:10:05.000Z|00007|lflow|WARN|first line\n second line\n"
+            "2026-11-21T21:10:06.000Z|00008|lflow|INFO|invalid syntax 'x' in port security\n");
+  LookScript script = make_look_script(kHost, {look}, kNonce);
+  script.text = replaced(script.text, "/var/log/ovn/ovn-controller.log", path("log"));
+  const Facts facts = read_look_output(kHost, script, kNonce, printed(script));
+  const auto* seen = facts.seen<LogSeen>(kHost, look);
+  ASSERT_NE(seen, nullptr);
+  std::string text;
+  for (const LogEntry& entry : seen->entries) text += entry.text + '\n';
+  EXPECT_EQ(text,
+            "00005|lflow|WARN|first line\n second line\n"
+            "00008|lflow|INFO|invalid syntax 'x' in port security\n");
+}
+
 /// [logging] may keep it out of the journal, and journald forgets.
 TEST_F(LookScriptRun, finds_a_file_that_its_server_refuses_in_either_log) {
   const Look look = DatabaseFileLook{Database::southbound};

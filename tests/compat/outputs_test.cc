@@ -61,6 +61,9 @@ Plan full_plan() {
   plan.warnings = {""};
   plan.hindrances.emplace_back(Reason::unknown, "");
   plan.troubles = {kTrouble};
+  plan.troubles.push_back(kTrouble);
+  plan.troubles.back().place = {"kiln.toml", 1, 1, 1, 2};
+  plan.impacts = {{"", {""}}};
   plan.beside.emplace_back();
   plan.release_notes.emplace_back().touches = {""};
   plan.digests = {{"kiln.toml", ""}};
@@ -88,6 +91,10 @@ survey::Status full_status() {
   status.bgp.back().vrf->advertised = {""};
   status.certificates.emplace_back();
   status.troubles = {kTrouble};
+  status.networks.routers.emplace_back().candidates = {""};
+  status.networks.vips = {{"", "", "", {""}, {""}}};
+  status.networks.down_ports = {{"", "", "", {"kiln.toml", 1, 1, 1, 2}}};
+  status.networks.unchecked = {""};
   status.beside.emplace_back();
   status.pending.changes = status.pending.unknown = status.pending.errors = {""};
   return status;

@@ -237,6 +237,8 @@ const std::map<std::string, std::string>& excused() {
       {"nodes.ssh.port", kHow},
       {"nodes.ssh.user", kHow},
       {"nodes.ssh.become", kHow},
+      {"switches.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
+      {"port-groups.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
       {"routers.ports.switch", "no column, but a port of that switch: bgp.bats"},
       {"workloads.node", "required"},
       {"workloads.port", "required"},

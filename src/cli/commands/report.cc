@@ -23,8 +23,8 @@ CommandSpec report_command() {
           .group = CommandGroup::inspect,
           .summary = "print a status report as HTML",
           .detail =
-              "Prints one self-contained HTML page with a diagram and the state of nodes, databases, BGP "
-              "and certificates. `kiln plan --format=html` also includes the plan.",
+              "Prints one self-contained HTML page with a diagram and the state of nodes, databases, "
+              "routers, BGP and certificates. `kiln plan --format=html` also includes the plan.",
           .example = "kiln report > edge.html",
           .takes_file = true,
           .options = {kRevision},

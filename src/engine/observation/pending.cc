@@ -58,7 +58,9 @@ Pending pending(const RunInput& desired, const Facts& facts, Random& random, con
   Diags diags;
   health::check_against_hosts(desired, facts, diags);
   for (const Diag& diag : diags.all())
-    if (diag.severity == Severity::error) pending.errors.push_back(diag.message);
+    if (diag.severity == Severity::error)
+      pending.errors.push_back(diag.message +
+                               (diag.slug == "unusable-in-ovn" ? place_suffix(diag.span) : ""));
   const Result<Plan> plan = planner::make_plan(desired, facts, random);
   if (!plan) {
     pending.errors.push_back(plan.error().text());

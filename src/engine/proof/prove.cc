@@ -10,6 +10,7 @@
 #include "engine/proof/checks.h"
 #include "engine/proof/propagate.h"
 #include "health/in_the_way.h"
+#include "health/networks.h"
 #include "model/silence.h"
 
 namespace kiln::engine {
@@ -63,6 +64,26 @@ Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, 
         seams.clock.monotonic() - start >= patience(planned->plan, desired, report.steps))
       return std::move(*planned);
     waiter.sleep(kLookAgainAfter);
+  }
+}
+
+/// The daemons log a rejected row when they process it, which may have been after `looked` was observed.
+void add_late_rejections(const Planned& looked, Seams& seams, const Limits& limits, Report& report) {
+  std::vector<std::string> unplaced;
+  const resources::Placement placement = resources::place(looked.desired, looked.facts, unplaced);
+  std::vector<Probe> probes = health::rejection_log_probes(looked.desired, placement);
+  std::erase_if(probes, [&](const Probe& probe) { return !looked.facts.seen(probe.host, probe.look); });
+  if (probes.empty()) return;
+  const Facts logs = observe(looked.desired, probes, seams, limits);
+  for (Trouble& trouble : health::logged_rejections(resources::Context(looked.desired, placement, logs))) {
+    if (std::ranges::count(report.troubles, trouble.resource, &Trouble::resource) > 0 ||
+        looked.desired.options.scope.excludes(trouble.resource.text()))
+      continue;
+    report.remaining.insert(
+        report.remaining.begin() + std::ssize(report.changes) + std::ssize(report.troubles),
+        to_text(trouble) + "; fix: " + trouble.mend);
+    report.troubles.push_back(std::move(trouble));
+    ++report.by_hand;
   }
 }
 
@@ -191,6 +212,7 @@ void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& 
   if (report.wrote_northbound)
     for (std::string& line : propagate_to_all(looked.desired, looked.facts, seams, limits, waiter))
       report.remaining.push_back(std::move(line));
+  if (report.wrote_northbound) add_late_rejections(looked, seams, limits, report);
   // What was written is in the flows of every chassis that works, or it is said where not.
   add_checks(looked.desired, looked.facts, seams, limits, start, report);
 }

@@ -4,6 +4,7 @@
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
+#include "resources/rows/exclusive.h"
 #include "resources/rows/hold.h"
 #include "resources/rows/owned.h"
 #include "resources/rows/rows.h"
@@ -145,7 +146,11 @@ class WantedRow : public Resource {
     if (!why.empty()) own_rare().keeps_name = std::move(why);
   }
 
-  std::vector<Probe> probes() const override { return common_->probes; }
+  std::vector<Probe> probes() const override {
+    std::vector<Probe> all = common_->probes;
+    if (is_exclusive(spec_)) all.push_back({kCluster, look_of(catalog::acl())});
+    return all;
+  }
 
   std::vector<Need> needs() const override {
     std::vector<Need> needs;
@@ -176,6 +181,7 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = rows::wanted_note(spec_);
     if (has_label()) state[kind_.label_column] = label();
     state["protect"] = spec_.protect;
+    if (row_ && is_exclusive(spec_)) state[kUnmanagedAcls] = std::set<std::string>();
     if (!row_) leave_out_defaults(state);
     if (row_ && !marked_) state[kOwnerKey] = own_mark();
     if (!rare().elsewhere.empty()) state[kind_.on] = spec_.parent;
@@ -186,6 +192,8 @@ class WantedRow : public Resource {
     for (const Probe& probe : common_->probes)
       if (std::holds_alternative<Unknown>(facts.at(probe)))
         return Unknown{*facts.unknown(kCluster, probe.look)};
+    if (is_exclusive(spec_))
+      if (auto why = facts.unknown(kCluster, look_of(catalog::acl()))) return Unknown{std::move(*why)};
     const RowsSeen* rows = rows_seen(facts, kind_);
     if (!rows) return Absent{};
     if (std::string why = rows::missing_column(spec_, *rows); !why.empty())
@@ -205,7 +213,8 @@ class WantedRow : public Resource {
       return fail(ErrorCode::precondition, rare().keeps_name);
     const bool is_new = change.verb == Verb::create;
     Step step = make_row_step(change, title_of(change));
-    if (kind_.steers == Steers::always || (kind_.steers == Steers::when_changed && !is_new))
+    if (kind_.steers == Steers::always || (kind_.steers == Steers::when_changed && !is_new) ||
+        change.touches(kUnmanagedAcls))
       step.risk = Risk::data_plane;
     step.actions.push_back(Transact{Database::northbound, is_new ? creation(facts) : update(change, facts)});
     return only(std::move(step));
@@ -213,6 +222,7 @@ class WantedRow : public Resource {
 
   Span span_of(const std::string& attribute) const override {
     if (attribute == kOwnerKey) return spec_.places.at("moved");
+    if (attribute == kUnmanagedAcls) return spec_.places.at("exclusive");
     const std::size_t colon = std::min(attribute.find(':'), attribute.size());  // "other_config:mcast_snoop"
     const auto key = std::ranges::find(kind_.keys, attribute.substr(0, colon),
                                        [](const RowKey& each) { return each.column; });
@@ -304,6 +314,7 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = rows::seen_note(row);
     if (has_label()) state[kind_.label_column] = column(row, kind_.label_column).as_string().value_or("");
     state["protect"] = !protection(row).empty();
+    if (is_exclusive(spec_)) state[kUnmanagedAcls] = unmanaged_acls(row, facts, common_->cluster);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     for (const char* name : kind_.emptied) {
       const std::string value = rows::text_of(column(row, name));
@@ -383,6 +394,9 @@ class WantedRow : public Resource {
           transaction.push_back(ovsdb::Mutate{kind_.table, where, {std::move(each)}});
     if (auto keys = rows::change_keys(spec_, change); !keys.empty())
       transaction.push_back(ovsdb::Mutate{kind_.table, where, std::move(keys)});
+    if (change.touches(kUnmanagedAcls))
+      transaction.push_back(
+          ovsdb::Mutate{kind_.table, where, {remove_unmanaged_acls(row, facts, common_->cluster)}});
     if (change.touches("protect"))
       transaction.push_back(ovsdb::Mutate{kind_.table, where, set_protection(spec_.protect)});
     if (kind_.parent && change.touches(kind_.on)) {

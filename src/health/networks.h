@@ -1,0 +1,38 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/diag.h"
+#include "model/look.h"
+#include "model/spec.h"
+#include "model/trouble.h"
+#include "resources/context.h"
+#include "resources/placement.h"
+
+/// The health of logical networks: rows that OVN rejects, gateways, physnets and the ports of workloads. A
+/// sandbox has no nodes and no unmanaged rows, so only rejected rows count there.
+
+namespace kiln::health {
+
+std::vector<Probe> network_probes(const Desired& desired, const resources::Placement& placement);
+
+/// Adds the problems. A symptom is left out if `troubles` already has its cause.
+void add_network_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
+
+/// A sentence for each thing that could not be checked, with the reason.
+std::vector<std::string> unchecked_networks(const resources::Context& context);
+
+/// Adds an error for each row that a plan would write although OVN is known to reject or ignore it.
+void check_networks(const resources::Context& context, Diags& diags);
+
+/// The queries for the logs of ovn-northd and ovn-controller, which are among network_probes(). The daemons
+/// log a rejected row only when they process it, so these are worth repeating after rows were written.
+std::vector<Probe> rejection_log_probes(const Desired& desired, const resources::Placement& placement);
+/// The rows that those logs name and that still have the rejected value.
+std::vector<Trouble> logged_rejections(const resources::Context& context);
+
+/// The names, or the first of them and the number of the others.
+std::string names_in_short(std::vector<std::string> names);
+
+}  // namespace kiln::health

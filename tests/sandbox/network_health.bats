@@ -1,0 +1,214 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+#
+# Logical networks that are written and do not work: plan, apply, status and doctor fail and name the line. The sandbox
+# stands in for an external OVN, whose only chassis is named `sandbox`.
+
+load network
+
+setup() {
+  network_configured
+  printf '[southbound]\nremote = "%s"\n\n' "$OVN_SB_DB" >> "$file"
+}
+
+add() { printf '%s\n' "$@" >> "$file"; }
+# at PATTERN: the place of the first line that matches, as kiln prints it.
+at() { echo "$file:$(grep -n -m 1 -- "$1" "$file" | cut -d: -f1)"; }
+without_southbound() { sed -i '/^\[southbound\]/,+1d' "$file"; }
+plug() {
+  ovs-vsctl add-port br-int "$1" -- set Interface "$1" type=dummy "external_ids:iface-id=$1"
+  ovn-nbctl --timeout=60 wait-until Logical_Switch_Port "$1" up=true
+}
+map_physnet() {
+  ovs-vsctl --may-exist add-br br-ex -- set Bridge br-ex datapath_type=dummy -- set Open_vSwitch . "external_ids:ovn-bridge-mappings=$1:br-ex"
+}
+acl() { add '[port-groups.db]' 'ports = ["ls1/vm2"]' '[port-groups.db.acls.block]' 'direction = "to-lport"' 'priority = 1000' "match = '$1'" 'action = "drop"'; }
+# gateway CHASSIS: the router `edge`, with a gateway port on the switch `outside`.
+gateway() {
+  add '[switches.outside]' '[ha-chassis-groups.gateways.members.first]' "chassis-name = \"$1\"" '[routers.edge.ports.inside]' 'switch = "ls1"' \
+    'networks = ["172.16.255.1/24"]' '[routers.edge.ports.out]' 'switch = "outside"' 'networks = ["203.0.113.2/24"]' 'ha-chassis-group = "gateways"'
+}
+localnet() { add '[switches.outside.ports.wire]' 'type = "localnet"' 'addresses = ["unknown"]' 'options = { network_name = "public" }'; }
+
+# reported TEXT [OPTION]: plan, apply, status and doctor all fail and show TEXT.
+reported() {
+  run -2 kiln plan --detailed-exitcode "${@:2}"
+  shows "$1"
+  run -1 apply "${@:2}"
+  shows "$1"
+  run -1 kiln status "${@:2}"
+  shows "$1"
+  [ $# = 1 ] || return 0 # doctor has no --sandbox
+  run -2 kiln doctor
+  shows "$1"
+}
+healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
+
+@test "an unknown address set is refused, accepted once it exists, and reported when it disappears" {
+  without_southbound
+  acl 'outport == @db && ip4.src == $blocked'
+  run -3 apply
+  shows "$(at '^match'):*\`\$blocked\` is in neither the configuration nor the database, so OVN ignores the whole ACL"
+  [ -z "$(ovn-nbctl list ACL)" ]
+  run -1 kiln status
+  shows "ignores the whole ACL ($(at '^match'))"
+  ovn-nbctl create Address_Set name=blocked addresses=192.0.2.7
+  run -0 apply
+  healthy
+  ovn-nbctl destroy Address_Set blocked
+  reported "OVN ignores the whole ACL ($(at '^match'))"
+  [ "$(kiln plan --json | field troubles.0.span.line)" = "$(at '^match' | cut -d: -f2)" ]
+  ovn-nbctl create Address_Set name=blocked
+  healthy
+}
+
+@test "an unmanaged group counts only on the switches where it has a port" {
+  apply
+  ovn-nbctl ls-add theirs -- lsp-add theirs far -- pg-add clients far
+  acl 'outport == @db && inport == @clients'
+  run -3 kiln plan
+  shows '`@clients` has no port on switch ls1'
+  ovn-nbctl lsp-add ls1 near -- pg-set-ports clients far near
+  run -0 apply
+}
+
+@test "missing ports are refused, and unmanaged ones are accepted" {
+  apply
+  gateway sandbox
+  add '[switches.ls1.ports.up]' 'type = "router"' 'addresses = ["router"]' 'options = { router-port = "their-port" }'
+  add '[routers.edge.nat.vm]' 'type = "dnat_and_snat"' 'external-ip = "203.0.113.9"' 'logical-ip = "172.16.255.9"' \
+    'external-mac = "02:cb:00:71:00:09"' 'logical-port = "their-vm"'
+  add '[routers.edge.ports.link]' 'networks = ["10.255.0.1/30"]' 'peer = "their-link"'
+  run -3 kiln plan
+  shows 'router port `their-port` is in neither the configuration nor the database'
+  shows 'switch port `their-vm` is in neither the configuration nor the database'
+  ovn-nbctl lsp-add ls1 their-vm -- lr-add theirs -- lrp-add theirs their-port 02:00:00:00:00:71 172.16.255.254/24
+  run ! apply # the other side may wait for this one, so the rows are written
+  shows "\`their-link\` is in neither the configuration nor the database, so the port drops all packets ($(at '^peer'))"
+  ovn-nbctl lrp-add theirs their-link 02:00:00:00:00:72 10.255.0.2/30 peer=edge-link
+  eventually 60 healthy
+}
+
+@test "a gateway on an unknown chassis fails, and status and report show the active one" {
+  gateway sandbx
+  add '[load-balancers.web.vips]' '"203.0.113.80:80" = "172.16.255.11:80,172.16.255.22:80"' '[routers.edge]' 'load-balancers = ["web"]'
+  run ! apply
+  reported "the gateway is unbound, because there is no chassis sandbx ($(at '^ha-chassis-group'))"
+  shows 'did you mean `sandbox`'
+  sed -i 's/"sandbx"/"sandbox"/' "$file"
+  run -0 apply
+  plug ls1-vm1
+  run -0 kiln status
+  shows "edge edge-out sandbox sandbox"
+  shows "203.0.113.80:80 tcp web 172.16.255.11:80, 172.16.255.22:80 edge"
+  shows "Ports that are down PORT WORKLOAD DEFINED AT ls1-vm2 - $(at 'ports.vm2') "
+  [ "$(kiln status --json | field routers.0.chassis)" = sandbox ]
+  run -0 kiln report
+  shows "<td>edge</td><td>edge-out</td><td>sandbox</td>*<td>203.0.113.80:80</td>*<td>ls1-vm2</td>"
+}
+
+@test "a gateway that its chassis has released is reported, also without the southbound database" {
+  gateway sandbox
+  run -0 apply
+  ovn-appctl -t ovn-controller debug/pause
+  ovn-sbctl clear Port_Binding cr-edge-out chassis
+  ovn-nbctl --wait=sb sync
+  reported "the gateway is unbound: chassis sandbox has not claimed it ($(at '^ha-chassis-group'))"
+  without_southbound
+  reported "the gateway is unbound: chassis sandbox has not claimed it"
+  ovn-appctl -t ovn-controller debug/resume
+  eventually 60 healthy
+}
+
+@test "a gateway router and a physnet are unknown without the southbound database" {
+  add '[routers.edge]' 'options = { chassis = "sandbox" }' '[routers.edge.ports.out]' 'switch = "outside"' 'networks = ["203.0.113.2/24"]'
+  localnet
+  map_physnet public
+  eventually 60 apply
+  healthy
+  without_southbound
+  run -0 kiln status
+  shows "kiln cannot check gateway router edge, physnet public: add a ?southbound? table*some parts were not checked"
+  run -1 kiln doctor
+  shows "UNKNOWN*cannot check gateway router edge"
+  printf '[southbound]\nremote = "unix:%s/nothing.sock"\n' "$PWD" >> "$file"
+  run -2 kiln plan --detailed-exitcode
+  shows "gateways and physnets cannot be checked"
+}
+
+@test "an unmapped physnet and an unknown requested chassis are reported" {
+  gateway sandbox
+  localnet
+  add '[switches.ls1.ports.vm1.options]' 'requested-chassis = "elsewhere"'
+  run ! apply
+  reported "physnet public is not mapped to a bridge on sandbox, so packets to that network are dropped ($(at network_name))"
+  shows "the port cannot be bound, because there is no chassis elsewhere"
+  sed -i 's/"elsewhere"/"sandbox"/' "$file"
+  map_physnet public
+  eventually 60 apply
+  healthy
+}
+
+@test "--sandbox ignores gateways and physnets, and fails on rejected rows until they are corrected" {
+  gateway n1
+  localnet
+  acl 'outport == @db && ip4.src == $blocked'
+  run ! apply --sandbox
+  reported "OVN ignores the whole ACL ($(at '^match'))" --sandbox
+  add '[address-sets.blocked]'
+  run -0 apply --sandbox
+  plug ls1-vm1
+  add '[routers.edge.ports.six]' 'switch = "ls1"' 'networks = ["fd00:1::1/64"]' 'ipv6-ra-configs = { address_mode = "slaac", rdnss = "nonsense" }'
+  run ! apply --sandbox
+  shows "router solicitations get no reply"
+  reported "ovn-controller cannot parse the options*($(at '^ipv6-ra-configs'))" --sandbox
+  sed -i 's/"nonsense"/"fd00:1::53"/' "$file"
+  run -0 apply --sandbox
+  grep -q 'error parsing actions' "$(dirname "${OVN_NB_DB#unix:}")/ovn-controller.log"
+  kiln plan --detailed-exitcode --sandbox
+  kiln status --sandbox
+}
+
+@test "an unmanaged ACL that overrides a managed drop is reported, and is drift with exclusive" {
+  acl 'outport == @db && ip'
+  apply
+  ovn-nbctl lsp-add ls1 theirs -- pg-add their_group theirs -- acl-add their_group to-lport 3000 'outport == @their_group && ip' allow \
+    -- acl-add ls1 to-lport 900 ip4 allow -- acl-add ls1 from-lport 2000 ip4 allow
+  healthy
+  ovn-nbctl acl-add db to-lport 2000 'tcp.dst == 22' allow-related
+  reported "an unmanaged ACL on port group db allows traffic that this ACL would drop: allow-related, priority 2000, to-lport, tcp.dst == 22 ($(at acls.block))"
+  sed -i 's/^\[port-groups.db\]/&\nexclusive = true/' "$file"
+  run -2 kiln plan --detailed-exitcode
+  shows "port-group/db*unmanaged ACLs*tcp.dst == 22"
+  [[ $output != *"Health problems"* ]]
+  run -0 apply
+  [ "$(ovn-nbctl acl-list db | wc -l) $(ovn-nbctl acl-list ls1 | wc -l)" = "1 2" ]
+  add '[switches.ls1]' 'exclusive = true'
+  kiln plan -o saved.plan
+  run -0 kiln apply saved.plan
+  [ "$(ovn-nbctl acl-list ls1 | wc -l) $(ovn-nbctl acl-list their_group | wc -l)" = "0 1" ]
+  assert_converged
+}
+
+@test "a plan names the bound ports and the gateways that it deletes" {
+  cp "$file" base.toml
+  gateway sandbox
+  add '[switches.ls1.ports.busy]' '[switches.ls1.ports.idle]'
+  apply
+  plug ls1-busy
+  cp base.toml "$file"
+  run -0 kiln plan
+  shows "the plan deletes 1 bound port: ls1-busy on sandbox "
+  shows "the plan deletes 1 gateway: gateway port edge-out of router edge on sandbox (its last gateway)"
+  without_southbound
+  [ "$(kiln plan --json | field impacts.0.names.0)" = ls1-busy ]
+}
+
+@test "a router port without a network is refused where the schema needs one" {
+  add '[routers.r.ports.bare]'
+  run -0 apply
+  kiln sandbox down
+  kiln sandbox fetch --ovn 23.03
+  kiln sandbox up --ovn 23.03
+  run -3 kiln plan --sandbox
+  shows "$(at ports.bare):*router port \`r/bare\` has no \`networks\`, but schema 7.0.0 of OVN_Northbound requires at least one"
+}
