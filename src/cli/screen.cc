@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "base/visible_text.h"
+#include "health/confirmed_references.h"
 #include "render/event_json.h"
 #include "render/line.h"
 
@@ -116,6 +117,18 @@ void Screen::findings(const Diags& diags, const std::map<std::string, std::strin
 
 void Screen::hold(Diags diags) {
   for (const Diag& diag : diags.all()) held_.add(diag);
+}
+
+void Screen::withdraw(const std::vector<Span>& places) {
+  const Diags held = std::exchange(held_, {});
+  for (const Diag& diag : held.all()) {
+    const auto covers = [&](const Span& place) {
+      const std::pair start(diag.span.line, diag.span.column);
+      return place.file == diag.span.file && std::pair(place.line, place.column) <= start &&
+             start < std::pair(place.end_line, place.end_column);
+    };
+    if (!health::may_be_confirmed(diag.slug) || std::ranges::none_of(places, covers)) held_.add(diag);
+  }
 }
 
 std::optional<std::string> Screen::line_to(const std::string& question) {

@@ -43,6 +43,8 @@ class Screen {
   void findings(const Diags& diags, const std::map<std::string, std::string>& sources);
   /// Findings that will be shown with the next ones, so that a program gets one document.
   void hold(Diags diags);
+  /// Drops the held warnings about possibly unmanaged objects that lie within these places.
+  void withdraw(const std::vector<Span>& places);
   /// True if --diagnostics is a form for programs.
   bool findings_for_programs() const { return diagnostics_ != render::DiagFormat::text; }
   /// Asks on stderr: what was typed, without white space around it; nothing where the input ends, or

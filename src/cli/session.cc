@@ -21,6 +21,7 @@
 #include "engine/observation/former_nodes.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/signature.h"
+#include "health/confirmed_references.h"
 #include "model/silence.h"
 #include "pki/digest.h"
 #include "resources/nb/deployment.h"
@@ -238,7 +239,11 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   if (loaded.desired && !arguments.local && !arguments.sandbox && !stays_here(arguments.command))
     config::check_identities(*loaded.desired, world.files, loaded.diags);
   const bool good = !loaded.diags.has_errors() && loaded.desired;
-  const bool more_may_come = good && screen.findings_for_programs() && arguments.command != "validate";
+  // These commands may find that a name which validation warns about exists in the deployment.
+  const bool may_confirm = (arguments.command == "plan" || arguments.command == "apply") &&
+                           std::ranges::any_of(loaded.diags.all(), health::may_be_confirmed, &Diag::slug);
+  const bool more_may_come =
+      good && (may_confirm || screen.findings_for_programs()) && arguments.command != "validate";
   if (more_may_come)
     screen.hold(std::move(loaded.diags));
   else

@@ -78,6 +78,10 @@ engine::Policy policy_of(const Arguments& arguments, const Desired& desired, con
           .backups = arguments.folder};
 }
 
+void Terminal::confirmed(const std::vector<Span>& places) {
+  screen_.withdraw(places);
+}
+
 void Terminal::found(const Diags& diags) {
   screen_.findings(diags, wanted_.sources);
   if (diags.has_errors() && !screen_.findings_for_programs())

@@ -18,6 +18,7 @@ class Terminal : public engine::Observer {
   Terminal(const Wanted& wanted, const Arguments& arguments, const World& world, Screen& screen)
       : wanted_(wanted), arguments_(arguments), world_(world), screen_(screen) {}
 
+  void confirmed(const std::vector<Span>& places) override;
   void found(const Diags& diags) override;
   void show(const engine::Planned& planned) override;
   void begins(const Plan& plan) override;

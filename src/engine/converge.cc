@@ -11,6 +11,7 @@
 #include "engine/safety/recheck.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
+#include "health/confirmed_references.h"
 #include "model/silence.h"
 #include "planner/forecast.h"
 #include "resources/nb/roster.h"
@@ -110,6 +111,9 @@ std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& sessi
   if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
   planned->plan.revision = desired.revision;
   planned->plan.digests = desired.digests;
+  std::vector<std::string> unplaced;  // the plan has them
+  const resources::Placement placement = resources::place(planned->desired, planned->facts, unplaced);
+  observer.confirmed(health::confirmed_references({planned->desired, placement, planned->facts}));
   observer.found(planned->diags);
   if (planned->diags.has_errors()) {
     const bool whose = std::ranges::any_of(planned->diags.all(),

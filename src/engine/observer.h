@@ -55,6 +55,8 @@ class Observer {
  public:
   virtual ~Observer() = default;
 
+  /// The places of names that validation could not resolve, and that exist in the deployment.
+  virtual void confirmed(const std::vector<Span>& /*places*/) {}
   /// What the hosts tell is wrong with the file; after an error nothing is done.
   virtual void found(const Diags& /*diags*/) {}
   /// All that a round will do, before anybody is asked.

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/diag.h"
 #include "base/text.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
@@ -224,6 +225,11 @@ std::string configured_entry(const RowSpec& row, const char* map, const std::str
   const auto& entries = std::get<TextMap>(row.at(map));
   const auto found = entries.find(key);
   return found == entries.end() ? "" : found->second;
+}
+
+const Span& place_of_entry(const RowSpec& row, const std::string& map, const std::string& key) {
+  const std::string entry = map + '.' + key;
+  return row.places.at(row.places.has(entry) ? entry : map);
 }
 
 const ovsdb::Table& live_rows(const Context& context, const RowKind& kind) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/diag.h"
 #include "base/uuid.h"
 #include "model/look.h"
 #include "model/row.h"
@@ -27,6 +28,8 @@ std::vector<Probe> binding_probes();
 std::string text_in(const ovsdb::Row& row, const char* name);
 /// The value of a key in one of a configured row's maps, or "".
 std::string configured_entry(const RowSpec& row, const char* map, const std::string& key);
+/// The place of that key, or of the whole map if the key has none.
+const Span& place_of_entry(const RowSpec& row, const std::string& map, const std::string& key);
 /// All rows of the kind's table; none if they could not be read.
 const ovsdb::Table& live_rows(const resources::Context& context, const RowKind& kind);
 /// Null if the row is not written yet, or could not be read.

@@ -21,6 +21,7 @@ struct UnusableRow {
   std::string problem;
   std::string fix;
   bool may_be_written = false;  ///< the missing part can only be created after this row
+  std::string entry = {};       ///< the key at fault within the map `key`, or ""
 };
 
 /// Matches that name a missing set or group, or a field that the running release does not have.
@@ -30,6 +31,10 @@ void add_unusable_references(const resources::Context& context, std::vector<Unus
 std::vector<Probe> reference_probes(const Desired& desired);
 /// True if the database has an unmanaged row of this kind and name.
 bool has_unmanaged(const resources::Context& context, const RowKind& kind, const std::string& name);
+/// True if this address set or port group is configured, or is an unmanaged row.
+bool will_exist(const resources::Context& context, const RowKind& kind, const std::string& name);
+/// The same for `$name`, which may also be a set that ovn-northd generates.
+bool has_address_set(const resources::Context& context, const std::string& name);
 
 /// Router ports without a network, if the schema of the northbound database requires one.
 void check_port_networks(const resources::Context& context, Diags& diags);

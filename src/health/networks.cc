@@ -165,7 +165,8 @@ void add_network_troubles(const Context& context, std::vector<Trouble>& troubles
     reported.insert(resources::row_id(*unusable.row));
     if (is_refused(context, unusable)) continue;
     troubles.push_back({resources::row_id(*unusable.row), kCluster, std::move(unusable.problem),
-                        std::move(unusable.fix), Passing::by_hand, unusable.row->places.at(unusable.key)});
+                        std::move(unusable.fix), Passing::by_hand,
+                        place_of_entry(*unusable.row, unusable.key, unusable.entry)});
   }
   for (Trouble& trouble : logged_rejections(context))
     if (!reported.contains(trouble.resource)) troubles.push_back(std::move(trouble));
@@ -206,7 +207,7 @@ void check_networks(const Context& context, Diags& diags) {
     if (is_refused(context, unusable))
       diags
           .error(
-              "unusable-in-ovn", unusable.row->places.at(unusable.key),
+              "unusable-in-ovn", place_of_entry(*unusable.row, unusable.key, unusable.entry),
               std::string(unusable.row->kind->called) + " `" + unusable.row->key() + "`: " + unusable.problem)
           .help = std::move(unusable.fix);
 }

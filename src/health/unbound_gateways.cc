@@ -21,7 +21,7 @@ namespace {
 
 const Span& place_of_gateway(const RowSpec& row) {
   if (row.kind != &catalog::logical_router()) return row.places.at("ha-chassis-group");
-  return row.places.at(row.places.has("options.chassis") ? "options.chassis" : "options");
+  return place_of_entry(row, "options", "chassis");
 }
 
 std::string fix_of_unknown_chassis(const ChassisView& chassis, const std::string& name) {
@@ -93,7 +93,7 @@ void judge_requested_chassis(const resources::Context& context, const RowSpec& p
   troubles.push_back({resources::row_id(port), kCluster,
                       "the port cannot be bound, because there is no chassis " + join(requested, " or "),
                       fix_of_unknown_chassis(chassis, requested.front()), Passing::by_hand,
-                      port.places.at("options")});
+                      place_of_entry(port, "options", "requested-chassis")});
 }
 
 }  // namespace

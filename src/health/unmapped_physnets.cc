@@ -96,7 +96,7 @@ Trouble unmapped(const RowSpec& port, const std::string& where) {
           "there, add `" + physnet +
               ":BRIDGE` to external_ids:ovn-bridge-mappings of Open_vSwitch, with a bridge that exists",
           Passing::by_hand,
-          port.places.at("options")};
+          place_of_entry(port, "options", "network_name")};
 }
 
 void judge_provider(const ChassisView& chassis, const ProviderSwitch& provider,

@@ -56,10 +56,10 @@ class MatchJudge {
         return unusable(row, "OVN " + release_ + " has no field `" + leaf.field + '`',
                         "use a field that ovn-sb(5) of that release lists under Logical_Flow");
       for (const match::Constant& constant : leaf.constants) {
-        if (constant.kind == match::Constant::Kind::address_set && !has_address_set(constant.name))
+        if (constant.kind == match::Constant::Kind::address_set && !has_address_set(context_, constant.name))
           return missing(row, "address set", '$', catalog::address_set(), constant.name);
         if (constant.kind != match::Constant::Kind::port_group) continue;
-        if (!has(catalog::port_group(), constant.name))
+        if (!will_exist(context_, catalog::port_group(), constant.name))
           return missing(row, "port group", '@', catalog::port_group(), constant.name);
         if (auto found = judge_switches(row, constant.name)) return found;
       }
@@ -83,17 +83,6 @@ class MatchJudge {
         row, "the " + called + " `" + sign + name + "` is in neither the configuration nor the database",
         near.empty() ? "correct the name, or add [" + std::string(kind.block.name) + '.' + name + ']'
                      : std::string("did you mean `") + sign + near.front() + "`?");
-  }
-
-  bool has(const RowKind& kind, const std::string& name) const {
-    return context_.desired.find(kind, name) != nullptr || has_unmanaged(context_, kind, name);
-  }
-
-  bool has_address_set(const std::string& name) const {
-    // ovn-northd keeps a set of its own, and two for each port group.
-    if (name == "svc_monitor_mac" || has(catalog::address_set(), name)) return true;
-    return (name.ends_with("_ip4") || name.ends_with("_ip6")) &&
-           has(catalog::port_group(), name.substr(0, name.size() - 4));
   }
 
   bool lacks_field(const std::string& name) const {
@@ -149,6 +138,17 @@ class MatchJudge {
 };
 
 }  // namespace
+
+bool will_exist(const resources::Context& context, const RowKind& kind, const std::string& name) {
+  return context.desired.find(kind, name) != nullptr || has_unmanaged(context, kind, name);
+}
+
+bool has_address_set(const resources::Context& context, const std::string& name) {
+  // ovn-northd keeps a set of its own, and two for each port group.
+  if (name == "svc_monitor_mac" || will_exist(context, catalog::address_set(), name)) return true;
+  return (name.ends_with("_ip4") || name.ends_with("_ip6")) &&
+         will_exist(context, catalog::port_group(), name.substr(0, name.size() - 4));
+}
 
 void add_unusable_matches(const resources::Context& context, std::vector<UnusableRow>& found) {
   MatchJudge judge(context);

@@ -47,9 +47,10 @@ class ReferenceJudge {
     judge_names();
     if (desired_.mode() == Mode::sandbox) return;
     for (const RowSpec* port : ports_with_options(context_))
-      if (port->text("type") == "router")
-        require(*port, "options", catalog::logical_router_port(),
-                configured_entry(*port, "options", "router-port"), "the port drops all packets");
+      if (port->text("type") == "router" &&
+          !require(*port, "options", catalog::logical_router_port(),
+                   configured_entry(*port, "options", "router-port"), "the port drops all packets"))
+        found_.back().entry = "router-port";
     for (const auto& [key, rule] : desired_.rows_of(catalog::nat()))
       require(rule, "logical-port", catalog::logical_switch_port(), rule.text("logical-port"),
               "the address gets no replies");
@@ -153,7 +154,8 @@ class ReferenceJudge {
           found_.push_back(
               {&set, "options",
                "this OVN does not know the DHCP option `" + option + "`, so DHCP requests get no reply",
-               "correct or remove the option; `ovn-sbctl list DHCP_Options` shows the known ones"});
+               "correct or remove the option; `ovn-sbctl list DHCP_Options` shows the known ones", false,
+               option});
     }
   }
 

@@ -52,7 +52,10 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   run -1 kiln status
   shows "ignores the whole ACL ($(at '^match'))"
   ovn-nbctl create Address_Set name=blocked addresses=192.0.2.7
+  run -0 kiln validate
+  shows unknown-in-match
   run -0 apply
+  [[ $output != *unknown-in-match* ]]
   healthy
   ovn-nbctl destroy Address_Set blocked
   reported "OVN ignores the whole ACL ($(at '^match'))"
@@ -83,9 +86,12 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   shows 'switch port `their-vm` is in neither the configuration nor the database'
   ovn-nbctl lsp-add ls1 their-vm -- lr-add theirs -- lrp-add theirs their-port 02:00:00:00:00:71 172.16.255.254/24
   run ! apply # the other side may wait for this one, so the rows are written
+  [ "$(grep -c 'unknown-port' <<< "$output")" = 1 ]
   shows "\`their-link\` is in neither the configuration nor the database, so the port drops all packets ($(at '^peer'))"
   ovn-nbctl lrp-add theirs their-link 02:00:00:00:00:72 10.255.0.2/30 peer=edge-link
   eventually 60 healthy
+  run -0 kiln plan
+  [[ $output != *warning* ]]
 }
 
 @test "a gateway on an unknown chassis fails, and status and report show the active one" {
