@@ -175,8 +175,7 @@ TEST_F(RejectedRowsTest, bad_port_security_is_found_at_both_log_levels) {
 
 TEST_F(RejectedRowsTest, harmless_warnings_are_ignored) {
   add(catalog::logical_switch_port(), "a/a1", {{"options", TextMap{{"requested-chassis", "n1"}}}});
-  EXPECT_EQ(names({"vif_plug_provider|WARN|failed to initialize representor VIF plug provider class: No such "
-                   "file or directory",
+  EXPECT_EQ(names({"vif_plug_provider|WARN|failed to initialize representor VIF plug provider class",
                    "northd|WARN|Unknown chassis 'n1' set in options:requested-chassis on LSP 'a-a1'.",
                    "lflow|WARN|Dropped 3 log messages in last 1 seconds", "|WARN|", ""}),
             "");
