@@ -24,6 +24,16 @@ jobs:
         uses: github/codeql-action/upload-sarif@v3
         with: { sarif_file: kiln.sarif }
 
+  test: # needs no credentials and contacts no host
+    if: github.event_name == 'pull_request'
+    runs-on: self-hosted
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0, persist-credentials: false }
+      - run: kiln sandbox fetch
+      - run: kiln test --since "origin/$GITHUB_BASE_REF" --diagnostics=github --format=markdown >> "$GITHUB_STEP_SUMMARY"
+        env: { GH_TOKEN: "" }
+
   comment:
     if: github.event.pull_request.head.repo.full_name == github.repository
     runs-on: self-hosted

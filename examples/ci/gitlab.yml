@@ -20,6 +20,15 @@ validate:
     - kiln validate
   artifacts: { when: always, paths: [kiln.sarif] }
 
+test: # needs no credentials and contacts no host
+  stage: validate
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  script:
+    - kiln sandbox fetch
+    - kiln test --since "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --junit kiln-test.xml
+  artifacts: { when: always, reports: { junit: kiln-test.xml } }
+
 comment:
   stage: plan
   rules:

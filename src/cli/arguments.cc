@@ -101,6 +101,9 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
     if (const std::string more = take_file(arguments); !more.empty()) return unknown_word(more, command);
   if (command->takes_step && arguments.step.empty())
     return usage_error("expected a resource id, a step id or a slug", "see `kiln explain --help`");
+  if (arguments.operands.size() < split(command->operands, ' ').size())
+    return usage_error("expected " + std::string(command->operands),
+                       "for example: " + std::string(command->example));
   if (command->needs_database && !arguments.database)
     return usage_error("--db is missing", "choose the database with --db nb or --db sb");
   if (*command->verbs != '\0') {
@@ -183,6 +186,9 @@ std::variant<Arguments, Answer> parse_arguments(const std::vector<std::string>& 
     if (command.takes_step) sub->add_option("STEP", arguments.step);
     if (*command.verbs != '\0') sub->add_option("VERB", arguments.word);
     if (command.takes_command) sub->add_option("NODE", arguments.word);
+    for (const std::string& operand : split(command.operands, ' '))
+      sub->add_option_function<std::string>(
+          operand, [&](const std::string& word) { arguments.operands.push_back(word); });
     if (command.takes_backup) sub->add_option("DIR", arguments.backup);
     if (*command.words != '\0') sub->add_option(command.words, arguments.words);
     if (command.takes_file && *command.words == '\0') sub->add_option("FILE", arguments.file);

@@ -76,10 +76,16 @@ struct Arguments {
   bool check = false;                        ///< fmt: change nothing
   bool force = false;                        ///< init: replace the file
   bool follow = false;
-  bool local = false;     ///< history, graph: no host is asked
-  bool sandbox = false;   ///< use the sandbox instead of the configured hosts or remotes
-  std::string release;    ///< sandbox: the OVN release, or ""
-  RemoteSpec northbound;  ///< import: the database to read, with paths as they were typed
+  bool local = false;                 ///< history, graph: no host is asked
+  bool sandbox = false;               ///< use the sandbox instead of the configured hosts or remotes
+  std::string release;                ///< sandbox: the OVN release, or ""
+  RemoteSpec northbound;              ///< import: the database to read, with paths as they were typed
+  std::vector<std::string> operands;  ///< one for each word of CommandSpec::operands
+  std::vector<std::string> down;      ///< test, trace: nodes whose chassis is stopped
+  std::string junit;                  ///< test: where the JUnit report goes, or ""
+  bool live = false;                  ///< trace: use the live northbound
+  bool reachability = false;          ///< plan: list the traffic that changes
+  bool no_reachability = false;       ///< report: leave out the matrix
   bool help = false;
 };
 

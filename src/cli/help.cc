@@ -44,11 +44,12 @@ std::string usage_of(const CommandSpec& command) {
                             : command.may_take_command ? " [-- COMMAND…]"
                                                        : "";
   const std::string word = *command.word == '\0' ? "" : " [" + std::string(command.word) + ']';
-  const std::string first = command.takes_step       ? " RESOURCE|STEP|SLUG"
-                            : command.takes_backup   ? " DIR"
-                            : command.takes_command  ? " NODE"
-                            : *command.verbs != '\0' ? ' ' + std::string(command.verbs)
-                                                     : "";
+  const std::string first = command.takes_step          ? " RESOURCE|STEP|SLUG"
+                            : command.takes_backup      ? " DIR"
+                            : command.takes_command     ? " NODE"
+                            : *command.verbs != '\0'    ? ' ' + std::string(command.verbs)
+                            : *command.operands != '\0' ? ' ' + std::string(command.operands)
+                                                        : "";
   const std::string words = *command.words == '\0' ? "" : " [" + std::string(command.words) + "…]";
   return fmt::format("kiln {} [options]{}{}{}{}{}", command.name, first, words,
                      command.takes_file ? " [FILE]" : "", command.takes_run ? " [RUN]" : "", word + files);

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/number.h"
+#include "config/decoding/format.h"
 
 namespace kiln::cli {
 namespace {
@@ -82,6 +83,12 @@ std::string take_most_bytes(Arguments& arguments, const std::string& value) {
 std::string take_part(Arguments& arguments, const std::string& value) {
   arguments.renewals = true;
   return value == "renew" ? "" : "`" + value + "` is not supported; the only value is `renew`";
+}
+
+std::string take_release(Arguments& arguments, const std::string& value) {
+  arguments.release = value;
+  return config::is_normal(Format::release, value) ? ""
+                                                   : '`' + value + "` is not an OVN release such as 25.03";
 }
 
 }  // namespace kiln::cli

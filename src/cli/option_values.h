@@ -23,6 +23,8 @@ std::string take_pattern(Arguments& arguments, const std::string& value);
 /// "text", "json", "markdown" or "html".
 std::string take_format(Arguments& arguments, const std::string& value);
 std::string take_most_bytes(Arguments& arguments, const std::string& value);
+/// An OVN release.
+std::string take_release(Arguments& arguments, const std::string& value);
 /// "renew".
 std::string take_part(Arguments& arguments, const std::string& value);
 
@@ -67,6 +69,15 @@ inline constexpr OptionSpec kRevision{"--rev", "REF", "read the configuration fr
                                       take_text<&Arguments::revision>};
 inline constexpr OptionSpec kSandbox{"--sandbox", "", "use the local sandbox, and contact no host or remote",
                                      &Arguments::sandbox};
+inline constexpr OptionSpec kOvn{"--ovn", "RELEASE",
+                                 "the OVN release, such as 25.03 (default: [packages] ovn, or any)", nullptr,
+                                 take_release};
+inline constexpr OptionSpec kDown{"--down",
+                                  "NODE",
+                                  "treat this node's chassis as stopped; repeatable",
+                                  nullptr,
+                                  take_nodes<&Arguments::down>,
+                                  true};
 inline constexpr OptionSpec kRequireClean{"--require-clean", "",
                                           "refuse a configuration that is not a clean git commit",
                                           &Arguments::require_clean};

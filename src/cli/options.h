@@ -46,6 +46,7 @@ struct CommandSpec {
   bool takes_command = false;     ///< behind `--`, and a node before the file
   bool may_take_command = false;  ///< an optional one after `--`
   bool needs_nodes = false;       ///< it works only on hosts
+  const char* operands = "";      ///< "FROM TO": required arguments before the file
   ExitCode (*run)(const Arguments& arguments, World& world, Screen& screen);
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "checks/deployment.h"
 #include "cli/interrupt.h"
 #include "cli/options.h"
 #include "cli/sandbox_target.h"
@@ -46,7 +47,12 @@ engine::Machine machine_of(const Desired& desired, World& world, Screen& screen)
               },
           .journal = journal_of(desired, world),
           .version = kiln_version(),
-          .history = history_of(desired, world, screen)};
+          .history = history_of(desired, world, screen),
+          .traffic =
+              [&world](const RunInput& input, const std::map<HostName, std::string>& silent,
+                       engine::Seams& seams, const engine::Limits& limits) {
+                return checks::check_deployment(input, silent, seams, limits, world.environment);
+              }};
 }
 
 engine::Limits limits_of(const Arguments& arguments) {
@@ -142,8 +148,10 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
 }
 
 /// It reads the file and what was written down on this machine, and asks no host.
-bool stays_here(const std::string& command) {
-  return command == "validate" || command == "history" || command == "sudoers";
+bool stays_here(const Arguments& arguments) {
+  const std::string& command = arguments.command;
+  return command == "validate" || command == "history" || command == "sudoers" || command == "test" ||
+         (command == "trace" && !arguments.live);
 }
 
 /// Reports `no-nodes` if the command needs nodes or a database, and the configuration names none.
@@ -153,7 +161,7 @@ void check_target(const Desired& desired, const Arguments& arguments, Diags& dia
         .error("no-nodes", desired.cluster.places.self,
                "`kiln " + arguments.command + "` works on hosts, but the configuration has no nodes")
         .help = "use this command with a configuration that has [nodes]";
-  else if (!arguments.local && !stays_here(arguments.command) && arguments.command != "graph")
+  else if (!arguments.local && !stays_here(arguments) && arguments.command != "graph")
     config::require_target(desired, diags);
 }
 
@@ -236,7 +244,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   config::Loaded loaded = commit.files ? config::load(arguments.file, world.files, *commit.files)
                                        : config::load(arguments.file, world.files, checkout);
   if (loaded.desired && !arguments.sandbox) check_target(*loaded.desired, arguments, loaded.diags);
-  if (loaded.desired && !arguments.local && !arguments.sandbox && !stays_here(arguments.command))
+  if (loaded.desired && !arguments.local && !arguments.sandbox && !stays_here(arguments))
     config::check_identities(*loaded.desired, world.files, loaded.diags);
   const bool good = !loaded.diags.has_errors() && loaded.desired;
   // These commands may find that a name which validation warns about exists in the deployment.

@@ -8,10 +8,10 @@ kiln_layer(config RANK 4
     checks/check_chassis_names.cc checks/check_dhcp.cc checks/check_gateways.cc checks/check_ipam.cc
     checks/check_load_balancers.cc checks/check_match_ports.cc checks/check_matches.cc checks/check_port_references.cc
     checks/check_router_addresses.cc checks/check_routing.cc checks/check_switch_ports.cc checks/check_tunnel_keys.cc
-    checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
+    checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
     checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
     decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
-    decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
+    decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
     syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc

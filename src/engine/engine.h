@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,6 +27,9 @@ struct Seams {
   Random& random;
   Events& events;
   HistorySource history{};
+  /// Runs the [[checks]] that are not pings. The `silent` nodes are not contacted.
+  std::function<std::vector<StepReport>(const RunInput&, const std::map<HostName, std::string>& silent)>
+      traffic{};
 };
 
 struct Limits {

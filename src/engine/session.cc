@@ -27,6 +27,10 @@ Session::Session(const Desired& desired, Machine machine, Events& events, const 
       transport_(machine_.make_transport(desired, authority_)),
       limits_(limits),
       seams_{*transport_, machine_.clock, machine_.random, events, machine_.history} {
+  if (machine_.traffic)
+    seams_.traffic = [this](const RunInput& input, const std::map<HostName, std::string>& silent) {
+      return machine_.traffic(input, silent, seams_, limits_);
+    };
   // A node that the user has allowed is reached with the settings of [ssh].
   seams_.history.way_to_former = [this](const std::string& node, const std::string& address) {
     const auto way = machine_.history.way_to_former(node, address);
@@ -60,7 +64,7 @@ LeaseSelf Session::self(const std::string& command) const {
 
 Seams Session::under_lease() {
   transport::Transport& acting = leased_ ? *leased_ : *transport_;
-  return {acting, seams_.clock, seams_.random, seams_.events, seams_.history};
+  return {acting, seams_.clock, seams_.random, seams_.events, seams_.history, seams_.traffic};
 }
 
 bool Session::ask_for_ways(const Desired& planned, Observer& observer) {

@@ -28,6 +28,10 @@ struct Machine {
   Result<std::string> journal;                    ///< its path, or why nothing is written down
   std::string version;                            ///< of this kiln
   HistorySource history{};
+  /// Seams::traffic, with the seams of the session.
+  std::function<std::vector<StepReport>(const RunInput&, const std::map<HostName, std::string>& silent,
+                                        Seams&, const Limits&)>
+      traffic{};
 };
 
 /// Everything that it takes to work on the hosts of one file. `desired` and `events` outlive it.

@@ -203,6 +203,7 @@ std::vector<std::string> unchecked_networks(const Context& context) {
 
 void check_networks(const Context& context, Diags& diags) {
   check_port_networks(context, diags);
+  check_selection_fields(context, diags);
   for (UnusableRow& unusable : unusable_rows(context))
     if (is_refused(context, unusable))
       diags

@@ -226,4 +226,19 @@ void check_port_networks(const resources::Context& context, Diags& diags) {
         .help = "set `networks`, or upgrade to OVN 25.03 or later first";
 }
 
+void check_selection_fields(const resources::Context& context, Diags& diags) {
+  for (const auto& [name, balancer] : context.desired.rows_of(catalog::load_balancer())) {
+    const std::vector<std::string>& fields = balancer.texts("selection-fields");
+    const auto field =
+        std::ranges::find_if(fields, [](const std::string& each) { return each.starts_with("ipv6_"); });
+    const std::string schema = field == fields.end() ? "" : northbound_schema(context);
+    if (schema.empty() || version_numbers(schema) >= version_numbers("7.10.0")) continue;
+    diags
+        .error("unusable-in-ovn", balancer.places.at("selection-fields"),
+               "load balancer `" + name + "` selects by `" + *field + "`, which schema " + schema +
+                   " of OVN_Northbound lacks")
+        .help = "remove that field, or upgrade to OVN 25.03 or later first";
+  }
+}
+
 }  // namespace kiln::health

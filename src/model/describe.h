@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "model/describe_bgp.h"
+#include "model/describe_checks.h"
 #include "model/describe_git.h"
 #include "model/describe_remote.h"
 #include "model/describe_trust.h"
@@ -44,12 +45,6 @@ struct OrAuto {
 struct SshDefaults {
   SshSpec& spec;
   Places& places;
-};
-
-/// `ping` of a check.
-struct Ping {
-  std::string& from;
-  std::string& to;
 };
 
 template <typename Visitor>
@@ -515,33 +510,6 @@ void describe(Visitor& visit, WorkloadSpec& workload) {
              "delete it, first apply `protect = false`. Stored in external_ids:kiln-protect of its Port row.",
          .example = "true"},
         workload.protect);
-}
-
-template <typename Visitor>
-void describe(Visitor& visit, Ping& ping) {
-  visit({.name = "from",
-         .doc = "Workload that sends the ping.",
-         .format = Format::workload_name,
-         .reference = "workloads",
-         .example = "\"vm1\"",
-         .required = true},
-        ping.from);
-  visit({.name = "to",
-         .doc = "Workload that must reply.",
-         .format = Format::workload_name,
-         .reference = "workloads",
-         .example = "\"vm2\"",
-         .required = true},
-        ping.to);
-}
-
-template <typename Visitor>
-void describe(Visitor& visit, CheckSpec& check) {
-  visit.table({.name = "ping",
-               .doc = "Ping from one workload to another. The check fails if there is no reply.",
-               .example = "{ from = \"vm1\", to = \"vm2\" }",
-               .required = true},
-              Ping{check.from, check.to});
 }
 
 }  // namespace kiln

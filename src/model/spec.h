@@ -14,6 +14,7 @@
 #include "model/key_scope.h"
 #include "model/places.h"
 #include "model/row.h"
+#include "model/traffic.h"
 
 /// What the file says, decoded: one struct for each table of the TOML file. Keys of the file are the
 /// members' names in kebab-case; model/describe.h describes each once for decoder, schema and reference.
@@ -296,12 +297,15 @@ inline std::string workload_link(const std::string& workload) {
   return "w-" + workload;
 }
 
-/// A proof wanted after apply: ping from a workload to another.
+/// One [[checks]] entry: either a `ping` between the workloads `from` and `to`, or `traffic`.
 struct CheckSpec {
   std::string from;
   std::string to;
   int order = 0;
   Places places;
+  TrafficSpec traffic = {};
+
+  bool is_ping() const { return traffic.from.empty(); }
 };
 
 /// Who may have made a commit that is applied. Paths; with neither, anybody.

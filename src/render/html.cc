@@ -15,7 +15,9 @@
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
 #include "render/plan_words.h"
+#include "render/reachability.h"
 #include "render/report_css_page.h"
+#include "render/test_text.h"
 
 namespace kiln::render {
 namespace {
@@ -333,10 +335,12 @@ void add_status(const survey::Status& status, Page& page) {
 }  // namespace
 
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
-                      const survey::Status* status, const std::string& made_at) {
+                      const survey::Status* status, const std::string& made_at,
+                      const std::string& reachability) {
   Page page;
   page.add("Problems", plan_problems_html(plan));
   page.add("Changes", changes_html(plan));
+  page.add("Reachability", reachability);
   page.add("Picture", picture_html(make_picture(desired, status, &plan)));
   page.add("Steps", steps_html(plan));
   std::string later;
@@ -357,16 +361,38 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
                   plan.part.empty() ? "" : " Partial plan: " + plan.part + '.'));
 }
 
-std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at) {
+std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
+                        const std::string& reachability) {
   Page page;
   page.add("Problems", status_problems_html(status));
   page.add("Pending changes", pending_changes_html(status.pending));
+  page.add("Reachability", reachability);
   page.add("Picture", picture_html(make_picture(desired, &status, nullptr)));
   add_status(status, page);
   return page.text(status.cluster, status.healthy() ? "healthy" : "needs attention",
                    status.healthy() ? "good" : "bad",
                    "Inspected " + made_at +
                        (status.commit.empty() ? "." : ". Last applied commit: " + status.commit + '.'));
+}
+
+std::string test_html(const checks::TestRun& run, const std::string& made_at) {
+  ProblemList problems;
+  for (const health::RejectedRow& row : run.rejected) problems.problem(rejection_text(row));
+  std::string rows;
+  for (const checks::CheckResult& check : run.checks) {
+    for (const std::string& line : failure_lines(check))
+      problems.problem(check.traffic.title() + ": " + line);
+    rows += table_row({check.traffic.title(), check.passed() ? "passed" : "failed", coverage_text(check)},
+                      check.passed());
+  }
+  Page page;
+  page.add("Problems", problems.html());
+  page.add("Checks", html_table({"check", "result", "coverage"}, rows));
+  if (run.reachability)
+    page.add("Reachability",
+             reachability_html(*run.reachability, run.since.empty() ? "" : "since " + run.since));
+  return page.text(run.cluster, run.passed() ? "test passed" : "test failed", run.passed() ? "good" : "bad",
+                   fmt::format("Tested {} on OVN {}: {}.", made_at, run.version, test_summary(run)));
 }
 
 }  // namespace kiln::render

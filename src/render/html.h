@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "checks/test_run.h"
 #include "model/plan.h"
 #include "model/spec.h"
 #include "render/plan_summary.h"
@@ -12,10 +13,14 @@
 namespace kiln::render {
 
 /// Shows problems and diffs first, then the picture, the steps and, unless `status` is null, the observed
-/// state.
+/// state. `reachability` is the HTML of that section, or "".
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
-                      const survey::Status* status, const std::string& made_at);
+                      const survey::Status* status, const std::string& made_at,
+                      const std::string& reachability = "");
 
-std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at);
+std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
+                        const std::string& reachability = "");
+
+std::string test_html(const checks::TestRun& run, const std::string& made_at);
 
 }  // namespace kiln::render

@@ -7,50 +7,17 @@
 
 #include "base/text.h"
 #include "render/line.h"
+#include "render/markdown.h"
 #include "render/plan_risks.h"
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
 #include "render/plan_words.h"
+#include "render/reachability.h"
 
 namespace kiln::render {
 namespace {
 
 constexpr Style kStyle{.color = false, .utf8 = true, .width = 110};
-
-/// Plain text in a line of Markdown: nothing in it is markup, HTML, a mention or a reference.
-std::string plain(std::string_view text) {
-  std::string escaped;
-  for (const char letter : one_line(text)) switch (letter) {
-      case '&':
-        escaped += "&amp;";
-        break;
-      case '<':
-        escaped += "&lt;";
-        break;
-      case '>':
-        escaped += "&gt;";
-        break;
-      case '@':
-        escaped += "&#64;";
-        break;
-      case '#':
-        escaped += "&#35;";
-        break;
-      case '\\':
-      case '`':
-      case '*':
-      case '_':
-      case '[':
-      case ']':
-      case '~':
-      case '|':
-        escaped += '\\';
-        [[fallthrough]];
-      default:
-        escaped += letter;
-    }
-  return escaped;
-}
 
 /// Lines as they are; the fence is longer than any in them. `+` and `-` in front are coloured.
 std::string fenced(const std::string& text) {
@@ -61,34 +28,6 @@ std::string fenced(const std::string& text) {
     if (!line.empty()) block += (line.starts_with("  ") ? line.substr(2) : line) + '\n';
   return block + fence + "\n\n";
 }
-
-/// Takes whole pieces as long as there is room, and counts the steps of those that it leaves out.
-class Comment {
- public:
-  explicit Comment(std::size_t most) : room_(most > kKept ? most - kKept : 0) {}
-
-  bool add(const std::string& piece, std::size_t steps = 0) {
-    if (cut_ || text_.size() + piece.size() > room_) {
-      cut_ = true;
-      left_out_ += steps;
-      return false;
-    }
-    text_ += piece;
-    return true;
-  }
-  /// What was begun has to end: there is room kept for it.
-  void end(const std::string& piece) { text_ += piece; }
-  bool is_cut() const { return cut_; }
-  std::size_t left_out() const { return left_out_; }
-  std::string text() && { return std::move(text_); }
-
- private:
-  static constexpr std::size_t kKept = 400;
-  const std::size_t room_;
-  std::string text_;
-  std::size_t left_out_ = 0;
-  bool cut_ = false;
-};
 
 std::string step_line(const Step& step) {
   const std::string tags = tags_of(step);
@@ -151,7 +90,8 @@ std::vector<HostName> hosts_of(const Plan& plan) {
 
 }  // namespace
 
-std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most) {
+std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most,
+                          const checks::Reachability* reachability) {
   Comment comment(most);
   std::string head = "<!-- kiln plan " + plain(plan.cluster) + " -->\n### kiln plan for " +
                      plain(plan.cluster) + ": " + verdict_text(plan) + "\n\n";
@@ -171,6 +111,7 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
   for (const std::string& warning : plan.warnings) comment.add("- **warning:** " + plain(warning) + '\n');
   if (!plan.troubles.empty() || !plan.warnings.empty()) comment.add("\n");
   add_risks(plan, answers, comment);
+  if (reachability) add_reachability(*reachability, kAfterApply, comment);
   add_later_steps(plan, comment);
   for (const HostName& host : hosts_of(plan)) add_node(host, plan, answers, comment);
   if (comment.is_cut())

@@ -5,6 +5,10 @@
 
 #include "render/plan_summary.h"
 
+namespace kiln::checks {
+struct Reachability;
+}
+
 namespace kiln::render {
 
 /// What GitHub takes as one comment is 65,536 characters.
@@ -14,6 +18,7 @@ inline constexpr std::size_t kMarkdownBytes = 60000;
 /// then what is wrong, what may hurt, and what each node gets, folded. Its first line is a hidden mark with
 /// the cluster's name, by which the comment of the run before is found and edited. Of more than `most` bytes
 /// whole steps are left out at the end, and it says how many.
-std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most = kMarkdownBytes);
+std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most = kMarkdownBytes,
+                          const checks::Reachability* reachability = nullptr);
 
 }  // namespace kiln::render

@@ -1,3 +1,4 @@
-kiln_layer(sandbox RANK 8 COLD
-  SOURCES daemon.cc fetch.cc installation.cc sandbox.cc start.cc
-  DEPENDS base ovsdb pki model transport)
+kiln_layer(sandbox RANK 5 COLD
+  SOURCES control.cc daemon.cc fetch.cc installation.cc sandbox.cc start.cc
+  DEPENDS base ovsdb pki model transport
+  LINK nlohmann_json::nlohmann_json)

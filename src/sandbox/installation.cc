@@ -29,7 +29,7 @@ Result<Installation> locate(const std::vector<std::string>& program_directories,
   Installation found;
   std::vector<std::string> missing;
   for (const char* const name :
-       {"ovsdb-tool", "ovsdb-server", "ovs-vswitchd", "ovn-northd", "ovn-controller"}) {
+       {"ovsdb-tool", "ovsdb-server", "ovs-ofctl", "ovs-vswitchd", "ovn-northd", "ovn-controller"}) {
     found.programs[name] = find_file(program_directories, name, X_OK);
     if (found.programs[name].empty()) missing.emplace_back(name);
   }

@@ -242,6 +242,14 @@ const std::map<std::string, std::string>& excused() {
       {"routers.ports.switch", "no column, but a port of that switch: bgp.bats"},
       {"workloads.node", "required"},
       {"workloads.port", "required"},
+      {"checks.name", kHow},
+      {"checks.from", kHow},
+      {"checks.to", kHow},
+      {"checks.except", kHow},
+      {"checks.tcp", kHow},
+      {"checks.udp", kHow},
+      {"checks.icmp", kHow},
+      {"checks.expect", kHow},
       {"checks.ping.from", kHow},
       {"checks.ping.to", kHow}};
   return kExcused;

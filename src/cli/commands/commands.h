@@ -10,6 +10,8 @@
 namespace kiln::cli {
 
 CommandSpec validate_command();
+CommandSpec test_command();
+CommandSpec trace_command();
 CommandSpec plan_command();
 CommandSpec show_command();
 CommandSpec explain_command();

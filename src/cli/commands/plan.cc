@@ -5,6 +5,7 @@
 #include "cli/option_values.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
+#include "cli/testbeds.h"
 #include "config/checks/remotes.h"
 #include "config/git/git_files.h"
 #include "config/load.h"
@@ -15,6 +16,8 @@
 #include "render/plan_graph.h"
 #include "render/plan_json.h"
 #include "render/plan_text.h"
+#include "render/reachability.h"
+#include "render/test_json.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::cli {
@@ -78,6 +81,16 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     }
     planner::add_origins(planned->plan, *earlier);
   }
+  std::optional<checks::Reachability> reachability;
+  if (arguments.reachability) {
+    auto compared =
+        reachability_of_plan(desired, session, arguments.format == "html", arguments, world, screen);
+    if (!compared) {
+      screen.error("--reachability: " + compared.error().text(), "");
+      return ExitCode::failed;
+    }
+    reachability = std::move(*compared);
+  }
   const Plan& plan = planned->plan;
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
@@ -91,14 +104,27 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     using enum render::GraphFormat;
     if (arguments.format == "html") {
       const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
-      return render::plan_html(plan, answers, planned->desired, &status, format_utc(world.clock.now()));
+      return render::plan_html(
+          plan, answers, planned->desired, &status, format_utc(world.clock.now()),
+          reachability ? render::reachability_html(*reachability, render::kAfterApply) : "");
     }
-    if (arguments.format == "markdown") return render::plan_markdown(plan, answers, arguments.most_bytes);
-    return arguments.graph.empty()
-               ? render::plan_text(plan, answers, screen.out_style(), arguments.verbose, arguments.full)
-               : render::plan_graph(plan, arguments.graph == "dot" ? dot : mermaid);
+    if (arguments.format == "markdown")
+      return render::plan_markdown(plan, answers, arguments.most_bytes,
+                                   reachability ? &*reachability : nullptr);
+    if (!arguments.graph.empty()) return render::plan_graph(plan, arguments.graph == "dot" ? dot : mermaid);
+    std::string changes =
+        render::plan_text(plan, answers, screen.out_style(), arguments.verbose, arguments.full);
+    if (!reachability) return changes;
+    return changes + '\n' +
+           render::reachability_text(*reachability, render::kAfterApply, screen.out_style(),
+                                     arguments.verbose);
   };
-  screen.result(text, [&] { return render::json_text(render::plan_json(plan, answers)); });
+  screen.result(text, [&] {
+    nlohmann::json document = render::plan_json(plan, answers);
+    if (reachability) document.update(render::reachability_json(*reachability));
+    return render::json_text(document);
+  });
+  if (reachability && !reachability->undecided.empty()) return ExitCode::failed;
   return arguments.detailed_exitcode ? detailed(*planned) : ExitCode::done;
 }
 
@@ -130,6 +156,8 @@ CommandSpec plan_command() {
            kRevision,
            {"--since", "REF", "show which changes come from commits after REF and which from drift", nullptr,
             take_text<&Arguments::since>},
+           {"--reachability", "", "also list the traffic that the plan newly allows or denies",
+            &Arguments::reachability},
            kRequireClean,
            kAllowedSigners,
            kAllowOlder,

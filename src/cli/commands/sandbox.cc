@@ -4,8 +4,8 @@
 
 #include "base/quote.h"
 #include "cli/commands/commands.h"
+#include "cli/option_values.h"
 #include "cli/screen.h"
-#include "config/decoding/format.h"
 #include "config/load.h"
 #include "sandbox/fetch.h"
 #include "sandbox/start.h"
@@ -128,12 +128,6 @@ ExitCode run_sandbox(const Arguments& arguments, World& world, Screen& screen) {
   return (arguments.word == "up" ? sandbox_up : sandbox_run)(*release, arguments, world, screen);
 }
 
-std::string take_release(Arguments& arguments, const std::string& value) {
-  arguments.release = value;
-  return config::is_normal(Format::release, value) ? ""
-                                                   : '`' + value + "` is not an OVN release such as 25.03";
-}
-
 }  // namespace
 
 CommandSpec sandbox_command() {
@@ -153,8 +147,7 @@ CommandSpec sandbox_command() {
           "packages with apt and unpacks them into ~/.cache/kiln. It installs nothing.",
       .example = "kiln sandbox run -- kiln apply --sandbox --auto-approve",
       .takes_file = true,
-      .options = {{"--ovn", "RELEASE", "the OVN release, such as 25.03 (default: [packages] ovn, or any)",
-                   nullptr, take_release}},
+      .options = {kOvn},
       .verbs = "up|env|status|down|run|fetch",
       .may_take_command = true,
       .run = run_sandbox};

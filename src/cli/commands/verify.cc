@@ -26,8 +26,10 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
 CommandSpec verify_command() {
   return {.name = "verify",
           .group = CommandGroup::inspect,
-          .summary = "run the configuration's [[checks]]",
-          .detail = "Exits with 1 if a check fails.",
+          .summary = "run the [[checks]] on the deployment",
+          .detail =
+              "Checks between workloads send real packets on the hosts. All other checks run on a sandbox "
+              "copy of the live northbound, which needs OVN on this machine. Exits with 1 if a check fails.",
           .example = "kiln verify",
           .takes_file = true,
           .options = {kJson, kJsonInto},

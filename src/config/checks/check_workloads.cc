@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
+#include "config/checks/check_traffic.h"
 #include "config/checks/first_use.h"
 
 // Workloads and the checks between them.
@@ -175,6 +176,7 @@ void check_workloads(const Desired& desired, Diags& diags) {
     check_mtu(*workload, diags);
   }
   if (desired.checks.empty()) return;
+  check_traffic(desired, diags);
   const AttachedRouters attached = attached_routers(desired);
   for (const CheckSpec& check : desired.checks) check_ping(check, desired, attached, diags);
 }

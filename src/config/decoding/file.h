@@ -111,7 +111,8 @@ void describe(Visitor& visit, Desired& desired) {
              .example = "n1"},
             desired.pauses, PauseSpec{});
   visit.array({.name = "checks",
-               .doc = "Connectivity checks that must pass after every apply. `kiln verify` also runs them."},
+               .doc = "Traffic that must be allowed or denied. `kiln test` checks it in a sandbox; `kiln "
+                      "apply` and `kiln verify` check it on the deployment."},
               desired.checks);
 }
 

@@ -60,6 +60,9 @@ class TableRows {
   void operator()(const Field& field, CommaList /*member*/) {
     add(field, "array of strings, or one string with commas");
   }
+  void operator()(const Field& field, std::vector<PortRange>& /*member*/) {
+    add(field, "a port from 1 to 65535, a range such as `\"8000-8100\"`, or an array of these");
+  }
   void operator()(const Field& field, OrAuto /*member*/) { add(field, "boolean, or `\"auto\"`", "`false`"); }
   template <std::integral Number>
   void operator()(const Field& field, std::optional<Number>& /*member*/) {

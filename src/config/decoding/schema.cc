@@ -42,6 +42,12 @@ class SchemaWriter {
   void operator()(const Field& field, CommaList /*member*/) {
     add(field, {{"anyOf", {text_of(field), list_of(field)}}});
   }
+  void operator()(const Field& field, std::vector<PortRange>& /*member*/) {
+    const Json number{{"type", "integer"}, {"minimum", 1}, {"maximum", 65535}};
+    const Json range{{"type", "string"}, {"minLength", 1}};
+    const Json list{{"type", "array"}, {"items", {{"anyOf", {number, range}}}}, {"minItems", 1}};
+    add(field, {{"anyOf", {number, range, list}}});
+  }
   void operator()(const Field& field, TextMap& /*member*/) {
     Json value = text_of({.may_be_empty = field.may_be_empty});
     if (has_typed_values(field))

@@ -41,6 +41,7 @@ class TableReader {
   void operator()(const Field& field, Services member);
   void operator()(const Field& field, UtcTime member);
   void operator()(const Field& field, CommaList member);
+  void operator()(const Field& field, std::vector<PortRange>& member);
 
   template <typename Spec>
   void table(const Field& field, Spec&& spec) {

@@ -1,5 +1,6 @@
 #include "engine/proof/checks.h"
 
+#include <algorithm>
 #include <set>
 
 #include "engine/execution/gate_wait.h"
@@ -20,13 +21,10 @@ std::string address_of(const WorkloadSpec& workload) {
   return workload.ip.substr(0, workload.ip.find('/'));
 }
 
-std::string id_of_check(std::size_t number) {
-  return "check/" + std::to_string(number);
-}
-
 Check make_check(const Desired& desired, const CheckSpec& spec, std::size_t number, Duration deadline,
                  const std::map<HostName, std::string>& silent) {
-  Check check{id_of_check(number), "ping " + spec.from + " to " + spec.to, {}, {}};
+  Check check{id_of_check(number), spec.traffic.name, {}, {}};
+  if (check.title.empty()) check.title = "ping " + spec.from + " to " + spec.to;
   const auto from = desired.workloads.find(spec.from);
   const auto to = desired.workloads.find(spec.to);
   if (from == desired.workloads.end() || to == desired.workloads.end()) {
@@ -73,11 +71,15 @@ StepReport prove_one(const Check& check, const Means& means) {
 
 }  // namespace
 
+std::string id_of_check(std::size_t number) {
+  return "check/" + std::to_string(number);
+}
+
 std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
                                    Duration deadline, const std::map<HostName, std::string>& silent) {
   std::vector<Check> checks;
   for (std::size_t at = 0; at < desired.checks.size(); ++at)
-    if (can_pass(desired, desired.checks[at]))
+    if (desired.checks[at].is_ping() && can_pass(desired, desired.checks[at]))
       checks.push_back(make_check(desired, desired.checks[at], at + 1, deadline, silent));
   std::vector<StepReport> reports(checks.size());
   for_each(runner, reports.size(), means.limits.parallel_hosts,
@@ -87,6 +89,8 @@ std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, 
 
 std::vector<Probe> probes_of_checks(const Desired& desired) {
   std::set<Probe> probes;
+  if (!std::ranges::all_of(desired.checks, &CheckSpec::is_ping))
+    for (const auto& [name, workload] : desired.workloads) probes.insert({workload.node, HostLook{}});
   for (const CheckSpec& check : desired.checks)
     for (const std::string& end : {check.from, check.to})
       if (const auto workload = desired.workloads.find(end); workload != desired.workloads.end())

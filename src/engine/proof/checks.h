@@ -15,8 +15,11 @@ inline constexpr Duration kCheckDeadline{30000};
 /// The same where the hosts are known to differ from the file: what does not work is not waited for long.
 inline constexpr Duration kUnfinishedCheckDeadline{3000};
 
-/// Proves every [[checks]] entry, in the order of the file: "check/1", "check/2", … One that needs a node of
-/// the `silent` (model/silence.h) fails at once.
+/// "check/1" for the first entry.
+std::string id_of_check(std::size_t number);
+
+/// Proves every `ping` of [[checks]], in the order of the file: "check/1", "check/2", … One that needs a node
+/// of the `silent` (model/silence.h) fails at once.
 std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
                                    Duration deadline, const std::map<HostName, std::string>& silent);
 

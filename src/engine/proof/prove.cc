@@ -4,6 +4,7 @@
 #include <iterator>
 #include <set>
 
+#include "base/assert.h"
 #include "base/text.h"
 #include "engine/observation/observe.h"
 #include "engine/observation/pending.h"
@@ -181,6 +182,10 @@ std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const
   const Means means{seams.transport, seams.clock, limits, nullptr, announcer, cluster, waiter, interrupted};
   std::vector<StepReport> reports = run_checks(desired, means, runner, deadline, silent);
   explain_failures(desired, seams, limits, runner, reports);
+  if (std::ranges::all_of(desired.checks, &CheckSpec::is_ping)) return reports;
+  KILN_ASSERT(seams.traffic != nullptr);
+  std::ranges::move(seams.traffic(desired, silent), std::back_inserter(reports));
+  std::ranges::sort(reports, natural_less, &StepReport::step);
   return reports;
 }
 

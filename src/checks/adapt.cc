@@ -1,0 +1,152 @@
+#include "checks/adapt.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "checks/network.h"
+#include "model/id.h"
+#include "ovsdb/operation.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+class Adaptation {
+ public:
+  Adaptation(const ovsdb::Tables& tables, const Chassis& chassis) : tables_(tables), chassis_(chassis) {}
+
+  ovsdb::Transaction make() && {
+    for (const auto& [uuid, row] : table_in(tables_, "HA_Chassis_Group"))
+      move_best_member(row, "ha_chassis", "HA_Chassis");
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Router_Port")) {
+      move_best_member(row, "gateway_chassis", "Gateway_Chassis");
+      adapt_map("Logical_Router_Port", uuid, row, "options");
+    }
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Router")) {
+      adapt_map("Logical_Router", uuid, row, "options");
+      if (option_in(row, "dynamic-routing") == "true") add_default_routes(uuid, row);
+    }
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch"))
+      adapt_map("Logical_Switch", uuid, row, "other_config");
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch_Port")) adapt_port(uuid, row);
+    for (const auto& [uuid, row] : table_in(tables_, "BFD"))
+      changes_.emplace_back(ovsdb::Delete{"BFD", ovsdb::by_uuid(uuid)});
+    add_control_port();
+    return std::move(changes_);
+  }
+
+ private:
+  void update(const char* table, const Uuid& uuid, ovsdb::Row columns) {
+    changes_.emplace_back(ovsdb::Update{table, ovsdb::by_uuid(uuid), std::move(columns)});
+  }
+
+  /// The member with the highest priority that is up becomes the gateway.
+  void move_best_member(const ovsdb::Row& holder, const char* members, const char* table) {
+    std::optional<std::pair<std::int64_t, Uuid>> best;
+    for (const Uuid& uuid : ovsdb::column(holder, members).as_uuids()) {
+      const ovsdb::Row& row = table_in(tables_, table).at(uuid);
+      const std::int64_t priority = ovsdb::column(row, "priority").as_integer().value_or(0);
+      if (chassis_.is_up(text_in(row, "chassis_name")) && (!best || priority > best->first))
+        best = {priority, uuid};
+    }
+    if (!best) return;
+    update(table, best->second, {{"chassis_name", kSandboxChassis}, {"priority", 32767}});
+  }
+
+  void adapt_map(const char* table, const Uuid& uuid, const ovsdb::Row& row, const char* name) {
+    const std::map<std::string, std::string> before = ovsdb::column(row, name).as_string_map();
+    std::map<std::string, std::string> after = before;
+    std::erase_if(after, [](const auto& pair) {
+      return pair.first.starts_with("dynamic-routing") || pair.first.starts_with("vif-plug") ||
+             pair.first == "iface-id-ver" || pair.first == "activation-strategy";
+    });
+    for (const char* const key : {"chassis", "requested-chassis"})
+      if (const auto found = after.find(key); found != after.end() && chassis_.any_is_up(found->second))
+        found->second = kSandboxChassis;
+    if (after != before) update(table, uuid, {{name, ovsdb::Value::string_map(after)}});
+  }
+
+  void adapt_port(const Uuid& uuid, const ovsdb::Row& row) {
+    adapt_map("Logical_Switch_Port", uuid, row, "options");
+    const std::string type = text_in(row, "type");
+    if (type == "virtual" || type == "external" || !text_in(row, "parent_name").empty())
+      update("Logical_Switch_Port", uuid,
+             {{"type", ""}, {"parent_name", {}}, {"tag", {}}, {"tag_request", {}}, {"ha_chassis_group", {}}});
+  }
+
+  /// The routes lead to a peer on the first port that a routing daemon uses.
+  void add_default_routes(const Uuid& router, const ovsdb::Row& row) {
+    std::set<std::string> links;
+    for (const Uuid& uuid : ovsdb::column(row, "ports").as_uuids())
+      if (const ovsdb::Row& port = table_in(tables_, "Logical_Router_Port").at(uuid);
+          !option_in(port, "routing-protocol-redirect").empty())
+        links.insert(text_in(port, "name"));
+    if (links.empty()) return;
+    std::set<std::string> prefixes{"0.0.0.0/0", "::/0"};
+    for (const Uuid& uuid : ovsdb::column(row, "static_routes").as_uuids())
+      if (const ovsdb::Row& route = table_in(tables_, "Logical_Router_Static_Route").at(uuid);
+          text_in(route, "policy") != "src-ip")
+        prefixes.erase(text_in(route, "ip_prefix"));
+    for (const std::string& prefix : prefixes) {
+      const std::string name = "route" + std::to_string(changes_.size());
+      const ovsdb::Row route{{"ip_prefix", prefix}, {"nexthop", "fe80::1"}, {"output_port", *links.begin()}};
+      changes_.emplace_back(ovsdb::Insert{"Logical_Router_Static_Route", route, {}, name});
+      changes_.emplace_back(ovsdb::Mutate{
+          "Logical_Router", ovsdb::by_uuid(router), {{"static_routes", "insert", ovsdb::NamedUuid{name}}}});
+    }
+  }
+
+  void add_control_port() {
+    const ovsdb::Row port{{"name", kControlInterface}, {"addresses", mac_text(kControlMac)}};
+    const ovsdb::Row acl{
+        {"direction", "from-lport"}, {"priority", 1}, {"match", "ip4"}, {"action", "reject"}};
+    const ovsdb::Row holder{
+        {"name", kControlInterface}, {"ports", ovsdb::NamedUuid{"port"}}, {"acls", ovsdb::NamedUuid{"acl"}}};
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch_Port", port, {}, "port"});
+    changes_.emplace_back(ovsdb::Insert{"ACL", acl, {}, "acl"});
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch", holder, {}, ""});
+  }
+
+  const ovsdb::Tables& tables_;
+  const Chassis& chassis_;
+  ovsdb::Transaction changes_;
+};
+
+}  // namespace
+
+Chassis::Chassis(const Desired& desired, std::set<std::string> down)
+    : down_(std::move(down)), knows_all_(desired.mode() == Mode::hosts) {
+  for (const auto& [name, node] : desired.nodes)
+    if (node.stays() && !node.drained() && (node.auto_services || node.has("chassis"))) nodes_.insert(name);
+}
+
+bool Chassis::is_up(const std::string& name) const {
+  return !is_stopped(name) && (!knows_all_ || nodes_.contains(name));
+}
+
+bool Chassis::any_is_up(const std::string& names) const {
+  return std::ranges::any_of(split(names, ','), [&](const std::string& name) { return is_up(name); });
+}
+
+std::set<std::string> chassis_named_in(const ovsdb::Tables& tables) {
+  std::set<std::string> names;
+  for (const auto& [name, table] : tables)
+    for (const auto& [uuid, row] : table)
+      for (const std::string& list :
+           {text_in(row, "chassis_name"), option_in(row, "chassis"), option_in(row, "requested-chassis")})
+        for (const std::string& one : split(list, ',')) names.insert(one);
+  return names;
+}
+
+ovsdb::Transaction adapt_to_sandbox(const ovsdb::Tables& tables, const Chassis& chassis) {
+  return Adaptation(tables, chassis).make();
+}
+
+}  // namespace kiln::checks

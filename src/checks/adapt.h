@@ -1,0 +1,49 @@
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "checks/ip.h"
+#include "model/spec.h"
+#include "ovsdb/operation.h"
+#include "ovsdb/value.h"
+
+/// The sandbox has one chassis, which stands for every chassis that is up.
+
+namespace kiln::checks {
+
+/// A port on a switch of its own, where ovn-controller rejects every packet.
+inline constexpr const char* kControlInterface = "kiln test control";
+inline constexpr Mac kControlMac = 0x026b696c6e02;
+
+/// Which chassis are up.
+class Chassis {
+ public:
+  /// If the configuration has nodes and runs its own databases, only its nodes can be up. Otherwise kiln does
+  /// not know all chassis, and assumes that any name exists. `down` overrides both.
+  Chassis(const Desired& desired, std::set<std::string> down);
+
+  bool is_stopped(const std::string& name) const { return down_.contains(name); }
+  bool is_up(const std::string& name) const;
+  /// The same for a comma-separated list, as in `requested-chassis`.
+  bool any_is_up(const std::string& names) const;
+
+ private:
+  std::set<std::string> down_;
+  std::set<std::string> nodes_;
+  bool knows_all_ = false;
+};
+
+/// The chassis names in the rows.
+std::set<std::string> chassis_named_in(const ovsdb::Tables& tables);
+
+/// Changes a sandbox's copy of the rows for probing:
+/// - Gateways and ports of chassis that are up move to the sandbox's chassis.
+/// - Container, virtual and external ports become ordinary ports.
+/// - A router that speaks BGP gets default routes instead, so ovn-controller never touches this machine's
+///   routing tables.
+/// - BFD sessions count as up.
+/// - The control port is added.
+ovsdb::Transaction adapt_to_sandbox(const ovsdb::Tables& tables, const Chassis& chassis);
+
+}  // namespace kiln::checks

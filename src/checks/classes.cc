@@ -1,0 +1,291 @@
+#include "checks/classes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "checks/ip.h"
+#include "checks/network.h"
+#include "match/expression.h"
+#include "match/parse.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+Number number_of(const match::Bits& bits) {
+  const match::Bits low_half(~0ULL);
+  return Number{(bits >> 64).to_ullong()} << 64 | (bits & low_half).to_ullong();
+}
+
+Pattern pattern_of(const Prefix& prefix) {
+  return {prefix.address.value, prefix.mask()};
+}
+
+void add_comparison(const match::Leaf& leaf, const std::string& text, Partition& partition) {
+  using match::Operator;
+  const match::BitRange bits = leaf.bits.value_or(match::BitRange{0, partition.width() - 1});
+  const Number all = low_bits(bits.high - bits.low + 1);
+  std::vector<Pattern> patterns;
+  std::vector<std::string> written;
+  if (leaf.op == Operator::none) patterns.push_back({0, all << bits.low});
+  for (const match::Constant& constant : leaf.constants) {
+    if (!constant.numeric()) continue;
+    const Number value = number_of(constant.value);
+    if (leaf.op == Operator::less || leaf.op == Operator::greater_equal)
+      partition.add_below(value, bits.low, bits.high);
+    else if (leaf.op == Operator::greater || leaf.op == Operator::less_equal)
+      partition.add_below(value + 1, bits.low, bits.high);
+    else
+      patterns.push_back(
+          {value << bits.low, (constant.mask ? number_of(*constant.mask) & all : all) << bits.low});
+    written.emplace_back(constant.range.in(text));
+  }
+  partition.add(patterns, leaf.bits ? "" : join(written, ", "));
+}
+
+/// The columns and options of a port that can change what happens to its packets.
+std::string port_traits(const Network& network, const Port& port, const Ip& ip) {
+  static const std::set<std::string> kHarmless{"hostname",     "iface-id-ver", "qos_burst",
+                                               "qos_max_rate", "qos_min_rate", "requested-tnl-key"};
+  const ovsdb::Row& row = network.table("Logical_Switch_Port").at(port.uuid);
+  const std::vector<std::string> addresses = ovsdb::column(row, "addresses").as_strings();
+  const std::vector<std::string> security = ovsdb::column(row, "port_security").as_strings();
+  const auto address = std::ranges::find(port.addresses, ip, &HostAddress::ip);
+  if (address == port.addresses.end()) return "absent";
+  std::string traits = fmt::format(
+      "{} {} {} {} {} {} {} {} {} {}", port.on.text(), fmt::join(port.groups, ","), text_in(row, "type"),
+      port.node, ovsdb::column(row, "enabled").as_bool().value_or(true),
+      std::ranges::count(addresses, "unknown"),
+      std::ranges::any_of(addresses, [&](const std::string& text) { return text.contains(' '); }),
+      security.empty()        ? "open"
+      : security == addresses ? "secured"
+                              : port.label,
+      address->subnet ? address->subnet->text() : "", address->gateway ? address->gateway->text() : "");
+  for (const auto& [key, value] : ovsdb::column(row, "options").as_string_map())
+    if (!kHarmless.contains(key)) traits += ' ' + key + '=' + value;
+  // Ports of different tenants can share an address.
+  for (const Port* const owner : network.owners(ip))
+    if (owner != &port) traits += " shared with " + owner->label;
+  return traits;
+}
+
+}  // namespace
+
+void Partition::add(const std::vector<Pattern>& patterns, std::string text) {
+  for (const Pattern& pattern : patterns)
+    sets_[pattern.mask][pattern.value & pattern.mask].push_back(texts_.size());
+  texts_.push_back(std::move(text));
+}
+
+void Partition::add_below(Number limit, int low, int high) {
+  const int size = high - low + 1;
+  std::vector<Pattern> patterns;
+  for (int bit = 0; bit < size; ++bit)
+    if ((limit >> bit & 1) != 0)
+      patterns.push_back({(limit ^ Number{1} << bit) << low, (low_bits(size) & ~low_bits(bit)) << low});
+  add(patterns);
+}
+
+std::vector<std::size_t> Partition::signature(Number value) const {
+  std::vector<std::size_t> ids;
+  for (const auto& [mask, values] : sets_)
+    if (const auto found = values.find(value & mask); found != values.end())
+      ids.insert(ids.end(), found->second.begin(), found->second.end());
+  std::ranges::sort(ids);
+  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+  return ids;
+}
+
+std::vector<Number> Partition::boundaries() const {
+  const Number all = low_bits(width_);
+  std::vector<Number> found;
+  // The first address of a network comes last, because it reads as the network and not as a host.
+  for (const Number offset : {Number{1}, Number{0}})
+    for (const auto& [mask, values] : sets_)
+      for (const auto& [value, ids] : values) {
+        found.push_back((value + offset) & all);
+        found.push_back(((value | ~mask) + 1 + offset) & all);
+      }
+  return found;
+}
+
+std::string Partition::describe(Number value) const {
+  std::string text;
+  for (const auto& [mask, values] : sets_)
+    if (const auto found = values.find(value & mask); mask != 0 && found != values.end())
+      for (const std::size_t id : found->second)
+        if (!texts_[id].empty()) text = texts_[id];
+  return text;
+}
+
+Distinctions::Distinctions(std::vector<const Network*> networks) : networks_(std::move(networks)) {
+  for (const char* const reserved :
+       {"0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/8", "fe00::/7"})
+    add_addresses({reserved}, "");
+  for (const Network* const network : networks_) {
+    add_rows(*network);
+    add_translations(*network);
+  }
+}
+
+void Distinctions::add(const Prefix& prefix) {
+  add_addresses({prefix.text()}, prefix.network().text());
+}
+
+void Distinctions::add_addresses(const std::vector<std::string>& texts, const std::string& name) {
+  std::map<Partition*, std::vector<Pattern>> patterns;
+  for (const std::string& text : texts) {
+    const std::size_t slash = text.find('/');
+    const std::string value = text.substr(0, slash);
+    const std::string mask = slash == std::string::npos ? "" : text.substr(slash + 1);
+    if (const auto prefix = Prefix::parse(text))
+      patterns[prefix->address.v6 ? &ip6_ : &ip4_].push_back(pattern_of(*prefix));
+    else if (const auto mac = parse_mac(value))
+      patterns[&mac_].push_back({*mac, parse_mac(mask).value_or(~Mac{0} >> 16)});
+    else if (const auto ip = Ip::parse(value), bits = Ip::parse(mask); ip && bits)
+      patterns[ip->v6 ? &ip6_ : &ip4_].push_back({ip->value, bits->value});
+  }
+  for (const auto& [partition, set] : patterns) partition->add(set, name);
+}
+
+Partition* Distinctions::partition_of(const std::string& field) {
+  const auto is_one_of = [&](std::initializer_list<const char*> names) {
+    return std::ranges::any_of(names, [&](const char* name) { return field == name; });
+  };
+  if (is_one_of({"ip4.src", "ip4.dst", "arp.spa", "arp.tpa"})) return &ip4_;
+  if (is_one_of({"ip6.src", "ip6.dst", "nd.target"})) return &ip6_;
+  if (is_one_of({"eth.src", "eth.dst", "arp.sha", "arp.tha", "nd.sll", "nd.tll"})) return &mac_;
+  if (is_one_of({"tcp.src", "tcp.dst"})) return &tcp_;
+  return is_one_of({"udp.src", "udp.dst"}) ? &udp_ : nullptr;
+}
+
+void Distinctions::add_match(const std::string& text) {
+  const match::Parsed parsed = match::parse(text);
+  if (!parsed.expression) return;  // OVN ignores the row too
+  for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
+    if (Partition* const partition = partition_of(leaf.field)) add_comparison(leaf, text, *partition);
+    for (const match::Constant& constant : leaf.constants)
+      if (constant.kind == match::Constant::Kind::string) named_ports_.insert(constant.name);
+  }
+}
+
+void Distinctions::add_rows(const Network& network) {
+  for (const char* const table : {"ACL", "Logical_Router_Policy", "QoS", "NAT"})
+    for (const auto& [uuid, row] : network.table(table))
+      if (const std::string text = text_in(row, "match"); !text.empty()) add_match(text);
+  for (const auto& [uuid, row] : network.table("Address_Set"))
+    add_addresses(ovsdb::column(row, "addresses").as_strings(), '$' + text_in(row, "name"));
+  for (const auto& [table, name] :
+       {std::pair("Logical_Router_Static_Route", "ip_prefix"), std::pair("Logical_Router_Port", "networks"),
+        std::pair("NAT", "logical_ip")})
+    for (const auto& [uuid, row] : network.table(table))
+      for (const std::string& text : ovsdb::column(row, name).as_strings())
+        if (const auto prefix = Prefix::parse(text)) add(*prefix);
+  for (const Route& route : network.routes()) add_addresses({route.next_hop.text()}, route.next_hop.text());
+  for (const Prefix& subnet : network.inner_subnets()) add(subnet);
+  std::vector<std::string> taken;
+  for (const Ip& ip : network.own_addresses()) taken.push_back(ip.text());
+  add_addresses(taken, "");
+}
+
+void Distinctions::add_translations(const Network& network) {
+  for (const Translation& translation : network.translations()) {
+    Partition& ports = translation.protocol == Protocol::udp ? udp_ : tcp_;
+    std::map<int, std::vector<std::string>> backends;
+    for (const Via& inner : translation.inner) backends[inner.port].push_back(inner.ip.text());
+    backends[translation.outer.port].push_back(translation.outer.ip.text());
+    for (const auto& [port, ips] : backends) {
+      add_addresses(ips, "");
+      if (port != 0) ports.add({{static_cast<Number>(port), low_bits(ports.width())}});
+    }
+  }
+}
+
+std::string Distinctions::signature(const End& end) const {
+  std::string text =
+      fmt::format("{} {}", end.ip.v6, fmt::join(addresses(end.ip.v6).signature(end.ip.value), ","));
+  if (end.port.empty()) return text;
+  for (const Network* const network : networks_) {
+    text += " | ";
+    const auto found = network->ports().find(end.port);
+    if (found == network->ports().end()) continue;
+    const Port& port = found->second;
+    text += port_traits(*network, port, end.ip) + (named_ports_.contains(port.name) ? ' ' + port.name : "");
+    for (const HostAddress& address : port.addresses)
+      if (address.ip == end.ip) text += fmt::format(" {}", fmt::join(mac_.signature(address.mac), ","));
+  }
+  return text;
+}
+
+std::vector<PortClass> Distinctions::port_classes(Protocol protocol,
+                                                  const std::vector<PortRange>& ranges) const {
+  const Partition& partition = protocol == Protocol::udp ? udp_ : tcp_;
+  std::vector<PortClass> classes;
+  std::map<std::vector<std::size_t>, std::size_t> positions;
+  for (const PortRange& range : ranges)
+    for (int port = range.first; port <= range.last; ++port) {
+      const auto [found, is_new] =
+          positions.try_emplace(partition.signature(static_cast<Number>(port)), classes.size());
+      if (is_new) classes.push_back({port});
+      std::vector<PortRange>& members = classes[found->second].ranges;
+      if (!members.empty() && members.back().last == port - 1)
+        members.back().last = port;
+      else
+        members.push_back({port, port});
+    }
+  return classes;
+}
+
+std::vector<int> Distinctions::source_ports() const {
+  constexpr PortRange kEphemeral{32768, 60999};  // the default range of Linux
+  std::map<std::pair<std::vector<std::size_t>, std::vector<std::size_t>>, std::vector<int>> classes;
+  for (int port = kEphemeral.first; port <= kEphemeral.last; ++port)
+    classes[{tcp_.signature(static_cast<Number>(port)), udp_.signature(static_cast<Number>(port))}].push_back(
+        port);
+  return std::ranges::max_element(classes, {}, [](const auto& each) { return each.second.size(); })->second;
+}
+
+std::vector<Ip> Distinctions::outside_addresses() const {
+  std::set<Ip> unusable;  // the first and last address of an IPv4 subnet
+  for (const Network* const network : networks_)
+    for (const auto& [uuid, each] : network->switches())
+      for (const RouterLink& link : each.routers)
+        for (const Prefix& subnet : link.networks)
+          if (subnet.length < subnet.address.width() - 1)
+            unusable.insert({subnet.network().address,
+                             {subnet.address.v6,
+                              subnet.address.value | low_bits(subnet.address.width() - subnet.length)}});
+  std::vector<Ip> found;
+  for (const char* const usual : {"198.51.100.77", "2001:db8:ffff::77"}) {
+    const Ip first = *Ip::parse(usual);
+    std::vector<Number> candidates = addresses(first.v6).boundaries();
+    candidates.insert(candidates.begin(), first.value);
+    std::set<std::vector<std::size_t>> seen;
+    for (const Number value : candidates) {
+      const Ip ip{first.v6, value};
+      std::vector<std::size_t> ids = addresses(ip.v6).signature(value);
+      if (seen.contains(ids) || !ip.is_unicast() || unusable.contains(ip) ||
+          !std::ranges::all_of(networks_, [&](const Network* network) { return network->is_outside(ip); }))
+        continue;
+      seen.insert(std::move(ids));
+      found.push_back(ip);
+    }
+  }
+  return found;
+}
+
+std::string Distinctions::describe_outside(const Ip& ip) const {
+  const std::string text = addresses(ip.v6).describe(ip.value);
+  return text.empty() ? "outside" : "outside (" + text + ')';
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,90 @@
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checks/ip.h"
+#include "checks/network.h"
+#include "checks/probe.h"
+#include "model/traffic.h"
+
+/// Equivalence classes. Two addresses, ports or port numbers are in one class if no row tells them apart, so
+/// a probe of one stands for the others.
+
+namespace kiln::checks {
+
+/// The values whose bits under `mask` equal `value`.
+struct Pattern {
+  Number value = 0;
+  Number mask = 0;
+};
+
+/// Partitions the values of one packet field by the sets that they belong to.
+class Partition {
+ public:
+  explicit Partition(int width) : width_(width) {}
+
+  /// Adds one set. `text` names it for people.
+  void add(const std::vector<Pattern>& patterns, std::string text = {});
+  /// Adds the set of values below `limit`, where only the bits from `low` to `high` count.
+  void add_below(Number limit, int low, int high);
+  int width() const { return width_; }
+
+  /// The sets that contain the value. It is equal for the values of one class.
+  std::vector<std::size_t> signature(Number value) const;
+  /// Values that include at least one of each class, provided that every mask is a prefix.
+  std::vector<Number> boundaries() const;
+  /// The name of the most specific named set that contains the value, or "".
+  std::string describe(Number value) const;
+
+ private:
+  int width_;
+  std::map<Number, std::map<Number, std::vector<std::size_t>>> sets_;  ///< by mask, then by value
+  std::vector<std::string> texts_;
+};
+
+/// Port numbers that are treated alike.
+struct PortClass {
+  int sample = 0;
+  std::vector<PortRange> ranges = {};
+};
+
+/// Everything by which the rows of some networks tell packets apart.
+class Distinctions {
+ public:
+  /// The networks must outlive this object.
+  explicit Distinctions(std::vector<const Network*> networks);
+  /// Separates the addresses of a prefix from all others.
+  void add(const Prefix& prefix);
+
+  /// Equal for two ends that every network treats alike.
+  std::string signature(const End& end) const;
+  std::vector<PortClass> port_classes(Protocol protocol, const std::vector<PortRange>& ranges) const;
+  /// Ephemeral ports of one class, so that the choice of a source port cannot change a verdict.
+  std::vector<int> source_ports() const;
+  /// One address of each class of addresses that are outside of every network.
+  std::vector<Ip> outside_addresses() const;
+  /// "outside", or for example "outside ($offices)".
+  std::string describe_outside(const Ip& ip) const;
+
+ private:
+  void add_match(const std::string& text);
+  void add_addresses(const std::vector<std::string>& texts, const std::string& name);
+  void add_rows(const Network& network);
+  void add_translations(const Network& network);
+  Partition* partition_of(const std::string& field);
+  const Partition& addresses(bool v6) const { return v6 ? ip6_ : ip4_; }
+
+  std::vector<const Network*> networks_;
+  Partition ip4_{32};
+  Partition ip6_{128};
+  Partition mac_{48};
+  Partition tcp_{16};
+  Partition udp_{16};
+  std::set<std::string> named_ports_;  ///< in a match, by their name in the northbound
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,62 @@
+#include "checks/classes.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "base/uuid.h"
+#include "checks/ip.h"
+#include "checks/network.h"
+#include "checks/probe.h"
+#include "model/traffic.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+Network with_acl(const std::string& match) {
+  ovsdb::Tables tables;
+  tables["ACL"][Uuid{}] = {{"match", match}};
+  return {tables, {}};
+}
+
+std::string tcp_classes(const std::string& match) {
+  const Network network = with_acl(match);
+  std::string text;
+  for (const PortClass& ports : Distinctions({&network}).port_classes(Protocol::tcp, {{1, 65535}})) {
+    for (const PortRange& range : ports.ranges) text += range.text() + ' ';
+    text += "| ";
+  }
+  return text;
+}
+
+}  // namespace
+
+TEST(Classes, ports_are_split_by_every_kind_of_comparison) {
+  EXPECT_EQ(tcp_classes("udp.dst == 53"), "1-65535 | ");
+  EXPECT_EQ(tcp_classes("tcp.dst == {80, 443}"), "1-79 81-442 444-65535 | 80 443 | ");
+  EXPECT_EQ(tcp_classes("1000 <= tcp.dst <= 2000"), "1-999 | 1000-2000 | 2001-65535 | ");
+  EXPECT_EQ(tcp_classes("tcp.dst > 65534 || tcp.src < 7"), "1-6 | 7-65534 | 65535 | ");
+  EXPECT_EQ(tcp_classes("tcp.dst == 0x100/0xff00"), "1-255 512-65535 | 256-511 | ");
+  EXPECT_EQ(tcp_classes("tcp.dst[15] == 1"), "1-32767 | 32768-65535 | ");
+}
+
+TEST(Classes, the_outside_has_an_address_for_each_network_and_for_its_holes) {
+  const Network network = with_acl("ip4.src == 198.51.100.0/24 && ip4.src != 198.51.100.64/26");
+  const Distinctions distinctions({&network});
+  std::vector<std::string> described;
+  for (const Ip& ip : distinctions.outside_addresses())
+    described.push_back(distinctions.describe_outside(ip));
+  EXPECT_EQ(described, (std::vector<std::string>{"outside (198.51.100.64/26)", "outside",
+                                                 "outside (198.51.100.0/24)", "outside"}));
+}
+
+TEST(Classes, source_ports_avoid_those_that_a_rule_names) {
+  const Network network = with_acl("tcp.dst == 32768 || udp.src > 60000");
+  const std::vector<int> ports = Distinctions({&network}).source_ports();
+  EXPECT_EQ(ports.front(), 32769);
+  EXPECT_EQ(ports.back(), 60000);
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,47 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "checks/classes.h"
+#include "checks/network.h"
+#include "checks/probe.h"
+#include "model/spec.h"
+#include "model/traffic.h"
+
+/// From a check to the probes that decide it.
+
+namespace kiln::checks {
+
+/// The limit for one check, and for one comparison of two networks.
+inline constexpr std::size_t kMostProbes = 100'000;
+
+struct Expansion {
+  std::vector<Probe> probes;
+  /// The combinations of source, target and port that the probes stand for. A class of outside addresses
+  /// counts as one endpoint.
+  std::uint64_t connections = 0;
+  std::vector<std::string> problems;  ///< why kiln cannot decide the check
+  std::vector<std::string> notes;     ///< what was left out
+};
+
+/// The traffic of a check. A `ping` is an ICMP check between two workloads.
+TrafficSpec traffic_of(const CheckSpec& check);
+
+Expansion expand(const TrafficSpec& traffic, const Network& network, const Distinctions& distinctions);
+
+/// The one probe of `kiln trace`. It uses IPv4 if both ends have such an address.
+Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
+                           const Network& network);
+
+/// Ends that are treated alike. Classes and their members keep the order of `ends`.
+std::vector<std::vector<End>> classes_of(const std::vector<End>& ends, const Distinctions& distinctions);
+
+/// The probe between two classes, or nothing if they have no IP family in common or are the same port.
+std::optional<Probe> probe_between(const std::vector<End>& sources, const std::vector<End>& targets);
+
+}  // namespace kiln::checks

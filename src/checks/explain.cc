@@ -1,0 +1,276 @@
+#include "checks/explain.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "checks/adapt.h"
+#include "checks/network.h"
+#include "ovsdb/operation.h"
+
+namespace kiln::checks {
+namespace {
+
+constexpr Duration kQueryTimeout = std::chrono::minutes(2);
+
+std::uint32_t uuid_prefix(const Uuid& uuid) {
+  return static_cast<std::uint32_t>(uuid.bytes[0]) << 24 | static_cast<std::uint32_t>(uuid.bytes[1]) << 16 |
+         static_cast<std::uint32_t>(uuid.bytes[2]) << 8 | uuid.bytes[3];
+}
+
+/// The hexadecimal numbers that follow each occurrence of `mark`.
+std::vector<std::uint64_t> numbers_after(std::string_view text, std::string_view mark) {
+  std::vector<std::uint64_t> numbers;
+  for (std::size_t at = text.find(mark); at != std::string_view::npos; at = text.find(mark)) {
+    text.remove_prefix(at + mark.size());
+    if (const auto number =
+            number_in<std::uint64_t>(text.substr(0, text.find_first_not_of("0123456789abcdef")), 16))
+      numbers.push_back(*number);
+  }
+  return numbers;
+}
+
+/// The packet fields of a datapath flow. Open vSwitch prints two of them under names that it cannot read.
+std::string key_of_flow(const std::string& flow) {
+  std::string key = flow.substr(0, flow.find(", packets:"));
+  for (const auto& [printed, read] :
+       {std::pair(",src_port=", ",tp_src="), std::pair(",dst_port=", ",tp_dst=")})
+    if (const std::size_t at = key.find(printed); at != std::string::npos)
+      key.replace(at, std::string_view(printed).size(), read);
+  return key;
+}
+
+bool is_neighbour_flow(const std::string& flow) {
+  return flow.contains("eth_type(0x0806)") || flow.contains("icmpv6(type=135") ||
+         flow.contains("icmpv6(type=136");
+}
+
+/// True for the flow of a request as it enters the switch. A reply enters with the source port as its target.
+bool is_request_flow(const std::string& flow, const Probe& probe, int source_port) {
+  if (probe.service.protocol == Protocol::icmp)
+    return flow.contains("icmp(type=8") || flow.contains("icmpv6(type=128");
+  return flow.contains(fmt::format("{}(src={},", to_string(probe.service.protocol), source_port));
+}
+
+/// What a row does, and whether that ends the packet.
+std::pair<std::string, bool> effect_of(const std::string& table, const ovsdb::Row& row) {
+  const std::string action = text_in(row, "action");
+  const std::string priority = std::to_string(ovsdb::column(row, "priority").as_integer().value_or(0));
+  if (table == "ACL")
+    return {fmt::format("{}, {}, priority {}: {}", action, text_in(row, "direction"), priority,
+                        text_in(row, "match")),
+            action == "drop" || action == "reject"};
+  if (table == "Logical_Router_Policy")
+    return {fmt::format("{}, priority {}: {}", action, priority, text_in(row, "match")), action == "drop"};
+  if (table == "Logical_Router_Static_Route")
+    return {text_in(row, "ip_prefix") + " via " + text_in(row, "nexthop"),
+            text_in(row, "nexthop") == "discard"};
+  if (table == "NAT")
+    return {fmt::format("{}, external {}, logical {}", text_in(row, "type"), text_in(row, "external_ip"),
+                        text_in(row, "logical_ip")),
+            false};
+  if (table == "Logical_Router_Port")
+    return {"connected route to " + join(ovsdb::column(row, "networks").as_strings(), ", "), false};
+  return {"selects a backend", false};
+}
+
+/// False for the flows of a row that only prepare the stage in which it acts.
+bool acts_in(const std::string& table, const std::string& stage) {
+  if (table == "ACL") return stage.contains("_acl") && !stage.contains("pre_acl");
+  if (table == "Logical_Router_Port") return stage == "lr_in_ip_routing";
+  if (table == "Load_Balancer") return stage == "ls_in_lb" || stage == "lr_in_dnat";
+  if (table == "NAT") return stage.ends_with("nat");
+  return true;
+}
+
+std::string why_dropped_in(const std::string& stage) {
+  if (stage.starts_with("lr_in_ip_routing")) return "has no route to the destination";
+  if (stage == "lr_in_ip_input")
+    return "does not accept this packet for its own address, or from this source";
+  if (stage == "lr_in_admission")
+    return "does not accept the packet on this port; its gateway chassis may be down";
+  if (stage == "ls_in_l2_unknown" || stage == "ls_in_l2_lkup")
+    return "has no enabled port with the destination MAC address";
+  if (stage.contains("_acl"))
+    return "drops the packet by default, or because it belongs to no valid connection";
+  return "drops the packet in the stage " + stage;
+}
+
+std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
+  const auto last = [](const std::vector<Hop>& hops, auto is_wanted) {
+    const auto found = std::find_if(hops.rbegin(), hops.rend(), is_wanted);
+    return found == hops.rend() ? std::nullopt : std::optional(*found);
+  };
+  const auto is = [](std::string_view kind) {
+    return [kind](const Hop& hop) { return hop.kind.ends_with(kind); };
+  };
+  const auto translates = [&](const Hop& hop) { return is("NAT rule")(hop) || is("load balancer")(hop); };
+  const auto any = [](const Hop& /*hop*/) { return true; };
+  std::optional<Hop> found;
+  if (reached == Reached::wrong_address) found = last(path.reply, translates);
+  if (reached == Reached::wrong_address && !found) found = last(path.request, translates);
+  if (reached == Reached::source_again) {
+    found = last(path.request, is("ACL"));
+    if (!found) found = last(path.request, translates);
+    if (!found)
+      found = last(path.request, [&](const Hop& hop) { return is("route")(hop) || is("policy")(hop); });
+    if (!found) found = last(path.request, is("router port"));
+  }
+  const std::vector<Hop>& failed =
+      reached <= Reached::network || reached == Reached::source_again || path.reply.empty() ? path.request
+                                                                                            : path.reply;
+  if (const auto drop = std::ranges::find_if(failed, &Hop::drops); !found && drop != failed.end())
+    found = *drop;
+  if (!found) found = last(failed, any);
+  if (found && !found->drops && reached == Reached::network && is("route")(*found))
+    found->detail += "; the next hop did not answer, or the gateway has no chassis that is up";
+  if (found && found->detail.empty() && reached == Reached::source_again)
+    found->detail = "no ACL matches, so the packet passes";
+  return found;
+}
+
+}  // namespace
+
+Result<> Explainer::prepare() {
+  // A flow that matches all fields can be traced as one packet.
+  KILN_TRY(testbed_.vswitchd().call("upcall/disable-megaflows"));
+  KILN_TRY_ASSIGN(
+      const auto results,
+      testbed_.southbound().transact("OVN_Southbound",
+                                     {ovsdb::Select{"Logical_Flow", {}, {"_uuid"}},
+                                      ovsdb::Select{"Datapath_Binding", {}, {"tunnel_key", "external_ids"}}},
+                                     kQueryTimeout));
+  for (const ovsdb::Row& row : results[0].rows) flow_uuids_.push_back(*ovsdb::column(row, "_uuid").as_uuid());
+  std::ranges::sort(flow_uuids_);
+  for (const ovsdb::Row& row : results[1].rows)
+    for (const auto& [key, table] :
+         {std::pair("logical-switch", "Logical_Switch"), std::pair("logical-router", "Logical_Router")})
+      if (const auto uuid = Uuid::parse(ovsdb::column(row, "external_ids").at(key).value_or("")))
+        datapaths_[static_cast<std::uint64_t>(*ovsdb::column(row, "tunnel_key").as_integer())] = {table,
+                                                                                                  *uuid};
+  for (const char* const table : {"ACL", "Logical_Router_Policy", "Logical_Router_Static_Route", "NAT",
+                                  "Load_Balancer", "Logical_Router_Port"})
+    for (const auto& [uuid, row] : testbed_.network().table(table)) rows_[uuid_prefix(uuid)] = {table, uuid};
+  prepared_ = true;
+  return {};
+}
+
+Result<const Explainer::LogicalFlow*> Explainer::logical_flow(std::uint32_t cookie) {
+  if (const auto known = flows_.find(cookie); known != flows_.end()) return &known->second;
+  const auto uuid = std::ranges::lower_bound(flow_uuids_, cookie, {}, uuid_prefix);
+  if (uuid == flow_uuids_.end() || uuid_prefix(*uuid) != cookie) return nullptr;  // a rule of a port or group
+  KILN_TRY_ASSIGN(const auto results,
+                  testbed_.southbound().transact(
+                      "OVN_Southbound",
+                      {ovsdb::Select{"Logical_Flow", ovsdb::by_uuid(*uuid), {"actions", "external_ids"}}},
+                      kQueryTimeout));
+  if (results[0].rows.empty()) return nullptr;
+  const ovsdb::Value& ids = ovsdb::column(results[0].rows[0], "external_ids");
+  return &(flows_[cookie] = {ids.at("stage-name").value_or(""),
+                             number_in<std::uint32_t>(ids.at("stage-hint").value_or(""), 16).value_or(0),
+                             text_in(results[0].rows[0], "actions")});
+}
+
+void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender,
+                        const End& receiver, std::vector<Hop>& hops) const {
+  const Network& network = testbed_.network();
+  const auto row = rows_.find(flow.hint);
+  Hop hop;
+  if (row != rows_.end() && acts_in(row->second.first, flow.stage)) {
+    const auto& [table, uuid] = row->second;
+    hop = network.name_of(table, uuid);
+    std::tie(hop.detail, hop.drops) = effect_of(table, network.table(table).at(uuid));
+  } else if ((flow.actions.contains("drop;") || flow.actions.contains("/* drop */")) &&
+             (hops.empty() || !hops.back().drops)) {
+    const std::string& port = (flow.stage.starts_with("ls_in") ? sender : receiver).port;
+    const bool by_port = flow.stage.contains("port_sec") && !port.empty();
+    hop = by_port ? network.name_of("Logical_Switch_Port", network.ports().at(port).uuid)
+                  : network.name_of(datapath.first, datapath.second);
+    hop.detail = by_port ? "is disabled, or its port security drops the packet" : why_dropped_in(flow.stage);
+    hop.drops = true;
+  } else {
+    return;
+  }
+  if (hops.empty() || hops.back() != hop) hops.push_back(std::move(hop));
+}
+
+Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
+                                           const std::vector<std::string>& flows, const End& sender,
+                                           const End& receiver) {
+  std::vector<Hop> hops;
+  std::vector<const std::string*> chain{&first_flow};
+  const RowId* datapath = nullptr;
+  for (std::size_t at = 0; at < chain.size(); ++at) {
+    const std::string& flow = *chain[at];
+    for (const std::uint64_t next : numbers_after(flow.substr(flow.rfind("actions:")), "recirc(0x"))
+      for (const std::string& other : flows)
+        if (other.contains(fmt::format("recirc_id({:#x}),", next)) &&
+            std::ranges::find(chain, &other) == chain.end())
+          chain.push_back(&other);
+    KILN_TRY_ASSIGN(const std::string trace, testbed_.vswitchd().call("ofproto/trace", {key_of_flow(flow)}));
+    // After this, the trace guesses the result of connection tracking.
+    for (const std::string& line :
+         split(std::string_view(trace).substr(0, trace.find("\nFinal flow:")), '\n')) {
+      const std::vector<std::uint64_t> cookies = numbers_after(line, ", cookie 0x");
+      const std::vector<std::uint64_t> keys = numbers_after(line, "metadata=0x");
+      if (cookies.empty()) continue;
+      KILN_TRY_ASSIGN(const LogicalFlow* const logical,
+                      logical_flow(static_cast<std::uint32_t>(cookies.front())));
+      const auto entered = keys.empty() ? datapaths_.end() : datapaths_.find(keys.front());
+      if (logical == nullptr || entered == datapaths_.end()) continue;
+      if (datapath != &entered->second)
+        hops.push_back(testbed_.network().name_of(entered->second.first, entered->second.second));
+      datapath = &entered->second;
+      add_hop(*logical, *datapath, sender, receiver, hops);
+    }
+  }
+  return hops;
+}
+
+Result<> Explainer::explain(const Probe& probe, Outcome& outcome) {
+  Path& path = outcome.path.emplace();
+  if (outcome.reached == Reached::nothing) return {};
+  if (!prepared_) KILN_TRY(prepare());
+  KILN_TRY(testbed_.forget_connections());
+  KILN_TRY_ASSIGN(const Reached again, prober_.replay(probe, outcome));
+  if ((again == Reached::source_again) != (outcome.reached == Reached::source_again)) {
+    outcome.verdict = Verdict::unknown;
+    outcome.reason = "the same packets gave different results; look for overlapping rules of equal priority";
+  }
+  KILN_TRY_ASSIGN(const std::string dump, testbed_.vswitchd().call("dpctl/dump-flows"));
+  std::vector<std::string> flows = split(dump, '\n');
+  std::erase_if(flows, [](const std::string& flow) {
+    return !flow.contains("actions:") || flow.contains("eth_type(0x88b5)") ||
+           flow.contains(mac_text(kControlMac));
+  });
+  for (const std::string& flow : flows) {
+    if (!flow.contains("recirc_id(0),")) continue;
+    // Address resolution is shown only where it is what failed.
+    const bool resolves = is_neighbour_flow(flow);
+    if (resolves && again != Reached::source && again != Reached::target) continue;
+    const bool is_request =
+        resolves ? again == Reached::source : is_request_flow(flow, probe, outcome.source_port);
+    std::vector<Hop>& hops = is_request ? path.request : path.reply;
+    if (std::ranges::any_of(hops, &Hop::drops)) continue;
+    KILN_TRY_ASSIGN(
+        hops, follow(flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from));
+  }
+  path.decided_by = deciding_hop(path, again);
+  return {};
+}
+
+}  // namespace kiln::checks

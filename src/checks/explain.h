@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "base/uuid.h"
+#include "checks/probe.h"
+#include "checks/prober.h"
+#include "checks/testbed.h"
+
+namespace kiln::checks {
+
+/// Finds the northbound rows that a probe's packets passed.
+///
+/// It sends the probe again, and reads the flows that the packets left in the datapath. Those contain the
+/// real results of connection tracking, NAT and load balancing. `ofproto/trace` lists the OpenFlow rules
+/// behind each flow, a rule's cookie identifies a logical flow, and that names its row.
+class Explainer {
+ public:
+  Explainer(Testbed& testbed, Prober& prober) : testbed_(testbed), prober_(prober) {}
+
+  /// Sets `outcome.path`. If the second attempt ends differently, the verdict becomes `unknown`.
+  Result<> explain(const Probe& probe, Outcome& outcome);
+
+ private:
+  struct LogicalFlow {
+    std::string stage;
+    std::uint32_t hint = 0;
+    std::string actions;
+  };
+  using RowId = std::pair<std::string, Uuid>;  ///< a table and a row
+
+  Result<> prepare();
+  Result<std::vector<Hop>> follow(const std::string& first_flow, const std::vector<std::string>& flows,
+                                  const End& sender, const End& receiver);
+  Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
+  void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
+               std::vector<Hop>& hops) const;
+
+  Testbed& testbed_;
+  Prober& prober_;
+  bool prepared_ = false;
+  std::vector<Uuid> flow_uuids_;  ///< sorted
+  std::map<std::uint32_t, LogicalFlow> flows_;
+  std::map<std::uint64_t, RowId> datapaths_;  ///< by tunnel key
+  std::map<std::uint32_t, RowId> rows_;       ///< by the first four bytes of the UUID
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,211 @@
+#include "checks/frame.h"
+
+#include <net/ethernet.h>
+#include <netinet/in.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "checks/ip.h"
+#include "checks/probe.h"
+
+namespace kiln::checks {
+namespace {
+
+using Kind = Frame::Kind;
+
+constexpr unsigned kIcmp4 = IPPROTO_ICMP, kIcmp6 = IPPROTO_ICMPV6;
+constexpr unsigned kSyn = 0x02, kReset = 0x04, kAck = 0x10;
+constexpr unsigned kEcho4 = 8, kEchoReply4 = 0, kEcho6 = 128, kEchoReply6 = 129;
+constexpr unsigned kNeighbourSolicitation = 135, kNeighbourAdvertisement = 136;
+constexpr std::string_view kAsking = "kiln?", kAnswering = "kiln!";
+
+std::string bytes_of(const Ip& ip) {
+  return to_bytes(ip.value, ip.width() / 8);
+}
+
+std::string two_bytes(std::size_t number) {
+  return to_bytes(number, 2);
+}
+std::string port_bytes(int port) {
+  return two_bytes(static_cast<std::size_t>(port));
+}
+
+/// RFC 1071.
+std::string checksum(std::string_view bytes) {
+  std::size_t sum = 0;
+  for (std::size_t at = 0; at < bytes.size(); ++at)
+    sum += std::size_t{static_cast<unsigned char>(bytes[at])} << (at % 2 == 0 ? 8 : 0);
+  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >> 16);
+  return two_bytes(sum == 0xffff ? sum : ~sum & 0xffff);  // UDP reserves 0
+}
+
+/// The EtherType and the IP packet around a segment, whose checksum is filled in at `checksum_at`.
+std::string ip_packet(const Ip& source, const Ip& destination, unsigned protocol, unsigned hop_limit,
+                      std::string segment, std::size_t checksum_at) {
+  const std::string addresses = bytes_of(source) + bytes_of(destination);
+  const std::string pseudo_header =
+      protocol == kIcmp4 ? "" : addresses + two_bytes(protocol) + two_bytes(segment.size());
+  segment.replace(checksum_at, 2, checksum(pseudo_header + segment));
+  if (source.v6)
+    return two_bytes(ETHERTYPE_IPV6) + to_bytes(0x60000000, 4) + two_bytes(segment.size()) +
+           two_bytes(protocol << 8 | hop_limit) + addresses + segment;
+  std::string header = two_bytes(0x4500) + two_bytes(20 + segment.size()) + to_bytes(0x4000, 4) +
+                       two_bytes(hop_limit << 8 | protocol) + two_bytes(0) + addresses;
+  header.replace(10, 2, checksum(header));
+  return two_bytes(ETHERTYPE_IP) + header + segment;
+}
+
+std::string data_packet(const Frame& frame) {
+  constexpr unsigned kHopLimit = 64;
+  const bool asks = frame.kind == Kind::request;
+  const std::string ports = port_bytes(frame.source_port) + port_bytes(frame.destination_port);
+  const std::string payload = std::string(asks ? kAsking : kAnswering) + to_bytes(frame.id, 4);
+  const auto packet = [&](unsigned protocol, const std::string& segment, std::size_t checksum_at) {
+    return ip_packet(frame.source, frame.destination, protocol, kHopLimit, segment, checksum_at);
+  };
+  if (frame.protocol == Protocol::tcp)
+    return packet(IPPROTO_TCP,
+                  ports + to_bytes(asks ? frame.id : 1, 4) + to_bytes(asks ? 0 : frame.id + 1, 4) +
+                      two_bytes(0x5000 | (asks ? kSyn : kSyn | kAck)) + two_bytes(64240) + to_bytes(0, 4),
+                  16);
+  if (frame.protocol == Protocol::udp)
+    return packet(IPPROTO_UDP, ports + two_bytes(8 + payload.size()) + two_bytes(0) + payload, 6);
+  const unsigned type = frame.source.v6 ? (asks ? kEcho6 : kEchoReply6) : (asks ? kEcho4 : kEchoReply4);
+  return packet(frame.source.v6 ? kIcmp6 : kIcmp4,
+                two_bytes(type << 8) + two_bytes(0) + port_bytes(frame.source_port) + two_bytes(1) + payload,
+                2);
+}
+
+std::string neighbour_packet(const Frame& frame) {
+  const bool asks = frame.kind == Kind::solicitation;
+  const std::string own_mac = to_bytes(frame.source_mac, 6);
+  if (!frame.source.v6)
+    return two_bytes(ETHERTYPE_ARP) + to_bytes(0x000108000604, 6) + two_bytes(asks ? 1 : 2) + own_mac +
+           bytes_of(frame.source) + to_bytes(asks ? 0 : frame.destination_mac, 6) +
+           bytes_of(frame.destination);
+  const Ip solicited_node{true, Number{0xff02} << 112 | 0x1ff000000 | (frame.destination.value & 0xffffff)};
+  const std::string message = two_bytes((asks ? kNeighbourSolicitation : kNeighbourAdvertisement) << 8) +
+                              two_bytes(0) + to_bytes(asks ? 0 : 0x60000000, 4) +
+                              bytes_of(asks ? frame.destination : frame.source) +
+                              two_bytes(asks ? 0x0101 : 0x0201) + own_mac;
+  return ip_packet(frame.source, asks ? solicited_node : frame.destination, kIcmp6, 255, message, 2);
+}
+
+/// Reads big-endian fields. A field beyond the end reads as 0 and makes the frame invalid.
+class FieldReader {
+ public:
+  explicit FieldReader(std::string_view bytes) : rest_(bytes) {}
+
+  std::string_view take(std::size_t size) {
+    whole_ = whole_ && size <= rest_.size();
+    const std::string_view field = rest_.substr(0, size);
+    rest_.remove_prefix(field.size());
+    return field;
+  }
+  std::uint32_t number(std::size_t size) { return static_cast<std::uint32_t>(from_bytes(take(size))); }
+  int port() { return static_cast<int>(number(2)); }
+  Mac mac() { return static_cast<Mac>(from_bytes(take(6))); }
+  Ip ip(bool v6) { return {v6, from_bytes(take(v6 ? 16 : 4))}; }
+  bool whole() const { return whole_; }
+
+ private:
+  std::string_view rest_;
+  bool whole_ = true;
+};
+
+bool read_arp(FieldReader& in, Frame& frame) {
+  in.take(6);
+  frame.kind = in.number(2) == 1 ? Kind::solicitation : Kind::advertisement;
+  frame.source_mac = in.mac();
+  frame.source = in.ip(false);
+  in.take(6);
+  frame.destination = in.ip(false);
+  return true;
+}
+
+bool read_tcp(FieldReader& in, Frame& frame) {
+  const std::uint32_t sequence = in.number(4);
+  const std::uint32_t acknowledged = in.number(4) - 1;
+  const unsigned flags = in.number(2);
+  frame.kind = (flags & kReset) != 0 ? Kind::reset : (flags & kAck) != 0 ? Kind::reply : Kind::request;
+  frame.id = frame.kind == Kind::request ? sequence : acknowledged;
+  return (flags & (kSyn | kReset)) != 0;
+}
+
+bool read_udp(FieldReader& in, Frame& frame) {
+  in.take(4);
+  const std::string_view word = in.take(kAsking.size());
+  frame.kind = word == kAsking ? Kind::request : Kind::reply;
+  frame.id = in.number(4);
+  return word == kAsking || word == kAnswering;
+}
+
+bool read_icmp(FieldReader& in, Frame& frame) {
+  const unsigned type = in.number(1);
+  in.take(3);
+  const bool v6 = frame.source.v6;
+  if (v6 && (type == kNeighbourSolicitation || type == kNeighbourAdvertisement)) {
+    in.take(4);
+    frame.kind = type == kNeighbourSolicitation ? Kind::solicitation : Kind::advertisement;
+    (type == kNeighbourSolicitation ? frame.destination : frame.source) = in.ip(true);
+    return true;
+  }
+  frame.kind = type == (v6 ? kEcho6 : kEcho4) ? Kind::request : Kind::reply;
+  frame.source_port = frame.destination_port = in.port();
+  in.take(2 + kAsking.size());  // a router's own reply repeats the request's payload
+  frame.id = in.number(4);
+  return frame.kind == Kind::request || type == (v6 ? kEchoReply6 : kEchoReply4);
+}
+
+bool read_ip(FieldReader& in, bool v6, Frame& frame) {
+  const std::size_t header_words = in.number(1) & 0xf;
+  in.take(v6 ? 5 : 8);
+  const unsigned protocol = in.number(1);
+  in.take(v6 ? 1 : 2);
+  frame.source = in.ip(v6);
+  frame.destination = in.ip(v6);
+  if (!v6 && header_words != 5) return false;
+  if (protocol == (v6 ? kIcmp6 : kIcmp4)) return read_icmp(in, frame);
+  if (protocol != IPPROTO_TCP && protocol != IPPROTO_UDP) return false;
+  frame.protocol = protocol == IPPROTO_TCP ? Protocol::tcp : Protocol::udp;
+  frame.source_port = in.port();
+  frame.destination_port = in.port();
+  return protocol == IPPROTO_TCP ? read_tcp(in, frame) : read_udp(in, frame);
+}
+
+}  // namespace
+
+std::string encode(const Frame& frame) {
+  Mac destination = frame.destination_mac;
+  if (frame.kind == Kind::solicitation)
+    destination =
+        frame.source.v6 ? 0x3333ff000000 | static_cast<Mac>(frame.destination.value & 0xffffff) : kBroadcast;
+  std::string bytes = to_bytes(destination, 6) + to_bytes(frame.source_mac, 6);
+  if (frame.vlan != 0) bytes += two_bytes(ETHERTYPE_VLAN) + port_bytes(frame.vlan);
+  if (frame.kind == Kind::marker) return bytes + two_bytes(kMarkerType) + to_bytes(frame.id, 4);
+  const bool is_data = frame.kind == Kind::request || frame.kind == Kind::reply;
+  return bytes + (is_data ? data_packet(frame) : neighbour_packet(frame));
+}
+
+std::optional<Frame> decode(std::string_view bytes) {
+  FieldReader in(bytes);
+  Frame frame;
+  frame.destination_mac = in.mac();
+  frame.source_mac = in.mac();
+  std::uint32_t type = in.number(2);
+  if (type == ETHERTYPE_VLAN) {
+    frame.vlan = in.port() & 0xfff;
+    type = in.number(2);
+  }
+  if (type == kMarkerType) frame.id = in.number(4);
+  const bool known =
+      type == kMarkerType || (type == ETHERTYPE_ARP && read_arp(in, frame)) ||
+      ((type == ETHERTYPE_IP || type == ETHERTYPE_IPV6) && read_ip(in, type == ETHERTYPE_IPV6, frame));
+  return known && in.whole() ? std::optional(frame) : std::nullopt;
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "engine/engine.h"
+#include "health/rejected_rows.h"
+#include "model/spec.h"
+#include "ovsdb/client.h"
+#include "ovsdb/value.h"
+#include "sandbox/sandbox.h"
+
+/// Puts logical networks into a sandbox's northbound database.
+
+namespace kiln::checks {
+
+/// Applies the configuration with the same planner and engine as `kiln apply`. Returns the rows that could
+/// not be written.
+Result<std::vector<health::RejectedRow>> apply_rows(const Desired& desired, const sandbox::Sandbox& sandbox);
+
+/// The logical networks of a deployment at one moment.
+struct LiveRows {
+  ovsdb::Tables tables;
+  std::string release;  ///< of its ovn-northd, such as "25.03"; "" if unknown
+};
+Result<LiveRows> read_live_rows(const Desired& desired, engine::Seams& seams, const engine::Limits& limits);
+
+/// Copies the rows with their UUIDs. Fails if they use a table or column that the sandbox's OVN lacks.
+Result<> copy_rows(const LiveRows& live, ovsdb::Client& northbound, const std::string& version);
+
+}  // namespace kiln::checks

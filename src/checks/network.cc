@@ -1,0 +1,280 @@
+#include "checks/network.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/address.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "checks/ip.h"
+#include "model/id.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+using ovsdb::column;
+
+std::optional<Via> parse_via(const std::string& text) {
+  const std::optional<Endpoint> endpoint = Endpoint::parse(trim(text));
+  return endpoint ? std::optional(Via{*Ip::parse(endpoint->address.text), endpoint->port}) : std::nullopt;
+}
+
+/// Reads an element of `addresses`: a MAC address, then any IP addresses.
+void add_addresses(const std::string& text, Port& port) {
+  const std::vector<std::string> words = split(normal_words(text), ' ');
+  const std::optional<Mac> mac = words.empty() ? std::nullopt : parse_mac(words.front());
+  if (!mac) return;
+  port.macs.insert(*mac);
+  for (const std::string& word : words)
+    if (const auto prefix = Prefix::parse(word);
+        prefix && prefix->address.is_unicast() &&
+        std::ranges::find(port.addresses, prefix->address, &HostAddress::ip) == port.addresses.end())
+      port.addresses.push_back({prefix->address, *mac});
+}
+
+void offer_subnet(const std::optional<Prefix>& subnet, const std::optional<Ip>& gateway, Port& port) {
+  for (HostAddress& address : port.addresses) {
+    if (!subnet || address.subnet || !subnet->contains(address.ip)) continue;
+    address.subnet = subnet->network();
+    address.gateway = gateway;
+  }
+}
+
+}  // namespace
+
+std::string text_in(const ovsdb::Row& row, const char* column_name) {
+  return column(row, column_name).as_string().value_or("");
+}
+
+std::string option_in(const ovsdb::Row& row, const char* key) {
+  return column(row, "options").at(key).value_or("");
+}
+
+const ovsdb::Table& table_in(const ovsdb::Tables& tables, const std::string& name) {
+  static const ovsdb::Table kEmpty;
+  const auto found = tables.find(name);
+  return found == tables.end() ? kEmpty : found->second;
+}
+
+bool is_host_port(const ovsdb::Row& port) {
+  const std::string type = text_in(port, "type");
+  return type.empty() || type == "localport" || type == "external" || type == "virtual";
+}
+
+Network::Network(ovsdb::Tables tables, Desired desired)
+    : tables_(std::move(tables)), desired_(std::move(desired)) {
+  const std::map<std::string, RouterLink> links = read_routers();
+  for (const auto& [uuid, row] : table("Logical_Switch")) read_switch(uuid, row, links);
+  read_load_balancers();
+  read_workloads();
+  read_groups();
+  index_addresses();
+}
+
+const ovsdb::Table& Network::table(const std::string& name) const {
+  return table_in(tables_, name);
+}
+
+const ovsdb::Row& Network::row_of(const std::string& table_name, const Uuid& uuid) const {
+  static const ovsdb::Row kMissing;
+  const auto found = table(table_name).find(uuid);
+  return found == table(table_name).end() ? kMissing : found->second;
+}
+
+std::map<std::string, RouterLink> Network::read_routers() {
+  std::map<std::string, RouterLink> links;
+  for (const auto& [router, row] : table("Logical_Router")) {
+    for (const Uuid& uuid : column(row, "ports").as_uuids()) {
+      const ovsdb::Row& port = row_of("Logical_Router_Port", uuid);
+      RouterLink& link = links[text_in(port, "name")] = {router, parse_mac(text_in(port, "mac")).value_or(0)};
+      router_macs_.insert(link.mac);
+      protocol_ports_.insert(option_in(port, "routing-protocol-redirect"));
+      for (const std::string& text : column(port, "networks").as_strings())
+        if (const auto network = Prefix::parse(text)) {
+          link.networks.push_back(*network);
+          own_addresses_.insert(network->address);
+        }
+    }
+    for (const Uuid& uuid : column(row, "nat").as_uuids()) {
+      const ovsdb::Row& rule = row_of("NAT", uuid);
+      const auto outer = Ip::parse(text_in(rule, "external_ip"));
+      const auto inner = Prefix::parse(text_in(rule, "logical_ip"));
+      if (const auto mac = parse_mac(text_in(rule, "external_mac"))) router_macs_.insert(*mac);
+      if (outer) own_addresses_.insert(*outer);
+      if (outer && inner && text_in(rule, "type") != "snat")
+        translations_.push_back({.outer = {*outer}, .inner = {{inner->address}}, .router = router});
+    }
+  }
+  for (const auto& [uuid, row] : table("Logical_Router_Static_Route")) {
+    const auto prefix = Prefix::parse(text_in(row, "ip_prefix"));
+    const auto hop = Ip::parse(text_in(row, "nexthop"));
+    if (!prefix || !hop) continue;
+    routes_.push_back({text_in(row, "policy") == "src-ip" ? Prefix{prefix->address, 0} : *prefix, *hop});
+  }
+  for (const auto& [uuid, row] : table("Logical_Router_Policy"))
+    for (const char* const name : {"nexthop", "nexthops"})
+      for (const std::string& text : column(row, name).as_strings())
+        if (const auto hop = Ip::parse(text)) routes_.push_back({{*hop, 0}, *hop});
+  return links;
+}
+
+void Network::read_switch(const Uuid& uuid, const ovsdb::Row& row,
+                          const std::map<std::string, RouterLink>& links) {
+  Switch& added = switches_[uuid] = {name_of("Logical_Switch", uuid).name};
+  const std::vector<Uuid> members = column(row, "ports").as_uuids();
+  for (const Uuid& member : members) {
+    const ovsdb::Row& port = row_of("Logical_Switch_Port", member);
+    const std::string type = text_in(port, "type");
+    const ovsdb::Value& tag = column(port, column(port, "tag_request").empty() ? "tag" : "tag_request");
+    if (const auto link = links.find(option_in(port, "router-port")); type == "router" && link != links.end())
+      added.routers.push_back(link->second);
+    if (type == "localnet")
+      added.localnets.push_back(
+          {option_in(port, "network_name"), static_cast<int>(tag.as_integer().value_or(0))});
+  }
+  for (const Uuid& member : members)
+    if (const ovsdb::Row& port = row_of("Logical_Switch_Port", member);
+        is_host_port(port) && !protocol_ports_.contains(text_in(port, "name")))
+      read_port(member, port, uuid);
+}
+
+void Network::read_port(const Uuid& uuid, const ovsdb::Row& row, const Uuid& on) {
+  const Hop named = name_of("Logical_Switch_Port", uuid);
+  Port& port = ports_[named.name] = {uuid, text_in(row, "name"), named.name, on, named.place.known()};
+  for (const std::string& text : column(row, "addresses").as_strings()) add_addresses(text, port);
+  add_addresses(text_in(row, "dynamic_addresses"), port);
+  if (const auto options = column(row, "dhcpv4_options").as_uuid()) {
+    const ovsdb::Row& dhcp = row_of("DHCP_Options", *options);
+    offer_subnet(Prefix::parse(text_in(dhcp, "cidr")), Ip::parse(option_in(dhcp, "router")), port);
+  }
+  for (const RouterLink& link : switches_.at(on).routers)
+    for (const Prefix& network : link.networks) offer_subnet(network, std::nullopt, port);
+  const ovsdb::Value& settings = column(row_of("Logical_Switch", on), "other_config");
+  offer_subnet(Prefix::parse(settings.at("subnet").value_or("")), std::nullopt, port);
+}
+
+void Network::read_load_balancers() {
+  for (const auto& [uuid, row] : table("Load_Balancer"))
+    for (const auto& [vip, backends] : column(row, "vips").as_string_map()) {
+      const std::optional<Via> outer = parse_via(vip);
+      if (!outer) continue;
+      own_addresses_.insert(outer->ip);
+      if (outer->port != 0 && text_in(row, "protocol") == "sctp") continue;
+      Translation& added = translations_.emplace_back(
+          Translation{*outer, text_in(row, "protocol") == "udp" ? Protocol::udp : Protocol::tcp});
+      for (const std::string& backend : split(backends, ','))
+        if (const auto inner = parse_via(backend)) added.inner.push_back(*inner);
+    }
+}
+
+void Network::read_workloads() {
+  for (const auto& [name, workload] : desired_.workloads) {
+    const auto found = ports_.find(workload.port);
+    if (found == ports_.end()) continue;
+    Port& port = found->second;
+    port.workload = name;
+    port.node = workload.node;
+    const std::optional<Prefix> own = Prefix::parse(workload.ip);
+    if (!own || port.macs.empty()) continue;
+    auto address = std::ranges::find(port.addresses, own->address, &HostAddress::ip);
+    if (address == port.addresses.end())
+      address = port.addresses.insert(address, {own->address, *port.macs.begin()});
+    address->subnet = own->network();
+    address->gateway = Ip::parse(workload.gateway);
+  }
+}
+
+void Network::read_groups() {
+  std::map<Uuid, Port*> by_uuid;
+  for (auto& [label, port] : ports_) by_uuid[port.uuid] = &port;
+  for (const auto& [uuid, row] : table("Port_Group"))
+    for (const Uuid& member : column(row, "ports").as_uuids())
+      if (const auto port = by_uuid.find(member); port != by_uuid.end())
+        port->second->groups.insert(text_in(row, "name"));
+}
+
+void Network::index_addresses() {
+  for (const auto& [uuid, each] : switches_)
+    for (const RouterLink& link : each.routers)
+      for (const Prefix& network : link.networks)
+        if (each.localnets.empty()) inner_subnets_.insert(network.network());
+  for (const auto& [label, port] : ports_)
+    for (const HostAddress& address : port.addresses) {
+      owners_.emplace(address.ip, label);
+      own_addresses_.insert(address.ip);
+      // Without a known subnet the usual size is assumed, so that a mistyped address is not taken as outside.
+      if (switches_.at(port.on).localnets.empty())
+        inner_subnets_.insert(address.subnet.value_or(Prefix{address.ip, address.ip.v6 ? 64 : 24}.network()));
+    }
+  for (std::size_t at = 0; at < translations_.size(); ++at) {
+    by_outer_.emplace(translations_[at].outer.ip, at);
+    for (const Via& inner : translations_[at].inner) by_inner_.emplace(inner.ip, at);
+  }
+}
+
+std::vector<const Port*> Network::owners(const Ip& ip) const {
+  std::vector<const Port*> found;
+  for (auto [at, end] = owners_.equal_range(ip); at != end; ++at) found.push_back(&ports_.at(at->second));
+  return found;
+}
+
+std::vector<const Translation*> Network::translations_of(const Ip& ip, const Service& service) const {
+  std::vector<const Translation*> found;
+  for (auto [at, end] = by_outer_.equal_range(ip); at != end; ++at)
+    if (translations_[at->second].covers(service)) found.push_back(&translations_[at->second]);
+  return found;
+}
+
+std::vector<const Translation*> Network::translations_to(const Ip& ip) const {
+  std::vector<const Translation*> found;
+  for (auto [at, end] = by_inner_.equal_range(ip); at != end; ++at)
+    found.push_back(&translations_[at->second]);
+  return found;
+}
+
+bool Network::is_outside(const Ip& ip) const {
+  if (own_addresses_.contains(ip)) return false;
+  for (int length = 0; length <= ip.width(); ++length)
+    if (inner_subnets_.contains(Prefix{ip, length}.network())) return false;
+  return true;
+}
+
+bool Network::has_outside() const {
+  return std::ranges::any_of(switches_, [](const auto& each) { return !each.second.localnets.empty(); }) ||
+         std::ranges::any_of(routes_, [&](const Route& route) { return owners_.contains(route.next_hop); });
+}
+
+bool Network::needs_route_back(Mac router_mac, const Ip& destination) const {
+  for (const auto& [uuid, each] : switches_)
+    for (const RouterLink& link : each.routers)
+      if (link.mac == router_mac && !each.localnets.empty())
+        return option_in(row_of("Logical_Router", link.router), "dynamic-routing") != "true" &&
+               std::ranges::none_of(link.networks,
+                                    [&](const Prefix& own) { return own.contains(destination); });
+  return false;
+}
+
+Hop Network::name_of(const std::string& table_name, const Uuid& uuid) const {
+  const ovsdb::Row& row = row_of(table_name, uuid);
+  const auto& kinds = catalog::row_kinds();
+  const auto kind =
+      std::ranges::find_if(kinds, [&](const RowKind* each) { return each->table == table_name; });
+  const std::string called = kind == kinds.end() ? table_name : (*kind)->one;
+  const auto id =
+      read_owner_mark(desired_.cluster.name, column(row, "external_ids").at(kOwnerKey).value_or(""));
+  if (id && kind != kinds.end()) {
+    const RowSpec* const spec = desired_.find(**kind, id->name);
+    return {called, id->name, id->text(), "", spec ? spec->places.self : Span{}};
+  }
+  const std::string name = text_in(row, "name");
+  return {"unmanaged " + called, name.empty() ? uuid.text() : name, table_name + '/' + uuid.text(), "", {}};
+}
+
+}  // namespace kiln::checks

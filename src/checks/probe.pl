@@ -1,0 +1,84 @@
+# Runs in a workload's network namespace, with the modules of Debian's perl-base. A SERVICE is tcp/PORT,
+# udp/PORT or icmp.
+#
+#   listen ADDRESS SERVICE...              answers in the background for two minutes, and prints `pid PID`
+#   send ADDRESS PEER NEXT-HOP SERVICE...  prints `SERVICE yes`, `SERVICE refused` or `SERVICE silent`, and
+#                                          `link yes` if the next hop answers ARP or neighbour discovery
+use strict;
+use warnings;
+use IO::Select;
+use IO::Socket::IP;
+use POSIX ();
+
+$| = 1;
+my ($mode, $own, @rest) = @ARGV;
+
+sub listen_on {
+  my $ready = IO::Select->new;
+  for my $service (grep { m{/} } @_) {
+    my ($protocol, $port) = split m{/}, $service;
+    my @stream = $protocol eq 'tcp' ? (Listen => 64, ReuseAddr => 1) : ();
+    my $socket = IO::Socket::IP->new(LocalHost => $own, LocalPort => $port, Proto => $protocol, @stream);
+    die "cannot listen on $service: $!\n" unless $socket || $!{EADDRINUSE};
+    $socket ? $ready->add($socket) : print "$service taken\n";
+  }
+  my $pid = fork // die "cannot fork: $!\n";
+  return print "pid $pid\n" if $pid;
+  POSIX::setsid();
+  my %sockets = map { fileno($_) => 1 } $ready->handles;
+  POSIX::close($_) for grep { !$sockets{$_} } 0 .. 255;
+  $0 = 'kiln-check-listener';
+  alarm 120;
+  while (my @sockets = $ready->can_read) {
+    for my $socket (@sockets) {
+      if ($socket->protocol == 6) { $socket->accept; next }
+      my $peer = recv $socket, my $data, 64, 0;
+      send $socket, $data, 0, $peer if $peer;
+    }
+  }
+}
+
+sub attempt {
+  my ($peer, $service) = @_;
+  if ($service eq 'icmp') {
+    open STDOUT, '>', '/dev/null';
+    return system('ping', '-n', '-q', '-c', 1, '-i', 0.5, '-w', 4, '-I', $own, $peer) == 0 ? 'yes' : 'silent';
+  }
+  my ($protocol, $port) = split m{/}, $service;
+  my $socket = IO::Socket::IP->new(LocalHost => $own, PeerHost => $peer, PeerPort => $port, Proto => $protocol, Timeout => 4);
+  return $!{ECONNREFUSED} ? 'refused' : 'silent' unless $socket;
+  return 'yes' if $protocol eq 'tcp';
+  for (1 .. 8) {
+    send $socket, 'kiln', 0;
+    next unless IO::Select->new($socket)->can_read(0.5);
+    return defined recv($socket, my $data, 64, 0) ? 'yes' : 'refused';
+  }
+  return 'silent';
+}
+
+sub resolves {
+  my ($hop) = @_;
+  system 'ip', 'neigh', 'flush', 'to', $hop;
+  my $socket = IO::Socket::IP->new(LocalHost => $own, PeerHost => $hop, PeerPort => 9, Proto => 'udp') or return 0;
+  for (1 .. 40) {
+    send $socket, '', 0 if $_ % 10 == 1;
+    open my $table, '-|', 'ip', 'neigh', 'show', 'to', $hop or die "cannot run ip: $!\n";
+    return 1 if grep { /lladdr/ } <$table>;
+    select undef, undef, undef, 0.05;
+  }
+  return 0;
+}
+
+sub send_to {
+  my ($peer, $hop, @services) = @_;
+  print 'link ', resolves($hop) ? "yes\n" : "no\n";
+  open my $out, '>&', \*STDOUT or die "cannot copy stdout: $!\n";
+  for my $service (@services) {
+    next if fork // die "cannot fork: $!\n";
+    syswrite $out, "$service " . attempt($peer, $service) . "\n";
+    exit;
+  }
+  1 while wait > 0;
+}
+
+$mode eq 'listen' ? listen_on(@rest) : send_to(@rest);

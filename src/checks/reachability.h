@@ -1,0 +1,58 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "checks/probe.h"
+#include "checks/testbed.h"
+#include "model/traffic.h"
+
+/// Which traffic a network allows, and how that differs between two networks.
+
+namespace kiln::checks {
+
+/// Endpoints with a short name for people.
+struct EndpointSet {
+  std::vector<std::string> parts;    ///< whole groups and switches where possible: "@web", "db/*", "a/vm1"
+  std::vector<std::string> members;  ///< ports, addresses and classes of outside addresses
+  auto operator<=>(const EndpointSet&) const = default;
+};
+
+/// Connections from each of some endpoints to each of some others.
+struct Flow {
+  EndpointSet from;
+  EndpointSet to;
+  Protocol protocol = Protocol::icmp;
+  std::vector<PortRange> ports = {};  ///< empty for ICMP
+  std::vector<int> families = {};     ///< 4, 6 or both
+
+  /// "tcp/80,443", "all udp", or "tcp except 22".
+  std::string service() const;
+};
+
+struct MatrixCell {
+  std::vector<std::string> allowed;  ///< services; "(some)" marks one that not all members can use
+  std::vector<std::string> newly_allowed;
+  std::vector<std::string> newly_denied;
+};
+
+/// Between port groups, the switches of ports that are in no group, and the outside.
+struct Matrix {
+  std::vector<std::string> names;
+  std::vector<std::vector<MatrixCell>> cells;  ///< by source, then by target
+};
+
+struct Reachability {
+  std::vector<Flow> newly_allowed;
+  std::vector<Flow> newly_denied;
+  std::vector<Flow> undecided;  ///< kiln cannot tell whether these have changed
+  std::size_t probes = 0;       ///< on each network
+  Matrix matrix = {};           ///< empty unless asked for
+};
+
+/// Compares two testbeds. Without `before`, there is only the matrix of `after`.
+Result<Reachability> compare(Testbed* before, Testbed& after, bool with_matrix);
+
+}  // namespace kiln::checks

@@ -1,0 +1,181 @@
+#include "checks/reachability_groups.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "checks/network.h"
+#include "checks/reachability.h"
+#include "model/traffic.h"
+
+namespace kiln::checks {
+namespace {
+
+using Names = std::set<std::string>;
+using Ranges = std::vector<PortRange>;
+
+Ranges merged(Ranges ranges) {
+  std::ranges::sort(ranges);
+  Ranges result;
+  for (const PortRange& range : ranges)
+    if (!result.empty() && range.first <= result.back().last + 1)
+      result.back().last = std::max(result.back().last, range.last);
+    else
+      result.push_back(range);
+  return result;
+}
+
+void append(Ranges& ranges, const Cell& cell) {
+  if (cell.ports != nullptr) ranges.insert(ranges.end(), cell.ports->begin(), cell.ports->end());
+}
+
+/// The members of each port group and switch, by the name that a check would use.
+std::map<std::string, Names> named_sets(const std::vector<const Network*>& networks) {
+  std::map<std::string, Names> sets;
+  for (const Network* const network : networks)
+    for (const auto& [label, port] : network->ports()) {
+      if (port.addresses.empty()) continue;
+      sets[network->switches().at(port.on).label + "/*"].insert(label);
+      for (const std::string& group : port.groups) sets['@' + group].insert(label);
+    }
+  return sets;
+}
+
+EndpointSet name_endpoints(const Names& members, const std::map<std::string, Names>& sets) {
+  EndpointSet named{{}, {members.begin(), members.end()}};
+  std::ranges::sort(named.members, natural_less);
+  std::vector<const std::pair<const std::string, Names>*> whole;
+  for (const auto& set : sets)
+    if (set.second.size() > 1 && std::ranges::includes(members, set.second)) whole.push_back(&set);
+  std::ranges::stable_sort(whole, std::greater(), [](const auto* set) { return set->second.size(); });
+  Names rest = members;
+  for (const auto* const set : whole)
+    if (std::erase_if(rest, [&](const std::string& name) { return set->second.contains(name); }) > 0)
+      named.parts.push_back(set->first);
+  for (const std::string& name : named.members)
+    if (rest.contains(name)) named.parts.push_back(name);
+  return named;
+}
+
+std::vector<std::string> service_texts(const std::map<Protocol, Ranges>& services,
+                                       const std::string& suffix = "") {
+  std::vector<std::string> texts;
+  for (const auto& [protocol, ports] : services)
+    texts.push_back(Flow{{}, {}, protocol, merged(ports)}.service() + suffix);
+  return texts;
+}
+
+/// The rows and columns of the matrix that a class belongs to.
+Names matrix_groups(const EndClass& each, const Network& network) {
+  const End& end = each.ends.front();
+  if (end.port.empty()) return network.is_outside(end.ip) ? Names{"outside"} : Names{each.names.front()};
+  const auto port = network.ports().find(end.port);
+  if (port == network.ports().end()) return {};
+  Names groups;
+  for (const std::string& group : port->second.groups) groups.insert('@' + group);
+  if (groups.empty()) groups.insert("other ports of " + network.switches().at(port->second.on).label);
+  return groups;
+}
+
+MatrixCell summarise(const std::vector<const Cell*>& cells) {
+  using Key = std::pair<Protocol, Ranges>;
+  std::map<Key, std::pair<bool, bool>> seen;  // whether it is allowed for some pair, and denied for some
+  std::map<Protocol, Ranges> newly_allowed;
+  std::map<Protocol, Ranges> newly_denied;
+  for (const Cell* const cell : cells) {
+    auto& [some_allowed, some_denied] = seen[{cell->protocol, cell->ports ? *cell->ports : Ranges()}];
+    (cell->is_allowed ? some_allowed : some_denied) = true;
+    if (cell->is_allowed != cell->was_allowed)
+      append((cell->is_allowed ? newly_allowed : newly_denied)[cell->protocol], *cell);
+  }
+  std::map<Protocol, Ranges> for_all;
+  std::map<Protocol, Ranges> for_some;
+  for (const auto& [key, state] : seen)
+    if (state.first) append((state.second ? for_some : for_all)[key.first], {.ports = &key.second});
+  MatrixCell summary{service_texts(for_all), service_texts(newly_allowed), service_texts(newly_denied)};
+  if (summary.allowed == std::vector<std::string>{"all tcp", "all udp", "icmp"}) summary.allowed = {"all"};
+  for (std::string& text : service_texts(for_some, " (some)")) summary.allowed.push_back(std::move(text));
+  return summary;
+}
+
+}  // namespace
+
+std::string Flow::service() const {
+  constexpr int kLastPort = 65535;
+  std::string name(to_string(protocol));
+  if (protocol == Protocol::icmp) return name;
+  std::vector<std::string> listed;
+  std::vector<std::string> gaps;
+  std::size_t count = 0;
+  int next = 1;
+  for (const PortRange& range : ports) {
+    listed.push_back(range.text());
+    if (range.first > next) gaps.push_back(PortRange{next, range.first - 1}.text());
+    next = range.last + 1;
+    count += range.size();
+  }
+  if (next <= kLastPort) gaps.push_back(PortRange{next, kLastPort}.text());
+  if (gaps.empty()) return "all " + name;
+  return count > kLastPort / 2 ? name + " except " + join(gaps, ",") : name + '/' + join(listed, ",");
+}
+
+std::vector<Flow> group_cells(const std::vector<const Cell*>& cells, const std::vector<EndClass>& classes,
+                              const std::vector<const Network*>& networks) {
+  std::map<std::tuple<std::size_t, std::size_t, Protocol>, Ranges> by_pair;
+  for (const Cell* const cell : cells) append(by_pair[{cell->from, cell->to, cell->protocol}], *cell);
+  std::map<std::tuple<std::size_t, Protocol, Ranges>, Names> by_target;
+  for (const auto& [key, ports] : by_pair) {
+    const auto& [from, to, protocol] = key;
+    by_target[{to, protocol, merged(ports)}].insert(classes[from].names.begin(), classes[from].names.end());
+  }
+  std::map<std::tuple<Names, Protocol, Ranges, int>, Names> by_sources;
+  for (const auto& [key, sources] : by_target) {
+    const auto& [to, protocol, ports] = key;
+    const EndClass& target = classes[to];
+    by_sources[{sources, protocol, ports, target.ends.front().ip.v6 ? 6 : 4}].insert(target.names.begin(),
+                                                                                     target.names.end());
+  }
+  std::map<std::tuple<Names, Names, Protocol, Ranges>, std::vector<int>> by_flow;
+  for (const auto& [key, targets] : by_sources) {
+    const auto& [sources, protocol, ports, family] = key;
+    by_flow[{sources, targets, protocol, ports}].push_back(family);
+  }
+  const std::map<std::string, Names> sets = named_sets(networks);
+  std::vector<Flow> flows;
+  for (const auto& [key, families] : by_flow) {
+    const auto& [sources, targets, protocol, ports] = key;
+    flows.push_back(
+        {name_endpoints(sources, sets), name_endpoints(targets, sets), protocol, ports, families});
+  }
+  return flows;
+}
+
+Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& classes,
+                   const Network& network) {
+  std::vector<Names> groups;
+  Names all;
+  for (const EndClass& each : classes) {
+    groups.push_back(matrix_groups(each, network));
+    all.insert(groups.back().begin(), groups.back().end());
+  }
+  std::map<std::pair<std::string, std::string>, std::vector<const Cell*>> between;
+  for (const Cell& cell : cells)
+    for (const std::string& from : groups[cell.from])
+      for (const std::string& to : groups[cell.to]) between[{from, to}].push_back(&cell);
+  Matrix matrix{{all.begin(), all.end()}, {}};
+  std::ranges::stable_partition(matrix.names, [](const std::string& name) { return name.starts_with('@'); });
+  for (const std::string& from : matrix.names) {
+    std::vector<MatrixCell>& row = matrix.cells.emplace_back();
+    for (const std::string& to : matrix.names) row.push_back(summarise(between[{from, to}]));
+  }
+  return matrix;
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "checks/classes.h"
+#include "checks/network.h"
+#include "checks/probe.h"
+#include "checks/reachability.h"
+#include "model/traffic.h"
+
+/// Groups the results of many probes for reading.
+
+namespace kiln::checks {
+
+/// Endpoints that are treated alike.
+struct EndClass {
+  std::vector<End> ends;
+  std::vector<std::string> names;  ///< for people, without duplicates
+};
+
+/// The traffic that one probe stands for.
+struct Cell {
+  std::size_t from = 0;  ///< positions in a list of EndClass
+  std::size_t to = 0;
+  Protocol protocol = Protocol::icmp;
+  const std::vector<PortRange>* ports = nullptr;
+  bool was_allowed = false;
+  bool is_allowed = false;
+};
+
+/// Merges cells that differ only in their ports, their sources, their targets or their IP family.
+std::vector<Flow> group_cells(const std::vector<const Cell*>& cells, const std::vector<EndClass>& classes,
+                              const std::vector<const Network*>& networks);
+
+/// The groups are those of `network`.
+Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& classes,
+                   const Network& network);
+
+}  // namespace kiln::checks

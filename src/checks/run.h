@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/diag.h"
+#include "base/error.h"
+#include "checks/probe.h"
+#include "checks/testbed.h"
+#include "model/spec.h"
+#include "model/traffic.h"
+
+/// Runs checks on a testbed.
+
+namespace kiln::checks {
+
+struct ProbeResult {
+  Probe probe;
+  Outcome outcome;
+};
+
+struct CheckResult {
+  TrafficSpec traffic;
+  Span place;
+  std::vector<ProbeResult> probes = {};
+  std::uint64_t connections = 0;           ///< that the probes stand for
+  std::vector<std::string> problems = {};  ///< why kiln cannot decide it
+  std::vector<std::string> notes = {};
+
+  bool is_expected(const ProbeResult& result) const {
+    return result.outcome.verdict == (traffic.expects_allow() ? Verdict::allow : Verdict::deny);
+  }
+  std::size_t failures() const;
+  bool passed() const { return problems.empty() && failures() == 0; }
+};
+
+/// Of the probes of one check that fail, this many get a path unless all are asked for.
+inline constexpr std::size_t kExplainedFailures = 20;
+
+/// A path takes much longer to find than a verdict.
+inline constexpr std::size_t kFewProbes = 32;
+
+enum class Explain { failures, all_if_few, all };
+
+Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
+                                            Explain explain);
+
+/// Sends one probe and finds its path. The error is `not_found` if an endpoint is not usable.
+Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,
+                          Testbed& testbed);
+
+/// "dropped by ACL db/deny-all (kiln.toml:31): drop, to-lport, priority 1000: …", or "" without a path.
+std::string cause_text(const Outcome& outcome);
+/// "allowed", or "denied: the request did not arrive".
+std::string verdict_text(const Outcome& outcome);
+
+}  // namespace kiln::checks

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/seams.h"
+#include "checks/reachability.h"
+#include "checks/run.h"
+#include "health/rejected_rows.h"
+
+namespace kiln::checks {
+
+/// The result of `kiln test`.
+struct TestRun {
+  std::string cluster;
+  std::string version;  ///< of OVN
+  std::set<std::string> down = {};
+  std::vector<health::RejectedRow> rejected = {};
+  std::vector<CheckResult> checks = {};
+  std::string since = {};  ///< the commit that `reachability` compares with, or ""
+  std::optional<Reachability> reachability = {};
+  Duration took{};
+
+  bool passed() const {
+    return rejected.empty() && std::ranges::all_of(checks, &CheckResult::passed) &&
+           (!reachability || reachability->undecided.empty());
+  }
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,311 @@
+#include "checks/testbed.h"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "base/seams.h"
+#include "base/text.h"
+#include "checks/first_hop.h"
+#include "checks/frame.h"
+#include "ovsdb/deadline.h"
+#include "ovsdb/operation.h"
+#include "transport/process.h"
+
+namespace kiln::checks {
+namespace {
+
+constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
+constexpr std::size_t kMostPluggedPorts = 2000;
+constexpr const char* kIntegrationBridge = "br-int";
+
+/// Each plugged port takes one descriptor in kiln and two in ovs-vswitchd, which inherits the limit.
+void allow_many_sockets() {
+  constexpr rlim_t kWanted = 16384;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= kWanted) return;
+  limit.rlim_cur = std::min(limit.rlim_max, kWanted);
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+Result<std::vector<ovsdb::Row>> select_rows(ovsdb::Client& client, const char* database,
+                                            ovsdb::Select select) {
+  KILN_TRY_ASSIGN(auto results, client.transact(database, {std::move(select)}, kDaemonTimeout));
+  return std::move(results.front().rows);
+}
+
+Result<ovsdb::Tables> read_everything(ovsdb::Client& northbound) {
+  KILN_TRY_ASSIGN(const ovsdb::Schema schema, northbound.get_schema("OVN_Northbound", kDaemonTimeout));
+  ovsdb::TableColumns all;
+  for (const auto& [name, columns] : schema.tables) all[name] = {};
+  KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, northbound.read("OVN_Northbound", all, kDaemonTimeout));
+  return std::move(snapshot.tables);
+}
+
+}  // namespace
+
+Testbed::Testbed(sandbox::TemporarySandbox running, const Content& content, TestbedOptions options)
+    : running_(std::move(running)), options_(std::move(options)), chassis_(content.desired, options_.down) {}
+
+Result<std::unique_ptr<Testbed>> Testbed::start(const Content& content, const TestbedOptions& options) {
+  allow_many_sockets();
+  options.progress("starting OVN " + options.ovn.version);
+  KILN_TRY_ASSIGN(sandbox::TemporarySandbox running,
+                  sandbox::start_temporary(options.ovn, options.environment));
+  std::unique_ptr<Testbed> testbed(new Testbed(std::move(running), content, options));
+  Result<> loaded = testbed->connect();
+  if (loaded) loaded = testbed->load(content);
+  KILN_TRY(testbed->check());  // a dead daemon explains any other error
+  KILN_TRY(std::move(loaded));
+  return testbed;
+}
+
+Result<> Testbed::connect() {
+  const sandbox::Sandbox& box = running_.sandbox;
+  KILN_TRY_ASSIGN(northbound_, ovsdb::Client::connect(box.socket(Database::northbound), kDaemonTimeout));
+  KILN_TRY_ASSIGN(southbound_, ovsdb::Client::connect(box.socket(Database::southbound), kDaemonTimeout));
+  KILN_TRY_ASSIGN(local_, ovsdb::Client::connect(box.socket(Database::open_vswitch), kDaemonTimeout));
+  KILN_TRY_ASSIGN(northd_, sandbox::Control::connect(box, "ovn-northd"));
+  KILN_TRY_ASSIGN(controller_, sandbox::Control::connect(box, "ovn-controller"));
+  KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box, "ovs-vswitchd"));
+  // Otherwise only the first of several bad rows is logged.
+  KILN_TRY(northd_->call("vlog/disable-rate-limit"));
+  KILN_TRY(controller_->call("vlog/disable-rate-limit"));
+  // Both daemons would recompute their flows after every transaction.
+  KILN_TRY(northd_->call("pause"));
+  KILN_TRY(controller_->call("debug/pause"));
+  return {};
+}
+
+Result<> Testbed::load(const Content& content) {
+  options_.progress("loading the logical networks");
+  if (content.live) KILN_TRY(copy_rows(*content.live, *northbound_, version()));
+  if (content.apply) {
+    KILN_TRY_ASSIGN(not_applied_, apply_rows(content.desired, running_.sandbox));
+  }
+  KILN_TRY_ASSIGN(ovsdb::Tables tables, read_everything(*northbound_));
+  KILN_TRY(compile(tables));
+  network_.emplace(std::move(tables), content.desired);
+  return {};
+}
+
+/// Runs ovn-northd once, and adds the addresses that it allocated to `tables`. It stays paused afterwards, so
+/// the backends of health checks count as online.
+Result<> Testbed::compile(ovsdb::Tables& tables) {
+  options_.progress("waiting for ovn-northd");
+  ovsdb::Transaction changes = adapt_to_sandbox(tables, chassis_);
+  changes.emplace_back(ovsdb::Update{"NB_Global", {}, {{"nb_cfg", sequence_}}});
+  KILN_TRY(northbound_->transact("OVN_Northbound", changes, kDaemonTimeout));
+  KILN_TRY(northd_->call("resume"));
+  KILN_TRY(wait_for_northd());
+  KILN_TRY_ASSIGN(const auto allocated, select_rows(*northbound_, "OVN_Northbound",
+                                                    {"Logical_Switch_Port",
+                                                     {{"dynamic_addresses", "!=", {}}},
+                                                     {"_uuid", "dynamic_addresses"}}));
+  for (const ovsdb::Row& row : allocated)
+    tables["Logical_Switch_Port"][*ovsdb::column(row, "_uuid").as_uuid()]["dynamic_addresses"] =
+        ovsdb::column(row, "dynamic_addresses");
+  // Allocated addresses and VLAN tags reach the flows in a later pass.
+  const bool has_vlans = std::ranges::any_of(table_in(tables, "Logical_Switch_Port"), [](const auto& port) {
+    return !ovsdb::column(port.second, "tag_request").empty();
+  });
+  if (!allocated.empty() || has_vlans) {
+    KILN_TRY(northbound_->transact(
+        "OVN_Northbound", {ovsdb::Update{"NB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
+    KILN_TRY(wait_for_northd());
+  }
+  KILN_TRY(northd_->call("pause"));
+  return {};
+}
+
+std::string Testbed::why_unbound(const Port& port) const {
+  if (chassis_.is_stopped(port.node)) return port.label + " is on " + port.node + ", which is down";
+  const std::string wanted =
+      option_in(network_->table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
+  if (wanted.empty() || chassis_.any_is_up(wanted)) return "";
+  return port.label + " can be bound only by chassis " + wanted + ", which is down or does not exist";
+}
+
+std::string Testbed::next_socket() {
+  return fmt::format("{}/p{}.sock", running_.sandbox.directory, ++interfaces_);
+}
+
+void Testbed::add_interface(const std::string& bridge, const std::string& iface_id, const std::string& socket,
+                            ovsdb::Transaction& changes) {
+  const std::string name = fmt::format("p{}", interfaces_);
+  ovsdb::Row interface{{"name", name},
+                       {"type", "dummy"},
+                       {"options", ovsdb::Value::string_map({{"pstream", "punix:" + socket}})}};
+  if (!iface_id.empty()) interface["external_ids"] = ovsdb::Value::string_map({{"iface-id", iface_id}});
+  changes.emplace_back(ovsdb::Insert{"Interface", std::move(interface), {}, name + "i"});
+  changes.emplace_back(
+      ovsdb::Insert{"Port", {{"name", name}, {"interfaces", ovsdb::NamedUuid{name + "i"}}}, {}, name});
+  changes.emplace_back(
+      ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
+}
+
+/// Adds the control port, and a bridge with one outside host for each physical network.
+void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& sockets) {
+  bridges_ = {kIntegrationBridge};
+  add_interface(kIntegrationBridge, kControlInterface, sockets[kControlInterface] = next_socket(), changes);
+  std::set<std::string> physnets;
+  for (const auto& [uuid, each] : network_->switches())
+    for (const Localnet& localnet : each.localnets)
+      if (!localnet.physnet.empty() && localnet.physnet.find_first_of(",:") == std::string::npos)
+        physnets.insert(localnet.physnet);
+  std::vector<std::string> mappings;
+  for (const std::string& physnet : physnets) {
+    const std::string bridge = bridges_.emplace_back(fmt::format("physnet{}", bridges_.size()));
+    changes.emplace_back(ovsdb::Insert{"Bridge", {{"name", bridge}, {"datapath_type", "dummy"}}, {}, bridge});
+    changes.emplace_back(
+        ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
+    add_interface(bridge, "", sockets[outside_interface(physnet)] = next_socket(), changes);
+    mappings.push_back(physnet + ':' + bridge);
+  }
+  const ovsdb::Value settings =
+      ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}, {"ovn-monitor-all", "true"}});
+  changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"external_ids", "insert", settings}}});
+}
+
+Result<> Testbed::plug(const std::set<std::string>& labels) {
+  const bool is_first = bridges_.empty();
+  ovsdb::Transaction changes;
+  std::map<std::string, std::string> sockets;
+  if (is_first) add_chassis_ports(changes, sockets);
+  std::set<Uuid> covered;
+  const auto attach = [&](const Port& port) {
+    if (wire_.has(port.label) || sockets.contains(port.label) || !why_unbound(port).empty()) return;
+    add_interface(kIntegrationBridge, port.name, sockets[port.label] = next_socket(), changes);
+    covered.insert(port.on);
+    if (text_in(network_->table("Logical_Switch_Port").at(port.uuid), "type") != "localport")
+      expected_.insert(port.name);
+  };
+  if (labels.size() > kMostPluggedPorts)
+    return fail(
+        ErrorCode::failed,
+        fmt::format("the probes need {} different ports, and the limit is {}: use fewer or narrower checks",
+                    labels.size(), kMostPluggedPorts));
+  for (const std::string& label : labels) attach(network_->ports().at(label));
+  // ovn-controller parses only the flows of switches that it has a port on.
+  for (const auto& [label, port] : network_->ports())
+    if (is_first && !covered.contains(port.on)) attach(port);
+  if (changes.empty()) return {};
+
+  options_.progress("waiting for ovn-controller");
+  changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"next_cfg", "+=", 1}}});
+  KILN_TRY(local_->transact("Open_vSwitch", changes, kDaemonTimeout));
+  KILN_TRY(wait_for_vswitchd());
+  if (is_first) KILN_TRY(controller_->call("debug/resume"));
+  KILN_TRY(settle());
+  for (const std::string& bridge : is_first ? bridges_ : std::vector<std::string>())
+    KILN_TRY(reflect_markers(bridge));
+  for (const auto& [interface, socket] : sockets) KILN_TRY(wire_.connect(interface, socket));
+  KILN_TRY(forget_connections());
+  return wire_.drain([](const std::string&, const Frame&) {});
+}
+
+Result<> Testbed::reflect_markers(const std::string& bridge) const {
+  KILN_TRY_ASSIGN(
+      const transport::Ended ended,
+      transport::run_process({options_.ovn.programs.at("ovs-ofctl"), "add-flow",
+                              "unix:" + running_.sandbox.directory + '/' + bridge + ".mgmt",
+                              fmt::format("priority=65535,dl_type={:#x},actions=in_port", kMarkerType)},
+                             "", kDaemonTimeout));
+  return ended.exit_code == 0 ? Result<>() : fail(ErrorCode::failed, std::string(trim(ended.errors)));
+}
+
+Result<> Testbed::wait_for_northd() {
+  return wait_until("ovn-northd", [&]() -> Result<bool> {
+    KILN_TRY(northd_->call("status"));  // after `resume`, OVN 23.03 sleeps until something else happens
+    KILN_TRY_ASSIGN(const auto rows, select_rows(*northbound_, "OVN_Northbound",
+                                                 {"NB_Global", {{"sb_cfg", "==", sequence_}}, {"_uuid"}}));
+    return !rows.empty();
+  });
+}
+
+Result<> Testbed::wait_for_vswitchd() {
+  return wait_until("ovs-vswitchd", [&]() -> Result<bool> {
+    KILN_TRY_ASSIGN(const auto root,
+                    select_rows(*local_, "Open_vSwitch", {"Open_vSwitch", {}, {"cur_cfg", "next_cfg"}}));
+    KILN_TRY_ASSIGN(const auto pending,
+                    select_rows(*local_, "Open_vSwitch", {"Interface", {{"ofport", "==", {}}}, {"_uuid"}}));
+    return pending.empty() && ovsdb::column(root.at(0), "cur_cfg") == ovsdb::column(root.at(0), "next_cfg");
+  });
+}
+
+/// Binding a gateway or a localnet port takes ovn-controller several passes through the databases. The
+/// chassis is ready when two further complete passes have bound nothing and added no interface.
+Result<> Testbed::settle() {
+  std::pair<std::set<std::string>, std::size_t> last;
+  for (int unchanged = 0; unchanged < 2;) {
+    KILN_TRY(southbound_->transact(
+        "OVN_Southbound", {ovsdb::Update{"SB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
+    KILN_TRY(wait_until("ovn-controller", [&]() -> Result<bool> {
+      KILN_TRY_ASSIGN(const auto rows,
+                      select_rows(*southbound_, "OVN_Southbound",
+                                  {"Chassis_Private", {{"nb_cfg", "==", sequence_}}, {"_uuid"}}));
+      return !rows.empty();
+    }));
+    KILN_TRY(wait_for_vswitchd());
+    KILN_TRY_ASSIGN(const auto bound,
+                    select_rows(*southbound_, "OVN_Southbound",
+                                {"Port_Binding", {{"chassis", "!=", {}}}, {"logical_port"}}));
+    KILN_TRY_ASSIGN(const auto interfaces,
+                    select_rows(*local_, "Open_vSwitch", {"Interface", {}, {"_uuid"}}));
+    std::pair<std::set<std::string>, std::size_t> now{{}, interfaces.size()};
+    for (const ovsdb::Row& row : bound) now.first.insert(text_in(row, "logical_port"));
+    unchanged = now == last ? unchanged + 1 : 0;
+    last = std::move(now);
+  }
+  for (const std::string& name : expected_)
+    if (!last.first.contains(name))
+      return fail(ErrorCode::failed, "the sandbox's ovn-controller did not bind the port " + name);
+  return {};
+}
+
+Result<> Testbed::wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const {
+  const ovsdb::Deadline deadline(kDaemonTimeout);
+  for (Duration pause{1};; pause = std::min(pause + Duration{1}, Duration{50})) {
+    const Result<bool> ready = is_ready();
+    if (ready && *ready) return {};
+    KILN_TRY(check());
+    if (!ready) return std::unexpected(ready.error());
+    if (deadline.left() == Duration{0})
+      return fail(ErrorCode::timed_out, "timed out waiting for the sandbox's " + daemon);
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
+  std::set<std::string> lines;
+  for (const char* const daemon : {"ovn-northd", "ovn-controller"}) {
+    KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(running_.sandbox.log(daemon)));
+    for (std::string& line : split(log, '\n'))
+      if (!line.contains("|INFO|")) lines.insert(std::move(line));
+  }
+  std::vector<health::RejectedRow> rows = not_applied_;
+  for (health::RejectedRow& row : health::rejected_rows(network_->desired(), {lines.begin(), lines.end()}))
+    if (std::ranges::find(rows, row.place, &health::RejectedRow::place) == rows.end())
+      rows.push_back(std::move(row));
+  return rows;
+}
+
+Result<> Testbed::forget_connections() {
+  KILN_TRY(vswitchd_->call("revalidator/purge"));
+  KILN_TRY(vswitchd_->call("dpctl/flush-conntrack"));
+  return {};
+}
+
+}  // namespace kiln::checks

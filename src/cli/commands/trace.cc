@@ -1,0 +1,92 @@
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+
+#include "checks/load_rows.h"
+#include "checks/probe.h"
+#include "checks/run.h"
+#include "checks/testbed.h"
+#include "cli/commands/commands.h"
+#include "cli/option_values.h"
+#include "cli/session.h"
+#include "cli/testbeds.h"
+#include "render/json_text.h"
+#include "render/test_json.h"
+#include "render/test_text.h"
+
+namespace kiln::cli {
+namespace {
+
+Result<std::unique_ptr<checks::Testbed>> testbed_for_trace(const Desired& desired, const Arguments& arguments,
+                                                           World& world, Screen& screen) {
+  std::optional<checks::LiveRows> live;
+  if (arguments.live) {
+    Session session(desired, world, arguments, screen);
+    KILN_TRY_ASSIGN(live, checks::read_live_rows(desired, session.seams(), session.limits()));
+  }
+  KILN_TRY_ASSIGN(const checks::TestbedOptions options,
+                  testbed_options(live ? live->release : desired.packages.ovn, arguments, world, screen));
+  KILN_TRY_ASSIGN(auto testbed, checks::Testbed::start({desired, live ? &*live : nullptr, !live}, options));
+  KILN_TRY(check_down(arguments, testbed->network()));
+  return testbed;
+}
+
+ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
+  const std::optional<checks::Service> service = checks::Service::parse(arguments.operands[2]);
+  if (!service) {
+    screen.error('`' + arguments.operands[2] + "` is not a service: write tcp/PORT, udp/PORT or icmp", "");
+    return ExitCode::usage;
+  }
+  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  if (!wanted) return ExitCode::invalid;
+  const auto testbed = testbed_for_trace(wanted->desired, arguments, world, screen);
+  if (!testbed) {
+    screen.error(testbed.error().text(), "");
+    return ExitCode::failed;
+  }
+  const Result<checks::ProbeResult> result =
+      checks::trace(arguments.operands[0], arguments.operands[1], *service, **testbed);
+  if (!result) {
+    screen.error(result.error().text(), "");
+    return result.error().code() == ErrorCode::not_found ? ExitCode::usage : ExitCode::failed;
+  }
+  if (const auto rejected = (*testbed)->rejected_rows(); rejected)
+    for (const health::RejectedRow& row : *rejected)
+      screen.talk("warning: OVN rejects " + render::rejection_text(row) + '\n');
+  const std::string about =
+      std::string(arguments.live ? "on a sandbox copy of the live northbound" : "on the configuration") +
+      ", with OVN " + (*testbed)->version();
+  screen.result([&] { return render::trace_text(*result, about, screen.out_style()); },
+                [&] { return render::json_text(render::trace_json(*result)); });
+  return result->outcome.verdict == checks::Verdict::unknown ? ExitCode::failed : ExitCode::done;
+}
+
+}  // namespace
+
+CommandSpec trace_command() {
+  return {
+      .name = "trace",
+      .group = CommandGroup::inspect,
+      .summary = "show the path of one connection and the rule that decides it",
+      .detail =
+          "FROM and TO are a port such as db/db1, a workload or an IP address. SERVICE is tcp/PORT, udp/PORT "
+          "or icmp.\n\n"
+          "Sends a request and its reply through a temporary OVN on this machine, and lists the switches, "
+          "ACLs, "
+          "routers, routes, NAT rules and load balancers that they pass. Exits with 0 whether the connection "
+          "is "
+          "allowed or denied, and with 1 if kiln cannot decide.",
+      .example = "kiln trace web/web1 db/db1 tcp/5432",
+      .takes_file = true,
+      .options = {{"--live", "", "use a copy of the live northbound instead of the configuration",
+                   &Arguments::live},
+                  kDown,
+                  kOvn,
+                  kRevision,
+                  kJson},
+      .operands = "FROM TO SERVICE",
+      .run = run_trace};
+}
+
+}  // namespace kiln::cli

@@ -1,0 +1,83 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "model/describe_remote.h"
+#include "model/field.h"
+#include "model/spec.h"
+#include "model/traffic.h"
+
+/// The fields of [[checks]], for the visitors of model/describe.h.
+
+namespace kiln {
+
+/// `ping` of a check.
+struct Ping {
+  std::string& from;
+  std::string& to;
+};
+
+template <typename Visitor>
+void describe(Visitor& visit, Ping& ping) {
+  visit({.name = "from",
+         .doc = "Workload that sends the ping.",
+         .format = Format::workload_name,
+         .reference = "workloads",
+         .example = "\"vm1\"",
+         .required = true},
+        ping.from);
+  visit({.name = "to",
+         .doc = "Workload that must reply.",
+         .format = Format::workload_name,
+         .reference = "workloads",
+         .example = "\"vm2\"",
+         .required = true},
+        ping.to);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, CheckSpec& check) {
+  TrafficSpec& traffic = check.traffic;
+  visit({.name = "name",
+         .doc = "Name of the check in results. Defaults to a description of its traffic.",
+         .example = "\"only web reaches the database\""},
+        traffic.name);
+  visit({.name = "from",
+         .doc =
+             "Endpoints that start the connection: a port (`db/db1`), the ports of a switch (`db/*`), a port "
+             "group (`@web`), a workload, an IP address or network, or `*` for every port and the outside.",
+         .minimum = 1,
+         .example = "\"@web\""},
+        CommaList{traffic.from});
+  visit(
+      {.name = "to",
+       .doc = "Endpoints that receive the connection, written as in `from`. An address can also be a virtual "
+              "IP address of a load balancer, or the external address of a NAT rule.",
+       .minimum = 1,
+       .example = "\"db/db1\""},
+      CommaList{traffic.to});
+  visit({.name = "except",
+         .doc = "Endpoints to leave out of `*`. Without `*`, each is left out of `from` if it is there, and "
+                "otherwise out of `to`.",
+         .example = "[\"@web\"]"},
+        CommaList{traffic.except});
+  visit({.name = "tcp", .doc = "TCP destination ports to check.", .example = "[80, \"8000-8100\"]"},
+        traffic.tcp);
+  visit({.name = "udp", .doc = "UDP destination ports to check.", .example = "53"}, traffic.udp);
+  visit({.name = "icmp", .doc = "If true, checks an ICMP or ICMPv6 echo request.", .example = "true"},
+        traffic.icmp);
+  visit({.name = "expect",
+         .doc = "`allow`: every request arrives and its reply comes back. `deny`: no connection succeeds.",
+         .choices = {"allow", "deny"},
+         .example = "\"deny\""},
+        traffic.expect);
+  visit.table(
+      {.name = "ping",
+       .doc = "Ping from one workload to another, instead of `from` and `to`. The check fails if there "
+              "is no reply.",
+       .example = "{ from = \"vm1\", to = \"vm2\" }"},
+      Ping{check.from, check.to});
+}
+
+}  // namespace kiln

@@ -1,0 +1,44 @@
+#include "model/traffic.h"
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/address.h"
+#include "base/text.h"
+
+namespace kiln {
+
+std::string PortRange::text() const {
+  return std::to_string(first) + (first == last ? "" : '-' + std::to_string(last));
+}
+
+Selector Selector::parse(std::string_view text) {
+  if (text == "*") return {Kind::everything, ""};
+  if (const auto address = IpAddress::parse(text)) return {Kind::address, address->text};
+  if (const auto network = IpInterface::parse(text)) return {Kind::network, network->text()};
+  if (text.ends_with("/*")) return {Kind::whole_switch, std::string(text.substr(0, text.size() - 2))};
+  if (text.contains('/')) return {Kind::port, std::string(text)};
+  if (text.starts_with('@')) return {Kind::group, std::string(text.substr(1))};
+  return {Kind::workload, std::string(text)};
+}
+
+std::string TrafficSpec::services() const {
+  std::vector<std::string> all;
+  for (const auto& [protocol, ranges] : {std::pair("tcp/", &tcp), std::pair("udp/", &udp)}) {
+    std::vector<std::string> ports;
+    for (const PortRange& range : *ranges) ports.push_back(range.text());
+    if (!ports.empty()) all.push_back(protocol + join(ports, ","));
+  }
+  if (icmp) all.emplace_back("icmp");
+  return join(all, " and ");
+}
+
+std::string TrafficSpec::title() const {
+  if (!name.empty()) return name;
+  return join(from, ", ") + (expects_allow() ? " reaches " : " does not reach ") + join(to, ", ") + " on " +
+         services() + (except.empty() ? "" : ", except " + join(except, ", "));
+}
+
+}  // namespace kiln

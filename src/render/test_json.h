@@ -1,0 +1,18 @@
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "checks/reachability.h"
+#include "checks/run.h"
+#include "checks/test_run.h"
+
+namespace kiln::render {
+
+/// schemas/test.schema.json describes it.
+nlohmann::json test_json(const checks::TestRun& run);
+/// A probe as in test_json(), with the hops of `request` and `reply`.
+nlohmann::json trace_json(const checks::ProbeResult& result);
+/// {newly_allowed, newly_denied, undecided}
+nlohmann::json reachability_json(const checks::Reachability& reachability);
+
+}  // namespace kiln::render

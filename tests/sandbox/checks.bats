@@ -1,0 +1,147 @@
+#!/usr/bin/env bats
+# `kiln test`, `kiln trace`, and checks on a copy of a live northbound.
+# shellcheck disable=SC2016,SC2154 # matches contain `$`; sandbox.bash sets $file and $root
+
+load sandbox
+
+setup() {
+  own_directory
+  cp "$root/examples/checks.toml" "$file"
+}
+
+check() { printf '[[checks]]\nfrom = "%s"\nto = "%s"\n%s\nexpect = "%s"\n' "$1" "$2" "$3" "${4:-allow}" >> "$file"; }
+acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch = "%s"\naction = "%s"\n' "$@" >> "$file"; }
+line_of() { grep -nF "$1" "$file" | cut -d: -f1; }
+commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@example.org commit -qm networks; }
+
+@test "the example passes on each release, and nothing is left behind" {
+  for release in 23.03 25.03 26.03; do
+    kiln sandbox fetch --ovn "$release"
+    run -0 kiln test --ovn "$release"
+    shows "nothing else reaches the database (* probes for * connections)*4 checks passed"
+  done
+  [ -z "$(ls "$TMPDIR")" ]
+}
+
+@test "a failed check names its ACL in every format" {
+  check web/web1 db/db1 'tcp = 22'
+  line=$(line_of '[port-groups.db.acls.default]')
+  run -1 kiln test --junit junit.xml --json-into result.json --diagnostics github
+  shows "dropped by ACL db/default (kiln.toml:$line)"
+  shows "::error file=kiln.toml,line=*check-failed"
+  [ "$(field checks.4.probes.0.decided_by.resource < result.json)" = acl/db/default ]
+  [ "$(field checks.4.probes.0.decided_by.line < result.json)" = "$line" ]
+  [ "$(python3 -c 'import xml.etree.ElementTree as x; print(len(x.parse("junit.xml").findall(".//failure")))')" = 1 ]
+  run -1 kiln test --format markdown
+  shows "failed*dropped by ACL db/default"
+}
+
+@test "a wildcard finds a hole for one outside network on one port" {
+  acl db hole to-lport 1002 'outport == @db && ip4.src == 192.0.2.64/28 && udp.dst == 4711' allow-related
+  run -1 kiln test
+  shows "192.0.2.6* db/db1 (10.0.2.21) udp/4711 allowed by ACL db/hole"
+}
+
+@test "a denial covers the way through a VIP" {
+  check 198.51.100.7 web/web2 'tcp = 8443' deny
+  run -1 kiln test
+  shows "tcp/8443 via 203.0.113.80 port 443 allowed by load balancer shop"
+}
+
+@test "one blocked backend fails the check of a VIP" {
+  acl web second to-lport 10 'outport == @web && ip4.dst == 10.0.1.12 && tcp.dst == 8443' drop
+  run -1 kiln test
+  shows "partly allowed: it works with web/web1*dropped by ACL web/second"
+}
+
+@test "a reply or an ARP request that is dropped is a denial" {
+  check web/web1 web/web2 'udp = 53'
+  cp "$file" base.toml
+  acl web out to-lport 20 'outport == @web && udp.dst == 53' allow-stateless
+  acl web back from-lport 10 'inport == @web && udp.src == 53' drop
+  run -1 kiln test
+  shows "the request arrived at web/web2, but the reply did not come back dropped by ACL web/back"
+  cp base.toml "$file"
+  acl web arp from-lport 10 'inport == @web && arp' drop
+  run -1 kiln test
+  shows "web/web1 got no answer to its ARP request for 10.0.1.12 dropped by ACL web/arp"
+}
+
+@test "what kiln cannot decide fails, also where a denial is expected" {
+  check web/web1 10.0.2.77 'tcp = 22' deny
+  check db/backup 198.51.100.7 'tcp = 443'
+  check db/db1 db/db1 'icmp = true' deny
+  run -1 kiln test
+  shows "cannot decide: 10.0.2.77 is in the subnet of a switch, but no port has that address"
+  shows "undecided: the request left OVN with a private source address"
+  shows "cannot decide: it covers no traffic"
+}
+
+@test "a row that OVN rejects fails the test without any check" {
+  sed -i '/^\[\[checks/,$d' "$file"
+  run -0 kiln test
+  acl web unknown to-lport 10 'outport == @web && ip4.src == $elsewhere' drop
+  run -1 kiln test
+  shows "Rows that OVN rejects:*acl/web/unknown (kiln.toml:*OVN rejected 1 row"
+}
+
+@test "invalid checks are refused with a suggestion" {
+  check db1 @wbe 'tcp = "90-80"'
+  run -3 kiln test
+  shows 'did you mean `db/db1`?'
+  shows 'a port from 1 to 65535'
+}
+
+@test "the gateway survives one node, but not both" {
+  run -0 kiln test --down n1
+  run -1 kiln test --down n1 --down n2
+  shows "2 checks passed, 2 failed; down: n1, n2"
+  run -1 kiln test --down n3
+  shows 'no node or chassis `n3`'
+}
+
+@test "--since lists the changes, and the matrix marks them" {
+  commit
+  run -0 kiln test --since HEAD
+  shows "No traffic is newly allowed or denied since HEAD."
+  sed -i 's/tcp.dst == 5432/tcp.dst == 22/' "$file"
+  run -1 kiln test --since HEAD
+  shows "newly allowed since HEAD: + @web * @db: tcp/22 (IPv4 and IPv6) Traffic newly denied since HEAD: - @web * @db: tcp/5432"
+  run -1 kiln test --since HEAD --format html
+  shows '<td class="changed">tcp/22<br><ins*newly allowed: tcp/22</ins>*newly denied: tcp/5432'
+}
+
+@test "trace lists the hops by their names in the configuration" {
+  run -0 kiln trace web/web2 198.51.100.7 tcp/443
+  shows "switch web *router edge *route edge/default *NAT rule edge/web *switch public *Reply:*allowed"
+  run -64 kiln trace @web db/db1 icmp
+  shows "names several ports"
+}
+
+@test "the BGP example reaches the outside through its uplink" {
+  cp "$root/examples/bgp.toml" "$file"
+  run -0 kiln trace ls1/vm1 198.51.100.7 tcp/443 --ovn 25.03
+  shows "arrives at physical network kiln-bgp-*allowed by"
+}
+
+@test "apply, verify, trace, plan and report use the live northbound, with its unmanaged rows" {
+  sed -i 's/"n1"/"sandbox"/' "$file"
+  kiln sandbox up --ovn 25.03
+  eval "$(kiln sandbox env)"
+  sed -i '/^\[\[checks/,$d; /^\[switches.public.ports.wire/,/^$/d' "$file"
+  { echo '[switches.public]'; northbound "$OVN_NB_DB"; } >> "$file"
+  check @web db/db1 'tcp = 5432'
+  run -0 apply
+  shows "(on a sandbox copy of the northbound)*1 check passed"
+  ovn-nbctl --name=theirs acl-add db to-lport 2000 'tcp.dst == 5432' drop
+  run -1 kiln verify
+  shows "dropped by unmanaged ACL theirs"
+  run -0 kiln trace web/web1 db/db1 tcp/5432 --live
+  shows "denied*unmanaged ACL theirs"
+  sed -i 's/tcp.dst == 5432/tcp.dst == 22/' "$file"
+  run -0 kiln plan --reachability --format markdown
+  shows 'newly allowed by this plan*web → *db: tcp/22'
+  [[ $output != *'newly denied'* ]]
+  run -0 kiln report
+  shows 'class="matrix"*newly allowed: tcp/22'
+}
