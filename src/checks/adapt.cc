@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -124,11 +125,18 @@ class Adaptation {
 Chassis::Chassis(const Desired& desired, std::set<std::string> down)
     : down_(std::move(down)), knows_all_(desired.mode() == Mode::hosts) {
   for (const auto& [name, node] : desired.nodes)
-    if (node.stays() && !node.drained() && (node.auto_services || node.has("chassis"))) nodes_.insert(name);
+    nodes_[name] = node.stays() && !node.drained() && (node.auto_services || node.has("chassis"));
+  for (const auto& [name, node] : desired.dead) nodes_[name] = false;
 }
 
 bool Chassis::is_up(const std::string& name) const {
-  return !is_stopped(name) && (!knows_all_ || nodes_.contains(name));
+  const std::string node = name.substr(0, name.find('.'));
+  return !is_stopped(name) && !is_stopped(node) &&
+         (!knows_all_ || (nodes_.contains(node) && nodes_.at(node)));
+}
+
+bool Chassis::is_unknown(const std::string& name) const {
+  return knows_all_ && !is_stopped(name) && !nodes_.contains(name.substr(0, name.find('.')));
 }
 
 bool Chassis::any_is_up(const std::string& names) const {
@@ -147,6 +155,24 @@ std::set<std::string> chassis_named_in(const ovsdb::Tables& tables) {
 
 ovsdb::Transaction adapt_to_sandbox(const ovsdb::Tables& tables, const Chassis& chassis) {
   return Adaptation(tables, chassis).make();
+}
+
+std::string unknown_gateway_chassis(const ovsdb::Tables& tables, const Chassis& chassis) {
+  std::vector<std::vector<std::string>> gateways;
+  for (const auto& [uuid, row] : table_in(tables, "Logical_Router"))
+    gateways.push_back(split(option_in(row, "chassis"), ','));
+  for (const auto& [holder, members, table] :
+       {std::tuple("HA_Chassis_Group", "ha_chassis", "HA_Chassis"),
+        std::tuple("Logical_Router_Port", "gateway_chassis", "Gateway_Chassis")})
+    for (const auto& [uuid, row] : table_in(tables, holder)) {
+      std::vector<std::string>& names = gateways.emplace_back();
+      for (const Uuid& member : ovsdb::column(row, members).as_uuids())
+        names.push_back(text_in(table_in(tables, table).at(member), "chassis_name"));
+    }
+  for (const std::vector<std::string>& names : gateways)
+    for (const std::string& name : names)
+      if (chassis.is_unknown(name) && !chassis.any_is_up(join(names, ","))) return name;
+  return "";
 }
 
 }  // namespace kiln::checks

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -25,17 +26,22 @@ class Chassis {
 
   bool is_stopped(const std::string& name) const { return down_.contains(name); }
   bool is_up(const std::string& name) const;
+  /// True if the configuration runs its own databases and has no node of this name or host name.
+  bool is_unknown(const std::string& name) const;
   /// The same for a comma-separated list, as in `requested-chassis`.
   bool any_is_up(const std::string& names) const;
 
  private:
   std::set<std::string> down_;
-  std::set<std::string> nodes_;
+  std::map<std::string, bool> nodes_;  ///< whether each runs a chassis
   bool knows_all_ = false;
 };
 
 /// The chassis names in the rows.
 std::set<std::string> chassis_named_in(const ovsdb::Tables& tables);
+
+/// The unknown chassis that a gateway depends on because it has no chassis that is up, or "".
+std::string unknown_gateway_chassis(const ovsdb::Tables& tables, const Chassis& chassis);
 
 /// Changes a sandbox's copy of the rows for probing:
 /// - Gateways and ports of chassis that are up move to the sandbox's chassis.

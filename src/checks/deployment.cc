@@ -13,6 +13,7 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "checks/load_rows.h"
 #include "checks/run.h"
 #include "checks/testbed.h"
@@ -95,22 +96,35 @@ std::vector<StepReport> check_deployment(const RunInput& desired,
     const auto node = desired.nodes.find(name);
     return !desired.options.scope.has(name) || (node != desired.nodes.end() && node->second.drained());
   };
+  const auto has_left_out_node = [&](const auto& pair) {
+    return is_left_out(pair.first->node) || is_left_out(pair.second->node);
+  };
+  // Real sockets try only the target's own address, but a denial also covers the addresses that lead to it.
+  const bool has_translations = !desired.rows_of(catalog::load_balancer()).empty() ||
+                                std::ranges::any_of(desired.rows_of(catalog::nat()), [](const auto& rule) {
+                                  return rule.second.text("type") != "snat";
+                                });
   std::vector<StepReport> reports;
   std::vector<CheckSpec> for_copy;
   std::vector<std::size_t> their_reports;
   for (std::size_t at = 0; at < desired.checks.size(); ++at) {
     const CheckSpec& check = desired.checks[at];
     if (check.is_ping()) continue;
-    const std::optional<WorkloadCheck> real = between_workloads(check.traffic, desired);
-    if (real && std::ranges::any_of(nodes_of(*real), is_left_out)) continue;
+    std::optional<WorkloadCheck> real = between_workloads(check.traffic, desired);
+    const std::size_t left_out = real ? std::erase_if(real->pairs, has_left_out_node) : 0;
+    if (real && real->pairs.empty()) continue;
     StepReport& report = reports.emplace_back(
         StepReport{engine::id_of_check(at + 1), "", check.traffic.title(), StepStatus::failed, ""});
     const Duration start = seams.clock.monotonic();
     const bool is_settled = real && run_on_workloads(*real, silent, seams.transport, report);
     report.took = seams.clock.monotonic() - start;
-    if (is_settled) continue;
+    if (left_out > 0)
+      report.title += " (without " + count_of(left_out, "pair", "pairs") + " on drained or excluded nodes)";
+    const bool needs_copy =
+        report.status == StepStatus::done && !check.traffic.expects_allow() && has_translations;
+    if (is_settled && !needs_copy) continue;
     report.host = kController;
-    report.title += " (on a sandbox copy of the northbound)";
+    report.title += " (on a sandbox copy of the northbound database)";
     for_copy.push_back(check);
     their_reports.push_back(reports.size() - 1);
   }

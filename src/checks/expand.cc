@@ -37,7 +37,7 @@ bool selects(const Selector& selector, const Network& network, const Port& port)
     case Selector::Kind::port:
       return port.label == selector.name;
     case Selector::Kind::workload:
-      return port.workload == selector.name || (!port.managed && port.label == selector.name);
+      return port.workload == selector.name || port.name == selector.name;
     default:
       return false;
   }
@@ -61,12 +61,9 @@ struct Side {
     const auto is_named = [&](const std::string& label) {
       return !label.empty() && selects(selector, network, network.ports().at(label));
     };
-    return std::erase_if(without_address, is_named) +
-               std::erase_if(ends,
-                             [&](const End& end) {
-                               return is_named(end.port) || (prefix && prefix->contains(end.ip));
-                             }) >
-           0;
+    return std::erase_if(ends, [&](const End& end) {
+             return is_named(end.port) || (prefix && prefix->contains(end.ip));
+           }) > 0;
   }
 };
 
@@ -110,6 +107,11 @@ Side resolve_side(const std::vector<std::string>& texts, bool is_source, const N
           found = true;
         }
     }
+    for (const Translation& translation : network.translations())
+      if (!is_source && prefix && prefix->contains(translation.outer.ip)) {
+        side.ends.insert({"", translation.outer.ip});
+        found = true;
+      }
     for (const Ip& ip : outside)
       if (prefix ? prefix->contains(ip) : is_everything && network.has_outside()) {
         side.ends.insert({"", ip});
@@ -160,7 +162,7 @@ std::optional<Via> floating_address(const Probe& probe, const Network& network) 
 }
 
 /// Every NAT address and VIP that leads to the probe's target and service.
-std::set<Via> ways_to(const Probe& probe, const Network& network) {
+std::set<Via> ways_to(const Probe& probe, const Network& network, const std::vector<std::string>& except) {
   std::set<Via> ways;
   if (probe.to.port.empty()) return ways;
   for (const Translation* const translation : network.translations_to(probe.to.ip)) {
@@ -170,6 +172,9 @@ std::set<Via> ways_to(const Probe& probe, const Network& network) {
             translation->inner.end())
       ways.insert(translation->outer);
   }
+  for (const std::string& text : except)
+    if (const auto prefix = Prefix::parse(text))
+      std::erase_if(ways, [&](const Via& via) { return prefix->contains(via.ip); });
   return ways;
 }
 
@@ -195,6 +200,10 @@ std::uint64_t pairs_between(const std::vector<End>& sources, const std::vector<E
 void leave_out(const TrafficSpec& traffic, const Network& network, Side& from, Side& to) {
   for (const std::string& text : traffic.except) {
     const Selector selector = Selector::parse(text);
+    for (Side* const side : {&from, &to})
+      std::erase_if(side->without_address, [&](const std::string& label) {
+        return selects(selector, network, network.ports().at(label));
+      });
     if (from.has_wildcard) from.remove(selector, network);
     if (to.has_wildcard) to.remove(selector, network);
     if (!from.has_wildcard && !to.has_wildcard && !from.remove(selector, network))
@@ -307,7 +316,8 @@ Expansion expand(const TrafficSpec& traffic, const Network& network, const Disti
         probe->via = traffic.expects_allow() ? floating_address(*probe, network) : std::nullopt;
         expansion.probes.push_back(*probe);
         expansion.connections += pairs * service.size;
-        for (const Via& via : traffic.expects_allow() ? std::set<Via>() : ways_to(*probe, network)) {
+        for (const Via& via :
+             traffic.expects_allow() ? std::set<Via>() : ways_to(*probe, network, traffic.except)) {
           expansion.probes.push_back({probe->from, probe->to, probe->service, via});
           expansion.connections += pairs * (via.port == service.sample.port ? service.size : 1);
         }
@@ -315,8 +325,8 @@ Expansion expand(const TrafficSpec& traffic, const Network& network, const Disti
     }
   if (expansion.probes.empty() && expansion.problems.empty())
     expansion.problems.emplace_back(
-        "it covers no traffic: `from` and `to` need two different endpoints of one IP family, "
-        "and at least one of them must be inside the network");
+        "it covers no traffic: after `except`, `from` and `to` need two different endpoints of one IP "
+        "family, not both outside");
   return expansion;
 }
 

@@ -2,7 +2,7 @@
 # udp/PORT or icmp.
 #
 #   listen ADDRESS SERVICE...              answers in the background for two minutes, and prints `pid PID`
-#   send ADDRESS PEER NEXT-HOP SERVICE...  prints `SERVICE yes`, `SERVICE refused` or `SERVICE silent`, and
+#   send ADDRESS PEER NEXT-HOP SERVICE...  prints `SERVICE yes`, `SERVICE refused`, `SERVICE silent` or an error, and
 #                                          `link yes` if the next hop answers ARP or neighbour discovery
 use strict;
 use warnings;
@@ -42,11 +42,15 @@ sub attempt {
   my ($peer, $service) = @_;
   if ($service eq 'icmp') {
     open STDOUT, '>', '/dev/null';
-    return system('ping', '-n', '-q', '-c', 1, '-i', 0.5, '-w', 4, '-I', $own, $peer) == 0 ? 'yes' : 'silent';
+    my $status = system 'ping', '-n', '-q', '-c', 1, '-i', 0.5, '-w', 4, '-I', $own, $peer;
+    return $status == 0 ? 'yes' : $status == 1 << 8 ? 'silent' : 'ping could not be sent';
   }
   my ($protocol, $port) = split m{/}, $service;
   my $socket = IO::Socket::IP->new(LocalHost => $own, PeerHost => $peer, PeerPort => $port, Proto => $protocol, Timeout => 4);
-  return $!{ECONNREFUSED} ? 'refused' : 'silent' unless $socket;
+  if (!$socket) {
+    return 'refused' if $!{ECONNREFUSED} || $!{EACCES};
+    return $!{ETIMEDOUT} || $!{EHOSTUNREACH} || $!{ENETUNREACH} ? 'silent' : "the socket failed: $!";
+  }
   return 'yes' if $protocol eq 'tcp';
   for (1 .. 8) {
     send $socket, 'kiln', 0;

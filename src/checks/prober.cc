@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/text.h"
 #include "checks/adapt.h"
 #include "checks/first_hop.h"
 #include "checks/frame.h"
@@ -51,6 +52,21 @@ std::size_t connections_to_reach(std::size_t backends) {
   return backends == 1 ? 1 : static_cast<std::size_t>(std::ceil(count * (std::log(count) + 7)));
 }
 
+/// Names a mistake in the backends of the probe's destination, or returns "".
+std::string backend_hint(const Probe& probe, const Network& network) {
+  if (!probe.to.port.empty() || network.is_outside(probe.to.ip)) return "";
+  const std::vector<const Translation*> translations = translations_for(probe, network);
+  if (translations.empty() && probe.service.protocol != Protocol::icmp)
+    return "; no VIP or NAT rule translates " + probe.service.text() + " on this address";
+  for (const Translation* const translation : translations) {
+    if (translation->inner.empty()) return "; the VIP has no backends";
+    for (const Via& inner : translation->inner)
+      if (network.owners(inner.ip).empty() && !network.is_outside(inner.ip))
+        return "; no port has the backend address " + inner.ip.text();
+  }
+  return "";
+}
+
 bool has_address(const Port& port, const Ip& ip) {
   return std::ranges::find(port.addresses, ip, &HostAddress::ip) != port.addresses.end();
 }
@@ -66,8 +82,14 @@ std::optional<Outcome> Prober::outcome_without_packets(const Probe& probe) const
     const auto port = network_.ports().find(end->port);
     if (port == network_.ports().end() || !has_address(port->second, end->ip))
       return Outcome{Verdict::deny, "there is no port " + end->port + " with the address " + end->ip.text()};
-    if (std::string why = testbed_.why_unbound(port->second); !why.empty())
-      return Outcome{Verdict::deny, std::move(why)};
+    if (std::string why = testbed_.why_unbound(port->second); !why.empty()) {
+      // An unmanaged chassis of that name may exist.
+      const auto wanted = split(
+          option_in(network_.table("Logical_Switch_Port").at(port->second.uuid), "requested-chassis"), ',');
+      const bool may_exist = std::ranges::any_of(
+          wanted, [&](const std::string& name) { return testbed_.chassis().is_unknown(name); });
+      return Outcome{may_exist ? Verdict::unknown : Verdict::deny, std::move(why)};
+    }
   }
   const Ip destination = destination_of(probe).ip;
   if (probe.from.ip == destination)
@@ -160,7 +182,10 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
       KILN_TRY(send_until_conclusive({all.begin(), rest}));
       all.erase(all.begin(), rest);
     }
-    for (std::size_t at = first; at < next; ++at) outcomes[open[at]] = combine(groups[at - first]);
+    for (std::size_t at = first; at < next; ++at) {
+      Outcome& outcome = outcomes[open[at]] = combine(groups[at - first]);
+      if (outcome.verdict != Verdict::allow) outcome.reason += backend_hint(probes[open[at]], network_);
+    }
     on_progress(next + probes.size() - open.size());
   }
   return outcomes;
@@ -343,6 +368,9 @@ void Prober::on_request(const std::string& interface, const Frame& frame, Attemp
     return;
   }
   if (!target.empty() && target != interface) return;
+  const Service& service = attempt.probe->service;
+  if (attempt.probe->via && service.protocol != Protocol::icmp && frame.destination_port != service.port)
+    return;
   attempt.receiver = interface;
   attempt.reached = Reached::target;
   const Frame reply{Frame::Kind::reply,

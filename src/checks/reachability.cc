@@ -88,6 +88,28 @@ class AffectedSwitches {
   bool everything_ = false;
 };
 
+/// A translated address can stay reachable and lead to another host. Each backend that only `one` network has
+/// is therefore a target of its own.
+void add_changed_backends(const Network& one, const Network& other, std::vector<EndClass>& classes) {
+  for (const Translation& translation : one.translations())
+    for (const Via& inner : translation.inner) {
+      const auto is_same = [&](const Translation* each) {
+        return each->outer == translation.outer && each->protocol == translation.protocol &&
+               std::ranges::find(each->inner, inner) != each->inner.end();
+      };
+      if (std::ranges::any_of(other.translations_to(inner.ip), is_same)) continue;
+      const Via& outer = translation.outer;
+      const std::string way =
+          " via " + outer.ip.text() + (outer.port == 0 ? "" : " port " + std::to_string(outer.port));
+      for (const Port* const port : one.owners(inner.ip))
+        classes.push_back({{{port->label, inner.ip}},
+                           {port->label + way},
+                           outer,
+                           translation.protocol,
+                           {{inner.port, inner.port}}});
+    }
+}
+
 /// The classes of ports and outside addresses, followed by each address that is translated.
 std::vector<EndClass> all_classes(const std::vector<const Network*>& networks,
                                   const Distinctions& distinctions, std::size_t& sources) {
@@ -109,6 +131,8 @@ std::vector<EndClass> all_classes(const std::vector<const Network*>& networks,
       classes.push_back({{{"", ip}}, {distinctions.describe_outside(ip)}});
   sources = classes.size();
   for (const Ip& ip : translated) classes.push_back({{{"", ip}}, {ip.text()}});
+  add_changed_backends(*networks.front(), *networks.back(), classes);
+  add_changed_backends(*networks.back(), *networks.front(), classes);
   return classes;
 }
 
@@ -145,9 +169,16 @@ Result<Reachability> compare(Testbed* before, Testbed& after, bool with_matrix) 
       if (!may_differ[from] && !may_differ[to]) continue;
       const std::optional<Probe> probe = probe_between(classes[from].ends, classes[to].ends);
       if (!probe || (to < sources && probe->from.port.empty() && probe->to.port.empty())) continue;
+      const EndClass& target = classes[to];
+      if (target.via && target.via->port != 0) {
+        probes.push_back({probe->from, probe->to, {target.protocol, target.ports.front().first}, target.via});
+        cells.push_back({from, to, target.protocol, &target.ports});
+        continue;
+      }
       for (const auto& [protocol, ports] : services)
         for (const PortClass& each : ports) {
           probes.push_back({probe->from, probe->to, {protocol, each.sample}});
+          if (target.via) probes.back().via = Via{target.via->ip, each.sample};
           cells.push_back({from, to, protocol, &each.ranges});
         }
       if (probes.size() > kMostProbes)

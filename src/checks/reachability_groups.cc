@@ -74,6 +74,7 @@ std::vector<std::string> service_texts(const std::map<Protocol, Ranges>& service
 
 /// The rows and columns of the matrix that a class belongs to.
 Names matrix_groups(const EndClass& each, const Network& network) {
+  if (each.via) return {};
   const End& end = each.ends.front();
   if (end.port.empty()) return network.is_outside(end.ip) ? Names{"outside"} : Names{each.names.front()};
   const auto port = network.ports().find(end.port);

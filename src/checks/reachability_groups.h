@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,10 @@ namespace kiln::checks {
 /// Endpoints that are treated alike.
 struct EndClass {
   std::vector<End> ends;
-  std::vector<std::string> names;  ///< for people, without duplicates
+  std::vector<std::string> names;     ///< for people, without duplicates
+  std::optional<Via> via = {};        ///< set for a backend, as it is reached through one translation
+  Protocol protocol = Protocol::tcp;  ///< of a `via` with a port
+  std::vector<PortRange> ports = {};  ///< the backend's port, for a `via` with a port
 };
 
 /// The traffic that one probe stands for.

@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "checks/adapt.h"
 #include "checks/classes.h"
 #include "checks/expand.h"
 #include "checks/explain.h"
@@ -50,6 +51,7 @@ std::size_t CheckResult::failures() const {
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
                                             Explain explain) {
   const Distinctions distinctions({&testbed.network()});
+  const std::string unknown_gateway = unknown_gateway_chassis(testbed.network().tables(), testbed.chassis());
   std::vector<CheckResult> results;
   std::vector<Probe> probes;
   for (const CheckSpec& check : checks) {
@@ -58,6 +60,9 @@ Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks
     result.connections = expansion.connections;
     result.problems = std::move(expansion.problems);
     result.notes = std::move(expansion.notes);
+    if (!unknown_gateway.empty() && !result.traffic.expects_allow())
+      result.problems.push_back("the gateway chassis `" + unknown_gateway +
+                                "` is not a node, so kiln cannot know what it forwards");
     for (const Probe& probe : expansion.probes) result.probes.push_back({probes.emplace_back(probe), {}});
   }
   Prober prober(testbed, distinctions.source_ports());

@@ -135,7 +135,7 @@ std::string Testbed::why_unbound(const Port& port) const {
   const std::string wanted =
       option_in(network_->table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
   if (wanted.empty() || chassis_.any_is_up(wanted)) return "";
-  return port.label + " can be bound only by chassis " + wanted + ", which is down or does not exist";
+  return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
 }
 
 std::string Testbed::next_socket() {
@@ -289,14 +289,13 @@ Result<> Testbed::wait_until(const std::string& daemon, const std::function<Resu
 }
 
 Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
-  std::set<std::string> lines;
+  std::vector<std::string> lines;
   for (const char* const daemon : {"ovn-northd", "ovn-controller"}) {
     KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(running_.sandbox.log(daemon)));
-    for (std::string& line : split(log, '\n'))
-      if (!line.contains("|INFO|")) lines.insert(std::move(line));
+    for (std::string& line : split(log, '\n')) lines.push_back(std::move(line));
   }
   std::vector<health::RejectedRow> rows = not_applied_;
-  for (health::RejectedRow& row : health::rejected_rows(network_->desired(), {lines.begin(), lines.end()}))
+  for (health::RejectedRow& row : health::rejected_rows(network_->desired(), lines))
     if (std::ranges::find(rows, row.place, &health::RejectedRow::place) == rows.end())
       rows.push_back(std::move(row));
   return rows;

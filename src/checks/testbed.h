@@ -47,6 +47,7 @@ class Testbed {
   const Network& network() const { return *network_; }
   const std::string& version() const { return options_.ovn.version; }
   const Progress& progress() const { return options_.progress; }
+  const Chassis& chassis() const { return chassis_; }
   Wire& wire() { return wire_; }
   ovsdb::Client& southbound() { return *southbound_; }
   sandbox::Control& vswitchd() { return *vswitchd_; }

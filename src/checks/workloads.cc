@@ -92,16 +92,17 @@ Result<> probe_pair(const WorkloadSpec& from, const WorkloadSpec& to, const Work
     KILN_TRY_ASSIGN(answers, send_from(from, to, open, transport));
     std::erase_if(open, [&](const Service& service) {
       const std::string& answer = answers[service.text()];
-      return !answer.empty() && (answer == "yes") == check.expects_allow;
+      return check.expects_allow ? answer == "yes" : answer == "refused" || answer == "silent";
     });
   }
   for (const Service& service : open) {
     const std::string& answer = answers[service.text()];
-    result.failures.push_back(fmt::format("{} -> {} {}: {}", from.name, to.name, service.text(),
-                                          answer == "yes"       ? "allowed"
-                                          : answer == "refused" ? "denied: the connection was rejected"
-                                          : answer == "silent"  ? "denied: no reply came back"
-                                                                : "undecided: the probe gave no result"));
+    result.failures.push_back(fmt::format(
+        "{} -> {} {}: {}", from.name, to.name, service.text(),
+        answer == "yes"       ? "allowed"
+        : answer == "refused" ? "denied: the connection was rejected"
+        : answer == "silent"  ? "denied: no reply came back"
+                              : "undecided: " + (answer.empty() ? "the probe gave no result" : answer)));
   }
   if (check.expects_allow || !open.empty()) return {};
   // Silence is a denial only between two workloads that are both connected.

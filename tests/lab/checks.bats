@@ -64,5 +64,5 @@ PYTHON
   printf '[[checks]]\nfrom = "*"\nexcept = "@web"\nto = "@db"\ntcp = 5432\nexpect = "deny"\n' >> "$file"
   run -1 kiln verify
   shows "vm2 -> vm1 tcp/22: denied: the connection was rejected"
-  shows "(on a sandbox copy of the northbound) (*1 of 3 checks failed"
+  shows "on a sandbox copy of the northbound database*checks failed"
 }

@@ -111,6 +111,25 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows '<td class="changed">tcp/22<br><ins*newly allowed: tcp/22</ins>*newly denied: tcp/5432'
 }
 
+@test "--since names the host that a VIP newly leads to" {
+  commit
+  sed -i 's/10.0.1.11:8443,10.0.1.12:8443/10.0.2.99:22/' "$file"
+  run -0 kiln test --since HEAD -q
+  shows "newly allowed*db/backup via 203.0.113.80 port 443: tcp/22*newly denied*web/web1 via 203.0.113.80 port 443"
+}
+
+@test "a network includes its VIPs" {
+  check web/web3 203.0.113.64/26 'tcp = 443' deny
+  run -1 kiln test
+  shows "203.0.113.80 tcp/443 allowed by"
+}
+
+@test "a denial that rests on an unknown chassis is undecided" {
+  printf '[ca]\npassphrase = { env = "P" }\n[nodes.n7]\naddress = "192.0.2.7"\n' >> "$file"
+  run -1 kiln test
+  shows 'cannot decide: the gateway chassis `n*` is not a node'
+}
+
 @test "trace lists the hops by their names in the configuration" {
   run -0 kiln trace web/web2 198.51.100.7 tcp/443
   shows "switch web *router edge *route edge/default *NAT rule edge/web *switch public *Reply:*allowed"
@@ -132,8 +151,8 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   { echo '[switches.public]'; northbound "$OVN_NB_DB"; } >> "$file"
   check @web db/db1 'tcp = 5432'
   run -0 apply
-  shows "(on a sandbox copy of the northbound)*1 check passed"
-  ovn-nbctl --name=theirs acl-add db to-lport 2000 'tcp.dst == 5432' drop
+  shows "on a sandbox copy of the northbound database*1 check passed"
+  ovn-nbctl --name=theirs --type=switch acl-add db to-lport 2000 'tcp.dst == 5432' drop
   run -1 kiln verify
   shows "dropped by unmanaged ACL theirs"
   run -0 kiln trace web/web1 db/db1 tcp/5432 --live

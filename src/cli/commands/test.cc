@@ -22,8 +22,10 @@
 namespace kiln::cli {
 namespace {
 
-/// The configuration at --since. If the file did not exist then, it has no networks.
-Result<Desired> configuration_at(const Desired& now, const Arguments& arguments, const World& world) {
+/// The configuration at --since. If the file did not exist then, it has no networks. Returns nothing if it
+/// was invalid: the commit that corrects it must be able to pass.
+Result<std::optional<Desired>> configuration_at(const Desired& now, const Arguments& arguments,
+                                                const World& world) {
   KILN_TRY_ASSIGN(const config::FilesOfCommit commit,
                   config::files_of_commit(arguments.file, arguments.since));
   if (!commit.files->is_there(arguments.file)) {
@@ -31,10 +33,7 @@ Result<Desired> configuration_at(const Desired& now, const Arguments& arguments,
     empty.cluster = now.cluster;
     return empty;
   }
-  std::optional<Desired> then = config::load(arguments.file, world.files, *commit.files).desired;
-  if (then) return std::move(*then);
-  return fail(ErrorCode::failed,
-              "the configuration is invalid at that commit: run `kiln validate --rev " + commit.commit + '`');
+  return config::load(arguments.file, world.files, *commit.files).desired;
 }
 
 Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::optional<Desired>& earlier,
@@ -75,9 +74,12 @@ ExitCode run_test(const Arguments& arguments, World& world, Screen& screen) {
     return stop(writable.error().text(), ExitCode::failed);
   std::optional<Desired> earlier;
   if (!arguments.since.empty()) {
-    Result<Desired> found = configuration_at(wanted->desired, arguments, world);
+    Result<std::optional<Desired>> found = configuration_at(wanted->desired, arguments, world);
     if (!found) return stop("--since: " + found.error().text(), ExitCode::invalid);
     earlier = std::move(*found);
+    if (!earlier)
+      screen.talk("warning: changes of traffic are not listed, because the configuration is invalid at " +
+                  arguments.since + '\n');
   }
   const Result<checks::TestRun> run = run_on_testbeds(wanted->desired, earlier, arguments, world, screen);
   if (!run) return stop(run.error().text(), ExitCode::failed);

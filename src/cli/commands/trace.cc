@@ -54,9 +54,9 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   if (const auto rejected = (*testbed)->rejected_rows(); rejected)
     for (const health::RejectedRow& row : *rejected)
       screen.talk("warning: OVN rejects " + render::rejection_text(row) + '\n');
-  const std::string about =
-      std::string(arguments.live ? "on a sandbox copy of the live northbound" : "on the configuration") +
-      ", with OVN " + (*testbed)->version();
+  const std::string about = std::string(arguments.live ? "on a sandbox copy of the live northbound database"
+                                                       : "on the configuration") +
+                            ", with OVN " + (*testbed)->version();
   screen.result([&] { return render::trace_text(*result, about, screen.out_style()); },
                 [&] { return render::json_text(render::trace_json(*result)); });
   return result->outcome.verdict == checks::Verdict::unknown ? ExitCode::failed : ExitCode::done;
@@ -79,7 +79,7 @@ CommandSpec trace_command() {
           "allowed or denied, and with 1 if kiln cannot decide.",
       .example = "kiln trace web/web1 db/db1 tcp/5432",
       .takes_file = true,
-      .options = {{"--live", "", "use a copy of the live northbound instead of the configuration",
+      .options = {{"--live", "", "use a copy of the live northbound database instead of the configuration",
                    &Arguments::live},
                   kDown,
                   kOvn,

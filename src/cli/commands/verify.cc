@@ -29,7 +29,8 @@ CommandSpec verify_command() {
           .summary = "run the [[checks]] on the deployment",
           .detail =
               "Checks between workloads send real packets on the hosts. All other checks run on a sandbox "
-              "copy of the live northbound, which needs OVN on this machine. Exits with 1 if a check fails.",
+              "copy of the live northbound database, which needs OVN on this machine. Exits with 1 if a "
+              "check fails.",
           .example = "kiln verify",
           .takes_file = true,
           .options = {kJson, kJsonInto},

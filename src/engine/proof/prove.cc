@@ -113,7 +113,7 @@ Duration patience(const Plan& plan, const Desired& desired, const std::vector<St
   const auto has_just_begun = [&](const Trouble& trouble) {
     return trouble.passing == Passing::after_steps &&
            std::ranges::any_of(steps, [&](const StepReport& step) {  // rows are taken up everywhere
-             return step.host == trouble.host || step.host == kCluster;
+             return step.host == trouble.host || step.host == kCluster || trouble.host == kCluster;
            });
   };
   const bool soon = any([](const Trouble& trouble) { return trouble.passing == Passing::soon; });
