@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/number.h"
 #include "base/seams.h"
 #include "base/text.h"
 #include "checks/first_hop.h"
@@ -77,16 +79,30 @@ Result<> Testbed::connect() {
   KILN_TRY_ASSIGN(northbound_, ovsdb::Client::connect(box.socket(Database::northbound), kDaemonTimeout));
   KILN_TRY_ASSIGN(southbound_, ovsdb::Client::connect(box.socket(Database::southbound), kDaemonTimeout));
   KILN_TRY_ASSIGN(local_, ovsdb::Client::connect(box.socket(Database::open_vswitch), kDaemonTimeout));
-  KILN_TRY_ASSIGN(northd_, sandbox::Control::connect(box, "ovn-northd"));
-  KILN_TRY_ASSIGN(controller_, sandbox::Control::connect(box, "ovn-controller"));
+  KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box, "ovn-northd"));
+  KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box, "ovn-controller"));
   KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box, "ovs-vswitchd"));
   // Otherwise only the first of several bad rows is logged.
-  KILN_TRY(northd_->call("vlog/disable-rate-limit"));
-  KILN_TRY(controller_->call("vlog/disable-rate-limit"));
-  // Both daemons would recompute their flows after every transaction.
-  KILN_TRY(northd_->call("pause"));
-  KILN_TRY(controller_->call("debug/pause"));
-  return {};
+  KILN_TRY(northd.call("vlog/disable-rate-limit"));
+  KILN_TRY(controller.call("vlog/disable-rate-limit"));
+  // ovn-controller then receives all flows at once, and not switch by switch.
+  const ovsdb::Mutation monitor_all{"external_ids", "insert",
+                                    ovsdb::Value::string_map({{"ovn-monitor-all", "true"}})};
+  KILN_TRY(
+      local_->transact("Open_vSwitch", {ovsdb::Mutate{"Open_vSwitch", {}, {monitor_all}}}, kDaemonTimeout));
+  // ovn-northd would recompute its flows after every transaction.
+  return signal_northd(SIGSTOP);
+}
+
+/// The command `pause` is not used, because a paused ovn-northd can keep a processor busy.
+Result<> Testbed::signal_northd(int signal) const {
+  KILN_TRY(check());  // so the process id is still that of ovn-northd
+  KILN_TRY_ASSIGN(const std::string text,
+                  SystemFileIo().read(running_.sandbox.directory + "/ovn-northd.pid"));
+  const pid_t pid = number_in<pid_t>(trim(text)).value_or(0);
+  return pid > 1 && ::kill(pid, signal) == 0
+             ? Result<>()
+             : fail(ErrorCode::failed, "cannot signal the sandbox's ovn-northd");
 }
 
 Result<> Testbed::load(const Content& content) {
@@ -108,7 +124,7 @@ Result<> Testbed::compile(ovsdb::Tables& tables) {
   ovsdb::Transaction changes = adapt_to_sandbox(tables, chassis_);
   changes.emplace_back(ovsdb::Update{"NB_Global", {}, {{"nb_cfg", sequence_}}});
   KILN_TRY(northbound_->transact("OVN_Northbound", changes, kDaemonTimeout));
-  KILN_TRY(northd_->call("resume"));
+  KILN_TRY(signal_northd(SIGCONT));
   KILN_TRY(wait_for_northd());
   KILN_TRY_ASSIGN(const auto allocated, select_rows(*northbound_, "OVN_Northbound",
                                                     {"Logical_Switch_Port",
@@ -126,8 +142,7 @@ Result<> Testbed::compile(ovsdb::Tables& tables) {
         "OVN_Northbound", {ovsdb::Update{"NB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
     KILN_TRY(wait_for_northd());
   }
-  KILN_TRY(northd_->call("pause"));
-  return {};
+  return signal_northd(SIGSTOP);
 }
 
 std::string Testbed::why_unbound(const Port& port) const {
@@ -174,9 +189,9 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
     add_interface(bridge, "", sockets[outside_interface(physnet)] = next_socket(), changes);
     mappings.push_back(physnet + ':' + bridge);
   }
-  const ovsdb::Value settings =
-      ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}, {"ovn-monitor-all", "true"}});
-  changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"external_ids", "insert", settings}}});
+  const ovsdb::Value settings = ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}});
+  if (!mappings.empty())
+    changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"external_ids", "insert", settings}}});
 }
 
 Result<> Testbed::plug(const std::set<std::string>& labels) {
@@ -207,7 +222,7 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
   changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"next_cfg", "+=", 1}}});
   KILN_TRY(local_->transact("Open_vSwitch", changes, kDaemonTimeout));
   KILN_TRY(wait_for_vswitchd());
-  if (is_first) KILN_TRY(controller_->call("debug/resume"));
+
   KILN_TRY(settle());
   for (const std::string& bridge : is_first ? bridges_ : std::vector<std::string>())
     KILN_TRY(reflect_markers(bridge));
@@ -228,7 +243,6 @@ Result<> Testbed::reflect_markers(const std::string& bridge) const {
 
 Result<> Testbed::wait_for_northd() {
   return wait_until("ovn-northd", [&]() -> Result<bool> {
-    KILN_TRY(northd_->call("status"));  // after `resume`, OVN 23.03 sleeps until something else happens
     KILN_TRY_ASSIGN(const auto rows, select_rows(*northbound_, "OVN_Northbound",
                                                  {"NB_Global", {{"sb_cfg", "==", sequence_}}, {"_uuid"}}));
     return !rows.empty();

@@ -67,6 +67,7 @@ class Testbed {
   Testbed(sandbox::TemporarySandbox running, const Content& content, TestbedOptions options);
 
   Result<> connect();
+  Result<> signal_northd(int signal) const;
   Result<> load(const Content& content);
   Result<> compile(ovsdb::Tables& tables);
   void add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& sockets);
@@ -85,8 +86,6 @@ class Testbed {
   std::unique_ptr<ovsdb::Client> northbound_;
   std::unique_ptr<ovsdb::Client> southbound_;
   std::unique_ptr<ovsdb::Client> local_;
-  std::optional<sandbox::Control> northd_;
-  std::optional<sandbox::Control> controller_;
   std::optional<sandbox::Control> vswitchd_;
   std::optional<Network> network_;
   std::vector<health::RejectedRow> not_applied_;

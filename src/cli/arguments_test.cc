@@ -41,6 +41,7 @@ TEST(Arguments, every_command_is_known_and_has_an_example) {
     std::vector<std::string> words{spec.name};
     if (spec.takes_step) words.emplace_back("k/r:step");
     if (spec.takes_command) words.insert(words.end(), {"n1", "--", "true"});
+    for (const std::string& operand : split(spec.operands, ' ')) words.push_back(operand);
     if (spec.takes_backup) words.emplace_back("backups/edge");
     if (spec.needs_database) words.emplace_back("--db=nb");
     if (*spec.verbs != '\0') words.push_back(split(spec.verbs, '|').front());

@@ -158,9 +158,9 @@ void add_words_of_the_top(std::vector<OtherWords>& list) {
        .words = "prevent-destroy protect lifecycle",
        .why = "write protect = true on each switch, port or workload that must not be deleted"},
       {.table = "checks",
-       .words = "http https tcp udp url command",
-       .write = "ping = { from = \"vm1\", to = \"vm2\" }",
-       .why = "ping is the only kind of check"},
+       .words = "http https url command port protocol",
+       .write = "tcp = 443",
+       .why = "a check is for TCP ports, UDP ports or ICMP"},
   };
   list.insert(list.end(), words.begin(), words.end());
 }
