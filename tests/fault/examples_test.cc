@@ -28,6 +28,8 @@ class Example : public ::testing::TestWithParam<const char*> {
     config::Loaded loaded = config::load("examples/" + std::string(GetParam()) + ".toml", files);
     EXPECT_FALSE(loaded.diags.has_errors());
     loaded.desired->ca.dir = "/home/me/pki";
+    // The fake hosts answer only pings. tests/sandbox/checks.bats runs the other checks.
+    std::erase_if(loaded.desired->checks, [](const CheckSpec& check) { return !check.is_ping(); });
     return RunInput(*loaded.desired);
   }
 };

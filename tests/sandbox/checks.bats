@@ -20,6 +20,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
     run -0 kiln test --ovn "$release"
     shows "nothing else reaches the database (* probes for * connections)*4 checks passed"
   done
+  run -0 kiln test "$root/examples/everything.toml"
   [ -z "$(ls "$TMPDIR")" ]
 }
 
