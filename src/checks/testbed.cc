@@ -204,6 +204,9 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
     if (wire_.has(port.label) || sockets.contains(port.label) || !why_unbound(port).empty()) return;
     add_interface(kIntegrationBridge, port.name, sockets[port.label] = next_socket(), changes);
     covered.insert(port.on);
+    for (const RouterLink& link : network_->switches().at(port.on).routers)
+      if (option_in(network_->table("Logical_Router").at(link.router), "chassis").empty())
+        covered.insert(link.router);
     if (text_in(network_->table("Logical_Switch_Port").at(port.uuid), "type") != "localport")
       expected_.insert(port.name);
   };
@@ -213,9 +216,14 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
         fmt::format("the probes need {} different ports, and the limit is {}: use fewer or narrower checks",
                     labels.size(), kMostPluggedPorts));
   for (const std::string& label : labels) attach(network_->ports().at(label));
-  // ovn-controller parses only the flows of switches that it has a port on.
+  // ovn-controller parses only the flows of switches that its ports reach through distributed routers.
+  const auto is_covered = [&](const Uuid& uuid) {
+    return covered.contains(uuid) ||
+           std::ranges::any_of(network_->switches().at(uuid).routers,
+                               [&](const RouterLink& link) { return covered.contains(link.router); });
+  };
   for (const auto& [label, port] : network_->ports())
-    if (is_first && !covered.contains(port.on)) attach(port);
+    if (is_first && !is_covered(port.on)) attach(port);
   if (changes.empty()) return {};
 
   options_.progress("waiting for ovn-controller");

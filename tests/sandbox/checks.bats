@@ -82,8 +82,12 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   sed -i '/^\[\[checks/,$d' "$file"
   run -0 kiln test
   acl web unknown to-lport 10 'outport == @web && ip4.src == $elsewhere' drop
-  run -1 kiln test
-  shows "Rows that OVN rejects:*acl/web/unknown (kiln.toml:*OVN rejected 1 row"
+  acl db unknown to-lport 10 'outport == @db && ip4.src == $nowhere' drop
+  for release in 23.03 25.03 26.03; do
+    kiln sandbox fetch --ovn "$release"
+    run -1 kiln test --ovn "$release"
+    shows "Rows that OVN rejects:*acl/web/unknown (kiln.toml:*OVN rejected 2 rows"
+  done
 }
 
 @test "invalid checks are refused with a suggestion" {
