@@ -39,9 +39,7 @@ void conclude(StepReport& report, const CheckResult& check) {
   for (const std::string& problem : check.problems) failures.push_back("undecided: " + problem);
   for (const ProbeResult& result : check.probes) {
     if (check.is_expected(result) || failures.size() >= kShownFailures) continue;
-    const std::string cause = cause_text(result.outcome);
-    failures.push_back(result.probe.text("->") + ": " + verdict_text(result.outcome) +
-                       (cause.empty() ? "" : "; " + cause));
+    failures.push_back(result_line(result));
   }
   conclude(report, std::move(failures), check.problems.size() + check.failures());
 }

@@ -119,4 +119,9 @@ std::string verdict_text(const Outcome& outcome) {
   return word + (outcome.reason.empty() ? "" : ": " + outcome.reason);
 }
 
+std::string result_line(const ProbeResult& result) {
+  const std::string cause = cause_text(result.outcome);
+  return result.probe.text("->") + ": " + verdict_text(result.outcome) + (cause.empty() ? "" : "; " + cause);
+}
+
 }  // namespace kiln::checks

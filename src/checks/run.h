@@ -56,4 +56,7 @@ std::string cause_text(const Outcome& outcome);
 /// "allowed", or "denied: the request did not arrive".
 std::string verdict_text(const Outcome& outcome);
 
+/// The probe, its verdict and the cause in one line.
+std::string result_line(const ProbeResult& result);
+
 }  // namespace kiln::checks

@@ -82,9 +82,7 @@ std::vector<std::string> failure_lines(const checks::CheckResult& check) {
   std::size_t shown = 0;
   for (const checks::ProbeResult& result : check.probes) {
     if (check.is_expected(result) || shown++ >= kShownProbes) continue;
-    const std::string cause = checks::cause_text(result.outcome);
-    lines.push_back(result.probe.text("->") + ": " + checks::verdict_text(result.outcome) +
-                    (cause.empty() ? "" : "; " + cause));
+    lines.push_back(checks::result_line(result));
   }
   if (shown > kShownProbes) lines.push_back(fmt::format("and {} more", shown - kShownProbes));
   return lines;
