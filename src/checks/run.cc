@@ -15,6 +15,7 @@
 #include "checks/expand.h"
 #include "checks/explain.h"
 #include "checks/prober.h"
+#include "model/trouble.h"
 
 namespace kiln::checks {
 namespace {
@@ -105,10 +106,8 @@ std::string cause_text(const Outcome& outcome) {
                            : hop.drops                                 ? "dropped by"
                            : outcome.reached == Reached::wrong_address ? "translated by"
                                                                        : "last seen at";
-  return fmt::format(
-      "{} {} {}{}{}", verb, hop.kind, hop.name,
-      hop.place.known() ? fmt::format(" ({}:{})", std::string(hop.place.file), hop.place.line) : "",
-      hop.detail.empty() ? "" : ": " + hop.detail);
+  return fmt::format("{} {} {}{}{}", verb, hop.kind, hop.name, place_suffix(hop.place),
+                     hop.detail.empty() ? "" : ": " + hop.detail);
 }
 
 std::string verdict_text(const Outcome& outcome) {

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "checks/probe.h"
+#include "model/trouble.h"
 #include "render/line.h"
 #include "render/reachability.h"
 
@@ -53,9 +54,8 @@ std::string hops_text(const char* heading, const std::vector<checks::Hop>& hops,
   if (hops.empty()) return "";
   std::string text = std::string(heading) + ":\n";
   for (const checks::Hop& hop : hops) {
-    const std::string place = file_and_line(hop.place);
     text += hanging(hop.detail.empty() ? "  " : "    ",
-                    one_line(hop.kind + ' ' + hop.name + (place.empty() ? "" : " (" + place + ')') +
+                    one_line(hop.kind + ' ' + hop.name + place_suffix(hop.place) +
                              (hop.detail.empty() ? "" : ": " + hop.detail)),
                     style, hop.drops ? Tone::bad : Tone::plain);
   }
@@ -73,7 +73,7 @@ std::string coverage_text(const checks::CheckResult& check) {
 std::string rejection_text(const health::RejectedRow& row) {
   const std::string place = file_and_line(row.place);
   if (row.resource.kind.empty()) return (place.empty() ? "" : place + ": ") + row.reason;
-  return row.resource.text() + (place.empty() ? "" : " (" + place + ')') + ": " + row.reason;
+  return row.resource.text() + place_suffix(row.place) + ": " + row.reason;
 }
 
 std::vector<std::string> failure_lines(const checks::CheckResult& check) {
