@@ -52,16 +52,22 @@ class Startup {
       std::error_code ignored;
       return fs::exists(sandbox_.directory + "/br-int.mgmt", ignored);
     }));
+    // ovn-controller 23.03 crashes if the southbound database has no SB_Global row.
+    KILN_TRY(wait_for_first_nb_cfg("ovn-northd to fill the southbound database", *southbound, "SB_Global"));
     KILN_TRY(start("ovn-controller", {switch_database}));
-    return wait_until("the chassis to register", [&] {
-      const auto rows = southbound->transact(
-          "OVN_Southbound", {ovsdb::Select{"Chassis_Private", {{"nb_cfg", "==", 1}}, {"name"}}},
-          kStartTimeout);
+    return wait_for_first_nb_cfg("the chassis to register", *southbound, "Chassis_Private");
+  }
+
+ private:
+  Result<> wait_for_first_nb_cfg(const std::string& what, ovsdb::Client& southbound,
+                                 const std::string& table) const {
+    return wait_until(what, [&] {
+      const auto rows = southbound.transact(
+          "OVN_Southbound", {ovsdb::Select{table, {{"nb_cfg", "==", 1}}, {"nb_cfg"}}}, kStartTimeout);
       return rows && !rows->front().rows.empty();
     });
   }
 
- private:
   Result<> start(const std::string& program, std::vector<std::string> arguments,
                  const std::string& daemon = "") {
     arguments.insert(arguments.begin(), {ovn_.programs.at(program), "--pidfile"});

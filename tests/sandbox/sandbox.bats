@@ -98,16 +98,33 @@ TOML
   run -0 kiln sandbox up
 }
 
+# install_with RELEASE PROGRAM COMMAND: an OVN in installed/bin, where PROGRAM runs COMMAND before it starts.
+install_with() {
+  local bin program
+  kiln sandbox fetch --ovn "$1"
+  bin=$(echo "$XDG_CACHE_HOME/kiln/ovn/$1"*/bin)
+  rm -rf installed
+  mkdir -p installed/bin
+  for program in "$bin"/*; do printf '#!/bin/sh\nexec "%s" "$@"\n' "$program" > "installed/bin/${program##*/}"; done
+  sed -i "1a $3" "installed/bin/$2"
+  chmod +x installed/bin/*
+  ln -s "$bin/../root/usr/share" installed/share
+}
+
 @test "a daemon that cannot start is reported, and nothing is left" {
-  mkdir -p broken/bin
-  bin=$(echo "$XDG_CACHE_HOME"/kiln/ovn/25.03*/bin)
-  for program in "$bin"/*; do printf '#!/bin/sh\nexec "%s" "$@"\n' "$program" > "broken/bin/${program##*/}"; done
-  printf '#!/bin/sh\necho "no such option" >&2\nexit 1\n' > broken/bin/ovn-controller
-  chmod +x broken/bin/*
-  ln -s "$bin/../root/usr/share" broken/share
-  PATH=$PWD/broken/bin:$PATH run -1 kiln sandbox up
+  install_with 25.03 ovn-controller 'echo "no such option" >&2; exit 1'
+  PATH=$PWD/installed/bin:$PATH run -1 kiln sandbox up
   shows "ovn-controller has stopped*no such option"
   nothing_left
+}
+
+@test "it starts whichever daemon is slow" {
+  for program in ovn-northd ovs-vswitchd ovn-controller; do
+    install_with 23.03 "$program" '/bin/sleep 1'
+    PATH=$PWD/installed/bin:$PATH run -0 kiln sandbox up
+    shows "OVN 23.03"
+    kiln sandbox down
+  done
 }
 
 @test "a temporary sandbox passes on the exit code and leaves nothing" {
