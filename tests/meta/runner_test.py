@@ -96,6 +96,39 @@ class Runner(ScratchRepository):
         self.write("bin/cmake", "#!/bin/sh\nexit 1\n")
         self.expect("0 passed, 1 failed, 0 skipped")
 
+    def without_a_lab(self):
+        """Replaces every tool of a full ./check by one that logs its name, on a machine that cannot run the lab."""
+        self.write(".ci/install.sh", "install_packages() { :; }\ninstall_from_conda() { :; }\n"
+                                     "why_no_lab() { echo the lab needs root; }\n")
+        for tool in ("bin/clang-format-19", "bin/shellcheck", ".ci/lint.py", "packaging/deb",
+                     "tests/meta/spelling.py", "tests/meta/taplo", "tests/meta/pipelines"):
+            self.write(tool, f"#!/bin/sh\necho {tool} >> build/tools\n")
+        self.write("tests/sandbox/run", "#!/bin/sh\nprintf 'passed\\tscenario\\ta.bats\\tone\\n' >> $KILN_LAB_RESULTS\n")
+        self.write("lab/lab", "#!/bin/sh\necho lab/lab >> build/tools\nexit 1\n")
+        self.write("CMakePresets.json", """{"version": 6,
+            "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
+            "testPresets": [{"name": "release", "configurePreset": "release"},
+                            {"name": "asan", "configurePreset": "release"}]}""")
+        self.write("build/release/CTestTestfile.cmake", "".join(
+            f'add_test({label} sh -c "echo {label} >> ../tools")\nset_tests_properties({label} PROPERTIES LABELS {label})\n'
+            for label in ("meta", "fault", "unit")))
+
+    def test_without_a_lab_everything_else_runs_and_the_lab_is_listed(self):
+        self.without_a_lab()
+        result = self.call("./check", "all", CI="")
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.assertEqual(result.stdout.splitlines()[-1], "1 passed, 0 failed, 2 skipped")
+        self.assertRegex(result.stdout, r"== skipped: the lab needs root\n.*rare.bats.*\n.*usual.bats")
+        tools = set((self.root / "build/tools").read_text().split())
+        self.assertLessEqual({"meta", "fault", "unit", ".ci/lint.py", "packaging/deb"}, tools)
+        self.assertNotIn("lab/lab", tools)
+
+    def test_without_a_lab_ci_fails(self):
+        self.without_a_lab()
+        result = self.call("./check", "all", CI="true")
+        self.assertEqual(result.returncode, 1, result.stdout)
+        self.assertIn("lab scenarios in often.txt: FAILED", result.stdout)
+
     def test_skipped_ctest_tests_are_listed(self):
         self.write("tests/meta/spelling.py", "#!/bin/sh\n")
         self.write("CMakePresets.json", """{"version": 6, "configurePresets": [{"name": "dev", "binaryDir": "build/dev"}],
