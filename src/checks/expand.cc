@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -18,6 +19,7 @@
 #include "checks/ip.h"
 #include "checks/network.h"
 #include "checks/probe.h"
+#include "engine/proof/checks.h"
 #include "model/traffic.h"
 
 namespace kiln::checks {
@@ -41,6 +43,14 @@ bool selects(const Selector& selector, const Network& network, const Port& port)
     default:
       return false;
   }
+}
+
+/// The ports that a selector may name. A port's label needs no search.
+auto ports_to_search(const Selector& selector, const Network& network) {
+  const std::map<std::string, Port>& ports = network.ports();
+  const auto [first, last] = selector.kind == Selector::Kind::port ? ports.equal_range(selector.name)
+                                                                   : std::pair(ports.begin(), ports.end());
+  return std::ranges::subrange(first, last);
 }
 
 std::optional<Prefix> prefix_in(const Selector& selector) {
@@ -97,7 +107,7 @@ Side resolve_side(const std::vector<std::string>& texts, bool is_source, const N
       continue;
     }
     bool found = false;
-    for (const auto& [label, port] : network.ports()) {
+    for (const auto& [label, port] : ports_to_search(selector, network)) {
       const bool is_named = selects(selector, network, port);
       if (is_named && port.addresses.empty()) side.without_address.insert(label);
       found = found || is_named;
@@ -204,10 +214,8 @@ void leave_out(const TrafficSpec& traffic, const Network& network, Side& from, S
       std::erase_if(side->without_address, [&](const std::string& label) {
         return selects(selector, network, network.ports().at(label));
       });
-    if (from.has_wildcard) from.remove(selector, network);
-    if (to.has_wildcard) to.remove(selector, network);
-    if (!from.has_wildcard && !to.has_wildcard && !from.remove(selector, network))
-      to.remove(selector, network);
+    apply_exception(from, to, from.has_wildcard, to.has_wildcard,
+                    [&](Side& side) { return side.remove(selector, network); });
   }
 }
 
@@ -249,7 +257,7 @@ TrafficSpec traffic_of(const CheckSpec& check) {
   traffic.from = {check.from};
   traffic.to = {check.to};
   traffic.icmp = true;
-  if (traffic.name.empty()) traffic.name = "ping " + check.from + " to " + check.to;
+  traffic.name = engine::title_of_ping(check);
   return traffic;
 }
 

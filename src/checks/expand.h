@@ -32,6 +32,15 @@ struct Expansion {
 /// The traffic of a check. A `ping` is an ICMP check between two workloads.
 TrafficSpec traffic_of(const CheckSpec& check);
 
+/// Applies one entry of `except` to the sides of a check: to each side with `*`, or else to `from`, or else
+/// to `to`. `remove` returns false if a side has no such endpoint.
+template <typename Side, typename Remove>
+void apply_exception(Side& from, Side& to, bool from_has_wildcard, bool to_has_wildcard, Remove remove) {
+  if (from_has_wildcard) remove(from);
+  if (to_has_wildcard) remove(to);
+  if (!from_has_wildcard && !to_has_wildcard && !remove(from)) remove(to);
+}
+
 Expansion expand(const TrafficSpec& traffic, const Network& network, const Distinctions& distinctions);
 
 /// The one probe of `kiln trace`. It uses IPv4 if both ends have such an address.

@@ -16,6 +16,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "checks/expand.h"
 #include "checks/ip.h"
 #include "checks/probe_pl_page.h"
 
@@ -122,7 +123,8 @@ std::optional<WorkloadCheck> between_workloads(const TrafficSpec& traffic, const
     const auto left_out = named_ports({text}, desired);
     if (!left_out) return std::nullopt;
     const auto is_left_out = [&](const std::string& port) { return left_out->contains(port); };
-    if (std::erase_if(*sources, is_left_out) == 0) std::erase_if(*targets, is_left_out);
+    apply_exception(*sources, *targets, false, false,
+                    [&](std::set<std::string>& ports) { return std::erase_if(ports, is_left_out) > 0; });
   }
   if (sources->size() * targets->size() > kMostWorkloadPairs) return std::nullopt;
   std::map<std::string, const WorkloadSpec*> by_port;

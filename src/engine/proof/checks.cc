@@ -23,8 +23,7 @@ std::string address_of(const WorkloadSpec& workload) {
 
 Check make_check(const Desired& desired, const CheckSpec& spec, std::size_t number, Duration deadline,
                  const std::map<HostName, std::string>& silent) {
-  Check check{id_of_check(number), spec.traffic.name, {}, {}};
-  if (check.title.empty()) check.title = "ping " + spec.from + " to " + spec.to;
+  Check check{id_of_check(number), title_of_ping(spec), {}, {}};
   const auto from = desired.workloads.find(spec.from);
   const auto to = desired.workloads.find(spec.to);
   if (from == desired.workloads.end() || to == desired.workloads.end()) {
@@ -73,6 +72,10 @@ StepReport prove_one(const Check& check, const Means& means) {
 
 std::string id_of_check(std::size_t number) {
   return "check/" + std::to_string(number);
+}
+
+std::string title_of_ping(const CheckSpec& check) {
+  return check.traffic.name.empty() ? "ping " + check.from + " to " + check.to : check.traffic.name;
 }
 
 std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,

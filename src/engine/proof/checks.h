@@ -18,6 +18,9 @@ inline constexpr Duration kUnfinishedCheckDeadline{3000};
 /// "check/1" for the first entry.
 std::string id_of_check(std::size_t number);
 
+/// The name of a `ping` check, or "ping vm1 to vm2".
+std::string title_of_ping(const CheckSpec& check);
+
 /// Proves every `ping` of [[checks]], in the order of the file: "check/1", "check/2", … One that needs a node
 /// of the `silent` (model/silence.h) fails at once.
 std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
