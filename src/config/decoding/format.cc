@@ -111,6 +111,10 @@ bool is_link_name(std::string_view text, std::size_t longest) {
 
 Normal workload_name(std::string_view text) {
   if (is_link_name(text, 13)) return std::string(text);
+  if (text.contains('/') || text.starts_with('@'))
+    return refuse(Format::workload_name, "bad-name", "this names a port or a port group, not a workload",
+                  "in [[checks]], `ping` takes only workloads; for ports, replace it with `from`, `to` and "
+                  "icmp = true");
   return refuse(Format::workload_name, "bad-name",
                 "the name is used for a network namespace and for the interface `w-<name>`, and Linux limits "
                 "interface names to 15 characters");
