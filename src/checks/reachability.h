@@ -36,6 +36,7 @@ struct MatrixCell {
   std::vector<std::string> allowed;  ///< services; "(some)" marks one that not all members can use
   std::vector<std::string> newly_allowed;
   std::vector<std::string> newly_denied;
+  bool tested = true;  ///< false if no probe goes from the one group to the other
 };
 
 /// Between port groups, the switches of ports that are in no group, and the outside.

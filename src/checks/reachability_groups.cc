@@ -100,7 +100,8 @@ MatrixCell summarise(const std::vector<const Cell*>& cells) {
   std::map<Protocol, Ranges> for_some;
   for (const auto& [key, state] : seen)
     if (state.first) append((state.second ? for_some : for_all)[key.first], {.ports = &key.second});
-  MatrixCell summary{service_texts(for_all), service_texts(newly_allowed), service_texts(newly_denied)};
+  MatrixCell summary{service_texts(for_all), service_texts(newly_allowed), service_texts(newly_denied),
+                     !cells.empty()};
   if (summary.allowed == std::vector<std::string>{"all tcp", "all udp", "icmp"}) summary.allowed = {"all"};
   for (std::string& text : service_texts(for_some, " (some)")) summary.allowed.push_back(std::move(text));
   return summary;

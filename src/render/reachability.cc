@@ -36,6 +36,7 @@ std::string no_change_text(const std::string& when) {
 }
 
 std::string cell_html(const checks::MatrixCell& cell) {
+  if (!cell.tested) return "<td><small>not tested</small></td>";
   std::vector<std::string> lines;
   for (const std::string& service : cell.allowed) lines.push_back(markup_text(service));
   if (lines.empty()) lines.emplace_back("<small>none</small>");
