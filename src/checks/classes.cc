@@ -21,15 +21,6 @@
 namespace kiln::checks {
 namespace {
 
-Number number_of(const match::Bits& bits) {
-  const match::Bits low_half(~0ULL);
-  return Number{(bits >> 64).to_ullong()} << 64 | (bits & low_half).to_ullong();
-}
-
-Pattern pattern_of(const Prefix& prefix) {
-  return {prefix.address.value, prefix.mask()};
-}
-
 void add_comparison(const match::Leaf& leaf, const std::string& text, Partition& partition) {
   using match::Operator;
   const match::BitRange bits = leaf.bits.value_or(match::BitRange{0, partition.width() - 1});
@@ -79,6 +70,24 @@ std::string port_traits(const Network& network, const Port& port, const Ip& ip) 
 }
 
 }  // namespace
+
+Number number_of(const match::Bits& bits) {
+  const match::Bits low_half(~0ULL);
+  return Number{(bits >> 64).to_ullong()} << 64 | (bits & low_half).to_ullong();
+}
+
+std::optional<AddressPattern> parse_address_pattern(const std::string& text) {
+  if (const auto prefix = Prefix::parse(text))
+    return AddressPattern{prefix->address.width(), {prefix->address.value, prefix->mask()}};
+  const std::size_t slash = text.find('/');
+  const std::string value = text.substr(0, slash);
+  const std::string mask = slash == std::string::npos ? "" : text.substr(slash + 1);
+  if (const auto mac = parse_mac(value))
+    return AddressPattern{48, {*mac, parse_mac(mask).value_or(~Mac{0} >> 16)}};
+  if (const auto ip = Ip::parse(value), bits = Ip::parse(mask); ip && bits)
+    return AddressPattern{ip->width(), {ip->value, bits->value}};
+  return std::nullopt;
+}
 
 void Partition::add(const std::vector<Pattern>& patterns, std::string text) {
   for (const Pattern& pattern : patterns)
@@ -143,17 +152,9 @@ void Distinctions::add(const Prefix& prefix) {
 
 void Distinctions::add_addresses(const std::vector<std::string>& texts, const std::string& name) {
   std::map<Partition*, std::vector<Pattern>> patterns;
-  for (const std::string& text : texts) {
-    const std::size_t slash = text.find('/');
-    const std::string value = text.substr(0, slash);
-    const std::string mask = slash == std::string::npos ? "" : text.substr(slash + 1);
-    if (const auto prefix = Prefix::parse(text))
-      patterns[prefix->address.v6 ? &ip6_ : &ip4_].push_back(pattern_of(*prefix));
-    else if (const auto mac = parse_mac(value))
-      patterns[&mac_].push_back({*mac, parse_mac(mask).value_or(~Mac{0} >> 16)});
-    else if (const auto ip = Ip::parse(value), bits = Ip::parse(mask); ip && bits)
-      patterns[ip->v6 ? &ip6_ : &ip4_].push_back({ip->value, bits->value});
-  }
+  for (const std::string& text : texts)
+    for (const auto parsed = parse_address_pattern(text); Partition* const partition : {&ip4_, &ip6_, &mac_})
+      if (parsed && parsed->width == partition->width()) patterns[partition].push_back(parsed->pattern);
   for (const auto& [partition, set] : patterns) partition->add(set, name);
 }
 
@@ -246,9 +247,8 @@ std::vector<PortClass> Distinctions::port_classes(Protocol protocol,
 }
 
 std::vector<int> Distinctions::source_ports() const {
-  constexpr PortRange kEphemeral{32768, 60999};  // the default range of Linux
   std::map<std::pair<std::vector<std::size_t>, std::vector<std::size_t>>, std::vector<int>> classes;
-  for (int port = kEphemeral.first; port <= kEphemeral.last; ++port)
+  for (int port = kEphemeralPorts.first; port <= kEphemeralPorts.last; ++port)
     classes[{tcp_.signature(static_cast<Number>(port)), udp_.signature(static_cast<Number>(port))}].push_back(
         port);
   return std::ranges::max_element(classes, {}, [](const auto& each) { return each.second.size(); })->second;

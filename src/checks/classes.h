@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "checks/ip.h"
 #include "checks/network.h"
 #include "checks/probe.h"
+#include "match/expression.h"
 #include "model/traffic.h"
 
 /// Equivalence classes. Two addresses, ports or port numbers are in one class if no row tells them apart, so
@@ -21,6 +23,18 @@ struct Pattern {
   Number value = 0;
   Number mask = 0;
 };
+
+/// An element of an address set.
+struct AddressPattern {
+  int width = 0;  ///< 32, 128 or, for a MAC address, 48
+  Pattern pattern;
+};
+std::optional<AddressPattern> parse_address_pattern(const std::string& text);
+
+Number number_of(const match::Bits& bits);
+
+/// The default range of Linux.
+inline constexpr PortRange kEphemeralPorts{32768, 60999};
 
 /// Partitions the values of one packet field by the sets that they belong to.
 class Partition {

@@ -63,7 +63,9 @@ bool is_neighbour_flow(const std::string& flow) {
 bool is_request_flow(const std::string& flow, const Probe& probe, int source_port) {
   if (probe.service.protocol == Protocol::icmp)
     return flow.contains("icmp(type=8") || flow.contains("icmpv6(type=128");
-  return flow.contains(fmt::format("{}(src={},", to_string(probe.service.protocol), source_port));
+  // Both ends can use the same port.
+  return flow.contains(fmt::format("{}(src={},", to_string(probe.service.protocol), source_port)) &&
+         flow.contains("(src=" + probe.from.ip.text() + ',');
 }
 
 /// What a row does, and whether that ends the packet.
@@ -110,6 +112,16 @@ std::string why_dropped_in(const std::string& stage) {
   return "drops the packet in the stage " + stage;
 }
 
+/// The port by which a packet leaves a switch.
+PortChoice outport_of(const AclHit& hit, bool v6, const Network& network) {
+  PortChoice choice;
+  for (const Number address : hit.packet.values.at(v6 ? "ip6.dst" : "ip4.dst"))
+    for (const Port* const port : network.owners({v6, address}))
+      if (port->on == hit.on) choice.hosts.push_back(port);
+  choice.link = choice.hosts.empty();
+  return choice;
+}
+
 std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
   const auto last = [](const std::vector<Hop>& hops, auto is_wanted) {
     const auto found = std::find_if(hops.rbegin(), hops.rend(), is_wanted);
@@ -121,10 +133,13 @@ std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
   const auto translates = [&](const Hop& hop) { return is("NAT rule")(hop) || is("load balancer")(hop); };
   const auto any = [](const Hop& /*hop*/) { return true; };
   std::optional<Hop> found;
-  if (reached == Reached::wrong_address) found = last(path.reply, translates);
+  // An SNAT rule also translates the packets of a load balancer, but it did not choose their target.
+  if (reached == Reached::wrong_address) found = last(path.request, is("load balancer"));
+  if (reached == Reached::wrong_address && !found) found = last(path.reply, translates);
   if (reached == Reached::wrong_address && !found) found = last(path.request, translates);
   if (reached == Reached::source_again) {
     found = last(path.request, is("ACL"));
+    if (!found) found = last(path.request, is("load balancer"));
     if (!found) found = last(path.request, translates);
     if (!found)
       found = last(path.request, [&](const Hop& hop) { return is("route")(hop) || is("policy")(hop); });
@@ -210,7 +225,7 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
 
 Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
                                            const std::vector<std::string>& flows, const End& sender,
-                                           const End& receiver) {
+                                           const End& receiver, AclHit seen, std::vector<AclHit>& hits) {
   std::vector<Hop> hops;
   std::vector<const std::string*> chain{&first_flow};
   const RowId* datapath = nullptr;
@@ -225,6 +240,7 @@ Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
     // After this, the trace guesses the result of connection tracking.
     for (const std::string& line :
          split(std::string_view(trace).substr(0, trace.find("\nFinal flow:")), '\n')) {
+      read_trace_line(line, seen.packet);
       const std::vector<std::uint64_t> cookies = numbers_after(line, ", cookie 0x");
       const std::vector<std::uint64_t> keys = numbers_after(line, "metadata=0x");
       if (cookies.empty()) continue;
@@ -232,18 +248,33 @@ Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
                       logical_flow(static_cast<std::uint32_t>(cookies.front())));
       const auto entered = keys.empty() ? datapaths_.end() : datapaths_.find(keys.front());
       if (logical == nullptr || entered == datapaths_.end()) continue;
+      if (datapath != nullptr && datapath != &entered->second) seen.packet.inport = {{}, true};
       if (datapath != &entered->second)
         hops.push_back(testbed_.network().name_of(entered->second.first, entered->second.second));
       datapath = &entered->second;
       add_hop(*logical, *datapath, sender, receiver, hops);
+      const auto row = rows_.find(logical->hint);
+      if (row == rows_.end() || row->second.first != "ACL" || !acts_in("ACL", logical->stage)) continue;
+      seen.acl = row->second.second;
+      seen.on = datapath->second;
+      seen.packet.outport = logical->stage.starts_with("ls_out")
+                                ? outport_of(seen, sender.ip.v6, testbed_.network())
+                                : PortChoice{};
+      hits.push_back(seen);
     }
   }
   return hops;
 }
 
 Result<> Explainer::explain(const Probe& probe, Outcome& outcome) {
+  KILN_TRY(applied_acls(probe, outcome));
+  return {};
+}
+
+Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome& outcome) {
   Path& path = outcome.path.emplace();
-  if (outcome.reached == Reached::nothing) return {};
+  std::vector<AclHit> hits;
+  if (outcome.reached == Reached::nothing) return hits;
   if (!prepared_) KILN_TRY(prepare());
   KILN_TRY(testbed_.forget_connections());
   KILN_TRY_ASSIGN(const Reached again, prober_.replay(probe, outcome));
@@ -266,11 +297,17 @@ Result<> Explainer::explain(const Probe& probe, Outcome& outcome) {
         resolves ? again == Reached::source : is_request_flow(flow, probe, outcome.source_port);
     std::vector<Hop>& hops = is_request ? path.request : path.reply;
     if (std::ranges::any_of(hops, &Hop::drops)) continue;
+    AclHit sent{{}, {}, is_request, (is_request ? rules_.request_of(probe) : rules_.reply_of(probe)).packet};
+    const auto sender = testbed_.network().ports().find(is_request ? probe.from.port : outcome.receiver);
+    sent.packet.inport =
+        sender == testbed_.network().ports().end() ? PortChoice{{}, true} : PortChoice{{&sender->second}};
+    std::vector<AclHit> ignored;
     KILN_TRY_ASSIGN(
-        hops, follow(flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from));
+        hops, follow(flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,
+                     std::move(sent), resolves ? ignored : hits));
   }
   path.decided_by = deciding_hop(path, again);
-  return {};
+  return hits;
 }
 
 }  // namespace kiln::checks

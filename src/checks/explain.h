@@ -10,7 +10,9 @@
 #include "base/uuid.h"
 #include "checks/probe.h"
 #include "checks/prober.h"
+#include "checks/rules.h"
 #include "checks/testbed.h"
+#include "checks/traced_packet.h"
 
 namespace kiln::checks {
 
@@ -21,10 +23,13 @@ namespace kiln::checks {
 /// behind each flow, a rule's cookie identifies a logical flow, and that names its row.
 class Explainer {
  public:
-  Explainer(Testbed& testbed, Prober& prober) : testbed_(testbed), prober_(prober) {}
+  Explainer(Testbed& testbed, Prober& prober, const Rules& rules)
+      : testbed_(testbed), prober_(prober), rules_(rules) {}
 
   /// Sets `outcome.path`. If the second attempt ends differently, the verdict becomes `unknown`.
   Result<> explain(const Probe& probe, Outcome& outcome);
+  /// Does the same, and returns the ACLs that OVN applied to the request and the reply.
+  Result<std::vector<AclHit>> applied_acls(const Probe& probe, Outcome& outcome);
 
  private:
   struct LogicalFlow {
@@ -35,14 +40,17 @@ class Explainer {
   using RowId = std::pair<std::string, Uuid>;  ///< a table and a row
 
   Result<> prepare();
+  /// `seen` starts as the packet that was sent. A copy is added to `hits` for each ACL.
   Result<std::vector<Hop>> follow(const std::string& first_flow, const std::vector<std::string>& flows,
-                                  const End& sender, const End& receiver);
+                                  const End& sender, const End& receiver, AclHit seen,
+                                  std::vector<AclHit>& hits);
   Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
                std::vector<Hop>& hops) const;
 
   Testbed& testbed_;
   Prober& prober_;
+  const Rules& rules_;
   bool prepared_ = false;
   std::vector<Uuid> flow_uuids_;  ///< sorted
   std::map<std::uint32_t, LogicalFlow> flows_;

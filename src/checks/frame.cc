@@ -18,7 +18,7 @@ namespace {
 using Kind = Frame::Kind;
 
 constexpr unsigned kIcmp4 = IPPROTO_ICMP, kIcmp6 = IPPROTO_ICMPV6;
-constexpr unsigned kSyn = 0x02, kReset = 0x04, kAck = 0x10;
+constexpr unsigned kSyn = kTcpSyn, kReset = 0x04, kAck = kTcpAck;
 constexpr unsigned kEcho4 = 8, kEchoReply4 = 0, kEcho6 = 128, kEchoReply6 = 129;
 constexpr unsigned kNeighbourSolicitation = 135, kNeighbourAdvertisement = 136;
 constexpr std::string_view kAsking = "kiln?", kAnswering = "kiln!";
@@ -44,33 +44,36 @@ std::string checksum(std::string_view bytes) {
 }
 
 /// The EtherType and the IP packet around a segment, whose checksum is filled in at `checksum_at`.
-std::string ip_packet(const Ip& source, const Ip& destination, unsigned protocol, unsigned hop_limit,
+std::string ip_packet(const Ip& source, const Ip& destination, unsigned protocol, const Header& fields,
                       std::string segment, std::size_t checksum_at) {
   const std::string addresses = bytes_of(source) + bytes_of(destination);
   const std::string pseudo_header =
       protocol == kIcmp4 ? "" : addresses + two_bytes(protocol) + two_bytes(segment.size());
   segment.replace(checksum_at, 2, checksum(pseudo_header + segment));
+  const auto hop_limit = static_cast<unsigned>(fields.ttl);
+  const auto traffic_class = static_cast<unsigned>(fields.dscp << 2 | fields.ecn);
   if (source.v6)
-    return two_bytes(ETHERTYPE_IPV6) + to_bytes(0x60000000, 4) + two_bytes(segment.size()) +
-           two_bytes(protocol << 8 | hop_limit) + addresses + segment;
-  std::string header = two_bytes(0x4500) + two_bytes(20 + segment.size()) + to_bytes(0x4000, 4) +
-                       two_bytes(hop_limit << 8 | protocol) + two_bytes(0) + addresses;
+    return two_bytes(ETHERTYPE_IPV6) +
+           to_bytes(0x60000000 | traffic_class << 20 | static_cast<unsigned>(fields.flow_label), 4) +
+           two_bytes(segment.size()) + two_bytes(protocol << 8 | hop_limit) + addresses + segment;
+  std::string header = two_bytes(0x4500 | traffic_class) + two_bytes(20 + segment.size()) +
+                       to_bytes(0x4000, 4) + two_bytes(hop_limit << 8 | protocol) + two_bytes(0) + addresses;
   header.replace(10, 2, checksum(header));
   return two_bytes(ETHERTYPE_IP) + header + segment;
 }
 
 std::string data_packet(const Frame& frame) {
-  constexpr unsigned kHopLimit = 64;
   const bool asks = frame.kind == Kind::request;
   const std::string ports = port_bytes(frame.source_port) + port_bytes(frame.destination_port);
   const std::string payload = std::string(asks ? kAsking : kAnswering) + to_bytes(frame.id, 4);
   const auto packet = [&](unsigned protocol, const std::string& segment, std::size_t checksum_at) {
-    return ip_packet(frame.source, frame.destination, protocol, kHopLimit, segment, checksum_at);
+    return ip_packet(frame.source, frame.destination, protocol, frame.header, segment, checksum_at);
   };
   if (frame.protocol == Protocol::tcp)
     return packet(IPPROTO_TCP,
                   ports + to_bytes(asks ? frame.id : 1, 4) + to_bytes(asks ? 0 : frame.id + 1, 4) +
-                      two_bytes(0x5000 | (asks ? kSyn : kSyn | kAck)) + two_bytes(64240) + to_bytes(0, 4),
+                      two_bytes(0x5000 | static_cast<unsigned>(frame.header.tcp_flags) | (asks ? 0 : kAck)) +
+                      two_bytes(64240) + to_bytes(0, 4),
                   16);
   if (frame.protocol == Protocol::udp)
     return packet(IPPROTO_UDP, ports + two_bytes(8 + payload.size()) + two_bytes(0) + payload, 6);
@@ -92,7 +95,7 @@ std::string neighbour_packet(const Frame& frame) {
                               two_bytes(0) + to_bytes(asks ? 0 : 0x60000000, 4) +
                               bytes_of(asks ? frame.destination : frame.source) +
                               two_bytes(asks ? 0x0101 : 0x0201) + own_mac;
-  return ip_packet(frame.source, asks ? solicited_node : frame.destination, kIcmp6, 255, message, 2);
+  return ip_packet(frame.source, asks ? solicited_node : frame.destination, kIcmp6, {.ttl = 255}, message, 2);
 }
 
 /// Reads big-endian fields. A field beyond the end reads as 0 and makes the frame invalid.

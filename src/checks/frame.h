@@ -36,6 +36,7 @@ struct Frame {
   int source_port = 0;  ///< For ICMP, both ports are the identifier.
   int destination_port = 0;
   std::uint32_t id = 0;  ///< Identifies a request and its reply. NAT does not change it.
+  Header header = {};    ///< It is only sent, and its source port is ignored.
 
   bool operator==(const Frame&) const = default;
 };

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -42,11 +43,28 @@ struct Via {
   auto operator<=>(const Via&) const = default;
 };
 
+inline constexpr int kTcpSyn = 0x02, kTcpAck = 0x10;
+
+/// The header fields that a sender is free to choose. The reply uses the same values.
+struct Header {
+  int source_port = 0;  ///< 0: a new ephemeral port for each attempt
+  int dscp = 0;
+  int ecn = 0;
+  int ttl = 64;
+  int flow_label = 0;
+  int tcp_flags = kTcpSyn;
+
+  /// The fields that differ from these defaults, by their names in a match.
+  std::vector<std::pair<std::string, int>> unusual(Protocol protocol) const;
+  auto operator<=>(const Header&) const = default;
+};
+
 struct Probe {
   End from;
   End to;
   Service service;
   std::optional<Via> via = {};  ///< The request is addressed to this instead of `to`.
+  Header header = {};
 
   /// "web/web1 (10.0.1.11) -> db/db1 (10.0.2.21) tcp/5432".
   std::string text(std::string_view arrow) const;
@@ -90,6 +108,13 @@ enum class Reached {
   source_again,   ///< The reply arrived.
 };
 
+/// One attempt of a probe.
+struct Sent {
+  std::size_t first_hop = 0;
+  int source_port = 0;
+  std::string receiver = {};
+};
+
 struct Outcome {
   Verdict verdict = Verdict::unknown;
   std::string reason = {};  ///< what was seen; "" for a plain `allow`
@@ -100,7 +125,8 @@ struct Outcome {
   /// The attempt that settled the verdict. Prober::replay() repeats it.
   std::size_t first_hop = 0;
   int source_port = 0;
-  std::optional<Path> path = {};  ///< set if it was asked for
+  std::optional<Path> path = {};    ///< set if it was asked for
+  std::vector<Sent> attempts = {};  ///< that the verdict depends on, except repeated arrivals at one receiver
 };
 
 }  // namespace kiln::checks

@@ -38,13 +38,6 @@ std::vector<const Translation*> translations_for(const Probe& probe, const Netwo
   return network.translations_of(destination.ip, {probe.service.protocol, destination.port});
 }
 
-std::size_t backends_of(const Probe& probe, const Network& network) {
-  std::size_t count = 1;
-  for (const Translation* const translation : translations_for(probe, network))
-    count = std::max(count, translation->inner.size());
-  return count;
-}
-
 /// A load balancer picks backends by a hash. After this many connections, the chance that one of them was
 /// never picked is below 1 in 1,000.
 std::size_t connections_to_reach(std::size_t backends) {
@@ -71,7 +64,29 @@ bool has_address(const Port& port, const Ip& ip) {
   return std::ranges::find(port.addresses, ip, &HostAddress::ip) != port.addresses.end();
 }
 
+/// False if connection tracking could take one probe for part of the other's connection.
+bool can_share_round(const Probe& one, const Probe& other) {
+  const int port = one.header.source_port;
+  const int other_port = other.header.source_port;
+  if (port == 0 || other_port == 0) return port == other_port;
+  if (port != other_port && port != other.service.port && other_port != one.service.port) return true;
+  const auto is_direct = [](const Probe& probe) {
+    return !probe.via && !probe.from.port.empty() && !probe.to.port.empty();
+  };
+  const auto ends = [](const Probe& probe) {
+    return std::set<Via>{{probe.from.ip, probe.header.source_port}, {probe.to.ip, probe.service.port}};
+  };
+  return is_direct(one) && is_direct(other) && ends(one) != ends(other);
+}
+
 }  // namespace
+
+std::size_t backends_of(const Probe& probe, const Network& network) {
+  std::size_t count = 1;
+  for (const Translation* const translation : translations_for(probe, network))
+    count = std::max(count, translation->inner.size());
+  return count;
+}
 
 Prober::Prober(Testbed& testbed, std::vector<int> source_ports)
     : testbed_(testbed), network_(testbed.network()), source_ports_(std::move(source_ports)) {}
@@ -124,9 +139,11 @@ std::set<std::string> Prober::ports_for(const Probe& probe) const {
 std::vector<Prober::Attempt> Prober::attempts_for(const Probe& probe) const {
   const std::vector<FirstHop> hops = first_hops(probe.from, destination_of(probe).ip, network_);
   std::vector<Attempt> attempts;
+  // With a fixed source port, a load balancer always picks the same backend.
+  const std::size_t count =
+      probe.header.source_port != 0 ? 1 : connections_to_reach(backends_of(probe, network_));
   for (std::size_t number = 0; number < hops.size(); ++number)
-    attempts.insert(attempts.end(), connections_to_reach(backends_of(probe, network_)),
-                    {&probe, number, hops[number]});
+    attempts.insert(attempts.end(), count, {&probe, number, hops[number]});
   return attempts;
 }
 
@@ -153,6 +170,17 @@ Outcome Prober::combine(const std::vector<Attempt>& attempts) {
   return outcome_of(*std::ranges::max_element(attempts, {}, &Attempt::reached), Verdict::deny);
 }
 
+std::vector<Sent> Prober::distinct(const std::vector<Attempt>& attempts, Verdict verdict) {
+  std::vector<Sent> sent;
+  std::set<std::pair<std::size_t, std::string>> arrivals;
+  for (const Attempt& attempt : attempts) {
+    if (verdict == Verdict::allow && attempt.reached != Reached::source_again) continue;
+    if (attempt.receiver.empty() || arrivals.emplace(attempt.hop_number, attempt.receiver).second)
+      sent.push_back({attempt.hop_number, attempt.source_port, attempt.receiver});
+  }
+  return sent;
+}
+
 Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
                                          const std::function<void(std::size_t)>& on_progress) {
   std::vector<Outcome> outcomes(probes.size());
@@ -174,16 +202,26 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
     const std::size_t first = next;
     std::deque<std::vector<Attempt>> groups;
     std::vector<Attempt*> all;
-    while (next < open.size() && all.size() < kBatch)
+    const auto fits = [&](const Attempt* other) {
+      return can_share_round(probes[open[next]], *other->probe);
+    };
+    while (next < open.size() && all.size() < kBatch && std::ranges::all_of(all, fits))
       for (Attempt& attempt : groups.emplace_back(attempts_for(probes[open[next++]])))
         all.push_back(&attempt);
     while (!all.empty()) {
-      const auto rest = all.begin() + static_cast<std::ptrdiff_t>(std::min(kBatch, all.size()));
+      // The attempts of one probe through different first hops would share a fixed source port.
+      const auto is_repeated = [](const Attempt* one, const Attempt* other) {
+        return one->probe == other->probe && one->probe->header.source_port != 0;
+      };
+      const auto size =
+          static_cast<std::size_t>(std::ranges::adjacent_find(all, is_repeated) - all.begin()) + 1;
+      const auto rest = all.begin() + static_cast<std::ptrdiff_t>(std::min({kBatch, size, all.size()}));
       KILN_TRY(send_until_conclusive({all.begin(), rest}));
       all.erase(all.begin(), rest);
     }
     for (std::size_t at = first; at < next; ++at) {
       Outcome& outcome = outcomes[open[at]] = combine(groups[at - first]);
+      outcome.attempts = distinct(groups[at - first], outcome.verdict);
       if (outcome.verdict != Verdict::allow) outcome.reason += backend_hint(probes[open[at]], network_);
     }
     on_progress(next + probes.size() - open.size());
@@ -204,12 +242,15 @@ Result<Reached> Prober::replay(const Probe& probe, const Outcome& outcome) {
 Result<> Prober::send_until_conclusive(std::vector<Attempt*> attempts) {
   const ovsdb::Deadline deadline(std::chrono::seconds(30));
   for (Duration pause{2};; pause = std::min(pause * 2, Duration{500})) {
-    if (used_ports_ + attempts.size() > source_ports_.size()) {
+    const bool has_fixed_ports = attempts.front()->probe->header.source_port != 0;
+    if (std::exchange(had_fixed_ports_, has_fixed_ports) || has_fixed_ports ||
+        used_ports_ + attempts.size() > source_ports_.size()) {
       KILN_TRY(testbed_.forget_connections());
       used_ports_ = 0;
     }
     for (Attempt* const attempt : attempts)
-      attempt->source_port = source_ports_[used_ports_++ % source_ports_.size()];
+      attempt->source_port = has_fixed_ports ? attempt->probe->header.source_port
+                                             : source_ports_[used_ports_++ % source_ports_.size()];
     KILN_TRY(exchange(attempts));
     std::erase_if(attempts, [](const Attempt* attempt) { return attempt->reached == Reached::source_again; });
     if (attempts.empty() || !router_is_learning_) return {};
@@ -238,7 +279,8 @@ Result<> Prober::exchange(const std::vector<Attempt*>& attempts) {
                         .source_port = attempt->source_port,
                         .destination_port = probe.service.protocol == Protocol::icmp ? attempt->source_port
                                                                                      : destination.port,
-                        .id = ++last_id_};
+                        .id = ++last_id_,
+                        .header = probe.header};
     in_flight_[last_id_] = attempt;
     transmit(attempt->hop, attempt->request, *attempt);
   }
@@ -382,7 +424,8 @@ void Prober::on_request(const std::string& interface, const Frame& frame, Attemp
                     frame.protocol,
                     frame.destination_port,
                     frame.source_port,
-                    frame.id};
+                    frame.id,
+                    attempt.probe->header};
   const FirstHop back{interface, frame.vlan, frame.destination_mac, frame.source_mac};
   if (!is_own) {
     attempt.untranslated = port == nullptr && frame.source.is_private() && !frame.destination.is_private() &&

@@ -19,6 +19,9 @@
 
 namespace kiln::checks {
 
+/// The number of hosts that a load balancer can send the probe to; 1 without a load balancer.
+std::size_t backends_of(const Probe& probe, const Network& network);
+
 /// Sends probes through a testbed. It plays every host: it resolves next hops, answers ARP and neighbour
 /// discovery, and replies to requests.
 class Prober {
@@ -56,6 +59,7 @@ class Prober {
   std::set<std::string> ports_for(const Probe& probe) const;
   std::vector<Attempt> attempts_for(const Probe& probe) const;
   static Outcome combine(const std::vector<Attempt>& attempts);
+  static std::vector<Sent> distinct(const std::vector<Attempt>& attempts, Verdict verdict);
 
   Result<> send_until_conclusive(std::vector<Attempt*> attempts);
   Result<> exchange(const std::vector<Attempt*>& attempts);
@@ -72,6 +76,7 @@ class Prober {
   const Network& network_;
   std::vector<int> source_ports_;
   std::size_t used_ports_ = 0;
+  bool had_fixed_ports_ = false;  ///< in the last round
   std::uint32_t last_id_ = 0;
   std::map<std::uint32_t, Attempt*> in_flight_;
   std::map<Neighbour, Mac> neighbours_;

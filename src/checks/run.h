@@ -53,6 +53,8 @@ Result<ProbeResult> trace(const std::string& from, const std::string& to, const 
 
 /// "dropped by ACL db/deny-all (kiln.toml:31): drop, to-lport, priority 1000: …", or "" without a path.
 std::string cause_text(const Outcome& outcome);
+/// "dropped by ACL db/deny-all", or "" without a path.
+std::string short_cause_text(const Outcome& outcome);
 /// "allowed", or "denied: the request did not arrive".
 std::string verdict_text(const Outcome& outcome);
 

@@ -27,6 +27,8 @@ json hop_json(const checks::Hop& hop) {
 json probe_json(const checks::ProbeResult& result) {
   const auto& [probe, outcome] = result;
   const bool has_port = probe.service.protocol != checks::Protocol::icmp;
+  json fields = json::object();
+  for (const auto& [name, value] : probe.header.unusual(probe.service.protocol)) fields[name] = value;
   return {{"from", probe.from.name()},
           {"to", probe.to.name()},
           {"from_address", probe.from.ip.text()},
@@ -36,6 +38,7 @@ json probe_json(const checks::ProbeResult& result) {
                             : json()},
           {"protocol", to_string(probe.service.protocol)},
           {"port", has_port ? json(probe.service.port) : json()},
+          {"fields", std::move(fields)},
           {"verdict", to_string(outcome.verdict)},
           {"reason", outcome.reason},
           {"decided_by",

@@ -33,7 +33,9 @@ std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style
 std::string check_result_text(const checks::CheckResult& check, const Style& style, bool verbose) {
   const std::size_t failures = check.failures();
   std::string about = coverage_text(check);
-  if (failures > 0) about = fmt::format("{} of {}", failures, about);
+  if (failures > 0)
+    about =
+        std::to_string(failures) + (check.connections > check.probes.size() ? " failed; " : " of ") + about;
   if (!check.passed()) about += ", " + file_and_line(check.place);
   std::string text = fmt::format(
       "  {} {} {}\n",
@@ -66,8 +68,10 @@ std::string hops_text(const char* heading, const std::vector<checks::Hop>& hops,
 
 std::string coverage_text(const checks::CheckResult& check) {
   return count_of(check.probes.size(), "probe", "probes") +
-         (check.connections > check.probes.size() ? fmt::format(" for {} connections", check.connections)
-                                                  : "");
+         (check.connections > check.probes.size()
+              ? fmt::format(" {} for {} connections", check.probes.size() == 1 ? "stands" : "stand",
+                            check.connections)
+              : "");
 }
 
 std::string rejection_text(const health::RejectedRow& row) {
@@ -129,16 +133,23 @@ std::string test_text(const checks::TestRun& run, const Style& style, bool verbo
 std::string trace_text(const checks::ProbeResult& result, const std::string& about, const Style& style) {
   const checks::Outcome& outcome = result.outcome;
   const checks::Path path = outcome.path.value_or(checks::Path{});
-  const std::string cause = checks::cause_text(outcome);
   std::string text = hanging("", one_line(result.probe.text(style.arrow())), style, Tone::strong) +
                      hanging("", about, style, Tone::dim) + '\n';
   text += hops_text("Request", path.request, style);
   if (!outcome.receiver.empty()) text += hanging("  arrives at ", one_line(outcome.receiver), style);
   text += hops_text("Reply", path.reply, style);
   if (!path.request.empty()) text += '\n';
-  text += hanging("", one_line(checks::verdict_text(outcome)), style,
-                  outcome.verdict == checks::Verdict::allow ? Tone::good : Tone::bad);
-  return cause.empty() ? text : text + hanging("", one_line(cause), style);
+  // The details of the cause are repeated only if they add to those of the listed hop.
+  const auto is_listed = [&](const std::vector<checks::Hop>& hops) {
+    return std::ranges::find(hops, path.decided_by) != hops.end();
+  };
+  const std::string cause = is_listed(path.request) || is_listed(path.reply)
+                                ? checks::short_cause_text(outcome)
+                                : checks::cause_text(outcome);
+  const std::string verdict = checks::verdict_text(outcome);
+  const std::string last = cause.empty() ? verdict : outcome.reason.empty() ? cause : verdict + "; " + cause;
+  return text + hanging("", one_line(last), style,
+                        outcome.verdict == checks::Verdict::allow ? Tone::good : Tone::bad);
 }
 
 }  // namespace kiln::render

@@ -25,7 +25,7 @@ std::string trace_text(const checks::ProbeResult& result, const std::string& abo
 
 /// "2 checks passed, 1 failed, 1 row rejected by OVN".
 std::string test_summary(const checks::TestRun& run);
-/// "6 probes", or "14 probes for 312 connections".
+/// "6 probes", or "14 probes stand for 312 connections".
 std::string coverage_text(const checks::CheckResult& check);
 /// Why a check failed, in a few lines.
 std::vector<std::string> failure_lines(const checks::CheckResult& check);

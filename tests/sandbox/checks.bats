@@ -18,7 +18,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   for release in 23.03 25.03 26.03; do
     kiln sandbox fetch --ovn "$release"
     run -0 kiln test --ovn "$release"
-    shows "nothing else reaches the database (* probes for * connections)*4 checks passed"
+    shows "nothing else reaches the database (* probes stand for * connections)*4 checks passed"
   done
   run -0 kiln test "$root/examples/everything.toml"
   [ -z "$(ls "$TMPDIR")" ]

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares the verdicts of `kiln test` on seeded random policies with a small model of OVN's ACLs.
 
-    policies.py verdicts RELEASE FIRST COUNT   54 probes for each policy
+    policies.py verdicts RELEASE FIRST COUNT   54 checks for each policy
     policies.py changes RELEASE FIRST COUNT    `--since` between two policies, for every pair of ports
 """
 import ipaddress
@@ -15,6 +15,7 @@ from pathlib import Path
 
 SERVICES = [("tcp", 22), ("tcp", 80), ("tcp", 443), ("tcp", 8080), ("udp", 53), ("udp", 123), ("udp", 5000), ("tcp", 1024), ("icmp", None)]
 EPHEMERAL = 40000
+SOURCE_PORTS = (1, 22, 50, 124, 1024)  # one of each class that the rules can tell apart
 PER_SANDBOX = 10
 
 
@@ -67,10 +68,10 @@ class Policy:
         switch = port.split("/")[0]
         return any(acl["action"] == "allow-related" and any(p.split("/")[0] == switch for p in self.groups[acl["group"]]) for acl in self.acls)
 
-    def allows(self, source, target, protocol, number):
+    def allows(self, source, target, protocol, number, source_port=EPHEMERAL):
         return (self.passes(source, False, target, protocol, number) and self.passes(target, True, source, protocol, number)
-                and (self.is_stateful(target) or self.passes(target, False, source, protocol, EPHEMERAL))
-                and (self.is_stateful(source) or self.passes(source, True, target, protocol, EPHEMERAL)))
+                and (self.is_stateful(target) or self.passes(target, False, source, protocol, source_port))
+                and (self.is_stateful(source) or self.passes(source, True, target, protocol, source_port)))
 
     def toml(self):
         text = ""
@@ -95,20 +96,24 @@ def kiln_test(text, release, *options):
 
 
 def verdicts(release, seeds):
-    seen = {"allow": 0, "deny": 0, "wrong": 0}
+    seen = {"allow": 0, "deny": 0, "wrong": 0, "open from another source port": 0}
     for start in range(0, len(seeds), PER_SANDBOX):
-        text = ""
+        text, passes = "", []
         for policy in (Policy(seed, seed, 5) for seed in seeds[start:start + PER_SANDBOX]):
             text += policy.toml()
             for source, target in policy.rng.sample(list(itertools.permutations(policy.ports, 2)), 6):
                 for protocol, number in SERVICES:
                     expect = "allow" if policy.allows(source, target, protocol, number) else "deny"
+                    passes.append(expect == "allow" or not any(policy.allows(source, target, protocol, number, port) for port in SOURCE_PORTS))
                     text += f'[[checks]]\nfrom = "{source}"\nto = "{target}"\n{protocol} = {number or "true"}\nexpect = "{expect}"\n'
-        for check in kiln_test(text, release)["checks"]:
-            (probe,) = check["probes"]
-            seen[check["expect"] if probe["verdict"] == check["expect"] else "wrong"] += 1
-            if not check["passed"]:
-                print(check["name"], probe)
+        for check, must_pass in zip(kiln_test(text, release)["checks"], passes, strict=True):
+            ordinary, *variants = check["probes"]
+            is_right = (ordinary["verdict"] == check["expect"] and check["passed"] == must_pass
+                        and all(variant["verdict"] != "unknown" for variant in variants))
+            seen[check["expect"] if is_right else "wrong"] += 1
+            seen["open from another source port"] += not must_pass
+            if not is_right:
+                print(check)
     print(seen)
     return seen["wrong"] == 0 and min(seen["allow"], seen["deny"]) > 54 * len(seeds) / 10
 

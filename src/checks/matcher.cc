@@ -1,0 +1,119 @@
+#include "checks/matcher.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/uuid.h"
+#include "checks/classes.h"
+#include "checks/ip.h"
+#include "checks/network.h"
+#include "match/expression.h"
+#include "match/fields.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+using match::Constant;
+using match::Operator;
+
+/// True for the predicates that select multicast, neighbour discovery or tagged frames.
+bool is_false_for_probes(const std::string& field) {
+  return field.contains("cast") || field.starts_with("nd") || field.starts_with("mld") ||
+         field == "vlan.present";
+}
+
+}  // namespace
+
+bool Matcher::may_match(const match::Expression& expression, const Packet& packet, bool negated) const {
+  using enum match::Expression::Kind;
+  if (expression.kind == boolean) return expression.truth != negated;
+  if (expression.kind == comparison) return may_hold(expression.comparison, packet, negated);
+  if (expression.kind == negation) return may_match(expression.operands.front(), packet, !negated);
+  if (expression.kind != all && expression.kind != any) return true;
+  const auto may = [&](const match::Expression& operand) { return may_match(operand, packet, negated); };
+  return (expression.kind == all) != negated ? std::ranges::all_of(expression.operands, may)
+                                             : std::ranges::any_of(expression.operands, may);
+}
+
+bool Matcher::may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const {
+  using Type = match::Field::Type;
+  const match::Field* const field = match::find_field(comparison.field);
+  const auto has_kind = [&](Constant::Kind kind) {
+    return std::ranges::find(comparison.constants, kind, &Constant::kind) != comparison.constants.end();
+  };
+  if (field == nullptr || has_kind(Constant::Kind::variable)) return true;
+  if (field->type == Type::port) {  // OVN accepts only tests for equality
+    const PortChoice& choice = comparison.field == "inport" ? packet.inport : packet.outport;
+    return std::ranges::any_of(comparison.constants, [&](const Constant& constant) {
+      const auto is_named = [&](const Port* port) {
+        return constant.kind == Constant::Kind::port_group ? port->groups.contains(constant.name)
+                                                           : port->name == constant.name;
+      };
+      return std::ranges::any_of(choice.hosts, is_named) || (choice.link && names_link(constant));
+    });
+  }
+  const auto fits = [&](Number value) { return holds(comparison, value) != negated; };
+  // The prerequisites of a field also apply under a negation. Those of a predicate are negated with it.
+  if ((field->protocols & packet.protocols) == 0) return field->type == Type::predicate && fits(0);
+  if (is_false_for_probes(comparison.field)) return fits(0);
+  if (field->type == Type::nominal_predicate) return fits(1);
+  const auto known = packet.values.find(comparison.field);
+  return known == packet.values.end() || std::ranges::any_of(known->second, fits);
+}
+
+bool Matcher::holds(const match::Comparison& comparison, Number value) const {
+  if (const auto& bits = comparison.bits) value = value >> bits->low & low_bits(bits->high - bits->low + 1);
+  if (comparison.op == Operator::none) return value != 0;
+  if (comparison.op == Operator::equal || comparison.op == Operator::not_equal) {
+    const auto covers = [&](const Pattern& pattern) { return ((value ^ pattern.value) & pattern.mask) == 0; };
+    const bool is_listed = std::ranges::any_of(comparison.constants, [&](const Constant& constant) {
+      if (!constant.numeric()) return std::ranges::any_of(address_set(constant.name), covers);
+      return covers({number_of(constant.value), constant.mask ? number_of(*constant.mask) : ~Number{0}});
+    });
+    return is_listed == (comparison.op == Operator::equal);
+  }
+  const Number limit = number_of(comparison.constants.front().value);
+  if (value == limit)
+    return comparison.op == Operator::less_equal || comparison.op == Operator::greater_equal;
+  return (value < limit) == (comparison.op == Operator::less || comparison.op == Operator::less_equal);
+}
+
+const std::vector<Pattern>& Matcher::address_set(const std::string& name) const {
+  const auto [found, is_new] = address_sets_.try_emplace(name);
+  std::vector<Pattern>& patterns = found->second;
+  if (!is_new) return patterns;
+  for (const auto& [uuid, row] : network_.table("Address_Set")) {
+    if (text_in(row, "name") != name) continue;
+    for (const std::string& text : ovsdb::column(row, "addresses").as_strings())
+      if (const auto parsed = parse_address_pattern(text)) patterns.push_back(parsed->pattern);
+  }
+  if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) return patterns;
+  const std::string group = name.substr(0, name.rfind('_'));
+  for (const auto& [label, port] : network_.ports())
+    for (const HostAddress& address : port.addresses)
+      if (address.ip.v6 == name.ends_with('6') && port.groups.contains(group))
+        patterns.push_back({address.ip.value, ~Number{0}});
+  return patterns;
+}
+
+bool Matcher::names_link(const Constant& constant) const {
+  if (!has_links_) {
+    std::set<Uuid> uuids;
+    for (const auto& [uuid, row] : network_.table("Logical_Switch_Port"))
+      if (!is_host_port(row)) {
+        uuids.insert(uuid);
+        links_.insert(text_in(row, "name"));
+      }
+    for (const auto& [uuid, row] : network_.table("Logical_Router_Port")) links_.insert(text_in(row, "name"));
+    for (const auto& [uuid, row] : network_.table("Port_Group"))
+      for (const Uuid& member : ovsdb::column(row, "ports").as_uuids())
+        if (uuids.contains(member)) links_.insert('@' + text_in(row, "name"));
+    has_links_ = true;
+  }
+  return links_.contains(constant.kind == Constant::Kind::port_group ? '@' + constant.name : constant.name);
+}
+
+}  // namespace kiln::checks

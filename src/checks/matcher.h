@@ -1,0 +1,55 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checks/classes.h"
+#include "checks/ip.h"
+#include "checks/network.h"
+#include "match/expression.h"
+#include "match/fields.h"
+
+/// Evaluates OVN matches. Verdicts never come from here: this finds the rules that deserve a closer look.
+
+namespace kiln::checks {
+
+/// The logical ports that `inport` or `outport` can be.
+struct PortChoice {
+  std::vector<const Port*> hosts = {};
+  bool link = false;  ///< any port that leads to a router or a physical network
+};
+
+/// What is known about a unicast IP packet.
+struct Packet {
+  match::Protocols protocols = 0;
+  /// The possible values of fields, by their names in a match. A field that is missing can have any value.
+  std::map<std::string, std::vector<Number>, std::less<>> values = {};
+  PortChoice inport = {};
+  PortChoice outport = {};
+};
+
+class Matcher {
+ public:
+  /// The network must outlive this object.
+  explicit Matcher(const Network& network) : network_(network) {}
+
+  /// False only if the match is false for all values that the packet can have.
+  bool may_match(const match::Expression& expression, const Packet& packet, bool negated = false) const;
+  /// The result of a comparison for one value of its field.
+  bool holds(const match::Comparison& comparison, Number value) const;
+
+ private:
+  bool may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
+  const std::vector<Pattern>& address_set(const std::string& name) const;
+  bool names_link(const match::Constant& constant) const;
+
+  const Network& network_;
+  mutable std::map<std::string, std::vector<Pattern>> address_sets_;
+  mutable std::set<std::string> links_;  ///< ports, and `@` with the name of each group that contains one
+  mutable bool has_links_ = false;
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,55 @@
+#include "checks/matcher.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "base/uuid.h"
+#include "checks/network.h"
+#include "checks/traced_packet.h"
+#include "match/fields.h"
+#include "match/parse.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+/// Evaluates a match for a TCP packet from 10.0.1.11 to port 22, whose destination NAT has changed.
+bool may_match_ssh(const std::string& text) {
+  ovsdb::Tables tables;
+  tables["Address_Set"][Uuid{}] = {{"name", "offices"}, {"addresses", "10.0.1.0/24"}};
+  const Network network(tables, {});
+  const Port port{.uuid = {}, .name = "db1", .label = "db/db1", .on = {}, .groups = {"db"}};
+  Packet packet{.protocols = match::protocols::kTcp & match::protocols::kIp4, .outport = {{&port}}};
+  read_trace_line("Flow: ct_state=new|trk,ct_nw_src=192.0.2.1,nw_src=10.0.1.11,nw_dst=192.0.2.2,tp_dst=22",
+                  packet);
+  read_trace_line("    set_field:10.0.2.21->ip_dst", packet);
+  return Matcher(network).may_match(match::parse(text).expression.value(), packet);
+}
+
+}  // namespace
+
+TEST(Matcher, known_fields_decide_a_match) {
+  for (const char* const text : {"outport == @db && ip", "outport == \"db1\"", "ip4.src == $offices",
+                                 "ip4.dst == 10.0.2.0/24", "22 <= tcp.dst <= 22", "tcp.dst[1..2] == 3",
+                                 "udp || tcp.dst != {80, 443}", "ct.new && !ct.est", "!eth.mcast"})
+    EXPECT_TRUE(may_match_ssh(text)) << text;
+  for (const char* const text :
+       {"outport == @web", "inport == @db", "ip6", "arp", "ip4.src != $offices", "ip4.dst == 192.0.2.2",
+        "tcp.dst < 22", "tcp.dst > 22", "!(tcp.dst == 22 || tcp.dst == 80)", "ct.est", "ip4.mcast", "0"})
+    EXPECT_FALSE(may_match_ssh(text)) << text;
+}
+
+TEST(Matcher, prerequisites_apply_under_a_negation) {
+  EXPECT_FALSE(may_match_ssh("udp.dst != 53"));
+  EXPECT_FALSE(may_match_ssh("!(udp.dst == 53)"));
+  EXPECT_TRUE(may_match_ssh("!ip6.mcast"));
+}
+
+TEST(Matcher, an_unknown_field_can_have_any_value) {
+  EXPECT_TRUE(may_match_ssh("tcp.src == 53"));
+  EXPECT_TRUE(may_match_ssh("tcp.src != 53"));
+  EXPECT_FALSE(may_match_ssh("tcp.src == 53 && tcp.dst == 80"));
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,164 @@
+#include "checks/rules.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/uuid.h"
+#include "checks/ip.h"
+#include "checks/matcher.h"
+#include "checks/network.h"
+#include "checks/probe.h"
+#include "match/fields.h"
+#include "match/parse.h"
+#include "model/trouble.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+using ovsdb::column;
+
+Rule::Effect effect_of_action(const std::string& action) {
+  if (action == "drop" || action == "reject") return Rule::Effect::drops;
+  return action.starts_with("allow") ? Rule::Effect::allows : Rule::Effect::other;
+}
+
+/// The possible addresses and ports of one end of a connection.
+struct Peer {
+  std::vector<Number> addresses;
+  std::vector<Number> ports;
+  PortChoice logical = {{}, true};
+};
+
+/// The headers that do not depend on the ends.
+Packet plain_packet(const Probe& probe, bool is_request) {
+  using namespace match::protocols;
+  const bool v6 = probe.from.ip.v6;
+  const Protocol protocol = probe.service.protocol;
+  Packet packet{(v6 ? kIp6 : kIp4) & (protocol == Protocol::tcp   ? kTcp
+                                      : protocol == Protocol::udp ? kUdp
+                                                                  : kIcmp4 | kIcmp6)};
+  const auto set = [&](const char* field, int value) { packet.values[field] = {static_cast<Number>(value)}; };
+  set("eth.type", v6 ? 0x86dd : 0x0800);
+  set("ip.proto", protocol == Protocol::tcp ? 6 : protocol == Protocol::udp ? 17 : v6 ? 58 : 1);
+  set("icmp4.type", is_request ? 8 : 0);
+  set("icmp6.type", is_request ? 128 : 129);
+  for (const char* const field :
+       {"icmp4.code", "icmp6.code", "ip.frag", "ip.is_frag", "ip.first_frag", "ip.later_frag"})
+    set(field, 0);
+  // ip.dscp and ip.ecn stay unknown, because OVN 23.03 to 26.03 ignore the value that an ACL compares them
+  // with.
+  set("ip6.label", probe.header.flow_label);
+  set("tcp.flags", probe.header.tcp_flags | (is_request ? 0 : kTcpAck));
+  return packet;
+}
+
+}  // namespace
+
+bool Rule::is_on(const Uuid& logical_switch) const {
+  return std::ranges::binary_search(switches, logical_switch);
+}
+
+Rules::Rules(const Network& network) : network_(network), matcher_(network) {
+  for (const char* const table : {"ACL", "Logical_Router_Policy", "QoS", "NAT"})
+    for (const auto& [uuid, row] : network.table(table)) {
+      match::Parsed parsed = match::parse(text_in(row, "match"));
+      if (!parsed.expression) continue;
+      Rule& rule = rules_[uuid] = {table, uuid, std::move(*parsed.expression),
+                                   effect_of_action(text_in(row, "action")),
+                                   column(row, "priority").as_integer().value_or(0)};
+      const std::string direction = text_in(row, "direction");
+      if (rule.table == "ACL")
+        rule.stage = fmt::format("{} {} {}", direction, column(row, "tier").as_integer().value_or(0),
+                                 direction == "from-lport" && option_in(row, "apply-after-lb") == "true");
+    }
+  read_holders();
+  for (const auto& [uuid, each] : network.switches())
+    if (!each.localnets.empty() || each.routers.size() > 1) transit_switches_.insert(uuid);
+  if (network.table("NAT").empty() && network.translations().empty()) return;
+  for (const Ip& ip : network.own_addresses())
+    if (network.owners(ip).empty()) translated_sources_.push_back(ip);
+}
+
+void Rules::read_holders() {
+  const auto apply = [&](const ovsdb::Row& holder, const std::set<Uuid>& switches) {
+    for (const Uuid& uuid : column(holder, "acls").as_uuids())
+      if (const auto rule = rules_.find(uuid); rule != rules_.end()) {
+        rule->second.switches.insert(rule->second.switches.end(), switches.begin(), switches.end());
+        std::ranges::sort(rule->second.switches);
+      }
+  };
+  std::map<Uuid, Uuid> switch_of;
+  for (const auto& [uuid, row] : network_.table("Logical_Switch")) {
+    apply(row, {uuid});
+    for (const Uuid& port : column(row, "ports").as_uuids()) switch_of[port] = uuid;
+  }
+  for (const auto& [uuid, row] : network_.table("Port_Group")) {
+    std::set<Uuid> switches;
+    for (const Uuid& port : column(row, "ports").as_uuids()) switches.insert(switch_of[port]);
+    apply(row, switches);
+  }
+}
+
+Leg Rules::leg_of(const Probe& probe, bool is_request) const {
+  Leg leg{plain_packet(probe, is_request), {}};
+  const bool v6 = probe.from.ip.v6;
+  const auto add_host = [&](const Port& port, Peer& peer) {
+    peer.logical.hosts.push_back(&port);
+    leg.switches.insert(port.on);
+  };
+  Peer client{{probe.from.ip.value}, {static_cast<Number>(probe.header.source_port)}};
+  Peer server;
+  for (const Ip& ip : translated_sources_)
+    if (ip.v6 == v6) client.addresses.push_back(ip.value);
+  std::vector<Via> targets{{probe.to.ip, probe.service.port}};
+  if (probe.via) targets.push_back(*probe.via);
+  for (const Translation* const translation : network_.translations_of(probe.to.ip, probe.service))
+    for (const Via& inner : translation->inner) {
+      targets.push_back({inner.ip, inner.port == 0 ? probe.service.port : inner.port});
+      for (const Port* const port : network_.owners(inner.ip)) add_host(*port, server);
+    }
+  for (const Via& target : targets) {
+    server.addresses.push_back(target.ip.value);
+    server.ports.push_back(static_cast<Number>(target.port));
+  }
+  if (!probe.from.port.empty()) add_host(network_.ports().at(probe.from.port), client);
+  if (!probe.to.port.empty()) add_host(network_.ports().at(probe.to.port), server);
+  // An outside address can lie behind a host that forwards packets.
+  for (const auto& [end, peer] : {std::pair(&probe.from, &client), std::pair(&probe.to, &server)}) {
+    if (!end->port.empty()) continue;
+    for (const Route& route : network_.routes())
+      if (route.prefix.contains(end->ip))
+        for (const Port* const port : network_.owners(route.next_hop)) add_host(*port, *peer);
+  }
+
+  Packet& packet = leg.packet;
+  for (const auto& [peer, is_source] : {std::pair(&client, is_request), std::pair(&server, !is_request)}) {
+    const std::string end = is_source ? ".src" : ".dst";
+    packet.values[(v6 ? "ip6" : "ip4") + end] = peer->addresses;
+    if (peer->ports.front() != 0)
+      packet.values[std::string(to_string(probe.service.protocol)) + end] = peer->ports;
+    (is_source ? packet.inport : packet.outport) = peer->logical;
+  }
+  return leg;
+}
+
+bool Rules::may_apply(const Rule& rule, const Leg& leg) const {
+  const auto is_on = [&](const Uuid& uuid) { return rule.is_on(uuid); };
+  return (rule.table != "ACL" || std::ranges::any_of(leg.switches, is_on) ||
+          std::ranges::any_of(transit_switches_, is_on)) &&
+         matcher_.may_match(rule.match, leg.packet);
+}
+
+std::string Rules::text(const Rule& rule) const {
+  const Hop hop = network_.name_of(rule.table, rule.uuid);
+  return hop.kind + ' ' + hop.name + place_suffix(hop.place);
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string_view>
+
+#include "base/uuid.h"
+#include "checks/matcher.h"
+
+/// Reads a packet's headers from the output of `ofproto/trace`.
+
+namespace kiln::checks {
+
+/// An ACL that OVN applied to a probe, with the packet as it was at that point.
+struct AclHit {
+  Uuid acl;
+  Uuid on;  ///< the switch
+  bool is_request = true;
+  Packet packet = {};
+};
+
+/// Applies one line of a trace: the flow that it starts with, or an action that changes a field. It records
+/// addresses, ports and the state of connection tracking.
+void read_trace_line(std::string_view line, Packet& packet);
+
+}  // namespace kiln::checks

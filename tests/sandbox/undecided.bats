@@ -1,0 +1,128 @@
+#!/usr/bin/env bats
+# Checks that one ordinary probe would get wrong: overlapping ACLs, and rules about fields that the sender chooses.
+# shellcheck disable=SC2016,SC2154 # matches contain `$`; sandbox.bash sets $file and $root
+
+load sandbox
+
+setup() {
+  own_directory
+  sed '/^\[\[checks/,$d' "$root/examples/checks.toml" > "$file"
+}
+
+check() { printf '[[checks]]\nfrom = "%s"\nto = "%s"\n%s\nexpect = "%s"\n' "$1" "$2" "$3" "${4:-allow}" >> "$file"; }
+acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch = "%s"\naction = "%s"\n' "$@" >> "$file"; }
+named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$file" | cut -d: -f1))"; }
+
+@test "a request that matches an allow and a drop of one priority is undecided on each release" {
+  acl db ssh to-lport 1000 'outport == @db && (ip4.src == $web_ip4 || ip6.src == $web_ip6) && tcp.dst == 22' allow-related
+  check web/web1 db/db1 'tcp = 22'
+  check web/web1 db/db1 'tcp = 22' deny
+  check db/backup db/db1 'tcp = 22' deny
+  check web/web1 db/db1 'tcp = 23' deny
+  for release in 23.03 25.03 26.03; do
+    kiln sandbox fetch --ovn "$release"
+    run -1 kiln test --ovn "$release"
+    shows "2 of 2 probes*cannot decide between $(named db ssh) and $(named db default): both match the request at priority 1000"
+    shows "2 of 2 probes*2 of 2 probes*2 checks passed, 2 failed"
+  done
+  run -1 kiln trace web/web1 db/db1 tcp/22
+  shows "cannot decide between $(named db ssh) and $(named db default)"
+}
+
+@test "an overlap counts for a reply only if ACLs see that reply" {
+  acl web yes from-lport 10 'inport == @web && udp.src == 53' allow
+  acl web no from-lport 10 'inport == @web && ip4.dst == 10.0.2.99' drop
+  check db/backup web/web1 'udp = 53'
+  acl web stateless to-lport 10 'outport == @web && udp.dst == 53' allow-stateless
+  run -1 kiln test
+  shows "cannot decide between $(named web yes) and $(named web no): both match the reply"
+  sed -i 's/allow-stateless/allow-related/' "$file"
+  run -0 kiln test
+}
+
+@test "ACLs do not overlap below a higher priority, across directions or tiers, or across a translation" {
+  acl db shadowed to-lport 1000 'outport == @db && tcp.dst == 5432' allow-related
+  acl web out from-lport 1000 'inport == @web && ip' allow-related
+  acl web later from-lport 1000 'inport == @web && tcp' drop
+  echo 'tier = 1' >> "$file"
+  acl web backend to-lport 10 'outport == @web && tcp.dst == 8443' allow-related
+  acl web vip to-lport 10 'outport == @web && (tcp.dst == 443 || ip4.dst == 203.0.113.80)' drop
+  check @web db/db1 'tcp = 5432'
+  check 198.51.100.7 203.0.113.80 'tcp = 443'
+  run -0 kiln test --ovn 25.03
+  shows "2 checks passed"
+}
+
+@test "an overlap at one backend of a VIP is found" {
+  acl web all to-lport 10 'outport == @web && tcp.dst == 8443' allow-related
+  acl web second to-lport 10 'outport == \"web-web2\"' drop
+  check 198.51.100.7 203.0.113.80 'tcp = 443'
+  run -1 kiln test
+  shows "cannot decide between $(named web all) and $(named web second)"
+}
+
+@test "a denial is tested with each field that an allow depends on" {
+  acl db port to-lport 1001 'outport == @db && udp.src == 53 && udp.dst == 53' allow-related
+  acl db dscp to-lport 1001 'outport == @db && ip.dscp == 46 && tcp.dst == 1' allow-related
+  acl db ecn to-lport 1001 'outport == @db && ip.ecn == 2 && tcp.dst == 2' allow-related
+  acl db ttl to-lport 1001 'outport == @db && ip.ttl == 9 && tcp.dst == 3' allow-related
+  acl db label to-lport 1001 'outport == @db && ip6.label == 77 && tcp.dst == 4' allow-related
+  acl db flags to-lport 1001 'outport == @db && tcp.flags == 0xc2 && tcp.dst == 5' allow-related
+  check web/web1 db/db1 'udp = 53' deny
+  for port in 1 2 3 4 5 6; do check web/web1 db/db1 "tcp = $port" deny; done
+  for release in 23.03 26.03; do
+    kiln sandbox fetch --ovn "$release"
+    run -1 kiln test --ovn "$release" --json-into result.json
+    shows "udp/53 with udp.src 53 allowed by $(named db port)*fd00:2::21) udp/53 with udp.src 53 allowed by $(named db port)"
+    shows "tcp/1 allowed by $(named db dscp)" # OVN ignores the values of these two fields
+    shows "tcp/2 allowed by $(named db ecn)"
+    shows "tcp/3 with ip.ttl 10 allowed by $(named db ttl)"
+    shows "tcp/4 with ip6.label 77 allowed by $(named db label)"
+    shows "tcp/5 with tcp.flags 194 allowed by $(named db flags)"
+    shows "1 check passed, 6 failed"
+    grep -q '"udp.src": *53' result.json
+  done
+}
+
+@test "a denial is tested with the source ports that a drop spares" {
+  acl web high to-lport 10 'outport == @web && tcp.src >= 1024' drop
+  check db/backup web/web3 'tcp = 22' deny
+  run -1 kiln test
+  shows "tcp/22 with tcp.src 1 allowed by"
+}
+
+@test "an allowed connection must work from every ephemeral port" {
+  acl db high to-lport 1002 'outport == @db && tcp.src >= 60000' drop
+  check web/web1 db/db1 'tcp = 5432'
+  run -1 kiln test
+  shows "tcp/5432 with tcp.src 60000*dropped by $(named db high)"
+}
+
+@test "a denial is undecided beside an allow for fragments, or for a source port behind a VIP" {
+  acl db fragments to-lport 1001 'outport == @db && ip.is_frag' allow
+  acl web closed to-lport 10 'outport == @web && ip' drop
+  acl web port to-lport 11 'outport == @web && tcp.src == 20' allow-related
+  check db/backup db/db1 'udp = 53' deny
+  check 198.51.100.7 203.0.113.80 'tcp = 443' deny
+  check db/backup web/web3 'udp = 53' deny
+  run -1 kiln test
+  shows "cannot decide: $(named db fragments) may let a fragmented request pass"
+  shows "cannot decide: $(named web port) depends on the source port*1 check passed, 2 failed"
+}
+
+@test "ordinary rules about other fields do not fail a check" {
+  cp "$root/examples/checks.toml" "$file"
+  acl db low to-lport 1003 'outport == @db && tcp.src < 1024' drop
+  acl db fragments to-lport 1003 'outport == @db && ip.is_frag' drop
+  acl db later to-lport 1002 'outport == @db && ip.later_frag' allow
+  acl db dhcp to-lport 1002 'outport == @db && udp.src == 67 && udp.dst == 68' allow-related
+  acl db established to-lport 1002 'outport == @db && ct.est && !ct.new' allow
+  acl db acknowledged to-lport 1002 'outport == @db && tcp.flags == 0x10/0x10' allow
+  acl db sctp to-lport 1002 'outport == @db && sctp' allow-related
+  acl web voice from-lport 10 'inport == @web && ip.dscp == 46' allow-related
+  acl db answers from-lport 10 'inport == @db && udp.src == 53' allow
+  check @web @db 'tcp = 22' deny
+  run -0 kiln test -v
+  shows "tcp/22 with ip.dscp 46 denied"
+  shows "note: $(named db sctp) may allow another protocol*5 checks passed"
+}
