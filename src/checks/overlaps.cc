@@ -35,9 +35,10 @@ std::string Overlaps::describe(const Rule& one, const Rule& other, const char* v
 
 std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const {
   if (levels_.empty() || outcome.reached == Reached::nothing) return "";
+  const Probe sent = as_sent(probe, outcome);
   for (const bool is_request : {true, false}) {
     if (!is_request && outcome.reached < Reached::network_back) break;
-    const Leg leg = is_request ? rules_.request_of(probe) : rules_.reply_of(probe);
+    const Leg leg = is_request ? rules_.request_of(sent) : rules_.reply_of(sent);
     for (const auto& [level, acls] : levels_) {
       const Rule* first = nullptr;
       for (const Rule* const acl : acls) {

@@ -61,6 +61,11 @@ Packet plain_packet(const Probe& probe, bool is_request) {
 
 }  // namespace
 
+Probe as_sent(Probe probe, const Outcome& outcome) {
+  probe.header.source_port = outcome.source_port;
+  return probe;
+}
+
 bool Rule::is_on(const Uuid& logical_switch) const {
   return std::ranges::binary_search(switches, logical_switch);
 }

@@ -35,6 +35,9 @@ struct Leg {
   std::set<Uuid> switches;  ///< of its ends
 };
 
+/// The probe with the source port that it was sent from.
+Probe as_sent(Probe probe, const Outcome& outcome);
+
 /// The rules of a network, and the probes that each can apply to.
 class Rules {
  public:

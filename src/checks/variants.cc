@@ -106,12 +106,6 @@ bool names_other_protocol(const match::Leaf& leaf) {
          leaf.field.ends_with(".type") || leaf.field.ends_with(".code");
 }
 
-/// The probe with the source port that it was sent from.
-Probe as_sent(Probe probe, const Outcome& outcome) {
-  probe.header.source_port = outcome.source_port;
-  return probe;
-}
-
 }  // namespace
 
 Variants::Variants(const Rules& rules) : rules_(rules) {
