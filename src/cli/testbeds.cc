@@ -28,15 +28,19 @@ checks::Progress occasional_progress(const World& world, Screen& screen) {
 
 }  // namespace
 
-Result<checks::TestbedOptions> testbed_options(const std::string& release, const Arguments& arguments,
-                                               const World& world, Screen& screen) {
-  const bool is_binding = !arguments.release.empty();
-  KILN_TRY_ASSIGN(const sandbox::Installation ovn,
-                  is_binding ? sandbox::find_installation(arguments.release, world.environment)
-                             : checks::closest_installation(release, world.environment));
-  if (!is_binding && !sandbox::is_of_release(ovn.version, release))
+Result<sandbox::Installation> choose_installation(const std::string& release, const Arguments& arguments,
+                                                  const World& world, Screen& screen) {
+  if (!arguments.release.empty()) return sandbox::find_installation(arguments.release, world.environment);
+  KILN_TRY_ASSIGN(sandbox::Installation ovn, checks::closest_installation(release, world.environment));
+  if (!sandbox::is_of_release(ovn.version, release))
     screen.talk("warning: the sandbox runs OVN " + ovn.version + "; to use " + release +
                 ", run `kiln sandbox fetch --ovn " + release + "`\n");
+  return ovn;
+}
+
+Result<checks::TestbedOptions> testbed_options(const std::string& release, const Arguments& arguments,
+                                               const World& world, Screen& screen) {
+  KILN_TRY_ASSIGN(const sandbox::Installation ovn, choose_installation(release, arguments, world, screen));
   return checks::TestbedOptions{ovn,
                                 world.environment,
                                 {arguments.down.begin(), arguments.down.end()},

@@ -9,13 +9,17 @@
 #include "cli/screen.h"
 #include "cli/session.h"
 #include "cli/world.h"
+#include "sandbox/installation.h"
 
 /// What the commands that send probes have in common.
 
 namespace kiln::cli {
 
-/// Options for a testbed with the OVN of --ovn. Without that option it prefers `release`, and warns if it has
-/// to use another. A run that takes more than a few seconds reports its progress.
+/// The OVN of --ovn. Without that option it prefers `release`, and warns if it has to use another.
+Result<sandbox::Installation> choose_installation(const std::string& release, const Arguments& arguments,
+                                                  const World& world, Screen& screen);
+
+/// Options for a testbed with that OVN. A run that takes more than a few seconds reports its progress.
 Result<checks::TestbedOptions> testbed_options(const std::string& release, const Arguments& arguments,
                                                const World& world, Screen& screen);
 

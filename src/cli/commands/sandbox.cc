@@ -6,6 +6,7 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/screen.h"
+#include "cli/testbeds.h"
 #include "config/load.h"
 #include "sandbox/fetch.h"
 #include "sandbox/start.h"
@@ -25,17 +26,6 @@ std::optional<std::string> wanted_release(const Arguments& arguments, const Worl
   if (loaded.desired) return arguments.release.empty() ? loaded.desired->packages.ovn : arguments.release;
   screen.findings(loaded.diags, loaded.sources);
   return std::nullopt;
-}
-
-/// Only --ovn is binding. The release of the configuration is a preference.
-Result<sandbox::Installation> choose_installation(const std::string& release, const Arguments& arguments,
-                                                  const World& world, Screen& screen) {
-  Result<sandbox::Installation> exact = sandbox::find_installation(release, world.environment);
-  if (exact || release.empty() || !arguments.release.empty()) return exact;
-  Result<sandbox::Installation> other = sandbox::find_installation("", world.environment);
-  if (!other) return exact;
-  screen.talk("warning: the sandbox runs OVN " + other->version + ", because " + exact.error().text() + '\n');
-  return other;
 }
 
 ExitCode sandbox_fetch(const std::string& release, const World& world, Screen& screen) {
