@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "checks/gateways.h"
 #include "checks/network.h"
 #include "model/id.h"
 #include "ovsdb/operation.h"
@@ -19,15 +19,17 @@
 namespace kiln::checks {
 namespace {
 
+constexpr std::int64_t kHighestPriority = 32767;
+
 class Adaptation {
  public:
   Adaptation(const ovsdb::Tables& tables, const Chassis& chassis) : tables_(tables), chassis_(chassis) {}
 
   ovsdb::Transaction make() && {
     for (const auto& [uuid, row] : table_in(tables_, "HA_Chassis_Group"))
-      move_best_member(row, "ha_chassis", "HA_Chassis");
+      move_best_members(row, "ha_chassis", "HA_Chassis");
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Router_Port")) {
-      move_best_member(row, "gateway_chassis", "Gateway_Chassis");
+      move_best_members(row, "gateway_chassis", "Gateway_Chassis");
       adapt_map("Logical_Router_Port", uuid, row, "options");
     }
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Router")) {
@@ -48,17 +50,22 @@ class Adaptation {
     changes_.emplace_back(ovsdb::Update{table, ovsdb::by_uuid(uuid), std::move(columns)});
   }
 
-  /// The member with the highest priority that is up becomes the gateway.
-  void move_best_member(const ovsdb::Row& holder, const char* members, const char* table) {
-    std::optional<std::pair<std::int64_t, Uuid>> best;
-    for (const Uuid& uuid : ovsdb::column(holder, members).as_uuids()) {
-      const ovsdb::Row& row = table_in(tables_, table).at(uuid);
-      const std::int64_t priority = ovsdb::column(row, "priority").as_integer().value_or(0);
-      if (chassis_.is_up(text_in(row, "chassis_name")) && (!best || priority > best->first))
-        best = {priority, uuid};
+  /// The sandbox's chassis replaces the best member that stays up, and the stopped chassis the best member
+  /// that fails. The other members name chassis that do not exist, so OVN ignores them.
+  void move_best_members(const ovsdb::Row& holder, const char* members, const char* table) {
+    const Candidates best = candidates_of(tables_, holder, members, table, chassis_);
+    std::int64_t surviving = best.surviving && best.stopped ? best.surviving->priority : kHighestPriority;
+    if (best.stopped) {
+      std::int64_t stopped = best.stopped->priority;
+      // OVN breaks a tie by name, and the names change.
+      if (best.surviving && stopped == surviving) {
+        stopped = best.starts_on_stopped() ? 1 : 0;
+        surviving = 1 - stopped;
+      }
+      update(table, best.stopped->row, {{"chassis_name", kStoppedChassis}, {"priority", stopped}});
     }
-    if (!best) return;
-    update(table, best->second, {{"chassis_name", kSandboxChassis}, {"priority", 32767}});
+    if (best.surviving)
+      update(table, best.surviving->row, {{"chassis_name", kSandboxChassis}, {"priority", surviving}});
   }
 
   void adapt_map(const char* table, const Uuid& uuid, const ovsdb::Row& row, const char* name) {
@@ -71,6 +78,8 @@ class Adaptation {
     for (const char* const key : {"chassis", "requested-chassis"})
       if (const auto found = after.find(key); found != after.end() && chassis_.any_is_up(found->second))
         found->second = kSandboxChassis;
+    if (const auto found = before.find("chassis"); found != before.end() && chassis_.fails(found->second))
+      after["chassis"] = kStoppedChassis;
     if (after != before) update(table, uuid, {{name, ovsdb::Value::string_map(after)}});
   }
 
@@ -133,6 +142,16 @@ bool Chassis::is_up(const std::string& name) const {
   const std::string node = name.substr(0, name.find('.'));
   return !is_stopped(name) && !is_stopped(node) &&
          (!knows_all_ || (nodes_.contains(node) && nodes_.at(node)));
+}
+
+bool Chassis::fails(const std::string& name) const {
+  const std::string node = name.substr(0, name.find('.'));
+  return (is_stopped(name) || is_stopped(node)) && (!knows_all_ || !nodes_.contains(node) || nodes_.at(node));
+}
+
+bool Chassis::several_may_be_up() const {
+  return !knows_all_ ||
+         std::ranges::count_if(nodes_, [&](const auto& node) { return is_up(node.first); }) > 1;
 }
 
 bool Chassis::is_unknown(const std::string& name) const {

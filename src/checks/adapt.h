@@ -9,13 +9,16 @@
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 
-/// The sandbox has one chassis, which stands for every chassis that is up.
+/// The sandbox's own chassis stands for every chassis that is up.
 
 namespace kiln::checks {
 
 /// A port on a switch of its own, where ovn-controller rejects every packet.
 inline constexpr const char* kControlInterface = "kiln test control";
 inline constexpr Mac kControlMac = 0x026b696c6e02;
+
+/// Stands for every chassis that --down stops.
+inline constexpr const char* kStoppedChassis = "kiln-stopped";
 
 /// Which chassis are up.
 class Chassis {
@@ -26,6 +29,10 @@ class Chassis {
 
   bool is_stopped(const std::string& name) const { return down_.contains(name); }
   bool is_up(const std::string& name) const;
+  /// True if the chassis runs until --down stops it.
+  bool fails(const std::string& name) const;
+  /// False if kiln knows all chassis, and at most one of them stays up.
+  bool several_may_be_up() const;
   /// True if the configuration runs its own databases and has no node of this name or host name.
   bool is_unknown(const std::string& name) const;
   /// The same for a comma-separated list, as in `requested-chassis`.
@@ -45,6 +52,7 @@ std::string unknown_gateway_chassis(const ovsdb::Tables& tables, const Chassis& 
 
 /// Changes a sandbox's copy of the rows for probing:
 /// - Gateways and ports of chassis that are up move to the sandbox's chassis.
+/// - Gateways of chassis that --down stops move to kStoppedChassis, with their priorities.
 /// - Container, virtual and external ports become ordinary ports.
 /// - A router that speaks BGP gets default routes instead, so ovn-controller never touches this machine's
 ///   routing tables.

@@ -82,6 +82,7 @@ Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks
       if (!explains_all && (check.is_expected(result) || ++failures > kExplainedFailures)) continue;
       testbed.progress()(fmt::format("tracing probe {} of {}", next, probes.size()));
       KILN_TRY(explainer.explain(result.probe, result.outcome));
+      name_lost_gateways(testbed.failover(), testbed.network(), result.probe, result.outcome);
     }
     note_one_way_traffic(check);
   }
@@ -96,6 +97,7 @@ Result<ProbeResult> trace(const std::string& from, const std::string& to, const 
   KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober.run({probe}, [](std::size_t) {}));
   judge_untranslated({}, outcomes.front());
   KILN_TRY(Explainer(testbed, prober).explain(probe, outcomes.front()));
+  name_lost_gateways(testbed.failover(), testbed.network(), probe, outcomes.front());
   return ProbeResult{probe, std::move(outcomes.front())};
 }
 

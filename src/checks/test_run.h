@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/seams.h"
+#include "checks/failover.h"
 #include "checks/reachability.h"
 #include "checks/run.h"
 #include "health/rejected_rows.h"
@@ -18,6 +19,7 @@ struct TestRun {
   std::string cluster;
   std::string version;  ///< of OVN
   std::set<std::string> down = {};
+  Failover failover = {};
   std::vector<health::RejectedRow> rejected = {};
   std::vector<CheckResult> checks = {};
   std::string since = {};  ///< the commit that `reachability` compares with, or ""

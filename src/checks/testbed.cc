@@ -22,6 +22,9 @@
 #include "base/text.h"
 #include "checks/first_hop.h"
 #include "checks/frame.h"
+#include "checks/gateways.h"
+#include "checks/outage.h"
+#include "model/id.h"
 #include "ovsdb/deadline.h"
 #include "ovsdb/operation.h"
 #include "transport/process.h"
@@ -112,8 +115,17 @@ Result<> Testbed::load(const Content& content) {
     KILN_TRY_ASSIGN(not_applied_, apply_rows(content.desired, running_.sandbox));
   }
   KILN_TRY_ASSIGN(ovsdb::Tables tables, read_everything(*northbound_));
+  std::optional<Outage> outage;
+  if (std::vector<AffectedGateway> gateways = affected_gateways(tables, chassis_); !gateways.empty()) {
+    options_.progress("starting the chassis that will fail");
+    outage.emplace(running_.sandbox, *southbound_, *local_, std::move(gateways));
+    KILN_TRY(outage->start_chassis(options_.ovn, chassis_));
+  }
   KILN_TRY(compile(tables));
   network_.emplace(std::move(tables), content.desired);
+  if (!outage) return {};
+  options_.progress("waiting for the failover");
+  KILN_TRY_ASSIGN(failover_, outage->run(*network_, [this] { return settle(); }));
   return {};
 }
 
@@ -277,7 +289,9 @@ Result<> Testbed::settle() {
     KILN_TRY(wait_until("ovn-controller", [&]() -> Result<bool> {
       KILN_TRY_ASSIGN(const auto rows,
                       select_rows(*southbound_, "OVN_Southbound",
-                                  {"Chassis_Private", {{"nb_cfg", "==", sequence_}}, {"_uuid"}}));
+                                  {"Chassis_Private",
+                                   {{"name", "==", kSandboxChassis}, {"nb_cfg", "==", sequence_}},
+                                   {"_uuid"}}));
       return !rows.empty();
     }));
     KILN_TRY(wait_for_vswitchd());

@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "checks/adapt.h"
+#include "checks/failover.h"
 #include "checks/load_rows.h"
 #include "checks/network.h"
 #include "checks/wire.h"
@@ -48,6 +49,7 @@ class Testbed {
   const std::string& version() const { return options_.ovn.version; }
   const Progress& progress() const { return options_.progress; }
   const Chassis& chassis() const { return chassis_; }
+  const Failover& failover() const { return failover_; }
   Wire& wire() { return wire_; }
   ovsdb::Client& southbound() { return *southbound_; }
   sandbox::Control& vswitchd() { return *vswitchd_; }
@@ -89,6 +91,7 @@ class Testbed {
   std::optional<sandbox::Control> vswitchd_;
   std::optional<Network> network_;
   std::vector<health::RejectedRow> not_applied_;
+  Failover failover_;
   Wire wire_;
   std::vector<std::string> bridges_;  ///< empty until the first plug()
   std::set<std::string> expected_;    ///< the plugged ports that the chassis must bind

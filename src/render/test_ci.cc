@@ -96,6 +96,11 @@ std::string test_markdown(const checks::TestRun& run, std::size_t most) {
     comment.add(item, 1);
   }
   if (!run.passed()) comment.add("\n");
+  if (!run.down.empty()) {
+    comment.add(failover_title(run.failover) + ":\n\n");
+    for (const std::string& line : failover_lines(run.failover)) comment.add("- " + plain(line) + '\n', 1);
+    comment.add("\n");
+  }
   if (!run.since.empty()) add_reachability(*run.reachability, "since " + run.since, comment);
   if (comment.is_cut())
     comment.end(

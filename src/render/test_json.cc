@@ -77,6 +77,18 @@ json flows_json(const std::vector<checks::Flow>& flows) {
   return list;
 }
 
+json failover_json(const checks::Failover& failover) {
+  const auto or_null = [](const std::string& text) { return text.empty() ? json() : json(text); };
+  json gateways = json::array();
+  for (const checks::GatewayChange& gateway : failover.gateways)
+    gateways.push_back({{"router", gateway.router},
+                        {"port", or_null(gateway.port)},
+                        {"from", gateway.from},
+                        {"to", or_null(gateway.to)},
+                        {"reason", or_null(gateway.reason)}});
+  return {{"took_ms", failover.took ? json(failover.took->count()) : json()}, {"gateways", gateways}};
+}
+
 }  // namespace
 
 json reachability_json(const checks::Reachability& reachability) {
@@ -90,6 +102,7 @@ json test_json(const checks::TestRun& run) {
                 {"passed", run.passed()},
                 {"ovn", run.version},
                 {"down", run.down},
+                {"failover", run.down.empty() ? json() : failover_json(run.failover)},
                 {"since", run.since.empty() ? json() : json(run.since)},
                 {"took_ms", run.took.count()},
                 {"rejected", json::array()},

@@ -88,6 +88,19 @@ std::vector<std::string> failure_lines(const checks::CheckResult& check) {
   return lines;
 }
 
+std::string failover_title(const checks::Failover& failover) {
+  return failover.took
+             ? fmt::format("Failover ({:.1f} s)", static_cast<double>(failover.took->count()) / 1000)
+             : "Failover";
+}
+
+std::vector<std::string> failover_lines(const checks::Failover& failover) {
+  std::vector<std::string> lines;
+  for (const checks::GatewayChange& gateway : failover.gateways) lines.push_back(gateway.text());
+  if (lines.empty()) lines.emplace_back("no gateway had to move");
+  return lines;
+}
+
 std::string test_summary(const checks::TestRun& run) {
   const auto passed =
       static_cast<std::size_t>(std::ranges::count_if(run.checks, &checks::CheckResult::passed));
@@ -109,6 +122,11 @@ std::string test_text(const checks::TestRun& run, const Style& style, bool verbo
     sections.back() +=
         hanging("  " + std::string(style.cross()) + ' ', one_line(rejection_text(row)), style, Tone::bad);
     if (!row.fix.empty()) sections.back() += hanging("      fix: ", one_line(row.fix), style);
+  }
+  if (!run.down.empty()) {
+    sections.push_back(failover_title(run.failover) + ":\n");
+    for (const std::string& line : failover_lines(run.failover))
+      sections.back() += hanging("  ", one_line(line), style);
   }
   if (!run.checks.empty()) sections.emplace_back("Checks:\n");
   std::size_t probes = 0;

@@ -25,6 +25,9 @@ std::string trace_text(const checks::ProbeResult& result, const std::string& abo
 
 /// "2 checks passed, 1 failed, 1 row rejected by OVN".
 std::string test_summary(const checks::TestRun& run);
+/// "Failover (3.1 s)", and a line for each gateway that moved or was lost.
+std::string failover_title(const checks::Failover& failover);
+std::vector<std::string> failover_lines(const checks::Failover& failover);
 /// "6 probes", or "14 probes for 312 connections".
 std::string coverage_text(const checks::CheckResult& check);
 /// Why a check failed, in a few lines.

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "model/id.h"
 #include "ovsdb/client.h"
+#include "sandbox/underlay.h"
 #include "transport/process.h"
 
 namespace kiln::sandbox {
@@ -38,27 +39,46 @@ class Startup {
     KILN_TRY_ASSIGN(const auto northbound, connect(Database::northbound));
     KILN_TRY_ASSIGN(const auto southbound, connect(Database::southbound));
     KILN_TRY_ASSIGN(const auto local, connect(Database::open_vswitch));
-    KILN_TRY(configure_chassis(*local));
+    KILN_TRY(configure_chassis(*local, kSandboxChassis, "127.0.0.1", sandbox_));
     // Once the chassis has reached this nb_cfg, all the daemons have done their part.
     KILN_TRY(northbound->transact("OVN_Northbound", {ovsdb::Insert{"NB_Global", {{"nb_cfg", 1}}, {}, ""}},
                                   kStartTimeout));
     KILN_TRY(start("ovn-northd", {"--ovnnb-db=" + sandbox_.remote(Database::northbound),
                                   "--ovnsb-db=" + sandbox_.remote(Database::southbound)}));
-    const std::string switch_database = sandbox_.remote(Database::open_vswitch);
-    KILN_TRY(start("ovs-vswitchd",
-                   {"--enable-dummy=system", "--disable-system", "--disable-system-route", switch_database}));
-    // ovn-controller would wait a second before it tries the bridge again.
-    KILN_TRY(wait_until("ovs-vswitchd to create br-int", [&] {
-      std::error_code ignored;
-      return fs::exists(sandbox_.directory + "/br-int.mgmt", ignored);
-    }));
+    KILN_TRY(start_switch());
     // ovn-controller 23.03 crashes if the southbound database has no SB_Global row.
     KILN_TRY(wait_for_first_nb_cfg("ovn-northd to fill the southbound database", *southbound, "SB_Global"));
-    KILN_TRY(start("ovn-controller", {switch_database}));
+    KILN_TRY(start("ovn-controller", {sandbox_.remote(Database::open_vswitch)}));
     return wait_for_first_nb_cfg("the chassis to register", *southbound, "Chassis_Private");
   }
 
+  /// Starts only a chassis, which joins the databases of `central`.
+  Result<> run_chassis(const Sandbox& central, const std::string& name, const std::string& endpoint) {
+    KILN_TRY(start_database(Database::open_vswitch, "ovsdb-server", "ovsdb-server"));
+    KILN_TRY_ASSIGN(const auto local, connect(Database::open_vswitch));
+    KILN_TRY(configure_chassis(*local, name, endpoint, central));
+    KILN_TRY(start_switch());
+    KILN_TRY(start("ovn-controller", {sandbox_.remote(Database::open_vswitch)}));
+    KILN_TRY_ASSIGN(const auto southbound,
+                    ovsdb::Client::connect(central.socket(Database::southbound), kStartTimeout));
+    return wait_until("the chassis " + name + " to register", [&] {
+      const auto rows = southbound->transact(
+          "OVN_Southbound", {ovsdb::Select{"Chassis", {{"name", "==", name}}, {"name"}}}, kStartTimeout);
+      return rows && !rows->front().rows.empty();
+    });
+  }
+
  private:
+  Result<> start_switch() {
+    KILN_TRY(start("ovs-vswitchd", {"--enable-dummy=system", "--disable-system", "--disable-system-route",
+                                    sandbox_.remote(Database::open_vswitch)}));
+    // ovn-controller would wait a second before it tries the bridge again.
+    return wait_until("ovs-vswitchd to create br-int", [&] {
+      std::error_code ignored;
+      return fs::exists(sandbox_.directory + "/br-int.mgmt", ignored);
+    });
+  }
+
   Result<> wait_for_first_nb_cfg(const std::string& what, ovsdb::Client& southbound,
                                  const std::string& table) const {
     return wait_until(what, [&] {
@@ -89,12 +109,13 @@ class Startup {
     return start("ovsdb-server", arguments, daemon);
   }
 
-  Result<> configure_chassis(ovsdb::Client& local) const {
-    const ovsdb::Value ids = ovsdb::Value::string_map({{"system-id", kSandboxChassis},
-                                                       {"hostname", kSandboxChassis},
-                                                       {"ovn-remote", sandbox_.remote(Database::southbound)},
+  static Result<> configure_chassis(ovsdb::Client& local, const std::string& name,
+                                    const std::string& endpoint, const Sandbox& central) {
+    const ovsdb::Value ids = ovsdb::Value::string_map({{"system-id", name},
+                                                       {"hostname", name},
+                                                       {"ovn-remote", central.remote(Database::southbound)},
                                                        {"ovn-encap-type", "geneve"},
-                                                       {"ovn-encap-ip", "127.0.0.1"},
+                                                       {"ovn-encap-ip", endpoint},
                                                        {"ovn-bridge-datapath-type", "dummy"}});
     const ovsdb::Row bridge{{"name", "br-int"},
                             {"datapath_type", "dummy"},
@@ -164,6 +185,16 @@ Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environm
   const Sandbox sandbox = new_sandbox(directory, "", ovn, processes.id());
   KILN_TRY(Startup(sandbox, ovn, processes).run());
   return TemporarySandbox{sandbox, std::move(claim), std::move(processes)};
+}
+
+Result<FurtherChassis> start_further_chassis(const Sandbox& sandbox, const Installation& ovn,
+                                             const std::string& name, int number) {
+  const std::string directory = sandbox.directory + '/' + std::to_string(number);
+  KILN_TRY_ASSIGN(ProcessGroup processes, ProcessGroup::start(directory));
+  KILN_TRY(claim_directory(directory));
+  const Sandbox files = new_sandbox(directory, "", ovn, processes.id());
+  KILN_TRY(Startup(files, ovn, processes).run_chassis(sandbox, name, tunnel_endpoint(number)));
+  return FurtherChassis{number, files, std::move(processes)};
 }
 
 Result<Sandbox> start_detached(const std::string& file, const Installation& ovn,

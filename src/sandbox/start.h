@@ -21,4 +21,16 @@ Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environm
 Result<Sandbox> start_detached(const std::string& file, const Installation& ovn,
                                const Environment& environment);
 
+/// A further chassis of a sandbox. Destroying it kills its daemons with SIGKILL and removes its directory.
+struct FurtherChassis {
+  int number;  ///< from 1
+  Sandbox
+      files;  ///< its directory, which is inside the sandbox's and has no northbound or southbound database
+  ProcessGroup processes;
+};
+
+/// Returns once the chassis has registered. Its tunnels work only after connect_chassis().
+Result<FurtherChassis> start_further_chassis(const Sandbox& sandbox, const Installation& ovn,
+                                             const std::string& name, int number);
+
 }  // namespace kiln::sandbox

@@ -46,7 +46,7 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::optio
   checks::Explain explain = checks::Explain::failures;
   if (arguments.json || !arguments.json_into.empty()) explain = checks::Explain::all_if_few;
   if (arguments.verbose) explain = checks::Explain::all;
-  checks::TestRun run{desired.cluster.name, options.ovn.version, options.down};
+  checks::TestRun run{desired.cluster.name, options.ovn.version, options.down, testbed->failover()};
   KILN_TRY_ASSIGN(run.checks, checks::run_checks(desired.checks, *testbed, explain));
   KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
   std::unique_ptr<checks::Testbed> before;
