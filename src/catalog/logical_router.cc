@@ -32,6 +32,14 @@ const RowKind& logical_router() {
                      .example = "{ always_learn_from_arp_request = \"false\" }"},
                 .otherwise = TextMap(),
                 .column = "options"}},
+      .sugar = {{.field = {.name = "partly-managed",
+                           .doc =
+                               "If true, the router may have ports or a gateway that kiln does not manage. "
+                               "A missing gateway or next hop is then a warning in `kiln validate`, and "
+                               "`kiln plan` looks for it in the database. `[northbound]` implies this.",
+                           .example = "true"},
+                 .otherwise = false,
+                 .column = ""}},
       .has_uplinks = true};
   return kKind;
 }

@@ -23,6 +23,7 @@
 #include "checks/first_hop.h"
 #include "checks/frame.h"
 #include "checks/gateways.h"
+#include "checks/nat_gateways.h"
 #include "checks/outage.h"
 #include "model/id.h"
 #include "ovsdb/deadline.h"
@@ -334,6 +335,7 @@ Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
   for (health::RejectedRow& row : health::rejected_rows(network_->desired(), lines))
     if (std::ranges::find(rows, row.place, &health::RejectedRow::place) == rows.end())
       rows.push_back(std::move(row));
+  for (health::RejectedRow& row : nat_without_gateway(*network_)) rows.push_back(std::move(row));
   return rows;
 }
 

@@ -5,11 +5,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/address.h"
 #include "base/diag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/network_parts.h"
+#include "health/router_parts.h"
 #include "match/expression.h"
 #include "match/parse.h"
 #include "model/row.h"
@@ -59,11 +61,38 @@ bool are_registered(const ChassisView& chassis, const std::string& list, bool by
   });
 }
 
+/// Adds the places that depend on a gateway or a network which the router has.
+void confirm_router_parts(const resources::Context& context, const RowSpec& router,
+                          std::vector<Span>& places) {
+  const Desired& desired = context.desired;
+  if (router_has_gateway(context, router)) {
+    if (router.places.has("load-balancers")) places.push_back(router.places.at("load-balancers"));
+    // An inline table contains the places of its keys, which are confirmed separately.
+    for (const RowSpec* rule : desired.rows_in(router, catalog::nat())) {
+      Span& start = places.emplace_back(rule->places.self);
+      start.end_line = start.line;
+      start.end_column = start.column + 1;
+    }
+  }
+  const std::vector<IpInterface> networks = router_networks(context, router);
+  const auto is_reachable = [&](const std::string& hop) {
+    const auto address = IpAddress::parse(hop);
+    return address && std::ranges::any_of(
+                          networks, [&](const IpInterface& network) { return network.contains(*address); });
+  };
+  for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
+    if (route->places.has("nexthop") && is_reachable(route->text("nexthop")))
+      places.push_back(route->places.at("nexthop"));
+  for (const RowSpec* policy : desired.rows_in(router, catalog::router_policy()))
+    if (policy->places.has("nexthops") && std::ranges::all_of(policy->texts("nexthops"), is_reachable))
+      places.push_back(policy->places.at("nexthops"));
+}
+
 }  // namespace
 
 bool may_be_confirmed(std::string_view slug) {
   return slug == "unknown-in-match" || slug == "unknown-port" || slug == "unknown-chassis" ||
-         slug == "physnet-without-bridge";
+         slug == "physnet-without-bridge" || slug == "needs-unmanaged-part";
 }
 
 std::vector<Span> confirmed_references(const resources::Context& context) {
@@ -86,6 +115,7 @@ std::vector<Span> confirmed_references(const resources::Context& context) {
   each(catalog::nat(), names_port("logical-port", catalog::logical_switch_port()));
   const ChassisView& chassis = live_chassis(context);
   each(catalog::logical_router(), [&](const RowSpec& row) {
+    confirm_router_parts(context, row, places);
     confirm(row, "options.chassis",
             are_registered(chassis, configured_entry(row, "options", "chassis"), false));
   });

@@ -205,6 +205,8 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
       has_gateway(catalog::logical_router_port(),
                   [](const RowSpec& row) { return !row.text("ha-chassis-group").empty(); }))
     return binding_probes();
+  // NAT rules without a configured gateway rely on an unmanaged one.
+  if (!desired.rows_of(catalog::nat()).empty()) return binding_probes();
   std::vector<Probe> probes;
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
     if (!configured_entry(port, "options", "network_name").empty()) return binding_probes();

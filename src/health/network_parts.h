@@ -26,7 +26,7 @@ struct UnusableRow {
 
 /// Matches that name a missing set or group, or a field that the running release does not have.
 void add_unusable_matches(const resources::Context& context, std::vector<UnusableRow>& found);
-/// Ports, next hops and DHCP options that do not exist, and port names that are taken.
+/// Ports, next hops, gateways and DHCP options that do not exist, and port names that are taken.
 void add_unusable_references(const resources::Context& context, std::vector<UnusableRow>& found);
 std::vector<Probe> reference_probes(const Desired& desired);
 /// True if the database has an unmanaged row of this kind and name.

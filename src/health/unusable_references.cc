@@ -9,11 +9,11 @@
 
 #include "base/address.h"
 #include "base/diag.h"
-#include "base/uuid.h"
 #include "base/version.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/network_parts.h"
+#include "health/router_parts.h"
 #include "model/bgp.h"
 #include "model/database.h"
 #include "model/fact.h"
@@ -43,6 +43,7 @@ class ReferenceJudge {
     for (const auto& [key, policy] : desired_.rows_of(catalog::router_policy()))
       if (policy.text("action") == "reroute")
         for (const std::string& hop : policy.texts("nexthops")) judge_next_hop(policy, "nexthops", hop);
+    for (const auto& [name, router] : desired_.rows_of(catalog::logical_router())) judge_gateway(router);
     judge_dhcp_options();
     judge_names();
     if (desired_.mode() == Mode::sandbox) return;
@@ -121,26 +122,32 @@ class ReferenceJudge {
     found_.push_back({&row, key,
                       "the next hop " + hop + " is in no network of router " + row.parent +
                           ", so ovn-northd ignores the " + row.kind->one,
-                      "use a next hop in a network of one of the router's ports"});
+                      "use a next hop in a network of one of the router's ports", is_new_router(row.parent)});
   }
 
-  /// Of the router's configured and unmanaged ports. Every port also has an IPv6 link-local address.
+  /// The router's first NAT rule stands for all of them.
+  void judge_gateway(const RowSpec& router) {
+    const std::vector<const RowSpec*> rules = desired_.rows_in(router, catalog::nat());
+    if (rules.empty() || router_has_gateway(context_, router)) return;
+    found_.push_back(
+        {rules.front(), "external-ip",
+         "router " + router.name +
+             " has a gateway in neither the configuration nor the database, "
+             "so its NAT rules translate nothing",
+         "set `ha-chassis-group` on the router's external port, or options.chassis on the router",
+         is_new_router(router.name)});
+  }
+
+  /// Nobody can add a port or a gateway to a router before it exists.
+  bool is_new_router(const std::string& name) const {
+    const RowSpec* router = desired_.find(catalog::logical_router(), name);
+    return router != nullptr && live_row(context_, *router) == nullptr;
+  }
+
   const std::vector<IpInterface>& networks_of(const std::string& router) {
     const auto [known, is_new] = networks_.try_emplace(router);
-    const RowSpec* spec = desired_.find(catalog::logical_router(), router);
-    if (!is_new || spec == nullptr) return known->second;
-    const auto add = [networks = &known->second](std::vector<std::string> texts) {
-      texts.emplace_back("fe80::1/64");
-      for (const std::string& text : texts)
-        if (const auto network = IpInterface::parse(text)) networks->push_back(*network);
-    };
-    for (const RowSpec* port : desired_.rows_in(*spec, catalog::logical_router_port()))
-      add(port->texts("networks"));
-    const ovsdb::Table& ports = live_rows(context_, catalog::logical_router_port());
-    if (const ovsdb::Row* row = live_row(context_, *spec))
-      for (const Uuid& uuid : column(*row, "ports").as_uuids())
-        if (ports.contains(uuid) && !resources::is_of(ports.at(uuid), desired_.cluster.name))
-          add(column(ports.at(uuid), "networks").as_strings());
+    if (const RowSpec* spec = desired_.find(catalog::logical_router(), router); is_new && spec != nullptr)
+      known->second = router_networks(context_, *spec);
     return known->second;
   }
 

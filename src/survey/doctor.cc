@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "engine/observation/settle.h"
+#include "health/confirmed_references.h"
 #include "health/host_checks.h"
 #include "health/networks.h"
 #include "health/works.h"
@@ -161,7 +162,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   const resources::Context context(desired, placement, facts);
   const Patient patient{context, now};
   const std::set<HostName> silent = engine::silent_hosts(desired, facts);
-  Checkup checkup{desired.cluster.name, {}};
+  Checkup checkup{desired.cluster.name, {}, health::confirmed_references(context)};
   for (const DoctorCheck& check : doctor_checks()) {
     if (check.of_own_centrals && desired.has_external_databases()) continue;
     if (desired.connects_directly() && desired.nodes.empty() && check.judge != judge_works) continue;

@@ -51,6 +51,7 @@ struct Examination {
 struct Checkup {
   std::string cluster;
   std::vector<Examination> checks;
+  std::vector<Span> confirmed = {};  ///< see health::confirmed_references()
   Health verdict() const;
 };
 

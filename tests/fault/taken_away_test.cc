@@ -239,6 +239,7 @@ const std::map<std::string, std::string>& excused() {
       {"nodes.ssh.become", kHow},
       {"switches.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
       {"port-groups.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
+      {"routers.partly-managed", "no column; it changes only validation: network_health.bats"},
       {"routers.ports.switch", "no column, but a port of that switch: bgp.bats"},
       {"workloads.node", "required"},
       {"workloads.port", "required"},

@@ -218,3 +218,106 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   run -3 kiln plan --sandbox
   shows "$(at ports.bare):*router port \`r/bare\` has no \`networks\`, but schema 7.0.0 of OVN_Northbound requires at least one"
 }
+
+# A router with no gateway in the configuration.
+plain_router() {
+  add '[switches.outside]' '[routers.edge.ports.inside]' 'switch = "ls1"' 'networks = ["172.16.255.1/24"]' \
+    '[routers.edge.ports.out]' 'switch = "outside"' 'networks = ["203.0.113.2/24"]'
+}
+snat() { add '[routers.edge.nat.out]' 'type = "snat"' 'external-ip = "203.0.113.2"' 'logical-ip = "172.16.255.0/24"'; }
+no_warnings() {
+  for command in "plan --detailed-exitcode" status doctor; do
+    # shellcheck disable=SC2086
+    run -0 kiln $command
+    [[ $output != *warning:* ]]
+  done
+}
+
+@test "NAT without a configured gateway is decided by the live rows" {
+  plain_router
+  apply
+  snat
+  run -0 kiln validate
+  shows needs-unmanaged-part
+  problem="router edge has a gateway in neither the configuration nor the database, so its NAT rules translate nothing"
+  run -3 apply
+  shows "$(at '^external-ip'):*$problem"
+  [ -z "$(ovn-nbctl list NAT)" ]
+  ovn-nbctl lrp-set-gateway-chassis edge-out sandbox
+  run -0 apply
+  eventually 60 healthy
+  no_warnings
+  ovn-nbctl lrp-del-gateway-chassis edge-out sandbox
+  reported "$problem ($(at '^external-ip'))"
+  shows needs-unmanaged-part
+  ovn-nbctl set Logical_Router edge options:chassis=sandbox
+  eventually 60 healthy
+  no_warnings
+  ovn-nbctl remove Logical_Router edge options chassis -- lrp-add edge theirs 02:00:00:00:00:71 198.51.100.2/24 \
+    -- lrp-set-gateway-chassis theirs sandbox
+  no_warnings
+  run -1 kiln test
+  shows "nat/edge/out ($(at nat.out))*router edge has no gateway in the sandbox*if it is unmanaged"
+}
+
+@test "a gateway that the plan removes does not count, and a new router is written before its gateway" {
+  plain_router
+  snat
+  run ! apply
+  shows "its NAT rules translate nothing ($(at '^external-ip'))"
+  [ -n "$(ovn-nbctl lr-nat-list edge)" ]
+  cp "$file" base.toml
+  add '[routers.edge]' 'options = { chassis = "sandbox" }'
+  eventually 60 apply
+  cp base.toml "$file"
+  run -0 kiln plan
+  shows "its NAT rules translate nothing ($(at '^external-ip'))"
+}
+
+@test "a next hop behind an unmanaged router port is decided by the live rows" {
+  plain_router
+  apply
+  add '[routers.edge.policies.detour]' 'priority = 10' 'match = "ip4.dst == 10.2.0.0/24"' 'action = "reroute"' 'nexthops = ["10.9.0.1"]' \
+    '[routers.edge.routes.far]' 'ip-prefix = "10.3.0.0/24"' 'nexthop = "10.9.0.1"'
+  run -0 kiln validate
+  shows "$(at '^nexthops'):*needs-unmanaged-part*$(at '^nexthop '):*needs-unmanaged-part"
+  run -3 apply
+  shows "$(at '^nexthops'):*the next hop 10.9.0.1 is in no network of router edge"
+  ovn-nbctl lrp-add edge theirs 02:00:00:00:00:71 10.9.0.2/24
+  run -0 apply
+  no_warnings
+  ovn-nbctl lrp-del theirs
+  reported "ovn-northd ignores the*policy ($(at '^nexthops'))"
+  run -1 kiln test
+  shows "Rows that OVN rejects:*OVN rejected 2 rows"
+}
+
+@test "a deployment with its own databases declares a router with an unmanaged gateway" {
+  sed -i '/^\[northbound\]/,+1d' "$file"
+  without_southbound
+  add '[ca]' 'passphrase = { env = "P" }' '[nodes.n1]' 'address = "192.0.2.1"'
+  plain_router
+  snat
+  run -3 kiln validate
+  shows "nat-without-gateway*partly-managed = true"
+  add '[routers.edge]' 'partly-managed = true'
+  run -0 kiln validate
+  shows needs-unmanaged-part
+  run ! apply --sandbox
+  shows "its NAT rules translate nothing ($(at '^external-ip'))"
+  ovn-nbctl lrp-set-gateway-chassis edge-out sandbox
+  run -0 kiln status --sandbox
+  [[ $output != *needs-unmanaged-part* ]]
+}
+
+@test "status and doctor omit the warning about an address set that exists" {
+  acl 'outport == @db && ip4.src == $blocked'
+  ovn-nbctl create Address_Set name=blocked addresses=192.0.2.7
+  apply
+  no_warnings
+  ovn-nbctl destroy Address_Set blocked
+  run -1 kiln status
+  shows unknown-in-match
+  run -2 kiln doctor
+  shows unknown-in-match
+}

@@ -18,6 +18,8 @@ ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   const survey::Checkup checkup = survey::examine(desired, session.seams(), session.limits());
+  screen.withdraw(checkup.confirmed);
+  screen.findings({}, wanted->sources);
   screen.progress().clear_for_result();
   screen.result([&] { return render::doctor_text(checkup, screen.out_style()); },
                 [&] { return render::json_text(render::doctor_json(checkup)); });

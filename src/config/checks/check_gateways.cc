@@ -25,22 +25,27 @@ constexpr const char* kWaysToGetAGateway =
 
 void report_no_gateway(const Desired& desired, const RowSpec& router,
                        const std::vector<const RowSpec*>& rules, Diags& diags) {
-  if (!router.texts("load-balancers").empty())
-    diags
-        .warning("ignored-setting", router.places.at("load-balancers"),
-                 fmt::format("router `{}` has no gateway in the configuration; without one, its load "
-                             "balancers have no effect",
-                             router.name))
+  const bool may_be_unmanaged = may_have_unmanaged_parts(desired, router);
+  if (!router.texts("load-balancers").empty()) {
+    const Span& place = router.places.at("load-balancers");
+    const std::string message = fmt::format(
+        "router `{}` has no gateway in the configuration; without one, its load balancers have no effect",
+        router.name);
+    (may_be_unmanaged ? diags.warning("needs-unmanaged-part", place, message)
+                      : diags.warning("ignored-setting", place, message))
         .help = kWaysToGetAGateway;
+  }
   if (rules.empty()) return;
   const Span& place = rules.front()->places.self;
   const std::string message = fmt::format(
       "router `{}` has no gateway in the configuration; without one, its NAT rules translate nothing",
       router.name);
-  // In an OVN that someone else runs, other tools often assign the gateway.
-  (desired.has_external_databases() ? diags.warning("ignored-setting", place, message)
-                                    : diags.error("nat-without-gateway", place, message))
-      .help = kWaysToGetAGateway;
+  if (may_be_unmanaged)
+    diags.warning("needs-unmanaged-part", place, message).help = kWaysToGetAGateway;
+  else
+    diags.error("nat-without-gateway", place, message).help =
+        std::string(kWaysToGetAGateway) +
+        "; if the gateway is unmanaged, set partly-managed = true on the router";
 }
 
 void check_gateway_port(const Desired& desired, const RowSpec& router, const RowSpec& port, Diags& diags) {

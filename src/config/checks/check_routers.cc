@@ -5,6 +5,7 @@
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
 #include "config/checks/first_use.h"
+#include "config/checks/logical_network.h"
 #include "config/checks/network_index.h"
 
 // Routers and load balancers: what OVN would take, and do nothing with.
@@ -73,13 +74,12 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
 }
 
 /// ovn-northd leaves a route out, with a line in its log, whose next hop is on no port.
-void check_next_hop(const RowSpec& route, const NetworkIndex& networks, Diags& diags) {
+void check_next_hop(const Desired& desired, const RowSpec& router, const RowSpec& route,
+                    const NetworkIndex& networks, Diags& diags) {
   const auto hop = IpAddress::parse(route.text("nexthop"));
   if (!hop || !route.text("output-port").empty() || networks.first_containing(*hop)) return;
-  diags
-      .error("bad-address", route.places.at("nexthop"),
-             "next hop " + hop->text + " is not in any network of router `" + route.parent + '`')
-      .help = "use a next hop in one of the router's networks, or set `output-port`";
+  report_unreachable_hop(desired, router, route.places.at("nexthop"), hop->text,
+                         "use a next hop in one of the router's networks, or set `output-port`", diags);
 }
 
 }  // namespace
@@ -104,7 +104,7 @@ void check_routers(const Desired& desired, Diags& diags) {
         connected.push_back(*IpInterface::parse(network));
     const NetworkIndex networks(std::move(connected));
     for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
-      check_next_hop(*route, networks, diags);
+      check_next_hop(desired, router, *route, networks, diags);
   }
 }
 

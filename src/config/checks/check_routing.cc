@@ -19,7 +19,8 @@
 namespace kiln::config {
 namespace {
 
-void check_policy(const RowSpec& policy, const NetworkIndex& networks, Diags& diags) {
+void check_policy(const Desired& desired, const RowSpec& router, const RowSpec& policy,
+                  const NetworkIndex& networks, Diags& diags) {
   const std::vector<std::string>& hops = policy.texts("nexthops");
   const Span& place = policy.places.at("nexthops");
   if ((policy.text("action") == "reroute") == hops.empty()) {
@@ -43,10 +44,9 @@ void check_policy(const RowSpec& policy, const NetworkIndex& networks, Diags& di
       return;
     }
     if (!networks.first_containing(address))
-      diags
-          .error("bad-address", place,
-                 fmt::format("next hop {} is not in any network of router `{}`", hop, policy.parent))
-          .help = "use a next hop in one of the router's networks; OVN would ignore the policy";
+      report_unreachable_hop(desired, router, place, hop,
+                             "use a next hop in one of the router's networks, or OVN ignores the policy",
+                             diags);
   }
 }
 
@@ -76,6 +76,18 @@ void check_overlaps(const std::vector<const RowSpec*>& ports, Diags& diags) {
 
 }  // namespace
 
+void report_unreachable_hop(const Desired& desired, const RowSpec& router, const Span& place,
+                            const std::string& hop, const std::string& help, Diags& diags) {
+  const std::string message =
+      fmt::format("next hop {} is not in any network of router `{}`", hop, router.name);
+  if (may_have_unmanaged_parts(desired, router))
+    diags.warning("needs-unmanaged-part", place, message + "; it works only through an unmanaged port").help =
+        help;
+  else
+    diags.error("bad-address", place, message).help =
+        help + "; if an unmanaged port leads there, set partly-managed = true on the router";
+}
+
 void check_routing(const Desired& desired, Diags& diags) {
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
     const std::vector<const RowSpec*> ports = desired.rows_in(router, catalog::logical_router_port());
@@ -85,7 +97,7 @@ void check_routing(const Desired& desired, Diags& diags) {
       for (const IpInterface& network : networks_of(*port)) connected.push_back(network);
     const NetworkIndex networks(std::move(connected));
     for (const RowSpec* policy : desired.rows_in(router, catalog::router_policy()))
-      if (policy->places.has("action")) check_policy(*policy, networks, diags);
+      if (policy->places.has("action")) check_policy(desired, router, *policy, networks, diags);
   }
 }
 

@@ -14,6 +14,10 @@ namespace kiln::config {
 /// Runs all the checks below. The configuration must be expanded and have no errors.
 void check_logical_network(const Desired& desired, const SourceTexts& sources, Diags& diags);
 
+/// Reports a next hop of a route or policy that is in no configured network of its router.
+void report_unreachable_hop(const Desired& desired, const RowSpec& router, const Span& place,
+                            const std::string& hop, const std::string& help, Diags& diags);
+
 // Each is in the file of its name.
 void check_chassis_names(const Desired& desired, Diags& diags);
 void check_dhcp(const Desired& desired, Diags& diags);

@@ -294,8 +294,20 @@ TEST(LogicalNetwork, an_existing_ovn_may_have_unmanaged_gateways_and_chassis) {
                                                nat("s", "snat", "10.0.2.9", "10.0.1.0/24") +
                                                "[routers.other.options]\nchassis = \"theirs\"\n");
   ASSERT_EQ(loaded.diags.size(), 1U) << join(in_memory::findings(loaded), "\n");
-  EXPECT_EQ(loaded.diags.all()[0].slug, "ignored-setting");
+  EXPECT_EQ(loaded.diags.all()[0].slug, "needs-unmanaged-part");
   EXPECT_TRUE(loaded.desired);
+}
+
+TEST(LogicalNetwork, a_partly_managed_router_may_have_unmanaged_gateways_and_ports) {
+  const std::string partly = "[routers.edge]\npartly-managed = true\n";
+  expect_findings({
+      {partly + nat("s", "snat", "10.0.2.9", "10.0.1.0/24"),
+       "warning needs-unmanaged-part at [routers.edge.nat.s]"},
+      {partly + reroute(R"(["10.7.0.1"])"), R"(warning needs-unmanaged-part at ["10.7.0.1"])"},
+      {partly + route(R"(nexthop = "10.7.0.1")"), R"(warning needs-unmanaged-part at "10.7.0.1")"},
+      {"[routers.other]\npartly-managed = true\n" + reroute(R"(["10.7.0.1"])"),
+       R"(error bad-address at ["10.7.0.1"])", "partly-managed"},
+  });
 }
 
 TEST(LogicalNetwork, addresses_are_unique) {

@@ -14,6 +14,10 @@
 
 namespace kiln::config {
 
+bool may_have_unmanaged_parts(const Desired& desired, const RowSpec& router) {
+  return desired.has_external_databases() || router.flag("partly-managed");
+}
+
 const std::string& map_entry(const RowSpec& row, const char* map, const std::string& key) {
   static const std::string kNone;
   const auto& entries = std::get<TextMap>(row.at(map));

@@ -15,6 +15,9 @@ namespace kiln::config {
 /// An entry of one of the row's maps, or an empty string.
 const std::string& map_entry(const RowSpec& row, const char* map, const std::string& key);
 
+/// True if the configuration shows that the router may have unmanaged ports or an unmanaged gateway.
+bool may_have_unmanaged_parts(const Desired& desired, const RowSpec& router);
+
 /// The addresses of a router port.
 std::vector<IpInterface> networks_of(const RowSpec& router_port);
 
