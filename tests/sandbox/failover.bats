@@ -73,6 +73,8 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
     run -1 kiln test --ovn "$release" --down n1
     shows "is lost: n1 is down, and n2 needs a BFD session with another chassis to be active*2 checks passed, 2 failed"
   done
+  run -1 kiln test --down n2
+  shows "is lost: n2 is down, and n1 needs a BFD session"
   cp base.toml "$file"
   nodes 3
   run -0 kiln test --down n1
@@ -111,4 +113,17 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
     wait "$!" || true
     eventually 20 nothing_left
   done
+}
+
+@test "unmanaged gateway chassis fail over in a copy of the live database" {
+  kiln sandbox up --ovn 25.03
+  eval "$(kiln sandbox env)"
+  sed -i '/^ha-chassis-group =/d; /^\[\[checks/,$d' "$file"
+  northbound "$OVN_NB_DB" >> "$file"
+  run ! apply # the router has no gateway yet
+  ovn-nbctl lrp-set-gateway-chassis edge-public a 20 -- lrp-set-gateway-chassis edge-public b 10
+  run -0 kiln trace web/web2 198.51.100.7 tcp/443 --live --down a
+  shows "NAT rule edge/web*allowed"
+  run -0 kiln trace web/web2 198.51.100.7 tcp/443 --live --down a --down b
+  shows "denied*is lost: a is down"
 }
