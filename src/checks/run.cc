@@ -181,6 +181,7 @@ Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks
       if (!explains_all && (check.is_expected(result) || ++failures > kExplainedFailures)) continue;
       testbed.progress()(fmt::format("tracing probe {} of {}", next, total));
       if (!result.outcome.path) KILN_TRY(explainer.explain(result.probe, result.outcome));
+      name_lost_gateways(testbed.failover(), testbed.network(), result.probe, result.outcome);
     }
     note_one_way_traffic(check);
     note_other_traffic(check, variants, rules);
@@ -201,6 +202,7 @@ Result<ProbeResult> trace(const std::string& from, const std::string& to, const 
   if (const Overlaps overlaps(rules); !overlaps.suspect(probe, outcome).empty())
     KILN_TRY(overlaps.judge(probe, outcome, explainer));
   if (!outcome.path) KILN_TRY(explainer.explain(probe, outcome));
+  name_lost_gateways(testbed.failover(), testbed.network(), probe, outcome);
   return ProbeResult{probe, std::move(outcome)};
 }
 
