@@ -1,3 +1,3 @@
 kiln_layer(base RANK 0
-  SOURCES address.cc assert.cc date_time.cc diag.cc error.cc folder_claim.cc heap.cc quote.cc seams.cc secret.cc text.cc time_span.cc uuid.cc version.cc visible_text.cc write_all.cc
-  TESTS address_property_test.cc base_test.cc date_time_test.cc visible_text_test.cc)
+  SOURCES address.cc address_pool.cc assert.cc bit_rate.cc date_time.cc diag.cc error.cc folder_claim.cc heap.cc ip.cc quote.cc seams.cc secret.cc text.cc time_span.cc uuid.cc version.cc visible_text.cc write_all.cc
+  TESTS address_pool_test.cc address_property_test.cc base_test.cc bit_rate_test.cc date_time_test.cc visible_text_test.cc)

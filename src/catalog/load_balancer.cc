@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 namespace kiln::catalog {
 
@@ -18,7 +19,9 @@ const RowKind& load_balancer() {
                 {.name = "vips",
                  .doc =
                      "Load_Balancer.vips: maps each virtual address to a comma-separated list of backends. "
-                     "Give a port for both the virtual address and its backends, or for neither.",
+                     "Give a port for both the virtual address and its backends, or for neither. A backend "
+                     "can also be a group (`@web:443`), a port (`web/web1:443`) or the ports of a switch "
+                     "(`web/*:443`).",
                  .example = "{ \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\" }",
                  .may_be_empty = true},
             .otherwise = TextMap(),
@@ -44,6 +47,7 @@ const RowKind& load_balancer() {
             .otherwise = TextMap(),
             .column = "options"}},
       .steers = Steers::when_changed,
+      .sugar = load_balancer_shorthands(),
       .unmanaged_children = {{"health_check", "health check"}}};
   return kKind;
 }

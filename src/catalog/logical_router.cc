@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 namespace kiln::catalog {
 
@@ -32,6 +33,7 @@ const RowKind& logical_router() {
                      .example = "{ always_learn_from_arp_request = \"false\" }"},
                 .otherwise = TextMap(),
                 .column = "options"}},
+      .sugar = router_shorthands(),
       .has_uplinks = true};
   return kKind;
 }

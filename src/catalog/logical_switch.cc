@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 // ovn-nb(5), Logical_Switch. Names are not unique in the schema: the mark tells which is kiln's.
 
@@ -57,13 +58,7 @@ const RowKind& logical_switch() {
                 .example = "\"ls0\""},
       .also_read = {"acls", "copp", "dns_records", "forwarding_groups", "load_balancer_group", "qos_rules"},
       .steers = Steers::never,
-      .sugar =
-          {{.field = {.name = "exclusive",
-                      .doc =
-                          "If true, an unmanaged ACL on this switch is drift, and `kiln apply` removes it.",
-                      .example = "true"},
-            .otherwise = false,
-            .column = ""}},
+      .sugar = switch_shorthands(),
       .unmanaged_children = {
           {"acls", "ACL"}, {"forwarding_groups", "forwarding group"}, {"qos_rules", "QoS rule"}}};
   return kKind;

@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 // ovn-nb(5), Logical_Switch_Port: it lives only while its switch refers to it. A port of no container and no
 // ha_chassis_group, is what the file can say.
@@ -136,6 +137,7 @@ const RowKind& logical_switch_port() {
       .emptied = {"ha_chassis_group", "parent_name", "tag_request", "type"},
       .also_read = {"dhcpv6_options", "mirror_rules", "up"},
       .telling = {"addresses"},
+      .sugar = switch_port_shorthands(),
       .unmanaged_children = {{"health_checks", "health check"}}};
   return kKind;
 }

@@ -16,17 +16,16 @@ const RowKind& port_group() {
                 .doc = "Port_Group rows, by name. An ACL match refers to a group as `@NAME`.",
                 .format = Format::set_name,
                 .example = "web"},
-      .keys =
-          {{.field =
-                {.name = "ports",
-                 .doc =
-                     "Port_Group.ports: logical switch ports from the configuration, as `<switch>/<port>`.",
-                 .format = Format::port_key,
-                 .reference = "ports",
-                 .example = "[\"ls1/vm1\", \"ls1/vm2\"]"},
-            .otherwise = std::vector<std::string>(),
-            .column = "ports",
-            .refers_to = logical_switch_port}},
+      .keys = {{.field = {.name = "ports",
+                          .doc = "Port_Group.ports: logical switch ports from the configuration, as "
+                                 "`<switch>/<port>`. A range such as `ls1/vm[1-3]` names several.",
+                          .format = Format::port_key,
+                          .reference = "ports",
+                          .example = "[\"ls1/vm1\", \"ls1/vm2\"]",
+                          .takes_ranges = true},
+                .otherwise = std::vector<std::string>(),
+                .column = "ports",
+                .refers_to = logical_switch_port}},
       .unique_names = true,
       .telling = {"ports"},
       .sugar = {

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "checks/ip.h"
+#include "base/ip.h"
 #include "model/spec.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"

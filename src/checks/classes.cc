@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/text.h"
-#include "checks/ip.h"
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/parse.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/ip.h"
+#include "base/ip.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "model/traffic.h"

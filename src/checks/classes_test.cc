@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/uuid.h"
-#include "checks/ip.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "model/traffic.h"

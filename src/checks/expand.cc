@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/ip.h"
 #include "base/text.h"
 #include "checks/classes.h"
-#include "checks/ip.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "model/traffic.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "checks/ip.h"
+#include "base/ip.h"
 #include "checks/probe.h"
 
 namespace kiln::checks {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "checks/ip.h"
+#include "base/ip.h"
 #include "checks/probe.h"
 
 /// The Ethernet frames that simulated hosts send and understand.

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string>
 
-#include "checks/ip.h"
+#include "base/ip.h"
 #include "checks/probe.h"
 
 namespace kiln::checks {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "base/address.h"
+#include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "checks/ip.h"
 #include "model/id.h"
 #include "ovsdb/value.h"
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/uuid.h"
-#include "checks/ip.h"
 #include "checks/probe.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/diag.h"
-#include "checks/ip.h"
+#include "base/ip.h"
 
 /// A probe is one connection whose request and reply are sent as real packets.
 

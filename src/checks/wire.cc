@@ -17,8 +17,8 @@
 #include <utility>
 
 #include "base/error.h"
+#include "base/ip.h"
 #include "checks/frame.h"
-#include "checks/ip.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {

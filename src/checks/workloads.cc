@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/ip.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "checks/ip.h"
 #include "checks/probe_pl_page.h"
 
 namespace kiln::checks {

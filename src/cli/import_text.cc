@@ -169,7 +169,7 @@ std::string row_text(const Desired& desired, const RowSpec& row, const std::stri
     for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each, path + '.');
   for (const UplinkSpec& uplink : row.uplinks)
     below += "[[" + path + ".uplink]]\nbgp = " + list_of(uplink.bgp) + '\n' + entry("snat", uplink.snat) +
-             entry("address", uplink.address) + '\n';
+             entry("address", uplink.address()) + '\n';
   return (keys.empty() && !below.empty() ? "" : '[' + path + "]\n" + keys + '\n') + below;
 }
 

@@ -7,6 +7,7 @@
 #include "model/describe_bgp.h"
 #include "model/describe_checks.h"
 #include "model/describe_git.h"
+#include "model/describe_network.h"
 #include "model/describe_remote.h"
 #include "model/describe_trust.h"
 #include "model/field.h"

@@ -108,27 +108,4 @@ void describe(Visitor& visit, BgpSpec& bgp) {
   describe_sessions(visit, bgp);
 }
 
-template <typename Visitor>
-void describe(Visitor& visit, UplinkSpec& uplink) {
-  visit({.name = "bgp",
-         .doc = "Nodes that advertise the router's routes. The first available node does the NAT and load "
-                "balancing.",
-         .minimum = 1,
-         .reference = "nodes",
-         .example = "[\"n4\", \"n5\"]",
-         .required = true},
-        uplink.bgp);
-  visit({.name = "snat",
-         .doc = "With `auto`, outgoing traffic from the networks of the router's ports is translated to "
-                "`address`.",
-         .choices = {"none", "auto"},
-         .example = "\"auto\""},
-        uplink.snat);
-  visit({.name = "address",
-         .doc = "Address that `snat` translates to. It is advertised like other NAT addresses.",
-         .format = Format::ip,
-         .example = "\"203.0.113.1\""},
-        uplink.address);
-}
-
 }  // namespace kiln

@@ -48,19 +48,22 @@ void describe(Visitor& visit, CheckSpec& check) {
              "Endpoints that start the connection: a port (`db/db1`), the ports of a switch (`db/*`), a port "
              "group (`@web`), a workload, an IP address or network, or `*` for every port and the outside.",
          .minimum = 1,
-         .example = "\"@web\""},
+         .example = "\"@web\"",
+         .takes_ranges = true},
         CommaList{traffic.from});
   visit(
       {.name = "to",
        .doc = "Endpoints that receive the connection, written as in `from`. An address can also be a virtual "
               "IP address of a load balancer, or the external address of a NAT rule.",
        .minimum = 1,
-       .example = "\"db/db1\""},
+       .example = "\"db/db1\"",
+       .takes_ranges = true},
       CommaList{traffic.to});
   visit({.name = "except",
          .doc = "Endpoints to leave out of `*`. Without `*`, each is left out of `from` if it is there, and "
                 "otherwise out of `to`.",
-         .example = "[\"@web\"]"},
+         .example = "[\"@web\"]",
+         .takes_ranges = true},
         CommaList{traffic.except});
   visit({.name = "tcp", .doc = "TCP destination ports to check.", .example = "[80, \"8000-8100\"]"},
         traffic.tcp);

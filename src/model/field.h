@@ -39,6 +39,11 @@ enum class Format {
   ip_or_network,    ///< ip, or network
   remote,           ///< ovsdb(7), an active connection method
   next_hop,         ///< ip, link-local too, or "discard"
+  ip_or_interface,  ///< ip, or interface
+  ip_range,         ///< <first ip>-<last ip>
+  domain_name,      ///< RFC 1123 labels joined by dots, lower case
+  bit_rate,         ///< 100 Mbit/s
+  physnet,          ///< a name in ovn-bridge-mappings
 };
 
 /// Of a key in the file.
@@ -56,6 +61,8 @@ struct Field {
   bool may_be_empty = false;  ///< "" is a value: it undoes what [ssh] says
   bool repeats = false;       ///< a list may have a text twice
   bool own = false;           ///< no two can share it: it is no key of [defaults]
+  bool or_one = false;        ///< of a list: one string stands for a list with that element
+  bool takes_ranges = false;  ///< of a list: `a/vm[1-3]` stands for three elements
   std::vector<Field> keys{};  ///< of a table of texts: those that OVN does not take in every form
   std::vector<std::string_view> other_keys{};  ///< the rest of those that OVN has, so that a slip is told
 

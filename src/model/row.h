@@ -93,13 +93,23 @@ struct RowKind {
   std::vector<UnmanagedChildren> unmanaged_children = {};
 };
 
-/// How a router reaches the world outside.
+/// How a router reaches external networks: through BGP, or through a physical network.
 struct UplinkSpec {
   std::vector<std::string> bgp;  ///< nodes; the first that answers is the gateway
-  std::string snat = "none";     ///< or "auto": of the networks of all its ports, to `address`
-  std::string address;
+  std::string snat = "none";     ///< or "auto": of the networks of all its ports, to `addresses`
+  /// With `bgp`, at most one address. With `physnet`, addresses with a prefix length.
+  std::vector<std::string> addresses;
+  std::string physnet;
+  std::optional<int> vlan;
+  std::vector<std::string> gateways;  ///< the next hops of the default routes
+  std::vector<std::string> nodes;     ///< the gateway chassis, by falling priority
+  std::vector<std::string> inbound;   ///< networks that the outside may reach without NAT
   int order = 0;
   Places places;
+
+  bool uses_bgp() const { return !bgp.empty(); }
+  /// The first of `addresses`, or "".
+  std::string address() const { return addresses.empty() ? "" : addresses.front(); }
 };
 
 /// By RowSpec::key().
@@ -119,6 +129,10 @@ struct RowSpec {
   bool protect = false;  ///< kept in its row, so that deleting the block does not lift it
   std::string moved;     ///< the key() that it had before, or ""
   Places places;
+  /// The shorthand that generated the row, such as "security group web"; "" if the user wrote the row.
+  std::string origin;
+  /// The IP addresses that kiln allocated for a port, separated by spaces. They are recorded in its row.
+  std::string allocated;
 
   /// Only while the file is read: what the blocks in its own start as, one of each kind, and those blocks.
   std::vector<RowSpec> fresh;

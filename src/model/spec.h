@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,6 +15,7 @@
 #include "model/key_scope.h"
 #include "model/places.h"
 #include "model/row.h"
+#include "model/security_group.h"
 #include "model/traffic.h"
 
 /// What the file says, decoded: one struct for each table of the TOML file. Keys of the file are the
@@ -371,6 +373,10 @@ struct Desired {
   std::map<std::string, NodeSpec> waiting;      ///< on machines that former nodes have to leave first
   SshSpec ssh;                                  ///< [ssh]: what a node's own comes over
   std::map<std::string_view, SharedRows> rows;  ///< of the northbound, by the name of their kind
+  std::map<std::string, SecurityGroupSpec> security_groups;
+  /// The configuration before its shorthands were expanded, if kiln allocates addresses for it. Otherwise
+  /// null.
+  std::shared_ptr<const Desired> unexpanded;
   std::map<std::string, WorkloadSpec> workloads;
   std::vector<CheckSpec> checks;
   /// How many files each pattern of `include` matches (config::normal_pattern); one without a wildcard is

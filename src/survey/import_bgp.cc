@@ -82,7 +82,7 @@ void import_uplink(Desired& desired, const std::string& router) {
   for (const RowSpec* rule : desired.rows_in(row, catalog::nat()))
     if (rule->name.starts_with("uplink.")) {
       uplink.snat = "auto";
-      uplink.address = rule->text("external-ip");
+      uplink.addresses = {rule->text("external-ip")};
     }
   row.uplinks = {uplink};
   erase_rows(desired, "uplink." + router, "/");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/assert.h"
 #include "base/text.h"
@@ -34,6 +35,7 @@ Defined places_of(const std::map<std::string, Named>& things) {
 Table table_of(std::string_view name, const Desired& desired) {
   if (name == "nodes") return {"node", places_of(desired.nodes)};
   if (name == "workloads") return {"workload", places_of(desired.workloads)};
+  if (name == "security-groups") return {"security group", places_of(desired.security_groups)};
   const auto& kinds = catalog::row_kinds();
   const auto kind = std::ranges::find(kinds, name, [](const RowKind* each) { return each->block.name; });
   KILN_ASSERT(kind != kinds.end());
@@ -72,11 +74,14 @@ void check_references(const Decoded& decoded, Diags& diags) {
   // Names that are near are looked for as long as somebody reads them: a search takes all names.
   constexpr std::size_t kSearches = 100;
   std::map<std::string_view, Table> tables;
+  std::set<Span> reported;  // a range makes many references at one place
   for (const Reference& reference : decoded.references) {
     const auto [table, is_new] = tables.try_emplace(reference.table);
     if (is_new) table->second = table_of(reference.table, decoded.desired);
     const auto& [kind, defined] = table->second;
-    if (defined.contains(reference.name)) continue;
+    if (defined.contains(reference.name) ||
+        (reference.is_of_range && !reported.insert(reference.span).second))
+      continue;
     Diag& diag = diags.error("unknown-reference", reference.span,
                              fmt::format("`{}` in {} refers to {} {}, which is not defined", reference.key,
                                          reference.where, kind, in_backticks(reference.name)));

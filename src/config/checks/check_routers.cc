@@ -47,24 +47,31 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
   if (std::get<TextMap>(router.at("options")).contains("chassis"))
     refuse("bgp", "a router with an uplink cannot be bound to one chassis",
            "remove `chassis` from its `options`");
+  if (!uplink.uses_bgp()) return;
+  for (const char* const key : {"physnet", "vlan", "gateway", "nodes", "inbound"})
+    if (uplink.places.has(key))
+      refuse(key, "an uplink cannot have both `bgp` and `" + std::string(key) + '`', "remove one of them");
+  if (uplink.addresses.size() > 1 || uplink.address().contains('/'))
+    diags.error("bad-address", uplink.places.at("address"), "with `bgp`, `address` must be one IP address")
+        .help = "remove the prefix length and any other address";
   if (router.name.find_first_of("\"\\") != std::string::npos)
     refuse("bgp",
            "router `" + router.name + "` has an uplink, so its name cannot contain quotes or backslashes",
            "rename the router");
-  if ((uplink.snat == "auto") == uplink.address.empty())
+  if ((uplink.snat == "auto") == uplink.address().empty())
     refuse("snat", "`snat = \"auto\"` and `address` must be set together",
            uplink.snat == "auto" ? "set `address` to the external IP address"
                                  : "set snat = \"auto\", or remove `address`");
-  bool is_translated = uplink.address.empty();
+  bool is_translated = uplink.address().empty();
   for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
     for (const std::string& network : port->texts("networks")) {
-      is_translated = is_translated || network.contains(':') == uplink.address.contains(':');
+      is_translated = is_translated || network.contains(':') == uplink.address().contains(':');
       if (network.starts_with("169.254.0."))
         refuse("bgp", "an uplink reserves 169.254.0.0/24, but port `" + port->name + "` has " + network,
                "give the port another network");
     }
   if (!is_translated)
-    refuse("address", "no port of the router has a network of the same IP family as " + uplink.address,
+    refuse("address", "no port of the router has a network of the same IP family as " + uplink.address(),
            "use an address of the same IP family as the router's networks");
   for (const std::string& name : uplink.bgp)
     if (const NodeSpec& node = desired.nodes.at(name); node.stays() && !node.bgp.is_on())

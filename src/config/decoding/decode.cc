@@ -49,8 +49,13 @@ Decoded decode(const Value& root, Diags& diags) {
     decoded.refused.insert(root.span);  // nothing is decoded, so nothing is reported as missing
     return decoded;
   }
+  std::size_t listed_names = 0;
   TableReader reader(root, "", root.span,
-                     {.diags = diags, .references = decoded.references, .refused = decoded.refused}, nullptr);
+                     {.diags = diags,
+                      .references = decoded.references,
+                      .refused = decoded.refused,
+                      .listed_names = listed_names},
+                     nullptr);
   describe(reader, decoded.desired);
   reader.finish();
   derive(decoded.desired);

@@ -18,6 +18,7 @@ struct Reference {
   std::string key;    ///< that holds it
   std::string where;  ///< the key's table: "[workloads.vm1]"
   Span span;
+  bool is_of_range = false;  ///< the key takes ranges, so other references may have the same place
 };
 
 struct Decoded {

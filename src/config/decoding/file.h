@@ -98,6 +98,11 @@ void describe(Visitor& visit, Desired& desired) {
             desired.clients, ClientSpec{});
   for (const RowSpec& fresh : rows)
     visit.map(fresh.kind->block, desired.rows[fresh.kind->name].change(), fresh);
+  visit.map({.name = "security-groups",
+             .doc = "Stateful firewalls, by name. A port joins a group with its key `security-groups`.",
+             .format = Format::network_name,
+             .example = "web"},
+            desired.security_groups, SecurityGroupSpec{});
   visit.map({.name = "workloads",
              .doc = "Network namespaces attached to logical switch ports, by name. As with nodes, a name can "
                     "be a range, such as `vm[1-20]`.",

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "base/address.h"
+#include "base/bit_rate.h"
+#include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/time_span.h"
@@ -367,6 +369,24 @@ Normal word(Format format, std::string_view text, std::string_view punctuation) 
   return refuse(format, "bad-value");
 }
 
+Normal ip_range(std::string_view text) {
+  const std::vector<std::string> ends = split(text, '-');
+  const auto first = ends.size() == 2 ? Ip::parse(trim(ends[0])) : std::nullopt;
+  const auto last = ends.size() == 2 ? Ip::parse(trim(ends[1])) : std::nullopt;
+  if (!first || !last || first->v6 != last->v6 || *last < *first)
+    return refuse(Format::ip_range, "bad-address");
+  return first->text() + '-' + last->text();
+}
+
+Normal domain_name(std::string_view text) {
+  constexpr std::size_t kLongest = 189;  // leaves room for one more label
+  std::string lower(text.ends_with('.') ? text.substr(0, text.size() - 1) : text);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  if (lower.empty() || lower.size() > kLongest || !std::ranges::all_of(split(lower, '.'), is_label))
+    return refuse(Format::domain_name, "bad-name");
+  return lower;
+}
+
 }  // namespace
 
 std::expected<std::string, TextProblem> normal_text(Format format, std::string_view text) {
@@ -425,6 +445,17 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
     case Format::next_hop:
       return text == "discard" || IpAddress::parse(text) ? Normal(normal_words(text))
                                                          : refuse(format, "bad-address");
+    case Format::ip_or_interface:
+      return text.contains('/') ? interface(text) : ip(text);
+    case Format::ip_range:
+      return ip_range(text);
+    case Format::domain_name:
+      return domain_name(text);
+    case Format::bit_rate:
+      return read_bit_rate(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
+    case Format::physnet:
+      return text.find_first_of(",:\"\\") == std::string_view::npos ? name(format, text, 63, false)
+                                                                    : refuse(format, "bad-name");
   }
   return std::string(text);
 }
@@ -507,6 +538,16 @@ std::string wanted(Format format) {
       return "an IP address, or a network such as `198.51.100.0/24`";
     case Format::next_hop:
       return "an IP address or `discard`";
+    case Format::ip_or_interface:
+      return "an IP address, with or without a prefix length";
+    case Format::ip_range:
+      return "a range of IP addresses such as `10.0.1.100-10.0.1.199`";
+    case Format::domain_name:
+      return "a DNS name: letters, digits and hyphens, in parts of at most 63 characters joined by dots";
+    case Format::bit_rate:
+      return "a rate from `1 kbit/s` to `4000 Gbit/s`, such as `100 Mbit/s`";
+    case Format::physnet:
+      return "the name of a physical network: at most 63 bytes, with no spaces, quotes, `,`, `:` or `/`";
   }
   return "";
 }

@@ -21,8 +21,9 @@ namespace {
 using catalog::DhcpType;
 
 bool is_field_of(const RowKind& kind, std::string_view name, const Field& field) {
+  const auto is_it = [&](const RowKey& key) { return &key.field == &field; };
   return field.name == name &&
-         std::ranges::any_of(kind.keys, [&](const RowKey& key) { return &key.field == &field; });
+         (std::ranges::any_of(kind.keys, is_it) || std::ranges::any_of(kind.sugar, is_it));
 }
 
 /// An option that both IP versions have is converted in the same way for both.
@@ -101,7 +102,9 @@ std::string without_blanks_at_commas(const std::string& list) {
 }  // namespace
 
 bool has_typed_values(const Field& map) {
-  return is_field_of(catalog::dhcp_options(), "options", map);
+  return is_field_of(catalog::dhcp_options(), "options", map) ||
+         is_field_of(catalog::logical_switch(), "dhcp-options", map) ||
+         is_field_of(catalog::logical_switch(), "dhcpv6-options", map);
 }
 
 std::optional<std::string> map_value_text(const Field& map, std::string_view key, const Value& value) {

@@ -34,6 +34,7 @@ std::string text_type(const Field& field) {
 
 std::string array_type(const Field& field) {
   const std::string element = text_type(field);
+  if (field.or_one) return element + ", or an array of these";
   return element == "string" ? "array of strings" : "array; each element is " + element;
 }
 

@@ -36,7 +36,8 @@ class SchemaWriter {
     add(field, {{"type", "integer"}, {"minimum", field.minimum}, {"maximum", field.maximum}});
   }
   void operator()(const Field& field, std::vector<std::string>& member) {
-    Json& json = add(field, list_of(field));
+    Json& json =
+        add(field, field.or_one ? Json{{"anyOf", {text_of(field), list_of(field)}}} : list_of(field));
     if (!member.empty()) json["default"] = member;
   }
   void operator()(const Field& field, CommaList /*member*/) {

@@ -14,6 +14,7 @@
 #include "config/decoding/other_words.h"
 #include "config/decoding/secret.h"
 #include "config/paths.h"
+#include "config/sugar/range.h"
 
 namespace kiln::config {
 namespace {
@@ -147,8 +148,15 @@ void TableReader::operator()(const Field& field, std::optional<std::int64_t>& me
 }
 
 void TableReader::operator()(const Field& field, std::vector<std::string>& member) {
-  const Entry* entry = take(field, Value::Type::array);
-  if (entry) take_list(field, *entry, member);
+  const Entry* written = table_.find(field.name);
+  if (field.or_one && written && written->value.is(Value::Type::string)) {
+    if (!take(field)) return;
+    Entry list = *written;
+    list.value.items = {written->value};
+    take_list(field, list, member);
+  } else if (const Entry* entry = take(field, Value::Type::array)) {
+    take_list(field, *entry, member);
+  }
 }
 
 void TableReader::operator()(const Field& field, CommaList member) {
@@ -262,7 +270,10 @@ bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<
   const std::size_t findings = run_.diags.size();
   std::vector<std::string> texts;
   std::map<std::string, Span> first;
-  for (const Value& item : entry.value.items) {
+  const std::optional<std::vector<Value>> expanded =
+      field.takes_ranges ? expand_listed_ranges(entry.value.items, run_.listed_names, run_.diags)
+                         : std::nullopt;
+  for (const Value& item : expanded ? *expanded : entry.value.items) {
     if (!item.is(Value::Type::string)) {
       wrong_type(field, item, "an array of strings");
       continue;
@@ -321,7 +332,8 @@ std::optional<std::string> TableReader::text_of(const Field& field, const Value&
                                .name = *normal,
                                .key = std::string(field.name),
                                .where = where(),
-                               .span = value.span});
+                               .span = value.span,
+                               .is_of_range = field.takes_ranges});
   return std::move(*normal);
 }
 
@@ -351,7 +363,8 @@ const Entry* TableReader::take(const Field& field, Value::Type type) {
   if (type == Value::Type::integer) expected = range_text(field);
   if (type == Value::Type::boolean) expected = "`true` or `false`";
   if (type == Value::Type::string) expected = string_wanted(field);
-  if (type == Value::Type::array) expected = "an array of strings";
+  if (type == Value::Type::array)
+    expected = field.or_one ? "a string or an array of strings" : "an array of strings";
   wrong_type(field, entry->value, expected);
   return nullptr;
 }

@@ -1,5 +1,6 @@
 #include "config/sugar/expand.h"
 
+#include <algorithm>
 #include <set>
 
 #include "base/address.h"
@@ -19,7 +20,7 @@ void wire_router_ports(Expansion& to) {
     if (port.text("mac").empty()) port["mac"] = stable_mac(desired.cluster.name, port.row_name());
     const std::string& on = port.text("switch");
     if (on.empty()) continue;
-    to.at(port.places.at("switch"));
+    to.at(port.places.at("switch"), port.origin);
     to.add(catalog::logical_switch_port(), on + "/to." + port.parent + '.' + port.name,
            {{"type", "router"},
             {"addresses", std::vector<std::string>{"router"}},
@@ -85,13 +86,29 @@ void expand(Desired& desired, Diags& diags) {
   check_vxlan(desired, diags);
 }
 
-void Expansion::add(const RowKind& kind, const std::string& key,
-                    std::vector<std::pair<const char*, RowValue>> values) {
-  if (const RowSpec* other = desired_.find(kind, key))
-    return report_taken(kind.called + (" `" + key + '`'), other->places.self);
+RowSpec* Expansion::add(const RowKind& kind, const std::string& key,
+                        std::vector<std::pair<const char*, RowValue>> values) {
+  if (const RowSpec* other = desired_.find(kind, key)) {
+    report_taken(kind.called + (" `" + key + '`'), other->places.self);
+    return nullptr;
+  }
   RowSpec& row = desired_.row(kind, key);
   row.places.self = span_;
+  row.origin = origin_;
   for (auto& [name, value] : values) row[name] = std::move(value);
+  return &row;
+}
+
+void Expansion::set_default(RowSpec& row, const char* key, RowValue value) {
+  if (row.places.has(key)) return;
+  row[key] = std::move(value);
+  row.places.keys[key] = span_;
+}
+
+void Expansion::append(RowSpec& row, const char* key, const std::string& name) {
+  auto& names = std::get<std::vector<std::string>>(row[key]);
+  if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+  row.places.keys.emplace(key, span_);
 }
 
 void Expansion::add_bridge(NodeSpec& node, BridgeSpec bridge) {

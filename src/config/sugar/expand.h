@@ -16,10 +16,21 @@ class Expansion {
   Expansion(Desired& desired, Diags& diags) : desired_(desired), diags_(diags) {}
 
   Desired& desired() { return desired_; }
-  /// The key that asks for what is added from now on.
-  void at(Span span) { span_ = std::move(span); }
-  void add(const RowKind& kind, const std::string& key,
-           std::vector<std::pair<const char*, RowValue>> values = {});
+  Diags& diags() { return diags_; }
+  /// The rows of a kind, to change.
+  Rows& rows(const RowKind& kind) { return desired_.rows[kind.name].change(); }
+  /// The key that asks for what is added from now on, and RowSpec::origin for it.
+  void at(Span span, std::string origin = {}) {
+    span_ = std::move(span);
+    origin_ = std::move(origin);
+  }
+  /// Returns the new row. If the key is taken, it reports that and returns null.
+  RowSpec* add(const RowKind& kind, const std::string& key,
+               std::vector<std::pair<const char*, RowValue>> values = {});
+  /// Sets a key of a row, unless the user did.
+  void set_default(RowSpec& row, const char* key, RowValue value);
+  /// Adds a name to a list of a row, unless the list has it.
+  void append(RowSpec& row, const char* key, const std::string& name);
   void add_bridge(NodeSpec& node, BridgeSpec bridge);
 
  private:
@@ -28,6 +39,7 @@ class Expansion {
   Desired& desired_;
   Diags& diags_;
   Span span_;
+  std::string origin_;
 };
 
 void expand_bgp(Expansion& to);

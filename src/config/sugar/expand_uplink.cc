@@ -144,9 +144,9 @@ class Uplink {
   void add_snat() {
     to_.at(spec_.places.at("snat"));
     for (const std::string& network : connected())
-      if (spec_.snat == "auto" && &family_of(network) == &family_of(spec_.address))
+      if (spec_.snat == "auto" && &family_of(network) == &family_of(spec_.address()))
         to_.add(catalog::nat(), router_.name + "/uplink." + as_name(network),
-                {{"type", "snat"}, {"external-ip", spec_.address}, {"logical-ip", network}});
+                {{"type", "snat"}, {"external-ip", spec_.address()}, {"logical-ip", network}});
   }
 
   std::set<std::string> advertised(const BgpSpec& bgp) const {
@@ -248,7 +248,7 @@ void catch_unrouted(Expansion& to, const std::string& node) {
 void expand_uplinks(Expansion& to) {
   std::map<std::string, Span> falling_back;
   for (const auto& [name, router] : to.desired().rows[catalog::logical_router().name].change())
-    if (!router.uplinks.empty()) Uplink(to, router).add(falling_back);
+    if (!router.uplinks.empty() && router.uplinks.front().uses_bgp()) Uplink(to, router).add(falling_back);
   for (const auto& [node, place] : falling_back) {
     to.at(place);
     catch_unrouted(to, node);

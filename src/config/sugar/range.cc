@@ -300,6 +300,41 @@ bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
   return expander.complete() && keys_fit;
 }
 
+std::vector<std::string> names_in_range(const std::string& text, std::size_t most) {
+  const std::optional<Range> range = parse_range(text);
+  if (!range) return {text};
+  std::vector<std::string> names;
+  if (range->last < range->first || range->size() > most) return names;
+  for (int number = range->first; number <= range->last; ++number) names.push_back(range->name(number));
+  return names;
+}
+
+std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>& items, std::size_t& made,
+                                                       Diags& diags) {
+  constexpr std::size_t kMostListedNames = 5 * kMostRangeNames;
+  const auto is_range = [](const Value& item) {
+    return item.is(Value::Type::string) && item.text.size() <= kLongestKey && parse_range(item.text);
+  };
+  if (std::ranges::none_of(items, is_range)) return std::nullopt;
+  std::vector<Value> expanded;
+  for (const Value& item : items) {
+    if (!is_range(item)) {
+      expanded.push_back(item);
+      continue;
+    }
+    std::vector<std::string> names =
+        names_in_range(item.text, std::min(kMostRangeNames, kMostListedNames - made));
+    if (names.empty())
+      diags.error("bad-range", item.span,
+                  fmt::format("{} ends before it begins, or is too large: a range has at most {} names, and "
+                              "the ranges in all lists at most {}",
+                              in_backticks(item.text), kMostRangeNames, kMostListedNames));
+    made += names.size();
+    for (std::string& name : names) expanded.emplace_back(item).text = std::move(name);
+  }
+  return expanded;
+}
+
 void say_once(const Ranges& ranges, Diags& diags) {
   if (ranges.places.empty()) return;
   std::vector<Diag> kept;

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "base/diag.h"
@@ -27,6 +29,15 @@ struct Ranges {
 
 /// Expands ranges among the names of nodes, workloads and ports. False, and errors, where one cannot be.
 bool expand_ranges(Value& root, Ranges& ranges, Diags& diags);
+
+/// The names that a range such as `a/vm[1-3]` stands for. Any other text stands for itself. Empty if the
+/// range ends before it begins or has more than `most` names.
+std::vector<std::string> names_in_range(const std::string& text, std::size_t most);
+
+/// The items of an array, with each range replaced by its names; nothing if there is no range. `made` counts
+/// the names of all arrays, for a limit.
+std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>& items, std::size_t& made,
+                                                       Diags& diags);
 
 /// What is wrong with a block is wrong with each of its names: the first finding of its kind at a place says
 /// it, and how many more names it is true of.

@@ -8,7 +8,7 @@
 
 /// Addresses as numbers, for masks and frames.
 
-namespace kiln::checks {
+namespace kiln {
 
 __extension__ using Number = unsigned __int128;
 
@@ -54,4 +54,4 @@ Number low_bits(int count);
 std::string to_bytes(Number value, int size);
 Number from_bytes(std::string_view bytes);
 
-}  // namespace kiln::checks
+}  // namespace kiln

@@ -1,4 +1,4 @@
-#include "checks/ip.h"
+#include "base/ip.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 #include "base/address.h"
 #include "base/number.h"
 
-namespace kiln::checks {
+namespace kiln {
 
 Number low_bits(int count) {
   return count >= 128 ? ~Number{0} : (Number{1} << count) - 1;
@@ -86,4 +86,4 @@ std::string Prefix::text() const {
   return address.text() + (length == address.width() ? "" : '/' + std::to_string(length));
 }
 
-}  // namespace kiln::checks
+}  // namespace kiln

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <vector>
+
+#include "model/row.h"
+
+/// Keys that have no column. config/sugar/ expands them to other keys and rows.
+
+namespace kiln::catalog {
+
+std::vector<RowKey> switch_shorthands();
+std::vector<RowKey> switch_port_shorthands();
+std::vector<RowKey> router_shorthands();
+std::vector<RowKey> load_balancer_shorthands();
+
+}  // namespace kiln::catalog

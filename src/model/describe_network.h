@@ -1,0 +1,131 @@
+#pragma once
+
+#include "model/field.h"
+#include "model/row.h"
+#include "model/security_group.h"
+
+/// The fields of uplinks and security groups, for the visitors of model/describe.h.
+
+namespace kiln {
+
+template <typename Visitor>
+void describe(Visitor& visit, UplinkSpec& uplink) {
+  visit({.name = "physnet",
+         .doc = "Physical network that the router is attached to. An uplink has either `physnet` or `bgp`.",
+         .format = Format::physnet,
+         .example = "\"public\""},
+        uplink.physnet);
+  visit({.name = "vlan",
+         .doc = "VLAN on the physical network. By default, packets are not tagged.",
+         .minimum = 1,
+         .maximum = 4094,
+         .example = "100"},
+        uplink.vlan);
+  visit({.name = "address",
+         .doc = "With `physnet`: the router's addresses there, each with its prefix length. With `bgp`: the "
+                "address that `snat` translates to, which is advertised like other NAT addresses.",
+         .format = Format::ip_or_interface,
+         .example = "\"203.0.113.2/24\"",
+         .or_one = true},
+        uplink.addresses);
+  visit({.name = "gateway",
+         .doc = "Next hop of the default route on the physical network, one for each IP version.",
+         .format = Format::ip,
+         .example = "\"203.0.113.1\"",
+         .or_one = true},
+        uplink.gateways);
+  visit({.name = "nodes",
+         .doc = "With `physnet`: the gateway nodes or chassis. The first available one carries the traffic.",
+         .format = Format::northbound_name,
+         .minimum = 1,
+         .example = "[\"n1\", \"n2\"]",
+         .or_one = true,
+         .takes_ranges = true},
+        uplink.nodes);
+  visit({.name = "bgp",
+         .doc = "Nodes that advertise the router's routes. The first available node does the NAT and load "
+                "balancing.",
+         .minimum = 1,
+         .reference = "nodes",
+         .example = "[\"n4\", \"n5\"]",
+         .takes_ranges = true},
+        uplink.bgp);
+  visit({.name = "snat",
+         .doc = "With `auto`, outgoing traffic from the networks of the router's ports is translated to "
+                "`address`.",
+         .choices = {"none", "auto"},
+         .example = "\"auto\""},
+        uplink.snat);
+  visit({.name = "inbound",
+         .doc = "With `physnet`: networks behind the router that the outside may reach without NAT. By "
+                "default, only floating IPs, port forwards and virtual IP addresses are reachable.",
+         .format = Format::ip_or_network,
+         .example = "[\"2001:db8:1::/64\"]",
+         .or_one = true},
+        uplink.inbound);
+}
+
+template <typename Visitor>
+void describe_services(Visitor& visit, SecurityRule& rule) {
+  visit({.name = "tcp", .doc = "TCP destination ports to allow.", .example = "[80, \"8000-8100\"]"},
+        rule.tcp);
+  visit({.name = "udp", .doc = "UDP destination ports to allow.", .example = "53"}, rule.udp);
+  visit({.name = "sctp", .doc = "SCTP destination ports to allow.", .example = "3868"}, rule.sctp);
+  visit({.name = "icmp", .doc = "If true, allows ICMP and ICMPv6.", .example = "true"}, rule.icmp);
+  visit({.name = "protocol",
+         .doc = "Number of another IP protocol to allow. A rule that names no protocol allows all.",
+         .maximum = 255,
+         .example = "47"},
+        rule.protocol);
+  visit({.name = "log", .doc = "If true, logs each connection that this rule allows.", .example = "true"},
+        rule.log);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, IngressRule& rule) {
+  visit({.name = "from",
+         .doc = "Sources: a group (`@web`), an address set (`$offices`), a port (`web/web1`), the subnets of "
+                "a switch (`web/*`), an IP address or a network. Defaults to `*`, which is every address.",
+         .minimum = 1,
+         .example = "\"@web\"",
+         .or_one = true,
+         .takes_ranges = true},
+        rule.peers);
+  describe_services(visit, rule);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, EgressRule& rule) {
+  visit({.name = "to",
+         .doc = "Destinations, written like `from` of an ingress rule. For traffic to a load balancer, name "
+                "its backends.",
+         .minimum = 1,
+         .example = "\"@db\"",
+         .or_one = true,
+         .takes_ranges = true},
+        rule.peers);
+  describe_services(visit, rule);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, SecurityGroupSpec& group) {
+  visit.array(
+      {.name = "ingress", .doc = "Connections that the group's ports may receive. All others are denied."},
+      group.ingress);
+  visit.array({.name = "egress",
+               .doc = "Connections that the group's ports may start. Without this key, all are allowed."},
+              group.egress);
+  visit({.name = "log", .doc = "If true, logs the packets that the group drops.", .example = "true"},
+        group.log);
+  visit({.name = "mode",
+         .doc = "With `audit`, the group drops nothing, and logs the connections that it would drop.",
+         .choices = {"enforce", "audit"},
+         .example = "\"audit\""},
+        group.mode);
+  visit({.name = "exclusive",
+         .doc = "If true, an unmanaged ACL on the group is drift, and `kiln apply` removes it.",
+         .example = "true"},
+        group.exclusive);
+}
+
+}  // namespace kiln
