@@ -45,6 +45,19 @@ std::vector<const RowKind*> kinds_in(const RowKind& parent) {
   return kinds;
 }
 
+bool is_acl(const RowKind& kind) {
+  return &kind == &acl() || &kind == &switch_acl();
+}
+
+const std::vector<const RowKind*>& kinds_with_match() {
+  static const std::vector<const RowKind*> kKinds{&acl(), &switch_acl(), &qos(), &router_policy()};
+  return kKinds;
+}
+
+std::string path_of(const RowKind& kind) {
+  return (kind.parent ? path_of(kind.parent()) + '.' : "") + std::string(kind.block.name);
+}
+
 std::vector<RowSpec> fresh_rows() {
   return fresh_below(nullptr);
 }

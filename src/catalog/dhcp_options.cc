@@ -43,7 +43,8 @@ const RowKind& dhcp_options() {
             .column = "options",
             .whole = true}},
       .name_column = "",
-      .telling = {"cidr"}};
+      .telling = {"cidr"},
+      .identity = {"cidr"}};
   return kKind;
 }
 

@@ -41,7 +41,8 @@ const RowKind& ha_chassis() {
            .own = true},
       .name_column = "",
       .telling = {"chassis_name"},
-      .steers = Steers::always};
+      .steers = Steers::always,
+      .identity = {"chassis-name"}};
   return kKind;
 }
 

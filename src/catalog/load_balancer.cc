@@ -45,7 +45,16 @@ const RowKind& load_balancer() {
                       .doc = "Load_Balancer.options, with OVN's key names. Keys set by other tools are kept.",
                       .example = "{ reject = \"true\" }"},
             .otherwise = TextMap(),
-            .column = "options"}},
+            .column = "options"},
+           {.field = {.name = "ip-port-mappings",
+                      .doc = "Load_Balancer.ip_port_mappings: maps the address of each monitored backend to "
+                             "`PORT:SOURCE`. PORT is the name of its port in OVN, and SOURCE is an unused "
+                             "address in its subnet. Write IPv6 addresses in brackets.",
+                      .example = R"({ "172.16.255.11" = "ls1-vm1:172.16.255.254" })"},
+            .otherwise = TextMap(),
+            .column = "ip_port_mappings",
+            .whole = true,
+            .opt_in = true}},
       .steers = Steers::when_changed,
       .sugar = load_balancer_shorthands(),
       .unmanaged_children = {{"health_check", "health check"}}};

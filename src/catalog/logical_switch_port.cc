@@ -1,14 +1,23 @@
 #include "catalog/catalog.h"
+#include "catalog/port_security.h"
 #include "catalog/shorthand_keys.h"
 
-// ovn-nb(5), Logical_Switch_Port: it lives only while its switch refers to it. A port of no container and no
-// ha_chassis_group, is what the file can say.
+// ovn-nb(5), Logical_Switch_Port: it lives only while its switch refers to it.
 
 namespace kiln::catalog {
 namespace {
 
-ovsdb::Value port_security(const RowSpec& port) {
-  return port.flag("port-security") ? ovsdb::Value::strings(port.texts("addresses")) : ovsdb::Value();
+std::vector<RowKey> port_keys_without_column() {
+  std::vector<RowKey> keys = switch_port_shorthands();
+  keys.push_back(
+      {.field = {.name = "allowed-addresses",
+                 .doc = "With `port-security`, more addresses that the port may send from. An IP address or "
+                        "a network is allowed with the port's own MAC. \"MAC [IP…]\" allows another MAC.",
+                 .format = Format::allowed_address,
+                 .example = R"(["172.16.255.100", "198.51.100.0/28"])"},
+       .otherwise = std::vector<std::string>(),
+       .column = ""});
+  return keys;
 }
 
 }  // namespace
@@ -52,7 +61,8 @@ const RowKind& logical_switch_port() {
                       .example = "true"},
             .otherwise = false,
             .column = "port_security",
-            .derived = port_security},
+            .derived = port_security,
+            .recover = recover_allowed_addresses},
            {.field = {.name = "enabled",
                       .doc = "Logical_Switch_Port.enabled: if false, the port drops all packets.",
                       .example = "true"},
@@ -115,18 +125,52 @@ const RowKind& logical_switch_port() {
            {.field = {.name = "type",
                       .doc = "Logical_Switch_Port.type. Set the options that the type requires in `options`. "
                              "Defaults to an ordinary workload port.",
-                      .choices = {"router", "localnet", "localport"},
+                      .choices = {"router", "localnet", "localport", "virtual", "external"},
                       .example = "\"localport\"",
                       .own = true},
             .column = "type"},
            {.field = {.name = "tag-request",
-                      .doc = "Logical_Switch_Port.tag_request: the VLAN of a localnet port.",
-                      .minimum = 1,
+                      .doc = "Logical_Switch_Port.tag_request: the VLAN of a localnet port or of a "
+                             "container. With 0, OVN chooses the VLAN of a container.",
+                      .minimum = 0,
                       .maximum = 4095,
                       .example = "100",
                       .own = true},
             .otherwise = std::optional<int>(),
-            .column = "tag_request"}},
+            .column = "tag_request"},
+           {.field = {.name = "parent-name",
+                      .doc = "Logical_Switch_Port.parent_name: for a container, the name in OVN of the port "
+                             "of its virtual machine. Set `tag-request` too.",
+                      .format = Format::northbound_name,
+                      .example = R"("ls1-vm1")",
+                      .own = true},
+            .column = "parent_name"},
+           {.field = {.name = "dhcpv6-options",
+                      .doc = "Logical_Switch_Port.dhcpv6_options: the DHCP option set that OVN uses to reply "
+                             "to DHCPv6 requests of this port.",
+                      .format = Format::network_name,
+                      .reference = "dhcp-options",
+                      .example = R"("office6")"},
+            .column = "dhcpv6_options",
+            .refers_to = dhcp_options,
+            .opt_in = true},
+           {.field = {.name = "ha-chassis-group",
+                      .doc = "Logical_Switch_Port.ha_chassis_group: the chassis that answer the DHCP and DNS "
+                             "requests of a port of type `external`.",
+                      .format = Format::network_name,
+                      .reference = "ha-chassis-groups",
+                      .example = R"("gateways")"},
+            .column = "ha_chassis_group",
+            .refers_to = ha_chassis_group,
+            .strong = true},
+           {.field = {.name = "mirrors",
+                      .doc = "Logical_Switch_Port.mirror_rules. Unmanaged mirrors stay attached.",
+                      .format = Format::network_name,
+                      .reference = "mirrors",
+                      .example = R"(["tap"])"},
+            .otherwise = std::vector<std::string>(),
+            .column = "mirror_rules",
+            .refers_to = mirror}},
       .moved = {.name = "moved",
                 .doc = "Previous name in the configuration, as `<switch>/<port>`. The row is renamed, not "
                        "recreated. Not needed if the port keeps its `name`.",
@@ -135,9 +179,9 @@ const RowKind& logical_switch_port() {
                 .own = true},
       .unique_names = true,
       .emptied = {"ha_chassis_group", "parent_name", "tag_request", "type"},
-      .also_read = {"dhcpv6_options", "mirror_rules", "up"},
+      .also_read = {"up"},
       .telling = {"addresses"},
-      .sugar = switch_port_shorthands(),
+      .sugar = port_keys_without_column(),
       .unmanaged_children = {{"health_checks", "health check"}}};
   return kKind;
 }

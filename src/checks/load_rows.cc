@@ -19,7 +19,10 @@
 #include "engine/engine.h"
 #include "engine/observation/cluster.h"
 #include "model/event.h"
+#include "model/row.h"
 #include "model/run_input.h"
+#include "resources/nb/global_options.h"
+#include "rows/global_marks.h"
 #include "transport/ssh_transport.h"
 
 namespace kiln::checks {
@@ -75,6 +78,15 @@ class NoEvents : public Events {
 bool is_copied(const std::string& table, const std::string& column) {
   return !table.starts_with("Mirror") && column != "mirror_rules" && column != "up" && column != "status" &&
          !column.starts_with('_');
+}
+
+/// The keys of NB_Global.external_ids that say which rows and options are managed.
+ovsdb::Value marks_in_global(const ovsdb::Row& global) {
+  const ovsdb::Value& ids = ovsdb::column(global, "external_ids");
+  TextMap marks = rows::only_global_marks(ids).as_string_map();
+  for (const auto& [key, value] : ids.as_string_map())
+    if (key.starts_with(resources::kOptionListPrefix)) marks.emplace(key, value);
+  return ovsdb::Value::strings(marks);
 }
 
 }  // namespace
@@ -134,6 +146,7 @@ Result<> copy_rows(const LiveRows& live, ovsdb::Client& northbound, const std::s
     for (const auto& [uuid, row] : table) {
       if (name == "NB_Global") {
         inserts.emplace_back(ovsdb::Update{name, {}, {{"options", ovsdb::column(row, "options")}}});
+        inserts.emplace_back(ovsdb::Mutate{name, {}, {{"external_ids", "insert", marks_in_global(row)}}});
         continue;
       }
       ovsdb::Row copy;

@@ -269,8 +269,8 @@ Hop Network::name_of(const std::string& table_name, const Uuid& uuid) const {
   const std::string called = kind == kinds.end() ? table_name : (*kind)->one;
   const auto id =
       read_owner_mark(desired_.cluster.name, column(row, "external_ids").at(kOwnerKey).value_or(""));
-  if (id && kind != kinds.end()) {
-    const RowSpec* const spec = desired_.find(**kind, id->name);
+  if (const RowKind* const marked = id ? catalog::find_row_kind(id->kind) : nullptr) {
+    const RowSpec* const spec = desired_.find(*marked, id->name);
     return {called, id->name, id->text(), "", spec ? spec->places.self : Span{}};
   }
   const std::string name = text_in(row, "name");

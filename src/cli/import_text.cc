@@ -150,10 +150,14 @@ std::string client_text(const ClientSpec& client) {
 std::string key_text(const RowKey& key, const RowValue& value) {
   if (value == key.otherwise) return "";
   const std::string name(key.field.name);
-  if (const auto* text = std::get_if<std::string>(&value)) return entry(name.c_str(), *text);
+  if (const auto* text = std::get_if<std::string>(&value)) return name + " = " + quoted(*text) + '\n';
   if (const auto* flag = std::get_if<bool>(&value)) return entry(name.c_str(), *flag, !*flag);
-  if (const auto* number = std::get_if<std::optional<int>>(&value))
-    return entry(name.c_str(), **number, **number + 1);
+  if (const auto number = number_of(value)) return name + " = " + std::to_string(*number) + '\n';
+  if (key.field.of_numbers) {
+    std::vector<std::string> entries;
+    for (const auto& [each, number] : std::get<TextMap>(value)) entries.push_back(each + " = " + number);
+    return name + " = { " + join(entries, ", ") + " }\n";
+  }
   if (const auto* map = std::get_if<TextMap>(&value)) return name + " = " + table_of(*map) + '\n';
   return name + " = " + list_of(std::get<std::vector<std::string>>(value)) + '\n';
 }
@@ -162,7 +166,8 @@ std::string key_text(const RowKey& key, const RowValue& value) {
 std::string row_text(const Desired& desired, const RowSpec& row, const std::string& where) {
   const std::string path = where + std::string(row.kind->block.name) + '.' + as_key(row.name);
   std::string keys;
-  for (const RowKey& key : row.kind->keys) keys += key_text(key, row.at(key.field.name));
+  for (const auto* all : {&row.kind->keys, &row.kind->sugar})
+    for (const RowKey& key : *all) keys += key_text(key, row.at(key.field.name));
   keys += entry("protect", row.protect, false);
   std::string below;
   for (const RowKind* kind : catalog::kinds_in(*row.kind))
@@ -187,6 +192,8 @@ std::string import_text(const survey::Imported& imported, const InitAnswers& ssh
                      (desired.connects_directly() ? "" : ca_text(imported)) + logging_text(desired.logging);
   for (const NodeSpec* node : desired.nodes_in_file_order()) text += node_text(*node, imported.notes);
   for (const auto& [name, client] : desired.clients) text += client_text(client);
+  if (!desired.global.options.empty())
+    text += "[global]\noptions = " + table_of(desired.global.options) + "\n\n";
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)
       for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row, "");

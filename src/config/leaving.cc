@@ -16,6 +16,7 @@ Desired taken_out(Desired desired) {
   desired.checks.clear();
   desired.workloads.clear();
   desired.rows.clear();
+  desired.global = {};
   desired.unexpanded.reset();
   desired.safety.allow_last_central_removal = true;
   desired.safety.max_delete = std::numeric_limits<int>::max();

@@ -45,19 +45,22 @@ RowsLook routers_look() {
 struct Column {
   const char* name;
   const char* kind;
+  const RowKind& (*rows)();
   const char* does;
   bool may_stop = false;  ///< packets that would have come to a port of kiln's
 };
 constexpr Column kOfSwitches[] = {
-    {"copp", "control plane policy", "rate-limits packets to ovn-controller", true},
-    {"dns_records", "DNS record set", "answers DNS queries"},
-    {"forwarding_groups", "forwarding group", "spreads traffic over ports", true},
-    {"load_balancer", "load balancer", "redirects traffic for its virtual IPs", true},
-    {"load_balancer_group", "load balancer group", "redirects traffic for its virtual IPs", true},
-    {"qos_rules", "QoS rule", "rate-limits or marks matching traffic", true}};
-constexpr Column kOfPorts[] = {{"dhcpv4_options", "DHCP option set", "answers the port's DHCP requests"},
-                               {"dhcpv6_options", "DHCP option set", "answers the port's DHCPv6 requests"},
-                               {"mirror_rules", "mirror", "mirrors the port's traffic"}};
+    {"copp", "control plane policy", catalog::copp, "rate-limits packets to ovn-controller", true},
+    {"dns_records", "DNS record set", catalog::dns, "answers DNS queries"},
+    {"forwarding_groups", "forwarding group", catalog::forwarding_group, "spreads traffic over ports", true},
+    {"load_balancer", "load balancer", catalog::load_balancer, "redirects traffic for its virtual IPs", true},
+    {"load_balancer_group", "load balancer group", catalog::load_balancer_group,
+     "redirects traffic for its virtual IPs", true},
+    {"qos_rules", "QoS rule", catalog::qos, "rate-limits or marks matching traffic", true}};
+constexpr Column kOfPorts[] = {
+    {"dhcpv4_options", "DHCP option set", catalog::dhcp_options, "answers the port's DHCP requests"},
+    {"dhcpv6_options", "DHCP option set", catalog::dhcp_options, "answers the port's DHCPv6 requests"},
+    {"mirror_rules", "mirror", catalog::mirror, "mirrors the port's traffic"}};
 
 /// Somebody else's text, of a length that a line holds.
 std::string in_short(const std::string& text) {
@@ -100,8 +103,7 @@ class Neighbours {
         switches_(rows_of(switches_look())),
         ports_(rows_of(switch_ports_look())),
         acls_(rows_of(acls_look())),
-        groups_(rows_of(port_groups_look())),
-        dhcp_options_(rows_of(dhcp_options_look())) {
+        groups_(rows_of(port_groups_look())) {
     for (const auto& [uuid, row] : switches_)
       for (const Uuid& port : column(row, "ports").as_uuids()) switch_of_.emplace(port, uuid);
     find_acls();
@@ -211,7 +213,7 @@ class Neighbours {
   void add_columns(const ovsdb::Row& row, std::span<const Column> columns) {
     for (const Column& of : columns)
       for (const Uuid& uuid : column(row, of.name).as_uuids())
-        if (!is_ours(dhcp_options_, uuid) && !is_ours(rows_of(load_balancers_look()), uuid))
+        if (!is_ours(rows_of(look_of(of.rows())), uuid))
           add(of.kind, "on " + row_name(row) + ": " + of.does, true,
               of.may_stop ? logical_switch_id(row_name(row)) : ResourceId{});
   }
@@ -386,7 +388,7 @@ class Neighbours {
   const ovsdb::Table& ports_;
   const ovsdb::Table& acls_;
   const ovsdb::Table& groups_;
-  const ovsdb::Table& dhcp_options_;
+
   std::map<Uuid, Uuid> switch_of_;            ///< by port
   std::map<Uuid, std::vector<Acl>> acls_of_;  ///< by switch
   std::map<Uuid, Owner> owner_of_acl_;
@@ -404,7 +406,10 @@ std::vector<Probe> probes_of_beside(const Desired& desired, const Placement& pla
   if (!manages_rows(desired, placement)) return probes;
   for (const RowsLook& look :
        {switches_look(), switch_ports_look(), acls_look(), global_options_look(), port_groups_look(),
-        dhcp_options_look(), routers_look(), load_balancers_look(), load_balancer_groups_look()})
+        dhcp_options_look(), routers_look(), load_balancers_look(), load_balancer_groups_look(),
+        look_of(catalog::copp()), look_of(catalog::dns()), look_of(catalog::forwarding_group()),
+        look_of(catalog::load_balancer()), look_of(catalog::load_balancer_group()),
+        look_of(catalog::mirror()), look_of(catalog::qos())})
     probes.push_back({kCluster, look});
   return probes;
 }

@@ -76,22 +76,26 @@ std::vector<Span> confirmed_references(const resources::Context& context) {
   };
   const auto names_port = [&](const char* key, const RowKind& kind) {
     return [&, key, of = &kind](const RowSpec& row) {
-      confirm(row, key, has_unmanaged(context, *of, row.text(key)));
+      confirm(row, key, !row.text(key).empty() && has_unmanaged(context, *of, row.text(key)));
     };
   };
-  for (const RowKind* kind : {&catalog::acl(), &catalog::router_policy()})
+  for (const RowKind* kind : catalog::kinds_with_match())
     each(*kind, [&](const RowSpec& row) { confirm(row, "match", is_confirmed(context, row.text("match"))); });
   each(catalog::logical_router_port(), names_port("peer", catalog::logical_router_port()));
   each(catalog::static_route(), names_port("output-port", catalog::logical_router_port()));
   each(catalog::nat(), names_port("logical-port", catalog::logical_switch_port()));
+  each(catalog::logical_switch_port(), names_port("parent-name", catalog::logical_switch_port()));
+  for (const RowKind* kind : {&catalog::bfd(), &catalog::static_mac_binding()})
+    each(*kind, names_port("logical-port", catalog::logical_router_port()));
   const ChassisView& chassis = live_chassis(context);
   each(catalog::logical_router(), [&](const RowSpec& row) {
     confirm(row, "options.chassis",
             are_registered(chassis, configured_entry(row, "options", "chassis"), false));
   });
-  each(catalog::ha_chassis(), [&](const RowSpec& row) {
-    confirm(row, "chassis-name", are_registered(chassis, row.text("chassis-name"), false));
-  });
+  for (const RowKind* kind : {&catalog::ha_chassis(), &catalog::gateway_chassis()})
+    each(*kind, [&](const RowSpec& row) {
+      confirm(row, "chassis-name", are_registered(chassis, row.text("chassis-name"), false));
+    });
   for (const RowSpec* port : ports_with_options(context)) {
     const auto option = [&](const char* key) { return configured_entry(*port, "options", key); };
     confirm(*port, "options.router-port",

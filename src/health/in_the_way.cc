@@ -80,17 +80,21 @@ class Way {
         found_.push_back(to_text(trouble));
         explained.insert(trouble.resource);
       }
-    for (const auto& [key, acl] : context_.desired.rows_of(catalog::acl()))
-      if (const std::string& action = acl.text("action"); action == "drop" || action == "reject")
-        if (concerns_an_end(acl))
-          found_.push_back("possibly the configured ACL " + key + ": " + action + ", " + acl.text("match"));
+    for (const RowKind* kind : {&catalog::acl(), &catalog::switch_acl()})
+      for (const auto& [key, acl] : context_.desired.rows_of(*kind))
+        if (const std::string& action = acl.text("action"); action == "drop" || action == "reject")
+          if (concerns_an_end(acl))
+            found_.push_back("possibly the configured ACL " + key + ": " + action + ", " + acl.text("match"));
     for (const Beside& theirs : beside(context_))
       if (on_the_way.contains(theirs.may_stop) && !explained.contains(theirs.may_stop))
         found_.push_back("possibly the unmanaged " + theirs.kind + ' ' + theirs.text);
   }
 
-  /// The port of one of them is in the ACL's group.
+  /// The port of one of them is in the ACL's group, or on its switch.
   bool concerns_an_end(const RowSpec& acl) const {
+    if (acl.kind == &catalog::switch_acl())
+      return std::ranges::any_of(
+          ends_, [&](const WorkloadSpec* end) { return end->port.starts_with(acl.parent + '/'); });
     const RowSpec* group = context_.desired.find(catalog::port_group(), acl.parent);
     return group && std::ranges::any_of(ends_, [&](const WorkloadSpec* end) {
              return std::ranges::find(group->texts("ports"), end->port) != group->texts("ports").end();

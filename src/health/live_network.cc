@@ -203,7 +203,8 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
   if (has_gateway(catalog::logical_router(),
                   [](const RowSpec& row) { return !configured_entry(row, "options", "chassis").empty(); }) ||
       has_gateway(catalog::logical_router_port(),
-                  [](const RowSpec& row) { return !row.text("ha-chassis-group").empty(); }))
+                  [](const RowSpec& row) { return !row.text("ha-chassis-group").empty(); }) ||
+      !desired.rows_of(catalog::gateway_chassis()).empty())
     return binding_probes();
   std::vector<Probe> probes;
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
@@ -250,7 +251,7 @@ const ovsdb::Row* live_row(const Context& context, const RowSpec& spec) {
 const RowSpec* spec_of(const Context& context, const RowKind& kind, const ovsdb::Row& row) {
   const auto id =
       read_owner_mark(context.desired.cluster.name, column(row, "external_ids").at(kOwnerKey).value_or(""));
-  return id ? context.desired.find(kind, id->name) : nullptr;
+  return id && id->kind == kind.name ? context.desired.find(kind, id->name) : nullptr;
 }
 
 const std::vector<const RowSpec*>& ports_with_options(const Context& context) {
@@ -295,6 +296,9 @@ std::vector<std::string> configured_candidates(const Desired& desired, const Row
     for (const RowSpec* member : desired.rows_in(*group, catalog::ha_chassis()))
       ranked.emplace_back(std::get<std::optional<int>>(member->at("priority")).value_or(0),
                           member->text("chassis-name"));
+  if (row.text("ha-chassis-group").empty())
+    for (const RowSpec* member : desired.rows_in(row, catalog::gateway_chassis()))
+      ranked.emplace_back(number_of(member->at("priority")).value_or(0), member->text("chassis-name"));
   return by_falling_priority(std::move(ranked));
 }
 

@@ -73,7 +73,8 @@ bool is_refused(const Context& context, const UnusableRow& unusable) {
 /// True if the configuration has values that OVN parses itself and may reject.
 bool has_free_text(const Desired& desired) {
   for (const RowKind* kind :
-       {&catalog::acl(), &catalog::dhcp_options(), &catalog::load_balancer(), &catalog::logical_router()})
+       {&catalog::acl(), &catalog::switch_acl(), &catalog::qos(), &catalog::dhcp_options(),
+        &catalog::load_balancer(), &catalog::logical_router()})
     if (!desired.rows_of(*kind).empty()) return true;
   const auto has_entries = [&](const RowKind& kind, const char* map) {
     return std::ranges::any_of(desired.rows_of(kind), [&](const auto& row) {

@@ -61,7 +61,8 @@ bool defines_set(const Desired& desired, const RowSpec& row, std::string_view to
            (of_group && desired.find(catalog::port_group(), name.substr(0, name.size() - 4)) != nullptr);
   }
   const RowSpec* group = desired.find(catalog::port_group(), name);
-  if (group == nullptr || row.kind != &catalog::acl()) return false;
+  if (group == nullptr || row.kind == &catalog::router_policy()) return false;
+  if (row.kind != &catalog::acl()) return switches_of_group(*group).contains(row.parent);
   const RowSpec* own = desired.find(catalog::port_group(), row.parent);
   return own != nullptr && std::ranges::includes(switches_of_group(*group), switches_of_group(*own));
 }
@@ -168,7 +169,7 @@ void add_rejected_match(const Desired& desired, std::string_view match, std::str
   const std::string_view token = text_between(error, "at `", "'");
   const bool names_set = token.size() > 1 && (error.contains("expecting address set name") ||
                                               error.contains("expecting port group name"));
-  for (const RowKind* kind : {&catalog::acl(), &catalog::router_policy()})
+  for (const RowKind* kind : catalog::kinds_with_match())
     for (const auto& [key, row] : desired.rows_of(*kind)) {
       if (std::ranges::find(candidates, row.text("match")) == candidates.end()) continue;
       if (names_set && defines_set(desired, row, token)) continue;

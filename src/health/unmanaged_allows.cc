@@ -118,7 +118,8 @@ class AllowJudge {
       // `pass` ends only its own tier.
       if (text_in(*allow.row, "action") == "pass" && rank_of(*allow.row).first != rank_of(*other.row).first)
         continue;
-      if (const RowSpec* spec = spec_of(context_, catalog::acl(), *other.row)) return spec;
+      for (const RowKind* kind : {&catalog::acl(), &catalog::switch_acl()})
+        if (const RowSpec* spec = spec_of(context_, *kind, *other.row)) return spec;
     }
     return nullptr;
   }
@@ -164,7 +165,7 @@ class AllowJudge {
             kCluster,
             std::string("an unmanaged ACL on ") + acl.holder_kind->one + ' ' + text_in(*acl.holder, "name") +
                 " allows traffic that " +
-                (overridden.kind == &catalog::acl() ? "this ACL" : "options:default_acl_drop") +
+                (catalog::is_acl(*overridden.kind) ? "this ACL" : "options:default_acl_drop") +
                 " would drop: " + std::string(utf8_prefix(text, kLongestText)) +
                 (text.size() > kLongestText ? "..." : ""),
             std::string("run `ovn-nbctl remove ") + acl.holder_kind->table + ' ' + acl.holder_uuid.text() +

@@ -97,14 +97,17 @@ class MatchJudge {
   /// The southbound database has a group only for the switches on which the group has a port.
   std::optional<UnusableRow> judge_switches(const RowSpec& row, const std::string& group) {
     const std::string fix = "match its addresses with `$" + group + "_ip4` or `$" + group + "_ip6` instead";
-    if (row.kind != &catalog::acl()) return unusable(row, "a router does not know `@" + group + '`', fix);
-    if (group == row.parent) return std::nullopt;
+    if (row.kind == &catalog::router_policy())
+      return unusable(row, "a router does not know `@" + group + '`', fix);
+    const bool of_group = row.kind == &catalog::acl();
+    if (of_group && group == row.parent) return std::nullopt;
     const std::set<std::string>& defined_on = switches_of(group);
-    for (const std::string& name : switches_of(row.parent))
+    for (const std::string& name : of_group ? switches_of(row.parent) : std::set{row.parent})
       if (!defined_on.contains(name))
-        return UnusableRow{
-            &row, "match",
-            "`@" + group + "` has no port on switch " + name + ", so OVN ignores the whole ACL there", fix};
+        return UnusableRow{&row, "match",
+                           "`@" + group + "` has no port on switch " + name + ", so OVN ignores the whole " +
+                               row.kind->one + " there",
+                           fix};
     return std::nullopt;
   }
 
@@ -152,7 +155,7 @@ bool has_address_set(const resources::Context& context, const std::string& name)
 
 void add_unusable_matches(const resources::Context& context, std::vector<UnusableRow>& found) {
   MatchJudge judge(context);
-  for (const RowKind* kind : {&catalog::acl(), &catalog::router_policy()})
+  for (const RowKind* kind : catalog::kinds_with_match())
     for (const auto& [key, row] : context.desired.rows_of(*kind))
       if (auto unusable = judge.judge(row)) found.push_back(std::move(*unusable));
 }

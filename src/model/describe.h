@@ -451,6 +451,25 @@ void describe(Visitor& visit, NodeSpec& node) {
       node.ssh);
 }
 
+template <typename Visitor>
+void describe(Visitor& visit, GlobalSpec& global) {
+  visit({.name = "options",
+         .doc = "NB_Global.options, with OVN's key names. Keys set by other tools are kept.",
+         .example = R"({ default_acl_drop = "true" })",
+         .keys = {{.name = "always_tunnel", .choices = {"true", "false"}},
+                  {.name = "controller_event", .choices = {"true", "false"}},
+                  {.name = "default_acl_drop", .choices = {"true", "false"}},
+                  {.name = "ignore_lsp_down", .choices = {"true", "false"}},
+                  {.name = "svc_monitor_mac", .format = Format::mac},
+                  {.name = "use_common_zone", .choices = {"true", "false"}},
+                  {.name = "use_ct_inv_match", .choices = {"true", "false"}},
+                  {.name = "vxlan_mode", .choices = {"true", "false"}}},
+         .other_keys = {"bfd-decay-min-rx", "bfd-min-rx", "bfd-min-tx", "bfd-mult", "fdb_removal_limit",
+                        "mac_binding_removal_limit", "mac_prefix", "northd-backoff-interval-ms",
+                        "northd_probe_interval", "svc_monitor_mac_dst"}},
+        global.options);
+}
+
 /// A row of the northbound: what its kind says of it (src/catalog/).
 template <typename Visitor>
 void describe(Visitor& visit, RowSpec& row) {

@@ -44,6 +44,8 @@ enum class Format {
   domain_name,      ///< RFC 1123 labels joined by dots, lower case
   bit_rate,         ///< 100 Mbit/s
   physnet,          ///< a name in ovn-bridge-mappings
+  allowed_address,  ///< an IP address, a network, or an element of Logical_Switch_Port.port_security
+  port_range,       ///< <first port>-<last port>, or one port
 };
 
 /// Of a key in the file.
@@ -65,6 +67,7 @@ struct Field {
   bool takes_ranges = false;  ///< of a list: `a/vm[1-3]` stands for three elements
   std::vector<Field> keys{};  ///< of a table of texts: those that OVN does not take in every form
   std::vector<std::string_view> other_keys{};  ///< the rest of those that OVN has, so that a slip is told
+  bool of_numbers = false;  ///< of a table: its values are integers, held as decimal text; it has only `keys`
 
   /// The one of `keys` that is called so, or null.
   const Field* find_key(std::string_view called) const {

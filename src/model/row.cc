@@ -19,6 +19,11 @@ const RowKey& key_called(const RowKind& kind, std::string_view name) {
 
 }  // namespace
 
+const RowKey* RowKind::find_key(std::string_view called_so) const {
+  const auto key = std::ranges::find(keys, called_so, [](const RowKey& each) { return each.field.name; });
+  return key == keys.end() ? nullptr : &*key;
+}
+
 RowSpec::RowSpec(const RowKind& of, const std::string& key) : kind(&of) {
   const ResourceId id{of.name, key};
   if (of.parent) parent = id.parent();
@@ -26,12 +31,12 @@ RowSpec::RowSpec(const RowKind& of, const std::string& key) : kind(&of) {
 }
 
 std::string RowSpec::row_name() const {
-  const auto named = std::ranges::find(kind->keys, std::string_view("name"),
-                                       [](const RowKey& key) { return key.field.name; });
-  if (named == kind->keys.end()) return name;
+  if (!kind->find_key("name")) return name;
   const std::string& own = text("name");
   if (!own.empty()) return own;
-  return parent.empty() ? name : parent + '-' + name;
+  std::string joined = key();
+  std::ranges::replace(joined, '/', '-');
+  return joined;
 }
 
 const RowValue& RowSpec::at(std::string_view key) const {
@@ -64,6 +69,12 @@ bool RowSpec::empties(std::string_view column) const {
 
 bool RowSpec::flag(std::string_view key) const {
   return std::get<bool>(at(key));
+}
+
+std::optional<std::int64_t> number_of(const RowValue& value) {
+  if (const auto* narrow = std::get_if<std::optional<int>>(&value)) return *narrow;
+  const auto* wide = std::get_if<std::optional<std::int64_t>>(&value);
+  return wide ? *wide : std::nullopt;
 }
 
 std::string mac_of(const RowSpec& port) {

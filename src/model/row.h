@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,7 +25,18 @@ struct RowSpec;
 /// A map of texts, as `options` and `other_config` are.
 using TextMap = std::map<std::string, std::string>;
 /// What a key of a row's block holds.
-using RowValue = std::variant<std::string, bool, std::optional<int>, std::vector<std::string>, TextMap>;
+struct RowValue : std::variant<std::string, bool, std::optional<int>, std::vector<std::string>, TextMap,
+                               std::optional<std::int64_t>> {
+  using variant::variant;
+  RowValue(int number) : variant(std::optional(number)) {}
+  RowValue(std::int64_t number) : variant(std::optional(number)) {}
+};
+
+/// One of a key's choices, or a key of its map, that older schemas do not accept.
+struct NewerValue {
+  std::string_view value;
+  const char* since;  ///< the release of OVN that added it
+};
 
 /// One key, and the column that is written from it.
 struct RowKey {
@@ -40,6 +52,17 @@ struct RowKey {
   bool whole = false;
   /// The release of OVN that brought the column, "23.06"; "" where every schema has it that there may be.
   const char* since = "";
+  std::vector<NewerValue> newer_values = {};
+  /// The reference is strong: the database does not delete a row while this column refers to it.
+  bool strong = false;
+  /// kiln manages the column only from when the configuration sets the key, and records that in kKeysKey.
+  /// A key that is added to an existing kind needs this, so that an upgrade keeps values that were set by
+  /// hand.
+  bool opt_in = false;
+  /// The column always holds one string, so an empty string is written as such.
+  bool never_absent = false;
+  /// The inverse of `derived`, as far as it has one: sets the other keys that the column depends on.
+  void (*recover)(const ovsdb::Value& column, RowSpec& row) = nullptr;
 
   bool is_map() const { return std::holds_alternative<TextMap>(otherwise); }
   bool refers_to_one() const { return refers_to && std::holds_alternative<std::string>(otherwise); }
@@ -48,8 +71,8 @@ struct RowKey {
 /// Whether packets go another way when a row changes, or as soon as it is there.
 enum class Steers { never, when_changed, always };
 
-/// A column that holds rows which the configuration cannot declare there, and which the database deletes
-/// together with their holder because their table is not a root table (RFC 7047, 3.2).
+/// A column that may hold unmanaged rows, which the database deletes together with their holder because their
+/// table is not a root table (RFC 7047, 3.2).
 struct UnmanagedChildren {
   const char* column;
   const char* called;  ///< one of them in a sentence: "QoS rule"
@@ -89,8 +112,21 @@ struct RowKind {
   Steers steers = Steers::when_changed;
   std::vector<RowKey> sugar = {};  ///< keys without a column: config/sugar/expand.h makes other rows of them
   bool has_uplinks = false;        ///< likewise
-  /// A row is not deleted while one of these columns holds anything.
+  /// A row is not deleted while one of these columns holds an unmanaged row.
   std::vector<UnmanagedChildren> unmanaged_children = {};
+  /// The keys that tell apart rows without a name. Adoption compares them, and import makes names from them.
+  std::vector<std::string_view> identity = {};
+  /// The database has a unique index on the columns of `identity`.
+  bool unique_identity = false;
+  /// The parent must hold at least one such row. They are inserted and deleted in the parent's transaction.
+  bool required_by_parent = false;
+  /// If false, the marks of a row are stored in NB_Global (rows/global_marks.h).
+  bool has_external_ids = true;
+  /// The release of OVN that added the table, or "" if every supported release has it.
+  const char* since = "";
+
+  /// Null if `keys` has no such key.
+  const RowKey* find_key(std::string_view called_so) const;
 };
 
 /// How a router reaches external networks: through BGP, or through a physical network.
@@ -114,6 +150,12 @@ struct UplinkSpec {
 
 /// By RowSpec::key().
 using Rows = std::map<std::string, RowSpec>;
+
+/// Settings of the northbound database as a whole.
+struct GlobalSpec {
+  TextMap options;  ///< keys of NB_Global.options
+  Places places;
+};
 
 /// One row as the file has it.
 struct RowSpec {
@@ -164,6 +206,9 @@ class SharedRows {
  private:
   std::shared_ptr<Rows> rows_ = std::make_shared<Rows>();
 };
+
+/// The number in a value of either width. Nothing if it is not set, or is not a number.
+std::optional<std::int64_t> number_of(const RowValue& value);
 
 /// The MAC of the first address of a logical switch port that has one, or "".
 std::string mac_of(const RowSpec& port);

@@ -373,6 +373,7 @@ struct Desired {
   std::map<std::string, NodeSpec> waiting;      ///< on machines that former nodes have to leave first
   SshSpec ssh;                                  ///< [ssh]: what a node's own comes over
   std::map<std::string_view, SharedRows> rows;  ///< of the northbound, by the name of their kind
+  GlobalSpec global;
   std::map<std::string, SecurityGroupSpec> security_groups;
   /// The configuration before its shorthands were expanded, if kiln allocates addresses for it. Otherwise
   /// null.

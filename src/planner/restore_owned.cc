@@ -5,11 +5,20 @@
 #include <vector>
 
 #include "catalog/catalog.h"
+#include "resources/nb/global_options.h"
+#include "rows/columns.h"
 #include "rows/edit.h"
+#include "rows/global_marks.h"
 #include "rows/map_keys.h"
 
 namespace kiln::planner {
 namespace {
+
+const ovsdb::Row& global_row_in(const ovsdb::Tables& tables) {
+  static const ovsdb::Row kNoRow;
+  const auto found = tables.find("NB_Global");
+  return found == tables.end() || found->second.empty() ? kNoRow : found->second.begin()->second;
+}
 
 rows::RowStore store_of(const ovsdb::Standalone& backup, const ovsdb::Tables& tables) {
   ovsdb::Schema schema;
@@ -19,6 +28,11 @@ rows::RowStore store_of(const ovsdb::Standalone& backup, const ovsdb::Tables& ta
   store.reset(schema);
   for (const auto& [table, content] : tables)
     for (const auto& [uuid, row] : content) store.put(table, uuid, row);
+  for (const RowKind* const kind : catalog::row_kinds())
+    if (!kind->has_external_ids && tables.contains(kind->table))
+      for (auto& [uuid, row] :
+           rows::with_global_marks(tables.at(kind->table), column(global_row_in(tables), "external_ids")))
+        store.put(kind->table, uuid, std::move(row));
   return store;
 }
 
@@ -27,6 +41,7 @@ class OwnedRestore {
   OwnedRestore(const std::string& cluster, const ovsdb::Standalone& backup, const ovsdb::Tables& now)
       : backup_(backup),
         tables_(now),
+        cluster_(cluster),
         owner_(cluster),
         then_(store_of(backup, backup.rows)),
         now_(store_of(backup, now)) {}
@@ -43,12 +58,21 @@ class OwnedRestore {
     auto transaction = rows::transaction_for(edits_, now_, owner_);
     if (!transaction) return fail(transaction.error(), "cannot restore this configuration's rows");
     restore_.transaction = std::move(*transaction);
+    restore_global_options();
     return std::move(restore_);
   }
 
  private:
   RowsRestored& add(rows::Edit edit) {
     return restore_.tables[edits_.emplace_back(std::move(edit)).kind->table];
+  }
+
+  void restore_global_options() {
+    const ovsdb::Row& now = global_row_in(tables_);
+    const TextMap then = resources::managed_global_options(global_row_in(backup_.rows), cluster_);
+    if (then == resources::managed_global_options(now, cluster_)) return;
+    restore_.transaction.emplace_back(resources::change_global_options(now, cluster_, then));
+    restore_.tables["NB_Global"].updated++;
   }
 
   /// The server would remove a weak reference to a deleted row from another manager's row.
@@ -58,7 +82,7 @@ class OwnedRestore {
       if (edit.verb == rows::Edit::Verb::remove) deleted.emplace(edit.uuid, edit.kind);
     for (const auto& [table, content] : tables_)
       for (const auto& [uuid, row] : content) {
-        if (owner_.owns(row)) continue;
+        if (owner_.owns(*now_.find(table, uuid))) continue;
         for (const auto& [name, value] : row)
           for (const Uuid& target : value.as_uuids())
             if (const auto found = deleted.find(target); found != deleted.end())
@@ -88,7 +112,8 @@ class OwnedRestore {
   ovsdb::Row changed_columns(const RowKind& kind, const ovsdb::Row& then, const ovsdb::Row& now) const {
     const std::map<std::string, ovsdb::Value>& defaults = backup_.defaults.at(kind.table);
     const auto value_in = [&](const ovsdb::Row& row, const std::string& name) {
-      return row.contains(name) ? row.at(name) : defaults.at(name);
+      if (row.contains(name)) return row.at(name);
+      return defaults.contains(name) ? defaults.at(name) : ovsdb::Value();
     };
     ovsdb::Row wanted;
     std::vector<const char*> plain = kind.emptied;
@@ -101,10 +126,12 @@ class OwnedRestore {
       paths.insert(std::string("external_ids:") + key);
     for (const ovsdb::Row* const row : {&then, &now})
       for (const auto& [path, value] : rows::seen_keys(RowSpec(kind), *row)) paths.insert(path);
-    wanted["external_ids"] = merged_map("external_ids", paths, then, now);
+    wanted["external_ids"] = ovsdb::Value::strings(merged_map("external_ids", paths, then, now));
+    const RowSpec unset(kind);
     for (const RowKey& key : kind.keys)
-      if (defaults.contains(key.column))
-        wanted[key.column] = key.is_map()    ? merged_map(key.column, paths, then, now)
+      if (defaults.contains(key.column) &&
+          (now.empty() || rows::manages(key, unset, then) || rows::manages(key, unset, now)))
+        wanted[key.column] = key.is_map()    ? rows::map_column(key, merged_map(key.column, paths, then, now))
                              : key.refers_to ? merged_references(key, then, now)
                                              : value_in(then, key.column);
     ovsdb::Row changed;
@@ -115,13 +142,13 @@ class OwnedRestore {
 
   /// The keys in `paths` ("COLUMN:KEY") as they were, and all other keys as they are. A deleted row gets all
   /// its keys back.
-  static ovsdb::Value merged_map(const std::string& name, const std::set<std::string>& paths,
-                                 const ovsdb::Row& then, const ovsdb::Row& now) {
-    TextMap merged = column(now.empty() ? then : now, name).as_string_map();
+  static TextMap merged_map(const std::string& name, const std::set<std::string>& paths,
+                            const ovsdb::Row& then, const ovsdb::Row& now) {
+    TextMap merged = rows::map_in(column(now.empty() ? then : now, name));
     std::erase_if(merged, [&](const auto& pair) { return paths.contains(name + ':' + pair.first); });
-    for (const auto& [key, value] : column(then, name).as_string_map())
+    for (const auto& [key, value] : rows::map_in(column(then, name)))
       if (paths.contains(name + ':' + key)) merged[key] = value;
-    return ovsdb::Value::strings(merged);
+    return merged;
   }
 
   /// References to this configuration's rows as they were, and references to other rows as they are.
@@ -144,6 +171,7 @@ class OwnedRestore {
 
   const ovsdb::Standalone& backup_;
   const ovsdb::Tables& tables_;
+  const std::string cluster_;
   const rows::Owner owner_;
   const rows::RowStore then_;
   const rows::RowStore now_;

@@ -39,7 +39,7 @@ bool counts(const Scope& scope, const Change& change, const Edge& need, const Ch
 bool excludes_resource(const Scope& scope, const ResourceId& id) {
   return scope.excludes(id.text()) || std::ranges::any_of(catalog::row_kinds(), [&](const RowKind* kind) {
            return kind->parent && id.kind == kind->name &&
-                  scope.excludes(ResourceId{kind->parent().name, std::string(id.parent())}.text());
+                  excludes_resource(scope, {kind->parent().name, std::string(id.parent())});
          });
 }
 

@@ -63,11 +63,13 @@ class Painter {
     const std::string top(id.parent().empty() ? id.own_name() : id.parent());
     for (const RowKind* kind : catalog::row_kinds()) {
       if (id.kind != kind->name) continue;
-      const RowKind* outer = kind->parent ? &kind->parent() : kind;
+      const RowKind* outer = kind;
+      while (outer->parent) outer = &outer->parent();
       for (const auto& [tier, drawn] : {std::pair(Tier::switches, &catalog::logical_switch()),
                                         std::pair(Tier::routers, &catalog::logical_router()),
                                         std::pair(Tier::load_balancers, &catalog::load_balancer())})
-        if (outer == drawn) mark_box({tier, top}, kind->parent ? Verb::update : verb);
+        if (outer == drawn)
+          mark_box({tier, id.name.substr(0, id.name.find('/'))}, kind->parent ? Verb::update : verb);
       return;
     }
     const auto workload = desired_.workloads.find(id.name);

@@ -6,7 +6,8 @@ kiln_layer(resources RANK 4
     central/database.cc central/unwanted_database.cc central/election_timer.cc central/joining.cc central/membership.cc central/firewall.cc central/firewalld.cc central/admitted.cc central/rbac.cc central/reach.cc central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc central/upgrade.cc central/trace.cc central/listener.cc central/northd.cc central/quorum_needed.cc central/client.cc central/listen_target.cc
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc ovs/workload.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
-    nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
+    nb/global_options.cc nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
+    rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
     rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc
   DEPENDS base ovsdb pki model catalog rows
   TESTS

@@ -13,6 +13,7 @@
 #include "resources/host/authority.h"
 #include "resources/host/logging.h"
 #include "resources/kinds.h"
+#include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
@@ -276,6 +277,15 @@ std::vector<Kind> kinds_by_hand() {
        .from = "`[bgp]`, `[nodes.NAME] bgp`",
        .holds = "`/etc/bird/bird.conf`, or `/etc/frr/frr.conf` and two lines of `daemons`; its unit.",
        .make = make_bgp_daemons},
+      {.name = "global-options",
+       .ids = "global-options/CLUSTER",
+       .what = "Options for all logical networks in the northbound database.",
+       .from = "`[global] options`",
+       .holds = "The configured keys of NB_Global `options`, and their names in NB_Global "
+                "`external_ids:kiln-options-CLUSTER`.",
+       .make = make_global_options,
+       .marks_in_databases = [] { return std::vector<RowsLook>{global_settings_look()}; },
+       .majority = Majority::northbound},
       {.name = kNodeKind,
        .ids = "node/NAME",
        .what = "A node's entry in the node roster. With it, kiln can still find and clean up a node that was "
@@ -307,8 +317,12 @@ std::string columns_of(const RowKind& kind) {
   for (const RowKey& key : kind.keys)
     if (std::string_view(key.column) != kind.name_column) columns.push_back(key.column);
   std::vector<std::string> marks{kOwnerKey, kProtectKey};
-  if (std::ranges::any_of(kind.keys, [](const RowKey& key) { return key.is_map() && !key.whole; }))
+  if (std::ranges::any_of(kind.keys,
+                          [](const RowKey& key) { return (key.is_map() && !key.whole) || key.opt_in; }))
     marks.emplace_back(kKeysKey);
+  if (!kind.has_external_ids)
+    return '`' + join(columns, "`, `") +
+           "`. Its marks are in NB_Global: `external_ids:" + join(marks, "-UUID`, `external_ids:") + "-UUID`";
   for (const std::string& key : marks) columns.push_back("external_ids:" + key);
   return '`' + join(columns, "`, `") + '`';
 }
@@ -316,7 +330,7 @@ std::string columns_of(const RowKind& kind) {
 /// "PORT-GROUP/"
 std::string parent_in_ids(const RowKind& row) {
   if (!row.parent) return "";
-  std::string text = std::string(row.on) + '/';
+  std::string text = parent_in_ids(row.parent()) + row.on + '/';
   std::ranges::transform(text, text.begin(),
                          [](unsigned char c) { return c == ' ' ? '-' : std::toupper(c); });
   return text;

@@ -1,8 +1,10 @@
 #include "rows/edit.h"
+#include "rows/global_marks.h"
 
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -29,6 +31,10 @@ class TransactionBuilder {
       std::ranges::move(*part, std::back_inserter(all));
     for (auto& [place, children] : added_) all.push_back(mutation(place, "insert", std::move(children)));
     for (auto& [place, children] : taken_) all.push_back(mutation(place, "delete", std::move(children)));
+    std::set<std::string_view> without_ids;
+    for (const Edit& edit : edits_)
+      if (!edit.kind->has_external_ids) without_ids.insert(edit.kind->table);
+    for (const std::string_view table : without_ids) all = store_marks_globally(table, std::move(all));
     return all;
   }
 
@@ -116,6 +122,13 @@ class TransactionBuilder {
     return {};
   }
 
+  ovsdb::Value children_given_to(const Uuid& parent, const RowKind& kind) const {
+    ovsdb::Set children;
+    for (const Edit& edit : edits_)
+      if (edit.kind == &kind && edit.parent == parent) children.emplace_back(edit.uuid);
+    return ovsdb::Value::set(std::move(children));
+  }
+
   Result<> create(const Edit& edit) {
     const RowKind& kind = *edit.kind;
     if (!owner_.owns(edit.columns))
@@ -128,7 +141,10 @@ class TransactionBuilder {
         !name.empty() && !kind.unique_names)
       inserts_.push_back(
           ovsdb::Wait{kind.table, {{kind.name_column, "==", name}}, {kind.name_column}, true, {}});
-    inserts_.push_back(ovsdb::Insert{kind.table, edit.columns, edit.uuid, {}});
+    ovsdb::Row row = edit.columns;
+    for (const RowKind* const below : store_.kinds_in(kind))
+      if (below->required_by_parent) row[below->held_in] = children_given_to(edit.uuid, *below);
+    inserts_.push_back(ovsdb::Insert{kind.table, std::move(row), edit.uuid, {}});
     return {};
   }
 
@@ -153,7 +169,7 @@ class TransactionBuilder {
     std::vector<std::string> holders;
     for (const RowKind* const kind : store_.kinds_in(*edit.kind)) holders.emplace_back(kind->held_in);
     for (const UnmanagedChildren& children : edit.kind->unmanaged_children)
-      holders.emplace_back(children.column);
+      if (std::ranges::count(holders, children.column) == 0) holders.emplace_back(children.column);
     // The server deletes the children with their parent.
     for (const std::string& name : holders)
       for (const Uuid& uuid : column(*row, name).as_uuids())

@@ -4,12 +4,17 @@
 
 #include "base/text.h"
 #include "model/id.h"
+#include "rows/columns.h"
 
 namespace kiln::rows {
 namespace {
 
 std::string path_of(const RowKey& map, const std::string& key) {
   return std::string(map.column) + ':' + key;
+}
+
+bool is_in_note(const RowKey& map) {
+  return !map.whole || map.opt_in;
 }
 
 }  // namespace
@@ -28,8 +33,8 @@ State seen_keys(const RowSpec& spec, const ovsdb::Row& row) {
   const std::vector<std::string> noted = split(seen_note(row), ' ');
   State keys;
   for (const RowKey& map : spec.kind->keys) {
-    if (!map.is_map()) continue;
-    for (const auto& [key, value] : column(row, map.column).as_string_map()) {
+    if (!map.is_map() || !manages(map, spec, row)) continue;
+    for (const auto& [key, value] : map_in(column(row, map.column))) {
       const std::string path = path_of(map, key);
       if (map.whole || wanted.contains(path) || std::ranges::find(noted, path) != noted.end())
         keys.emplace(path, value);
@@ -38,12 +43,19 @@ State seen_keys(const RowSpec& spec, const ovsdb::Row& row) {
   return keys;
 }
 
+bool manages(const RowKey& key, const RowSpec& spec, const ovsdb::Row& row) {
+  return !key.opt_in || spec.at(key.field.name) != key.otherwise ||
+         std::ranges::count(split(seen_note(row), ' '), key.column) > 0;
+}
+
 std::string wanted_note(const RowSpec& spec) {
   std::vector<std::string> paths;
   for (const RowKey& map : spec.kind->keys)
     if (map.is_map() && !map.whole)
       for (const auto& [key, value] : std::get<TextMap>(spec.at(map.field.name)))
         paths.push_back(path_of(map, key));
+  for (const RowKey& key : spec.kind->keys)
+    if (key.opt_in && spec.at(key.field.name) != key.otherwise) paths.emplace_back(key.column);
   return join(paths, " ");
 }
 
@@ -52,7 +64,14 @@ std::string seen_note(const ovsdb::Row& row) {
 }
 
 bool only_note_differs(const RowSpec& spec, const ovsdb::Row& row) {
-  return wanted_note(spec) != seen_note(row) && wanted_keys(spec) == seen_keys(spec, row);
+  if (wanted_note(spec) == seen_note(row)) return false;
+  const auto noted_only = [&](State keys) {
+    for (const RowKey& map : spec.kind->keys)
+      if (map.is_map() && !is_in_note(map))
+        std::erase_if(keys, [&](const auto& key) { return key.first.starts_with(path_of(map, "")); });
+    return keys;
+  };
+  return noted_only(wanted_keys(spec)) == noted_only(seen_keys(spec, row));
 }
 
 std::vector<ovsdb::Mutation> change_keys(const RowSpec& spec, const Change& change) {
@@ -71,8 +90,8 @@ std::vector<ovsdb::Mutation> change_keys(const RowSpec& spec, const Change& chan
     }
     if (gone.empty()) continue;
     mutations.push_back({map.column, "delete", ovsdb::Value::set(std::move(gone))});
-    if (!fresh.empty()) mutations.push_back({map.column, "insert", ovsdb::Value::strings(fresh)});
-    noted = noted || !map.whole;
+    if (!fresh.empty()) mutations.push_back({map.column, "insert", map_column(map, fresh)});
+    noted = noted || is_in_note(map);
   }
   if (!noted) return mutations;
   mutations.push_back({"external_ids", "delete", ovsdb::Value(kKeysKey)});

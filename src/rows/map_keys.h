@@ -18,6 +18,10 @@ State wanted_keys(const RowSpec& spec);
 /// Those in the row that are kiln's: of the file, noted, or in a map where nobody else writes.
 State seen_keys(const RowSpec& spec, const ovsdb::Row& row);
 
+/// False for a column that kiln leaves as it is: its key is RowKey::opt_in, is not set, and is not in the
+/// note.
+bool manages(const RowKey& key, const RowSpec& spec, const ovsdb::Row& row);
+
 /// What the note is to be: "" where there is nothing to note.
 std::string wanted_note(const RowSpec& spec);
 std::string seen_note(const ovsdb::Row& row);

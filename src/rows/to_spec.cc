@@ -22,7 +22,7 @@ Result<RowValue> map_value(const RowKind& kind, const RowKey& key, const ovsdb::
                            const SpecRules& rules) {
   const State written = seen_keys(RowSpec(kind), row);
   TextMap map;
-  for (const auto& [name, value] : column(row, key.column).as_string_map()) {
+  for (const auto& [name, value] : map_in(column(row, key.column))) {
     const std::string path = std::string(key.column) + ':' + name;
     if (mark_of(row) && !written.contains(path)) continue;
     const Field* const known = key.field.find_key(name);
@@ -54,8 +54,27 @@ Result<RowValue> list_value(const RowKey& key, const ovsdb::Value& value, const 
   return std::vector<std::string>(texts.begin(), texts.end());
 }
 
+Result<RowValue> text_value(const RowKey& key, const std::string& text, const SpecRules& rules) {
+  if (text.empty() && key.field.required) return inexpressible(std::string("it has no ") + key.column);
+  if (text.empty()) return text;
+  const std::optional<std::string> normal = rules.normal_text(key.field.format, text);
+  if (!normal || (!key.field.choices.empty() && std::ranges::count(key.field.choices, text) == 0))
+    return inexpressible(std::string(key.column) + ' ' + text);
+  return *normal;
+}
+
+Result<RowValue> number_value(const RowKey& key, const ovsdb::Value& value) {
+  if (value.empty() && !key.field.required) return key.otherwise;
+  const std::int64_t number = value.as_integer().value_or(0);
+  if (number < key.field.minimum || number > key.field.maximum)
+    return inexpressible(std::string(key.column) + ' ' + std::to_string(number));
+  if (std::holds_alternative<std::optional<int>>(key.otherwise)) return static_cast<int>(number);
+  return number;
+}
+
 Result<RowValue> value_of_key(const RowSpec& spec, const RowKey& key, const ovsdb::Row& row,
                               const SpecRules& rules) {
+  if (mark_of(row) && !manages(key, spec, row)) return key.otherwise;
   if (key.is_map()) return map_value(*spec.kind, key, row, rules);
   const ovsdb::Value& value = column(row, key.column);
   std::string text = value.as_string().value_or("");
@@ -64,13 +83,13 @@ Result<RowValue> value_of_key(const RowSpec& spec, const RowKey& key, const ovsd
       return inexpressible("its name is not valid in the configuration");
     return text == spec.row_name() ? key.otherwise : RowValue(text);
   }
+  if (std::string_view(key.column) == spec.kind->label_column && text == label_of(spec)) return key.otherwise;
   if (key.derived) return !value.empty();
   if (key.refers_to) return reference_value(key, value, rules);
   if (std::holds_alternative<std::vector<std::string>>(key.otherwise)) return list_value(key, value, rules);
   if (const auto* const flag = std::get_if<bool>(&key.otherwise)) return value.as_bool().value_or(*flag);
-  if (std::holds_alternative<std::string>(key.otherwise)) return text;
-  const auto number = value.as_integer();
-  return number ? RowValue(std::optional(static_cast<int>(*number))) : key.otherwise;
+  if (std::holds_alternative<std::string>(key.otherwise)) return text_value(key, text, rules);
+  return number_value(key, value);
 }
 
 }  // namespace
@@ -80,13 +99,15 @@ Result<RowSpec> to_spec(const RowKind& kind, const std::string& key, const ovsdb
   for (const char* const name : kind.emptied) {
     const std::string value = text_of(column(row, name));
     const bool has_key = std::ranges::count(kind.keys, std::string_view(name), &RowKey::column) > 0;
-    if (!value.empty() && (!mark_of(row) || !has_key)) return inexpressible(std::string(name) + ' ' + value);
+    if (!value.empty() && !has_key) return inexpressible(std::string(name) + ' ' + value);
   }
   RowSpec spec(kind, key);
   for (const RowKey& each : kind.keys) {
     KILN_TRY_ASSIGN(RowValue value, value_of_key(spec, each, row, rules));
     spec[each.field.name] = std::move(value);
   }
+  for (const RowKey& each : kind.keys)
+    if (each.recover) each.recover(column(row, each.column), spec);
   for (const RowKey& each : kind.keys)
     if (each.derived &&
         column_attribute(each, column(row, each.column)) != column_attribute(each, column_value(each, spec)))

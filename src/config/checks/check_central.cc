@@ -78,6 +78,7 @@ void check_foreign_centrals(const Desired& desired, Diags& diags) {
     if (!kind->parent)
       for (const auto& [name, row] : desired.rows_of(*kind))
         refuse(row.places.self, "kiln cannot create " + std::string(kind->called) + " `" + name + '`');
+  if (!desired.global.options.empty()) refuse(desired.global.places.self, "kiln cannot set global options");
   for (const auto& [name, workload] : desired.workloads)
     refuse(workload.places.self, "kiln cannot create workload `" + name + '`');
 }

@@ -69,26 +69,27 @@ class MatchPortChecker {
     if (constant.name == "none" || constant.name.starts_with("_MC_")) return;
     const RowSpec* port = resolve(row, constant.name, constant.range);
     if (!port) return;
-    const bool is_acl = row.kind == &catalog::acl();
+    const bool for_switches = row.kind != &catalog::router_policy();
     const bool on_switch = port->kind == &catalog::logical_switch_port();
     // A port group with no managed ports may have unmanaged ones on any switch.
-    if (is_acl
-            ? on_switch && (switches_of(row.parent).empty() || switches_of(row.parent).contains(port->parent))
-            : !on_switch && port->parent == row.parent)
+    if (for_switches ? on_switch && (scope_of(row).empty() || scope_of(row).contains(port->parent))
+                     : !on_switch && port->parent == row.parent)
       return;
     diags_
         .warning("suspicious-match", report_.place(row, constant.range),
                  fmt::format("{} uses a port of {} `{}`, where the {} does not apply",
                              MatchReport::subject(row), port->kind->on, port->parent, row.kind->one))
-        .help = is_acl ? "test the port's address instead; an ACL sees only the ports of its group's switches"
-                       : "use a port of this router, or test an address instead";
+        .help = row.kind == &catalog::acl()
+                    ? "test the port's address instead; an ACL sees only the ports of its group's switches"
+                : for_switches ? "use a port of this switch, or test an address instead"
+                               : "use a port of this router, or test an address instead";
   }
 
   void check_group(const RowSpec& acl, const match::Constant& constant) {
-    if (constant.name == acl.parent || !desired_.find(catalog::port_group(), constant.name)) return;
-    const auto [missing, is_new] = missing_.try_emplace({acl.parent, constant.name});
+    if (acl.kind == &catalog::router_policy() || !desired_.find(catalog::port_group(), constant.name)) return;
+    const auto [missing, is_new] = missing_.try_emplace({&scope_of(acl), constant.name});
     if (is_new) {
-      const std::set<std::string>& needed = switches_of(acl.parent);
+      const std::set<std::string>& needed = scope_of(acl);
       const std::set<std::string>& present = switches_of(constant.name);
       const auto found =
           std::ranges::find_if(needed, [&](const std::string& name) { return !present.contains(name); });
@@ -98,9 +99,15 @@ class MatchPortChecker {
     diags_
         .warning(
             "suspicious-match", report_.place(acl, constant.range),
-            fmt::format("{} uses `@{}`, which has no port on switch `{}`; OVN ignores the ACL on that switch",
-                        MatchReport::subject(acl), constant.name, missing->second))
+            fmt::format("{} uses `@{}`, which has no port on switch `{}`; OVN ignores the {} on that switch",
+                        MatchReport::subject(acl), constant.name, missing->second, acl.kind->one))
         .help = fmt::format("test the group's addresses instead, as in `ip4.src == ${}_ip4`", constant.name);
+  }
+
+  /// The switches on which an ACL or a QoS rule applies.
+  const std::set<std::string>& scope_of(const RowSpec& row) {
+    if (row.kind == &catalog::acl()) return switches_of(row.parent);
+    return single_switches_.try_emplace(row.parent, std::set{row.parent}).first->second;
   }
 
   const std::set<std::string>& switches_of(const std::string& group) {
@@ -116,15 +123,16 @@ class MatchPortChecker {
   MatchReport report_;
   Diags& diags_;
   std::map<std::string, std::set<std::string>> switches_;  ///< By port group.
-  /// For two port groups, a switch that has ports of the first and none of the second, or an empty string.
-  std::map<std::pair<std::string, std::string>, std::string> missing_;
+  std::map<std::string, std::set<std::string>> single_switches_;
+  /// For a scope and a port group, a switch of the scope without a port of the group, or an empty string.
+  std::map<std::pair<const std::set<std::string>*, std::string>, std::string> missing_;
 };
 
 }  // namespace
 
 void check_match_ports(const Desired& desired, Topology& topology, const SourceTexts& sources, Diags& diags) {
   MatchPortChecker checker(desired, topology, sources, diags);
-  for (const RowKind* kind : {&catalog::acl(), &catalog::router_policy()})
+  for (const RowKind* kind : catalog::kinds_with_match())
     for (const RowSpec* row : in_file_order(desired.rows_of(*kind))) checker.check(*row);
 }
 

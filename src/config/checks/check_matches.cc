@@ -50,7 +50,7 @@ class MatchChecker {
     const match::Parsed parsed = match::parse(text);
     for (const match::Problem& problem : parsed.problems) report(row, problem);
     if (!parsed.expression) return;
-    const bool is_acl = row.kind == &catalog::acl();
+    const bool is_acl = catalog::is_acl(*row.kind);
     // ovn-northd puts the match of an ACL in parentheses, and the comment hides the closing one. OVN 23.03
     // omits them on switches without stateful ACLs.
     if (is_acl && parsed.open_comment)
@@ -59,7 +59,7 @@ class MatchChecker {
                    .message = "`//` comment at the end",
                    .help = "write it as `/* … */`; most OVN releases ignore this ACL"});
     for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
-      if (is_acl && leaf.field == "outport" && row.text("direction") == "from-lport")
+      if (row.kind->find_key("direction") && leaf.field == "outport" && row.text("direction") == "from-lport")
         report(row, {.kind = match::Problem::Kind::suspicious,
                      .range = leaf.field_range,
                      .message = "`outport` is never true for direction `from-lport`",
@@ -176,7 +176,7 @@ class MatchChecker {
 
 void check_matches(const Desired& desired, const SourceTexts& sources, Diags& diags) {
   MatchChecker checker(desired, sources, diags);
-  for (const RowKind* kind : {&catalog::acl(), &catalog::router_policy()})
+  for (const RowKind* kind : catalog::kinds_with_match())
     for (const RowSpec* row : in_file_order(desired.rows_of(*kind))) checker.check(*row);
 }
 

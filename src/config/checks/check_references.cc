@@ -37,7 +37,9 @@ Table table_of(std::string_view name, const Desired& desired) {
   if (name == "workloads") return {"workload", places_of(desired.workloads)};
   if (name == "security-groups") return {"security group", places_of(desired.security_groups)};
   const auto& kinds = catalog::row_kinds();
-  const auto kind = std::ranges::find(kinds, name, [](const RowKind* each) { return each->block.name; });
+  const auto kind = std::ranges::find_if(kinds, [&](const RowKind* each) {
+    return each->block.name == name || catalog::path_of(*each) == name;
+  });
   KILN_ASSERT(kind != kinds.end());
   return {(*kind)->one, places_of(desired.rows_of(**kind))};
 }
@@ -86,9 +88,10 @@ void check_references(const Decoded& decoded, Diags& diags) {
                              fmt::format("`{}` in {} refers to {} {}, which is not defined", reference.key,
                                          reference.where, kind, in_backticks(reference.name)));
     if (defined.empty()) {
-      diag.help = fmt::format(
-          "no {} is defined; define one as [{}]", kind,
-          kind == "port" ? "switches.<switch>.ports.<port>" : fmt::format("{}.<name>", reference.table));
+      diag.help = fmt::format("no {} is defined; define one as [{}]", kind,
+                              kind == "port"          ? "switches.<switch>.ports.<port>"
+                              : kind == "router port" ? "routers.<router>.ports.<port>"
+                                                      : fmt::format("{}.<name>", reference.table));
       continue;
     }
     if (diags.size() > kSearches) continue;

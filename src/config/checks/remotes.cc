@@ -77,6 +77,7 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.safety = desired.safety;
   local.audit.enabled = false;
   local.rows = desired.rows;
+  local.global = desired.global;
   local.unexpanded = desired.unexpanded;
   local.files = desired.files;
   return local;

@@ -15,7 +15,7 @@ void take_from_blocks(Rows& rows, Desired& desired) {
   for (auto& [key, row] : rows) {
     row.fresh.clear();
     for (auto& [kind, below] : row.blocks) {
-      for (auto& [name, each] : below) each.parent = key;
+      for (auto& [name, each] : below) each.parent = row.key();
       take_from_blocks(below, desired);
       while (!below.empty()) {
         auto each = below.extract(below.begin());

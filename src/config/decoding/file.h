@@ -96,6 +96,8 @@ void describe(Visitor& visit, Desired& desired) {
              .format = Format::label,
              .example = "neutron"},
             desired.clients, ClientSpec{});
+  visit.table({.name = "global", .doc = "Settings for all logical networks in the northbound database."},
+              desired.global);
   for (const RowSpec& fresh : rows)
     visit.map(fresh.kind->block, desired.rows[fresh.kind->name].change(), fresh);
   visit.map({.name = "security-groups",

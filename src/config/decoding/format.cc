@@ -264,6 +264,34 @@ Normal port_address(std::string_view text) {
   return join(words, " ");
 }
 
+/// ovn-nb(5), Logical_Switch_Port.port_security; or one IP address or network without a MAC.
+Normal allowed_address(std::string_view text) {
+  std::vector<std::string> words = split(text, ' ');
+  std::erase(words, "");
+  if (words.empty() || (words.size() > 1 && !normal_mac(words.front())))
+    return refuse(Format::allowed_address, "bad-address");
+  for (std::string& word : words) {
+    if (const auto mac = normal_mac(word); mac && &word == &words.front())
+      word = *mac;
+    else if (const auto address = IpAddress::parse(word))
+      word = address->text;
+    else if (const auto network = IpInterface::parse(word))
+      word = network->text();
+    else
+      return refuse(Format::allowed_address, "bad-address",
+                    fmt::format("{} is not an IP address or a network", in_backticks(word)));
+  }
+  return join(words, " ");
+}
+
+Normal port_range(std::string_view text) {
+  const std::size_t dash = text.find('-');
+  const int first = number_in<std::uint16_t>(text.substr(0, dash)).value_or(0);
+  const int last = number_in<std::uint16_t>(text.substr(dash + 1)).value_or(0);  // npos + 1 is 0
+  const bool valid = first > 0 && (dash == std::string_view::npos || first < last);
+  return valid ? Normal(std::string(text)) : refuse(Format::port_range, "bad-value");
+}
+
 /// ovn-nb(5), Port_Group and Address_Set: what an ACL's match can name.
 Normal set_name(std::string_view text) {
   const bool fits = !text.empty() && text.size() <= 63 && only(text, {kLower, kUpper, kDigits, "_."}) &&
@@ -449,6 +477,10 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
       return text.contains('/') ? interface(text) : ip(text);
     case Format::ip_range:
       return ip_range(text);
+    case Format::allowed_address:
+      return allowed_address(text);
+    case Format::port_range:
+      return port_range(text);
     case Format::domain_name:
       return domain_name(text);
     case Format::bit_rate:
@@ -466,7 +498,7 @@ bool is_normal(Format format, std::string_view text) {
 }
 
 bool is_in_range(const Field& field, std::string_view text) {
-  const std::optional<int> number = number_in<int>(text);
+  const std::optional<std::int64_t> number = number_in<std::int64_t>(text);
   return number && *number >= field.minimum && *number <= field.maximum;
 }
 
@@ -542,6 +574,10 @@ std::string wanted(Format format) {
       return "an IP address, with or without a prefix length";
     case Format::ip_range:
       return "a range of IP addresses such as `10.0.1.100-10.0.1.199`";
+    case Format::allowed_address:
+      return "an IP address, a network, or a MAC address followed by any number of these";
+    case Format::port_range:
+      return "a port from 1 to 65535, or a range such as `1024-30000`";
     case Format::domain_name:
       return "a DNS name: letters, digits and hyphens, in parts of at most 63 characters joined by dots";
     case Format::bit_rate:

@@ -75,6 +75,7 @@ class TableRows {
     add(field, array_type(field), elements.empty() ? "" : fmt::format("`[{}]`", join(elements, ", ")));
   }
   void operator()(const Field& field, TextMap& /*member*/) {
+    if (field.of_numbers) return add(field, "table of integers");
     add(field,
         has_typed_values(field) ? "table of strings, integers, booleans and arrays" : "table of strings");
   }

@@ -50,6 +50,14 @@ class SchemaWriter {
     add(field, {{"anyOf", {number, range, list}}});
   }
   void operator()(const Field& field, TextMap& /*member*/) {
+    if (field.of_numbers) {
+      Json numbers;
+      for (const Field& key : field.keys)
+        numbers[std::string(key.name)] = {
+            {"type", "integer"}, {"minimum", key.minimum}, {"maximum", key.maximum}};
+      add(field, {{"type", "object"}, {"additionalProperties", false}, {"properties", numbers}});
+      return;
+    }
     Json value = text_of({.may_be_empty = field.may_be_empty});
     if (has_typed_values(field))
       value = {{"anyOf",

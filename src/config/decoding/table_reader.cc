@@ -198,6 +198,7 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
                                  name.error().wanted));
     return;
   }
+  if (field.of_numbers) return read_number_entry(field, entry, member);
   // A key that resembles a known one may still be valid in another OVN release.
   if (const auto meant = near_names(entry.key, keys); !meant.empty() && meant.front() != entry.key)
     run_.diags
@@ -223,6 +224,20 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
     wrong_type(key, entry.value,
                has_typed_values(field) ? std::string(typed_value_wanted(entry.key)) : string_wanted(key));
   }
+}
+
+void TableReader::read_number_entry(const Field& field, const Entry& entry, TextMap& member) {
+  const Field* key = field.find_key(entry.key);
+  if (!key) {
+    run_.diags
+        .error("unknown-key", entry.key_span,
+               fmt::format("unknown key {} in {}", in_backticks(entry.key), where()))
+        .notes.push_back({.text = "valid keys: " + join(field.all_keys(), ", "), .span = {}});
+    return;
+  }
+  std::optional<std::int64_t> number;
+  (*this)(*key, number);
+  if (number) member[entry.key] = std::to_string(*number);
 }
 
 void TableReader::operator()(const Field& field, Services member) {

@@ -149,6 +149,7 @@ class TableReader {
   const Entry* take_named_tables(const Field& field);
   void read_text_map_entry(const Field& field, const std::vector<std::string>& keys, const Entry& entry,
                            TextMap& member);
+  void read_number_entry(const Field& field, const Entry& entry, TextMap& member);
   std::string things_have_names(const Field& field) const;
   std::string key_inside(const std::string& key) const;
   bool is_named_table(const Field& field, const Entry& named, const std::string& path);

@@ -7,6 +7,7 @@
 #include "engine/observation/cluster.h"
 #include "engine/observation/look.h"
 #include "model/silence.h"
+#include "resources/rows/global_marks.h"
 
 namespace kiln::engine {
 namespace {
@@ -53,6 +54,7 @@ Facts observe_with(const Desired& desired, const std::vector<Probe>& probes, Sea
   std::set<Look> of_cluster;
   for (const Probe& probe : probes)
     if (probe.host == kCluster) of_cluster.insert(probe.look);
+  resources::add_global_marks_look(of_cluster);
   const auto cluster_rows = by_database({of_cluster.begin(), of_cluster.end()});
   const std::vector<HostLooks> hosts = looks_of_hosts(desired, probes, cluster_rows);
 
@@ -78,6 +80,7 @@ Facts observe_with(const Desired& desired, const std::vector<Probe>& probes, Sea
     rows[at] = read_rows(desired, databases[at].first, databases[at].second, facts, seams, limits);
   });
   for (Facts& found : rows) facts.merge(std::move(found));
+  resources::attach_global_marks(facts);
   return facts;
 }
 

@@ -9,7 +9,8 @@ namespace kiln::resources {
 namespace {
 
 RowsLook made_look(const RowKind& kind) {
-  std::set<std::string> columns{"external_ids"};
+  std::set<std::string> columns;
+  if (kind.has_external_ids) columns.insert("external_ids");
   for (const char* column : {kind.name_column, kind.label_column})
     if (column[0] != '\0') columns.insert(column);
   for (const RowKey& key : kind.keys) columns.insert(key.column);

@@ -1,6 +1,5 @@
 #include "resources/rows/exclusive.h"
 
-#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -12,23 +11,11 @@
 #include "model/row.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
+#include "resources/context.h"
 #include "resources/nb/rows.h"
+#include "resources/rows/owned.h"
 
 namespace kiln::resources {
-namespace {
-
-std::map<Uuid, const ovsdb::Row*> unmanaged_acl_rows(const ovsdb::Row& holder, const Facts& facts,
-                                                     const std::string& cluster) {
-  std::map<Uuid, const ovsdb::Row*> found;
-  const RowsSeen* acls = rows_seen(facts, catalog::acl());
-  if (acls == nullptr) return found;
-  for (const Uuid& uuid : column(holder, "acls").as_uuids())
-    if (const auto acl = acls->rows().find(uuid); acl != acls->rows().end() && !is_of(acl->second, cluster))
-      found.emplace(uuid, &acl->second);
-  return found;
-}
-
-}  // namespace
 
 bool is_exclusive(const RowSpec& spec) {
   return (spec.kind == &catalog::logical_switch() || spec.kind == &catalog::port_group()) &&
@@ -42,18 +29,30 @@ std::string describe_acl(const ovsdb::Row& acl) {
          column(acl, "match").as_string().value_or("");
 }
 
-std::set<std::string> unmanaged_acls(const ovsdb::Row& holder, const Facts& facts,
-                                     const std::string& cluster) {
+UnmanagedAcls unmanaged_acls(const Context& context, const RowSpec& spec, const ovsdb::Row& holder) {
+  UnmanagedAcls found;
+  const RowKind& kind = spec.kind == &catalog::port_group() ? catalog::acl() : catalog::switch_acl();
+  const RowsSeen* acls = rows_seen(context.facts, kind);
+  if (acls == nullptr) return found;
+  for (const Uuid& uuid : column(holder, "acls").as_uuids())
+    if (const auto acl = acls->rows().find(uuid);
+        acl != acls->rows().end() && !is_of(acl->second, context.desired.cluster.name))
+      found.emplace(uuid, describe_acl(acl->second) + " (" + uuid.text().substr(0, 8) + ')');
+  if (found.empty()) return found;
+  for (const RowSpec* acl : context.desired.rows_in(spec, kind))
+    if (const auto adopted = row_of(context, *acl)) found.erase(*adopted);
+  return found;
+}
+
+std::set<std::string> descriptions_of(const UnmanagedAcls& acls) {
   std::set<std::string> texts;
-  for (const auto& [uuid, acl] : unmanaged_acl_rows(holder, facts, cluster))
-    texts.insert(describe_acl(*acl) + " (" + uuid.text().substr(0, 8) + ')');
+  for (const auto& [uuid, text] : acls) texts.insert(text);
   return texts;
 }
 
-ovsdb::Mutation remove_unmanaged_acls(const ovsdb::Row& holder, const Facts& facts,
-                                      const std::string& cluster) {
+ovsdb::Mutation remove_unmanaged_acls(const UnmanagedAcls& acls) {
   std::vector<ovsdb::Atom> uuids;
-  for (const auto& [uuid, acl] : unmanaged_acl_rows(holder, facts, cluster)) uuids.emplace_back(uuid);
+  for (const auto& [uuid, text] : acls) uuids.emplace_back(uuid);
   return {"acls", "delete", ovsdb::Value::set(std::move(uuids))};
 }
 

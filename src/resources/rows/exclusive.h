@@ -1,8 +1,10 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
+#include "base/uuid.h"
 #include "model/fact.h"
 #include "model/row.h"
 #include "ovsdb/operation.h"
@@ -12,6 +14,8 @@
 
 namespace kiln::resources {
 
+struct Context;
+
 /// The attribute that lists them.
 inline constexpr const char* kUnmanagedAcls = "unmanaged ACLs";
 
@@ -20,12 +24,15 @@ bool is_exclusive(const RowSpec& spec);
 /// "allow, priority 1000, to-lport, ip4"
 std::string describe_acl(const ovsdb::Row& acl);
 
-/// Describes the ACLs of a switch or port group that do not have the mark of this deployment.
-std::set<std::string> unmanaged_acls(const ovsdb::Row& holder, const Facts& facts,
-                                     const std::string& cluster);
+/// The description of each ACL, by UUID.
+using UnmanagedAcls = std::map<Uuid, std::string>;
+
+/// The ACLs in the row of this switch or port group that this deployment neither manages nor adopts.
+UnmanagedAcls unmanaged_acls(const Context& context, const RowSpec& spec, const ovsdb::Row& holder);
+
+std::set<std::string> descriptions_of(const UnmanagedAcls& acls);
 
 /// Takes exactly those ACLs out of the row. The database deletes an ACL when no other row refers to it.
-ovsdb::Mutation remove_unmanaged_acls(const ovsdb::Row& holder, const Facts& facts,
-                                      const std::string& cluster);
+ovsdb::Mutation remove_unmanaged_acls(const UnmanagedAcls& acls);
 
 }  // namespace kiln::resources

@@ -5,19 +5,22 @@
 
 #include "resources/context.h"
 #include "resources/nb/rows.h"
+#include "resources/rows/adoption.h"
+#include "rows/identity.h"
 
 namespace kiln::resources {
 namespace {
 
 /// Where rows have a name of their own, it is what others know them by: the interface of a VM has that of its
 /// port (iface-id). So a row follows its name to wherever the file has it now, also where two exchange their
-/// places; `moved` says what else it was.
+/// places; `moved` says what else it was. A unique identity counts as a name.
 class Owners {
  public:
   Owners(const Context& context, const RowKind& kind, const RowsSeen& rows)
       : context_(context), kind_(kind), rows_(rows), wanted_(context.desired.rows_of(kind)) {
     for (const auto& [key, spec] : wanted_) {
-      if (has_own_names()) by_name_[spec.row_name()] = &spec;
+      if (kind.unique_identity) by_name_[rows::identity_of(spec)] = &spec;
+      if (kind.find_key("name")) by_name_[spec.row_name()] = &spec;
       const std::string former = former_key(spec);
       if (former.empty() || !marked(key).empty() || marked(former).empty()) continue;
       // What a row itself says goes before what its parent does.
@@ -37,13 +40,11 @@ class Owners {
   }
 
  private:
-  bool has_own_names() const {
-    return std::ranges::any_of(kind_.keys, [](const RowKey& key) { return key.field.name == "name"; });
-  }
   std::string former_key(const RowSpec& spec) const {
-    if (!spec.moved.empty() || !kind_.parent) return spec.moved;
-    const RowSpec* on = context_.desired.find(kind_.parent(), spec.parent);
-    return on && !on->moved.empty() ? on->moved + '/' + spec.name : "";
+    if (!spec.moved.empty() || !spec.kind->parent) return spec.moved;
+    const RowSpec* on = context_.desired.find(spec.kind->parent(), spec.parent);
+    const std::string above = on ? former_key(*on) : "";
+    return above.empty() ? "" : above + '/' + spec.name;
   }
   bool is_renamed(const RowSpec& spec) const {
     const auto found = by_former_key_.find(former_key(spec));
@@ -54,7 +55,9 @@ class Owners {
   }
   const RowSpec* wanted_as(const ovsdb::Row& row) const {
     if (by_name_.empty()) return nullptr;
-    const auto found = by_name_.find(column(row, kind_.name_column).as_string().value_or(""));
+    const auto found =
+        by_name_.find(kind_.unique_identity ? rows::identity_of(kind_, row)
+                                            : column(row, kind_.name_column).as_string().value_or(""));
     return found == by_name_.end() ? nullptr : found->second;
   }
 
@@ -130,7 +133,12 @@ std::optional<Uuid> row_of(const Context& context, const RowSpec& spec) {
   const OwnedRows& owned = rows_in(context, kind);
   if (const auto own = owned.wanted.find(spec.key()); own != owned.wanted.end()) return own->second.front();
   const RowsSeen* rows = rows_seen(context.facts, kind);
-  if (!context.desired.cluster.adopt || !rows || kind.name_column[0] == '\0') return std::nullopt;
+  if (!context.desired.cluster.adopt || !rows) return std::nullopt;
+  if (kind.name_column[0] == '\0') {
+    const std::map<std::string, Uuid>& adopted = adopted_rows(context, kind);
+    const auto found = adopted.find(spec.key());
+    return found == adopted.end() ? std::nullopt : std::optional(found->second);
+  }
   // Of two with one name, where the schema allows that, none is adopted.
   const auto [first, last] = rows->names().equal_range(spec.row_name());
   const bool nobodys = first != last && std::next(first) == last &&

@@ -5,9 +5,11 @@
 #include "resources/nb/rows.h"
 #include "resources/rows/hold.h"
 #include "resources/rows/owned.h"
+#include "resources/rows/referrers.h"
 #include "resources/rows/rows.h"
 #include "resources/steps.h"
 #include "rows/columns.h"
+#include "rows/global_marks.h"
 #include "rows/map_keys.h"
 
 // A row of ours that the file no longer has. One that lives only in its parent is taken from there; one that
@@ -16,37 +18,6 @@
 
 namespace kiln::resources {
 namespace {
-
-/// For each row that a row without this cluster's mark refers to, that row: "port group web".
-struct ForeignReferences {
-  std::map<Uuid, std::string> by_target;
-};
-
-ForeignReferences find_foreign_references(const Context& context) {
-  ForeignReferences found;
-  for (const RowKind* kind : catalog::row_kinds()) {
-    const RowsSeen* seen = rows_seen(context.facts, *kind);
-    if (!seen) continue;
-    for (const auto& [uuid, row] : seen->rows()) {
-      if (is_of(row, context.desired.cluster.name)) continue;
-      for (const RowKey& key : kind->keys)
-        if (key.refers_to)
-          for (const Uuid& target : column(row, key.column).as_uuids())
-            found.by_target.emplace(target,
-                                    std::string(kind->called) + ' ' +
-                                        column(row, kind->name_column).as_string().value_or(uuid.text()));
-    }
-  }
-  return found;
-}
-
-/// The server would remove a weak reference from another manager's row, and so change that row.
-std::string why_referenced(const Context& context, const Uuid& uuid) {
-  const auto references = context.cached<ForeignReferences>([&] { return find_foreign_references(context); });
-  const auto found = references->by_target.find(uuid);
-  if (found == references->by_target.end()) return "";
-  return "the unmanaged " + found->second + " refers to it; remove that reference first";
-}
 
 class UnwantedRow : public Resource {
  public:
@@ -60,17 +31,20 @@ class UnwantedRow : public Resource {
     const ovsdb::Row& row = rows_seen(context.facts, kind)->rows().at(uuid);
     if (kind.name_column[0] != '\0')
       in_use_ = why_it_stays(context, kind, column(row, kind.name_column).as_string().value_or(""));
-    if (in_use_.empty() && context.desired.connects_directly()) in_use_ = why_referenced(context, uuid);
+    if (in_use_.empty()) in_use_ = why_referenced(context, kind, uuid);
     if (kind.parent) {
       taken_ = take_from_parents(context, kind, uuid);
-      for (const Uuid& holder : rows_in(context, kind).holders_of(uuid)) keep_with(context, holder);
+      for (const Uuid& holder : rows_in(context, kind).holders_of(uuid)) {
+        keep_with(context, holder);
+        if (kind.required_by_parent) follow_parent(context, holder);
+      }
     }
     for (const RowKind* each : catalog::kinds_in(kind))
       for (const Uuid& held : column(row, each->held_in).as_uuids())
-        if (const auto whose = below.find(held); whose != below.end())
+        if (const auto whose = below.find(held); whose != below.end() && !each->required_by_parent)
           needs_.push_back(
               {whose->second, "its " + std::string(each->block.name) + " are deleted or moved first"});
-    if (&kind == &catalog::ha_chassis_group()) follow_router_ports(context);
+    for (Need& need : strong_referrers(context, kind, uuid)) needs_.push_back(std::move(need));
   }
 
   std::vector<Probe> probes() const override {
@@ -93,7 +67,7 @@ class UnwantedRow : public Resource {
     // What it carries: it goes only as it was when the plan was made.
     state.merge(rows::seen_keys(RowSpec(kind_), row));
     for (const RowKey& key : kind_.keys)
-      if (std::holds_alternative<std::vector<std::string>>(key.otherwise) && !key.refers_to)
+      if (std::holds_alternative<std::vector<std::string>>(key.otherwise) && !key.refers_to && !key.opt_in)
         if (const auto value = rows::column_attribute(key, column(row, key.column)))
           state[key.column] = *value;
     return state;
@@ -107,23 +81,29 @@ class UnwantedRow : public Resource {
     Step step = make_step(change, "remove", "delete " + std::string(kind_.called) + ' ' + id().name);
     step.pool = kRows;
     step.risk = Risk::data_plane;
-    auto transaction = kind_.parent ? Result<ovsdb::Transaction>(taken_) : deletion(facts);
+    auto transaction = kind_.parent ? removal_from_parent() : deletion(facts);
     if (!transaction) return std::unexpected(transaction.error());
+    if (!kind_.has_external_ids)
+      transaction = rows::store_marks_globally(kind_.table, std::move(*transaction));
     step.actions.push_back(Transact{Database::northbound, std::move(*transaction)});
     return only(std::move(step));
   }
 
  private:
-  /// Theirs is the one strong reference that is no parent's: the server refuses to delete what it leads to.
-  void follow_router_ports(const Context& context) {
-    const RowKind& port = catalog::logical_router_port();
-    const RowsSeen* ports = rows_seen(context.facts, port);
-    if (!ports) return;
-    const std::string start = cluster_ + ':' + port.name + '/';
-    for (const auto& [uuid, row] : ports->rows())
-      if (const std::string mark = column(row, "external_ids").at(kOwnerKey).value_or("");
-          mark.starts_with(start) && column(row, "ha_chassis_group").as_uuids() == std::vector{uuid_})
-        needs_.push_back({{port.name, mark.substr(start.size())}, "a router port still refers to the group"});
+  /// A parent must keep one such row. The row is therefore deleted with its parent, or after the parent has
+  /// its new rows.
+  void follow_parent(const Context& context, const Uuid& holder) {
+    const RowKind& parent = kind_.parent();
+    for (const auto& [key, row] : rows_in(context, parent).unwanted)
+      if (row == holder) {
+        goes_with_parent_ = true;
+        needs_.push_back({{parent.name, key}, "it is deleted with its " + std::string(kind_.on)});
+        return;
+      }
+    for (const auto& [key, spec] : context.desired.rows_of(parent))
+      if (row_of(context, spec) == holder)
+        for (const RowSpec* other : context.desired.rows_in(spec, kind_))
+          needs_.push_back({row_id(*other), "the " + std::string(kind_.on) + " must never be empty"});
   }
 
   /// Where the block of a protected row went with all that was in it, nothing of it goes.
@@ -136,10 +116,30 @@ class UnwantedRow : public Resource {
     kept_with_ = "its " + std::string(parent.called) + ' ' + found->first + " is protected from deletion";
   }
 
+  Result<ovsdb::Transaction> removal_from_parent() const {
+    if (!goes_with_parent_) return taken_;
+    return ovsdb::Transaction{ovsdb::Comment{id().text() + " is deleted with its " + kind_.on}};
+  }
+
+  /// The children that are deleted with this row must all be managed and unprotected.
+  Result<ovsdb::Wait> guard_required_children(const Facts& facts, const RowKind& below) const {
+    const ovsdb::Value& held = column(rows_seen(facts, kind_)->rows().at(uuid_), below.held_in);
+    for (const Uuid& uuid : held.as_uuids())
+      if (!protection(rows_seen(facts, below)->rows().at(uuid)).empty())
+        return fail(ErrorCode::failed,
+                    "deleting it would also delete a protected " + std::string(below.called));
+    return ovsdb::Wait{kind_.table, ovsdb::by_uuid(uuid_), {below.held_in}, true, {{{below.held_in, held}}}};
+  }
+
+  std::size_t count_unmanaged(const Facts& facts, std::string_view name) const {
+    for (const RowKind* below : catalog::kinds_in(kind_))
+      if (below->held_in == name) return count_others(facts, *below);
+    return column(rows_seen(facts, kind_)->rows().at(uuid_), name).as_uuids().size();
+  }
+
   Result<> check_unmanaged_children(const Facts& facts) const {
-    const ovsdb::Row& row = rows_seen(facts, kind_)->rows().at(uuid_);
     for (const auto& [name, called] : kind_.unmanaged_children)
-      if (const std::size_t count = column(row, name).as_uuids().size(); count > 0)
+      if (const std::size_t count = count_unmanaged(facts, name); count > 0)
         return fail(ErrorCode::failed, "deleting it would also delete " + std::to_string(count) +
                                            " unmanaged " + called + (count == 1 ? "" : "s") +
                                            "; to allow that, first run `ovn-nbctl clear " + kind_.table +
@@ -150,10 +150,18 @@ class UnwantedRow : public Resource {
   Result<ovsdb::Transaction> deletion(const Facts& facts) const {
     ovsdb::Transaction transaction;
     for (const RowKind* below : catalog::kinds_in(kind_)) {
-      if (!below->keeps_parent) continue;
+      const bool is_guarded_below =
+          std::ranges::count(kind_.unmanaged_children, std::string_view(below->held_in),
+                             &UnmanagedChildren::column) > 0;
+      if (!below->keeps_parent || is_guarded_below) continue;
       if (const std::size_t others = count_others(facts, *below); others > 0)
         return fail(ErrorCode::failed, "deleting it would also delete " + std::to_string(others) +
                                            " unmanaged " + below->called + (others == 1 ? "" : "s"));
+      if (below->required_by_parent) {
+        KILN_TRY_ASSIGN(ovsdb::Wait unchanged, guard_required_children(facts, *below));
+        transaction.push_back(std::move(unchanged));
+        continue;
+      }
       // Ours were removed before; one that somebody adds in the meantime stops the removal.
       transaction.push_back(ovsdb::Wait{kind_.table,
                                         ovsdb::by_uuid(uuid_),
@@ -189,8 +197,9 @@ class UnwantedRow : public Resource {
   Uuid uuid_;
   std::string cluster_;
   std::vector<Need> needs_;
-  std::string in_use_;        ///< why it stays, or ""
-  std::string kept_with_;     ///< likewise
+  std::string in_use_;     ///< why it stays, or ""
+  std::string kept_with_;  ///< likewise
+  bool goes_with_parent_ = false;
   ovsdb::Transaction taken_;  ///< takes it from its parents
 };
 

@@ -1,15 +1,23 @@
 #include <algorithm>
+#include <bitset>
 #include <set>
 
+#include "base/assert.h"
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
+#include "resources/rows/adoption.h"
 #include "resources/rows/exclusive.h"
+#include "resources/rows/global_marks.h"
 #include "resources/rows/hold.h"
+#include "resources/rows/newer_values.h"
 #include "resources/rows/owned.h"
+#include "resources/rows/references.h"
 #include "resources/rows/rows.h"
 #include "resources/steps.h"
 #include "rows/columns.h"
+#include "rows/global_marks.h"
 #include "rows/map_keys.h"
 
 // A row of the file. One that the file has elsewhere by now, in another block or under another name, keeps
@@ -18,80 +26,17 @@
 namespace kiln::resources {
 namespace {
 
-/// What a column refers to, by the keys of the file.
-struct References {
-  const RowKind* kind = nullptr;
-  std::string cluster;
-  bool single = false;  ///< the column holds one: what the file names takes the place of somebody's
-  std::map<Uuid, std::string> keys;
-  std::set<Uuid> there;  ///< of them, when the plan was made
-
-  ovsdb::Value value() const {
-    std::vector<ovsdb::Atom> rows;
-    for (const auto& [uuid, key] : keys) rows.emplace_back(uuid);
-    return ovsdb::Value::set(std::move(rows));
-  }
-  void show(const std::vector<std::string>& names, const std::string& column, State& state) const {
-    if (!single)
-      state[column] = std::set<std::string>(names.begin(), names.end());
-    else if (!names.empty())
-      state[column] = names.front();
-  }
-  /// Names of the rows of kiln's. Those that the file does not name are called as the northbound does; what
-  /// others refer to there is theirs.
-  std::vector<std::string> names(const ovsdb::Value& value, const Facts& facts) const {
-    std::vector<std::string> names;
-    for (const Uuid& uuid : value.as_uuids()) {
-      const auto key = keys.find(uuid);
-      if (key != keys.end())
-        names.push_back(key->second);
-      else if (goes(uuid, facts))
-        names.push_back(name_of(uuid, facts));
-    }
-    return names;
-  }
-  /// Mutations that leave others' references alone.
-  std::vector<ovsdb::Mutation> change(const std::string& name, const ovsdb::Value& value,
-                                      const Facts& facts) const {
-    const std::vector<Uuid> now = value.as_uuids();
-    std::vector<ovsdb::Atom> gone;
-    std::vector<ovsdb::Atom> fresh;
-    for (const Uuid& uuid : now)
-      if (!keys.contains(uuid) && goes(uuid, facts)) gone.emplace_back(uuid);
-    for (const auto& [uuid, key] : keys)
-      if (std::ranges::find(now, uuid) == now.end()) fresh.emplace_back(uuid);
-    std::vector<ovsdb::Mutation> mutations;
-    if (!gone.empty()) mutations.push_back({name, "delete", ovsdb::Value::set(std::move(gone))});
-    if (!fresh.empty()) mutations.push_back({name, "insert", ovsdb::Value::set(std::move(fresh))});
-    return mutations;
-  }
-
- private:
-  /// Of one that the file does not name.
-  bool goes(const Uuid& uuid, const Facts& facts) const {
-    const ovsdb::Row* row = find_row(facts, uuid);
-    return (row && is_of(*row, cluster)) || (single && !keys.empty());
-  }
-  /// Rows without a name have one in their mark.
-  std::string name_of(const Uuid& uuid, const Facts& facts) const {
-    const ovsdb::Row* row = find_row(facts, uuid);
-    if (!row) return uuid.text();
-    if (kind->name_column[0] != '\0') return column(*row, kind->name_column).as_string().value_or("");
-    return column(*row, "external_ids").at(kOwnerKey).value_or(uuid.text());
-  }
-  const ovsdb::Row* find_row(const Facts& facts, const Uuid& uuid) const {
-    const RowsSeen* rows = rows_seen(facts, *kind);
-    const auto found = rows ? rows->rows().find(uuid) : ovsdb::Table::const_iterator{};
-    return rows && found != rows->rows().end() ? &found->second : nullptr;
-  }
-};
-
 /// What few rows have.
 struct Rare {
   std::map<std::string_view, References> references;  ///< by column
   std::string elsewhere;                              ///< the parent that its row is taken from
   ovsdb::Transaction taken;                           ///< which takes it
   std::string keeps_name;                             ///< why, or ""
+  std::optional<Foreign> refused;
+  UnmanagedAcls unmanaged_acls;
+  ovsdb::Row required_children;         ///< of a new row: the columns that must not be empty
+  ovsdb::Transaction children_inserts;  ///< the rows in those columns
+  bool made_with_parent = false;
 };
 
 /// What all rows of a kind have in common: there may be 100,000 of them.
@@ -100,9 +45,11 @@ struct OfKind {
       : specs(context.desired.rows.at(kind.name)), cluster(context.desired.cluster.name) {
     probes.push_back({kCluster, look_of(kind)});
     if (kind.parent) probes.push_back({kCluster, look_of(kind.parent())});
+    for (const RowKind* below : catalog::kinds_in(kind))
+      if (below->required_by_parent) required_children.push_back(below);
     for (const RowKey& key : kind.keys) {
       if (!key.refers_to) continue;
-      probes.push_back({kCluster, look_of(key.refers_to())});
+      referenced.push_back({&key, {kCluster, look_of(key.refers_to())}});
       usual.references[key.column] = {.kind = &key.refers_to(),
                                       .cluster = cluster,
                                       .single = key.refers_to_one(),
@@ -114,6 +61,8 @@ struct OfKind {
   SharedRows specs;
   std::string cluster;
   std::vector<Probe> probes;
+  std::vector<std::pair<const RowKey*, Probe>> referenced;
+  std::vector<const RowKind*> required_children;
   Rare usual;  ///< of a row that has none of it
 };
 
@@ -134,9 +83,17 @@ class WantedRow : public Resource {
       const RowSpec* on = context.desired.find(kind_.parent(), spec.parent);
       parent_ = on ? uuid_of(context, *on) : Uuid{};
       if (row_) find_place(context);
+      if (kind_.required_by_parent && on && !row_of(context, *on)) own_rare().made_with_parent = true;
     }
-    if (!row_) return;
+    find_refusal(context);
+    if (!row_) {
+      find_ignored_keys({});
+      add_required_children(context);
+      return;
+    }
     const ovsdb::Row& row = rows_seen(context.facts, kind_)->rows().at(*row_);
+    find_ignored_keys(row);
+    if (is_exclusive(spec)) own_rare().unmanaged_acls = unmanaged_acls(context, spec, row);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     marked_ = mark == own_mark();
     notes_ = rows::only_note_differs(spec, row);
@@ -148,6 +105,7 @@ class WantedRow : public Resource {
 
   std::vector<Probe> probes() const override {
     std::vector<Probe> all = common_->probes;
+    for (const auto& [key, probe] : common_->referenced) all.push_back(probe);
     if (is_exclusive(spec_)) all.push_back({kCluster, look_of(catalog::acl())});
     return all;
   }
@@ -171,7 +129,7 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = own_name();
     for (const RowKey& key : kind_.keys) {
-      if (is_name(key) || spec_.empties(key.column)) continue;
+      if (!is_compared(key)) continue;
       if (key.refers_to)
         rare().references.at(key.column).show(rows::names_in(spec_.at(key.field.name)), key.column, state);
       else if (const auto value = rows::column_attribute(key, rows::column_value(key, spec_)))
@@ -192,12 +150,16 @@ class WantedRow : public Resource {
     for (const Probe& probe : common_->probes)
       if (std::holds_alternative<Unknown>(facts.at(probe)))
         return Unknown{*facts.unknown(kCluster, probe.look)};
+    for (const auto& [key, probe] : common_->referenced)
+      if (!is_ignored(*key) && std::holds_alternative<Unknown>(facts.at(probe)))
+        return Unknown{*facts.unknown(kCluster, probe.look)};
     if (is_exclusive(spec_))
       if (auto why = facts.unknown(kCluster, look_of(catalog::acl()))) return Unknown{std::move(*why)};
     const RowsSeen* rows = rows_seen(facts, kind_);
     if (!rows) return Absent{};
     if (std::string why = rows::missing_column(spec_, *rows); !why.empty())
       return Foreign{std::move(why), Reason::not_possible};
+    if (rare().refused) return *rare().refused;
     if (copied_)
       return Foreign{"more than one row of " + std::string(kind_.table) + " has the ownership mark " +
                      own_mark()};
@@ -216,7 +178,10 @@ class WantedRow : public Resource {
     if (kind_.steers == Steers::always || (kind_.steers == Steers::when_changed && !is_new) ||
         change.touches(kUnmanagedAcls))
       step.risk = Risk::data_plane;
-    step.actions.push_back(Transact{Database::northbound, is_new ? creation(facts) : update(change, facts)});
+    ovsdb::Transaction transaction = is_new ? creation(facts) : update(change, facts);
+    if (!kind_.has_external_ids)
+      transaction = rows::store_marks_globally(kind_.table, std::move(transaction));
+    step.actions.push_back(Transact{Database::northbound, std::move(transaction)});
     return only(std::move(step));
   }
 
@@ -243,7 +208,15 @@ class WantedRow : public Resource {
   std::string own_mark() const { return owner_mark(common_->cluster, id()); }
   bool has_name() const { return kind_.name_column[0] != '\0'; }
   bool has_label() const { return kind_.label_column[0] != '\0'; }
-  std::string label() const { return spec_.key().substr(0, 63); }
+  std::string label() const { return rows::label_of(spec_); }
+  bool is_ignored(const RowKey& key) const {
+    return ignored_[static_cast<std::size_t>(&key - kind_.keys.data())];
+  }
+  /// The name, the label and the emptied columns are handled separately.
+  bool is_compared(const RowKey& key) const {
+    return !is_ignored(key) && !is_name(key) && std::string_view(key.column) != kind_.label_column &&
+           !spec_.empties(key.column);
+  }
   bool is_name(const RowKey& key) const {
     return has_name() && std::string_view(key.column) == kind_.name_column;
   }
@@ -257,7 +230,47 @@ class WantedRow : public Resource {
     for (const RowKey& key : kind_.keys) {
       const bool tells =
           std::ranges::find(kind_.telling, std::string_view(key.column)) != kind_.telling.end();
-      if (!tells && !is_name(key) && spec_.at(key.field.name) == key.otherwise) state.erase(key.column);
+      if (!tells && is_compared(key) && spec_.at(key.field.name) == key.otherwise) state.erase(key.column);
+    }
+  }
+
+  void find_ignored_keys(const ovsdb::Row& row) {
+    KILN_ASSERT(kind_.keys.size() <= ignored_.size());
+    for (std::size_t at = 0; at < kind_.keys.size(); ++at) {
+      const RowKey& key = kind_.keys[at];
+      const bool has_no_references =
+          key.refers_to && spec_.at(key.field.name) == key.otherwise && column(row, key.column).empty();
+      const bool tells = std::ranges::count(kind_.telling, std::string_view(key.column)) > 0;
+      ignored_[at] = (has_no_references && !tells) || !rows::manages(key, spec_, row);
+    }
+  }
+
+  void find_refusal(const Context& context) {
+    if (std::string why = newer_value_in(context, spec_); !why.empty())
+      own_rare().refused = Foreign{std::move(why), Reason::not_possible};
+    const std::optional<Uuid> other =
+        kind_.unique_identity ? row_with_identity(context, spec_) : std::nullopt;
+    if (!other || is_of(rows_seen(context.facts, kind_)->rows().at(*other), common_->cluster) ||
+        other == row_)
+      return;
+    const std::vector<std::string> keys(kind_.identity.begin(), kind_.identity.end());
+    own_rare().refused = Foreign{"a " + std::string(kind_.called) + " with the same `" +
+                                 join(keys, "` and `") + "` already exists and is not managed by kiln"};
+  }
+
+  /// The database refuses a new row without these children, so its own transaction inserts them.
+  void add_required_children(const Context& context) {
+    for (const RowKind* below : common_->required_children) {
+      const std::vector<const RowSpec*> specs = context.desired.rows_in(spec_, *below);
+      if (specs.empty()) continue;
+      const auto of_kind = std::make_shared<const OfKind>(context, *below);
+      ovsdb::Set uuids;
+      for (const RowSpec* spec : specs) {
+        uuids.emplace_back(uuid_of(context, *spec));
+        const WantedRow child(context, *spec, of_kind);
+        if (!child.row_) own_rare().children_inserts.emplace_back(child.insertion(context.facts));
+      }
+      own_rare().required_children[below->held_in] = ovsdb::Value::set(std::move(uuids));
     }
   }
 
@@ -293,7 +306,7 @@ class WantedRow : public Resource {
     const bool goes = kind_.unique_names && is_of(rows.rows().at(named->second), common_->cluster);
     if (row && goes) return "";  // in the same transaction
     const std::string called = kind_.called;
-    return (called.find_first_of("aeiouA") == 0 ? "an " : "a ") + called + ' ' + own_name() +
+    return (called.find_first_of("aeiouAH") == 0 ? "an " : "a ") + called + ' ' + own_name() +
            " already exists and " + (goes ? "must be renamed first" : "is not managed by kiln");
   }
 
@@ -301,7 +314,7 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = name_in(row);
     for (const RowKey& key : kind_.keys) {
-      if (is_name(key) || spec_.empties(key.column)) continue;
+      if (!is_compared(key)) continue;
       const ovsdb::Value& value = column(row, key.column);
       if (key.refers_to)
         rare()
@@ -314,7 +327,7 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = rows::seen_note(row);
     if (has_label()) state[kind_.label_column] = column(row, kind_.label_column).as_string().value_or("");
     state["protect"] = !protection(row).empty();
-    if (is_exclusive(spec_)) state[kUnmanagedAcls] = unmanaged_acls(row, facts, common_->cluster);
+    if (is_exclusive(spec_)) state[kUnmanagedAcls] = descriptions_of(rare().unmanaged_acls);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     for (const char* name : kind_.emptied) {
       const std::string value = rows::text_of(column(row, name));
@@ -343,10 +356,10 @@ class WantedRow : public Resource {
     row.reserve(kind_.keys.size() + 2);  // the name, and external_ids
     if (has_name()) row.emplace(kind_.name_column, own_name());
     for (const RowKey& key : kind_.keys)
-      if (!is_name(key) && !spec_.empties(key.column))
+      if (is_compared(key))
         row.emplace(key.column, key.refers_to ? rare().references.at(key.column).value()
                                               : rows::column_value(key, spec_));
-    if (has_label()) row.emplace(kind_.label_column, label());
+    if (has_label()) row.emplace(kind_.label_column, label().empty() ? ovsdb::Value() : label());
     return row;
   }
 
@@ -356,16 +369,23 @@ class WantedRow : public Resource {
            spec_.at(key.field.name) == key.otherwise;
   }
 
-  ovsdb::Transaction creation(const Facts& facts) const {
-    const Uuid uuid = fresh_uuid(facts, kind_, own_mark());
+  ovsdb::Insert insertion(const Facts& facts) const {
     ovsdb::Row row = columns();
     for (const RowKey& key : kind_.keys)
       if (is_unused(key)) row.erase(key.column);
     row["external_ids"] = marked(own_mark(), spec_.protect, rows::wanted_note(spec_));
+    row.insert(rare().required_children.begin(), rare().required_children.end());
     row.shrink_to_fit();
-    ovsdb::Transaction transaction;
+    return {kind_.table, std::move(row), fresh_uuid(facts, kind_, own_mark()), {}};
+  }
+
+  ovsdb::Transaction creation(const Facts& facts) const {
+    if (rare().made_with_parent) return {ovsdb::Comment{id().text() + " is created with its " + kind_.on}};
+    ovsdb::Insert insert = insertion(facts);
+    const Uuid uuid = *insert.uuid;
+    ovsdb::Transaction transaction = rare().children_inserts;
     transaction.reserve(2);
-    transaction.push_back(ovsdb::Insert{kind_.table, std::move(row), uuid, {}});
+    transaction.push_back(std::move(insert));
     if (kind_.parent) transaction.push_back(give_to_parent(uuid));
     return transaction;
   }
@@ -375,7 +395,7 @@ class WantedRow : public Resource {
     for (auto& [name, value] : columns())
       if (change.touches(name) && !rare().references.contains(name)) changed.emplace(name, std::move(value));
     for (const char* name : kind_.emptied)
-      if (change.touches(name))
+      if (change.touches(name) && spec_.empties(name))
         changed.emplace(name, std::string_view(name) == "type" ? ovsdb::Value("") : ovsdb::Value::set({}));
     for (const char* name : kind_.emptied)
       if (const char* filled = column_filled_from(kind_, name);
@@ -388,7 +408,7 @@ class WantedRow : public Resource {
     if (!changed.empty()) transaction.push_back(ovsdb::Update{kind_.table, where, std::move(changed)});
     const ovsdb::Row& row = rows_seen(facts, kind_)->rows().at(*row_);
     for (const auto& [name, references] : rare().references)
-      if (change.touches(std::string(name)))
+      if (change.touches(std::string(name)) && !spec_.empties(name))
         for (ovsdb::Mutation& each :
              references.change(std::string(name), column(row, std::string(name)), facts))
           transaction.push_back(ovsdb::Mutate{kind_.table, where, {std::move(each)}});
@@ -396,7 +416,7 @@ class WantedRow : public Resource {
       transaction.push_back(ovsdb::Mutate{kind_.table, where, std::move(keys)});
     if (change.touches(kUnmanagedAcls))
       transaction.push_back(
-          ovsdb::Mutate{kind_.table, where, {remove_unmanaged_acls(row, facts, common_->cluster)}});
+          ovsdb::Mutate{kind_.table, where, {remove_unmanaged_acls(rare().unmanaged_acls)}});
     if (change.touches("protect"))
       transaction.push_back(ovsdb::Mutate{kind_.table, where, set_protection(spec_.protect)});
     if (kind_.parent && change.touches(kind_.on)) {
@@ -421,6 +441,7 @@ class WantedRow : public Resource {
   bool copied_ = false;         ///< its mark is on several rows
   bool marked_ = false;         ///< the row has its mark, and not an older one or none
   bool notes_ = false;          ///< what the row notes of its keys is wrong, and no key is
+  std::bitset<32> ignored_;     ///< by position in RowKind::keys: there is nothing to compare or write
   Uuid parent_;                 ///< may be yet to come
   std::unique_ptr<Rare> rare_;  ///< or null
 };
@@ -442,6 +463,7 @@ void make_rows(const Context& context, const RowKind& kind, Resources& resources
     for (const auto& [key, spec] : specs)
       resources.push_back(std::make_unique<WantedRow>(context, spec, common));
   }
+  if (!kind.has_external_ids) add_stale_marks(context, kind, resources);
   const std::map<std::string, Uuid>& unwanted = rows_in(context, kind).unwanted;
   if (unwanted.empty()) return;
   KeysOfRows below;  // few edits take a row away that holds others

@@ -1,0 +1,80 @@
+#include "resources/rows/referrers.h"
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/uuid.h"
+#include "catalog/catalog.h"
+#include "model/fact.h"
+#include "model/row.h"
+#include "ovsdb/value.h"
+#include "resources/context.h"
+#include "resources/nb/rows.h"
+#include "resources/resource.h"
+#include "resources/rows/owned.h"
+
+namespace kiln::resources {
+namespace {
+
+/// For the rows of one kind, by the row that is referred to.
+struct Referrers {
+  std::map<Uuid, std::string> unmanaged;  ///< "port group web"
+  std::map<Uuid, std::vector<Need>> managed;
+};
+
+void add_unmanaged_referrers(const Context& context, const RowKind& kind, const RowKey& key,
+                             const RowsSeen& seen, Referrers& found) {
+  for (const auto& [uuid, row] : seen.rows()) {
+    if (is_of(row, context.desired.cluster.name)) continue;
+    for (const Uuid& target : column(row, key.column).as_uuids())
+      found.unmanaged.emplace(target, std::string(kind.called) + ' ' +
+                                          column(row, kind.name_column).as_string().value_or(uuid.text()));
+  }
+}
+
+void add_managed_referrers(const Context& context, const RowKind& kind, const RowKey& key,
+                           const RowsSeen& seen, Referrers& found) {
+  const auto add = [&](const std::string& name, const Uuid& uuid) {
+    for (const Uuid& target : column(seen.rows().at(uuid), key.column).as_uuids())
+      found.managed[target].push_back({.resource = {.kind = kind.name, .name = name},
+                                       .reason = "a " + std::string(kind.one) + " still refers to it"});
+  };
+  const OwnedRows& owned = rows_in(context, kind);
+  for (const auto& [name, uuids] : owned.wanted) add(name, uuids.front());
+  for (const auto& [name, uuid] : owned.unwanted) add(name, uuid);
+}
+
+const Referrers& referrers_of(const Context& context, const RowKind& target) {
+  const auto find = [&] {
+    Referrers found;
+    for (const RowKind* kind : catalog::row_kinds()) {
+      const RowsSeen* seen = rows_seen(context.facts, *kind);
+      for (const RowKey& key : kind->keys) {
+        if (seen == nullptr || key.refers_to == nullptr || &key.refers_to() != &target) continue;
+        if (key.strong || context.desired.connects_directly())
+          add_unmanaged_referrers(context, *kind, key, *seen, found);
+        if (key.strong) add_managed_referrers(context, *kind, key, *seen, found);
+      }
+    }
+    return found;
+  };
+  return *context.cached<Referrers>(find, target.name);
+}
+
+}  // namespace
+
+std::string why_referenced(const Context& context, const RowKind& kind, const Uuid& row) {
+  const std::map<Uuid, std::string>& unmanaged = referrers_of(context, kind).unmanaged;
+  const auto found = unmanaged.find(row);
+  if (found == unmanaged.end()) return "";
+  return "the unmanaged " + found->second + " refers to it; remove that reference first";
+}
+
+std::vector<Need> strong_referrers(const Context& context, const RowKind& kind, const Uuid& row) {
+  const std::map<Uuid, std::vector<Need>>& managed = referrers_of(context, kind).managed;
+  const auto found = managed.find(row);
+  return found == managed.end() ? std::vector<Need>() : found->second;
+}
+
+}  // namespace kiln::resources

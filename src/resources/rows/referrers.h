@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/uuid.h"
+#include "model/row.h"
+#include "resources/resource.h"
+
+/// The rows that still refer to a row that is to be deleted.
+
+namespace kiln::resources {
+
+struct Context;
+
+/// Names an unmanaged row that prevents the deletion, or returns an empty string. The database refuses to
+/// break a strong reference. It would remove a weak one, which changes the row of another manager; that
+/// counts only in a database that kiln does not run.
+std::string why_referenced(const Context& context, const RowKind& kind, const Uuid& row);
+
+/// The managed rows that must drop their strong reference first.
+std::vector<Need> strong_referrers(const Context& context, const RowKind& kind, const Uuid& row);
+
+}  // namespace kiln::resources
