@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 namespace kiln::catalog {
 
@@ -18,7 +19,9 @@ const RowKind& load_balancer() {
                 {.name = "vips",
                  .doc =
                      "Load_Balancer.vips: maps each virtual address to a comma-separated list of backends. "
-                     "Give a port for both the virtual address and its backends, or for neither.",
+                     "Give a port for both the virtual address and its backends, or for neither. A backend "
+                     "can also be a group (`@web:443`), a port (`web/web1:443`) or the ports of a switch "
+                     "(`web/*:443`).",
                  .example = "{ \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\" }",
                  .may_be_empty = true},
             .otherwise = TextMap(),
@@ -42,8 +45,18 @@ const RowKind& load_balancer() {
                       .doc = "Load_Balancer.options, with OVN's key names. Keys set by other tools are kept.",
                       .example = "{ reject = \"true\" }"},
             .otherwise = TextMap(),
-            .column = "options"}},
+            .column = "options"},
+           {.field = {.name = "ip-port-mappings",
+                      .doc = "Load_Balancer.ip_port_mappings: maps the address of each monitored backend to "
+                             "`PORT:SOURCE`. PORT is the name of its port in OVN, and SOURCE is an unused "
+                             "address in its subnet. Write IPv6 addresses in brackets.",
+                      .example = R"({ "172.16.255.11" = "ls1-vm1:172.16.255.254" })"},
+            .otherwise = TextMap(),
+            .column = "ip_port_mappings",
+            .whole = true,
+            .opt_in = true}},
       .steers = Steers::when_changed,
+      .sugar = load_balancer_shorthands(),
       .unmanaged_children = {{"health_check", "health check"}}};
   return kKind;
 }

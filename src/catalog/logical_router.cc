@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 namespace kiln::catalog {
 
@@ -31,15 +32,24 @@ const RowKind& logical_router() {
                      .doc = "Logical_Router.options, with OVN's key names. Keys set by other tools are kept.",
                      .example = "{ always_learn_from_arp_request = \"false\" }"},
                 .otherwise = TextMap(),
-                .column = "options"}},
-      .sugar = {{.field = {.name = "partly-managed",
-                           .doc =
-                               "If true, the router may have ports or a gateway that kiln does not manage. "
-                               "A missing gateway or next hop is then a warning in `kiln validate`, and "
-                               "`kiln plan` looks for it in the database. `[northbound]` implies this.",
-                           .example = "true"},
-                 .otherwise = false,
-                 .column = ""}},
+                .column = "options"},
+               {.field = {.name = "load-balancer-groups",
+                          .doc = "Logical_Router.load_balancer_group. Unmanaged groups stay attached.",
+                          .format = Format::network_name,
+                          .reference = "load-balancer-groups",
+                          .example = R"(["shared"])"},
+                .otherwise = std::vector<std::string>(),
+                .column = "load_balancer_group",
+                .refers_to = load_balancer_group,
+                .strong = true},
+               {.field = {.name = "copp",
+                          .doc = "Logical_Router.copp: the control plane policy.",
+                          .format = Format::network_name,
+                          .reference = "copp",
+                          .example = R"("strict")"},
+                .column = "copp",
+                .refers_to = copp}},
+      .sugar = router_shorthands(),
       .has_uplinks = true};
   return kKind;
 }

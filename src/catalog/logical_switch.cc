@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 
 // ovn-nb(5), Logical_Switch. Names are not unique in the schema: the mark tells which is kiln's.
 
@@ -49,21 +50,40 @@ const RowKind& logical_switch() {
                       .example = "[\"web\"]"},
             .otherwise = std::vector<std::string>(),
             .column = "load_balancer",
-            .refers_to = load_balancer}},
+            .refers_to = load_balancer},
+           {.field = {.name = "load-balancer-groups",
+                      .doc = "Logical_Switch.load_balancer_group. Unmanaged groups stay attached.",
+                      .format = Format::network_name,
+                      .reference = "load-balancer-groups",
+                      .example = R"(["shared"])"},
+            .otherwise = std::vector<std::string>(),
+            .column = "load_balancer_group",
+            .refers_to = load_balancer_group,
+            .strong = true},
+           {.field = {.name = "dns-records",
+                      .doc = "Logical_Switch.dns_records: the record sets that answer the queries of this "
+                             "switch's ports. Unmanaged sets stay attached.",
+                      .format = Format::network_name,
+                      .reference = "dns",
+                      .example = R"(["internal"])"},
+            .otherwise = std::vector<std::string>(),
+            .column = "dns_records",
+            .refers_to = dns},
+           {.field = {.name = "copp",
+                      .doc = "Logical_Switch.copp: the control plane policy.",
+                      .format = Format::network_name,
+                      .reference = "copp",
+                      .example = R"("strict")"},
+            .column = "copp",
+            .refers_to = copp}},
       .moved = {.name = "moved",
                 .doc = "Previous name in the configuration. The rows of the switch and its ports are "
                        "renamed, not recreated.",
                 .format = Format::network_name,
                 .example = "\"ls0\""},
-      .also_read = {"acls", "copp", "dns_records", "forwarding_groups", "load_balancer_group", "qos_rules"},
+
       .steers = Steers::never,
-      .sugar =
-          {{.field = {.name = "exclusive",
-                      .doc =
-                          "If true, an unmanaged ACL on this switch is drift, and `kiln apply` removes it.",
-                      .example = "true"},
-            .otherwise = false,
-            .column = ""}},
+      .sugar = switch_shorthands(),
       .unmanaged_children = {
           {"acls", "ACL"}, {"forwarding_groups", "forwarding group"}, {"qos_rules", "QoS rule"}}};
   return kKind;

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/uuid.h"
 #include "checks/classes.h"
-#include "checks/ip.h"
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/fields.h"

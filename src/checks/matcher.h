@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/ip.h"
 #include "checks/classes.h"
-#include "checks/ip.h"
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/fields.h"

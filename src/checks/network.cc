@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "base/address.h"
+#include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "checks/ip.h"
 #include "model/id.h"
 #include "ovsdb/value.h"
 
@@ -269,9 +269,10 @@ Hop Network::name_of(const std::string& table_name, const Uuid& uuid) const {
   const std::string called = kind == kinds.end() ? table_name : (*kind)->one;
   const auto id =
       read_owner_mark(desired_.cluster.name, column(row, "external_ids").at(kOwnerKey).value_or(""));
-  if (id && kind != kinds.end()) {
-    const RowSpec* const spec = desired_.find(**kind, id->name);
-    return {called, id->name, id->text(), "", spec ? spec->places.self : Span{}};
+  if (const RowKind* const marked = id ? catalog::find_row_kind(id->kind) : nullptr) {
+    const RowSpec* const spec = desired_.find(*marked, id->name);
+    return {
+        called, id->name, id->text(), "", spec ? spec->places.self : Span{}, false, spec ? spec->origin : ""};
   }
   const std::string name = text_in(row, "name");
   return {"unmanaged " + called, name.empty() ? uuid.text() : name, table_name + '/' + uuid.text(), "", {}};

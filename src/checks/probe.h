@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/diag.h"
-#include "checks/ip.h"
+#include "base/ip.h"
 
 /// A probe is one connection whose request and reply are sent as real packets.
 
@@ -87,6 +87,10 @@ struct Hop {
   std::string detail;    ///< what it does
   Span place;            ///< unknown for an unmanaged row
   bool drops = false;
+  std::string origin = {};  ///< the shorthand that generated the row, or ""
+
+  /// "ACL db/default", or "ACL db/ingress.drop [ingress default of security group db]".
+  std::string title() const { return kind + ' ' + name + (origin.empty() ? "" : " [" + origin + ']'); }
   bool operator==(const Hop&) const = default;
 };
 

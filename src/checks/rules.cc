@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/uuid.h"
-#include "checks/ip.h"
 #include "checks/matcher.h"
 #include "checks/network.h"
 #include "checks/probe.h"
@@ -163,7 +163,7 @@ bool Rules::may_apply(const Rule& rule, const Leg& leg) const {
 
 std::string Rules::text(const Rule& rule) const {
   const Hop hop = network_.name_of(rule.table, rule.uuid);
-  return hop.kind + ' ' + hop.name + place_suffix(hop.place);
+  return hop.title() + place_suffix(hop.place);
 }
 
 }  // namespace kiln::checks

@@ -213,7 +213,7 @@ std::string short_cause_text(const Outcome& outcome) {
                            : hop.drops                                 ? "dropped by"
                            : outcome.reached == Reached::wrong_address ? "translated by"
                                                                        : "last seen at";
-  return fmt::format("{} {} {}", verb, hop.kind, hop.name);
+  return fmt::format("{} {}", verb, hop.title());
 }
 
 std::string cause_text(const Outcome& outcome) {

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "checks/ip.h"
 #include "checks/matcher.h"
 
 namespace kiln::checks {

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/ip.h"
 #include "checks/classes.h"
-#include "checks/ip.h"
 #include "checks/matcher.h"
 #include "checks/probe.h"
 #include "checks/rules.h"

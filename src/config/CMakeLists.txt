@@ -14,6 +14,9 @@ kiln_layer(config RANK 4
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
+    sugar/dns_names.cc sugar/floating_ips.cc sugar/forwards.cc sugar/load_balancers.cc sugar/peers.cc
+    sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/rate_limits.cc sugar/security_groups.cc sugar/shorthands.cc
+    sugar/subnets.cc sugar/wiring.cc
     syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
   DEPENDS base ovsdb pki model match catalog
@@ -23,7 +26,7 @@ kiln_layer(config RANK 4
     checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
-    sugar/expand_uplink_test.cc sugar/range_test.cc
+    sugar/expand_uplink_test.cc sugar/range_test.cc sugar/shorthands_test.cc
     syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
     syntax/readable_test.cc)
 if(TARGET kiln_config_test)

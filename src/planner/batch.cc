@@ -7,6 +7,7 @@
 
 #include "planner/batch_title.h"
 #include "planner/merge.h"
+#include "planner/security_order.h"
 #include "resources/daemon.h"
 
 namespace kiln::planner {
@@ -73,6 +74,26 @@ std::vector<Indexes> parts_of(const StepGraph& graph, const Indexes& group) {
   return parts;
 }
 
+/// The transactions of a group. If there are several, the filters get one of their own, whatever its size.
+std::vector<Indexes> secure_parts_of(StepGraph& graph, const Indexes& group,
+                                     const std::vector<Change>& changes) {
+  std::vector<Indexes> parts = parts_of(graph, group);
+  const auto phases = parts.size() > 1 ? security_phases(graph, group, changes) : std::nullopt;
+  if (!phases) return parts;
+  const std::size_t filters = phases->filters.front();
+  parts = parts_of(graph, phases->before);
+  for (const Indexes& part : parts)
+    graph.needs[filters].push_back(
+        {.to = part.front(), .reason = "rows are deleted before the ACLs that protect them"});
+  parts.push_back(phases->filters);
+  for (Indexes& part : parts_of(graph, phases->after)) {
+    graph.needs[part.front()].push_back(
+        {.to = filters, .reason = "ACLs are written before the rows that they protect"});
+    parts.push_back(std::move(part));
+  }
+  return parts;
+}
+
 /// The steps of the part as one; of many nothing is left behind, as they may be most of what the plan holds.
 Step one_step(StepGraph& graph, const Indexes& part, std::string id, const std::vector<Change>& changes) {
   Step merged;
@@ -132,7 +153,7 @@ StepGraph batch_rows(StepGraph graph, const std::vector<Change>& changes) {
   Indexes place(graph.steps.size(), kNowhere);
   std::size_t number = 0;
   for (const Indexes& group : groups_of(graph))
-    for (const Indexes& part : parts_of(graph, group)) {
+    for (const Indexes& part : secure_parts_of(graph, group, changes)) {
       if (part.size() == 1) continue;
       for (const std::size_t at : part) place[at] = batched.steps.size();
       batched.steps.push_back(one_step(graph, part, "rows/" + std::to_string(++number), changes));

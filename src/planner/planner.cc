@@ -13,6 +13,7 @@
 #include "planner/forecast.h"
 #include "planner/impacts.h"
 #include "planner/purge.h"
+#include "planner/security_order.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/firewall.h"
 #include "resources/central/quorum_needed.h"
@@ -189,6 +190,10 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
     if (freed.empty()) return again;
     freed.insert(held.begin(), held.end());
     return plan_holding(known, facts, random, freed);
+  }
+  if (HeldChanges more = held_for_security(plan, desired); !more.empty()) {
+    more.insert(held.begin(), held.end());
+    return plan_holding(desired, facts, random, more);
   }
   // Changes are sorted by id, steps are in an order that respects their needs.
   plan.cluster = desired.cluster.name;

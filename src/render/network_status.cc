@@ -1,5 +1,6 @@
 #include "render/network_status.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -25,16 +26,24 @@ std::vector<NetworkTable> network_tables(const survey::NetworkStatus& networks, 
                              router.state != "unbound"});
   }
   NetworkTable vips{"Virtual IPs", {"VIP", "protocol", "load balancer", "backends", "attached to"}, {}};
-  for (const survey::VipStatus& vip : networks.vips)
+  NetworkTable backends{"Health of backends", {"backend", "VIP", "health"}, {}};
+  for (const survey::VipStatus& vip : networks.vips) {
     vips.lines.push_back(
         {{vip.vip, vip.protocol, vip.load_balancer, listed(vip.backends), listed(vip.attached_to)}, true});
+    for (const auto& [backend, health] : vip.health)
+      backends.lines.push_back({{backend, vip.vip, health}, health != "offline"});
+  }
+  // A shortened table still shows those that are offline.
+  std::ranges::stable_partition(backends.lines,
+                                [](const auto& line) { return line.cells.back() == "offline"; });
   NetworkTable ports{"Ports that are down", {"port", "workload", "defined at"}, {}};
   for (const survey::DownPort& port : networks.down_ports)
     ports.lines.push_back(
         {{port.name, port.workload.empty() ? "-" : port.workload + " on " + port.node,
           port.place.known() ? port.place.file.text() + ':' + std::to_string(port.place.line) : "-"},
          port.workload.empty()});
-  std::vector<NetworkTable> tables{std::move(routers), std::move(vips), std::move(ports)};
+  std::vector<NetworkTable> tables{std::move(routers), std::move(vips), std::move(backends),
+                                   std::move(ports)};
   for (NetworkTable& table : tables) {
     if (all || table.lines.size() <= kMostLines) continue;
     table.heading += " (" + std::to_string(kMostLines) + " of " + std::to_string(table.lines.size()) +

@@ -30,6 +30,7 @@ class Painter {
     }
     for (const auto& [name, row] : desired.rows_of(catalog::logical_router())) add_router(row);
     for (const auto& [name, row] : desired.rows_of(catalog::logical_switch())) add_switch(row);
+    add_groups();
     for (const auto& [name, workload] : desired.workloads)
       if (const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port))
         link({Tier::switches, port->parent}, {Tier::nodes, workload.node});
@@ -63,11 +64,13 @@ class Painter {
     const std::string top(id.parent().empty() ? id.own_name() : id.parent());
     for (const RowKind* kind : catalog::row_kinds()) {
       if (id.kind != kind->name) continue;
-      const RowKind* outer = kind->parent ? &kind->parent() : kind;
+      const RowKind* outer = kind;
+      while (outer->parent) outer = &outer->parent();
       for (const auto& [tier, drawn] : {std::pair(Tier::switches, &catalog::logical_switch()),
                                         std::pair(Tier::routers, &catalog::logical_router()),
                                         std::pair(Tier::load_balancers, &catalog::load_balancer())})
-        if (outer == drawn) mark_box({tier, top}, kind->parent ? Verb::update : verb);
+        if (outer == drawn)
+          mark_box({tier, id.name.substr(0, id.name.find('/'))}, kind->parent ? Verb::update : verb);
       return;
     }
     const auto workload = desired_.workloads.find(id.name);
@@ -147,31 +150,81 @@ class Painter {
     if (part_of_.contains(key)) return;
     std::vector<std::string>& lines = box(key.first, key.second).lines;
     for (const RowSpec* port : desired_.rows_in(router, catalog::logical_router_port()))
-      routers_[port->row_name()] = key;
+      router_ports_[port->row_name()] = port;
     for (const UplinkSpec& uplink : router.uplinks) {
-      lines.push_back("uplink via " + join(uplink.bgp, ", "));
-      for (const std::string& node : uplink.bgp) link(key, {Tier::nodes, node});
+      const std::vector<std::string>& nodes = uplink.uses_bgp() ? uplink.bgp : uplink.nodes;
+      if (!uplink.uses_bgp()) lines.push_back("uplink to " + physnet_text(uplink.physnet, uplink.vlan));
+      lines.push_back((uplink.uses_bgp() ? "uplink via " : "gateways ") + join(nodes, ", "));
+      if (!uplink.uses_bgp()) lines.insert(lines.end(), uplink.addresses.begin(), uplink.addresses.end());
+      for (const std::string& node : nodes) link(key, {Tier::nodes, node});
     }
+    if (router.uplinks.empty()) add_gateways(router);
+    for (const std::string& peer : router.texts("peers")) lines.push_back("peers with " + peer);
     for (const RowSpec* rule : desired_.rows_in(router, catalog::nat()))
-      lines.push_back((rule->text("type") == "snat" ? "SNAT " : "NAT ") + rule->text("external-ip"));
+      if (std::string line = (rule->text("type") == "snat" ? "SNAT " : "NAT ") + rule->text("external-ip");
+          lines.empty() || lines.back() != line)
+        lines.push_back(std::move(line));
     for (const std::string& name : router.texts("load-balancers")) link({Tier::load_balancers, name}, key);
+  }
+
+  static std::string physnet_text(const std::string& physnet, std::optional<int> vlan) {
+    return physnet + (vlan ? ", VLAN " + std::to_string(*vlan) : "");
+  }
+
+  /// The gateways of a router that has plain tables instead of an uplink.
+  void add_gateways(const RowSpec& router) {
+    std::multimap<int, std::string, std::greater<>> by_priority;
+    if (const auto& options = std::get<TextMap>(router.at("options")); options.contains("chassis"))
+      by_priority.emplace(0, options.at("chassis"));
+    for (const RowSpec* port : desired_.rows_in(router, catalog::logical_router_port()))
+      if (const RowSpec* group = desired_.find(catalog::ha_chassis_group(), port->text("ha-chassis-group")))
+        for (const RowSpec* member : desired_.rows_in(*group, catalog::ha_chassis()))
+          by_priority.emplace(std::get<std::optional<int>>(member->at("priority")).value_or(0),
+                              member->text("chassis-name"));
+    std::vector<std::string> nodes;
+    for (const auto& [priority, node] : by_priority) {
+      nodes.push_back(node);
+      link({Tier::routers, router.name}, {Tier::nodes, node});
+    }
+    if (!nodes.empty()) box(Tier::routers, router.name).lines.push_back("gateways " + join(nodes, ", "));
+  }
+
+  void add_groups() {
+    for (const auto& [name, group] : desired_.rows_of(catalog::port_group())) {
+      std::map<std::string, std::size_t> members;  // by switch
+      for (const std::string& port : group.texts("ports")) ++members[port.substr(0, port.find('/'))];
+      for (const auto& [on, count] : members)
+        if (picture_.boxes.contains({Tier::switches, on}))
+          box(Tier::switches, on).lines.push_back('@' + name + ": " + count_of(count, "port", "ports"));
+    }
   }
 
   void add_switch(const RowSpec& row) {
     const Picture::Key key{Tier::switches, row.name};
     if (part_of_.contains(key)) return;
     const std::vector<const RowSpec*> ports = desired_.rows_in(row, catalog::logical_switch_port());
-    box(key.first, key.second).lines = {count_of(ports.size(), "port", "ports")};
+    std::vector<std::string>& lines = box(key.first, key.second).lines;
+    lines = {count_of(ports.size(), "port", "ports")};
+    std::ranges::copy(row.texts("subnet"), std::back_inserter(lines));
     for (const RowSpec* port : ports)
-      for (const auto& [option, value] : std::get<TextMap>(port->at("options")))
-        if (option == "router-port" && routers_.contains(value)) link(routers_.at(value), key);
+      for (const auto& [option, value] : std::get<TextMap>(port->at("options"))) {
+        if (option == "network_name")
+          lines.push_back("physnet " +
+                          physnet_text(value, std::get<std::optional<int>>(port->at("tag-request"))));
+        if (option != "router-port" || !router_ports_.contains(value)) continue;
+        const RowSpec& gateway = *router_ports_.at(value);
+        link({Tier::routers, gateway.parent}, key);
+        for (const std::string& network : gateway.texts("networks"))
+          lines.push_back("gateway " +
+                          (row.texts("subnet").empty() ? network : network.substr(0, network.find('/'))));
+      }
     for (const std::string& name : row.texts("load-balancers")) link({Tier::load_balancers, name}, key);
   }
 
   const Desired& desired_;
   Picture picture_;
   std::map<Picture::Key, Picture::Key> part_of_;  ///< rows that `bgp` and `uplink` stand for are not drawn
-  std::map<std::string, Picture::Key> routers_;   ///< by the names of their ports
+  std::map<std::string, const RowSpec*> router_ports_;  ///< by their names in the northbound
 };
 
 }  // namespace

@@ -101,11 +101,9 @@ json router_json(const survey::RouterStatus& router) {
 }
 
 json vip_json(const survey::VipStatus& vip) {
-  return {{"load_balancer", vip.load_balancer},
-          {"vip", vip.vip},
-          {"protocol", vip.protocol},
-          {"backends", vip.backends},
-          {"attached_to", vip.attached_to}};
+  return {{"load_balancer", vip.load_balancer}, {"vip", vip.vip},
+          {"protocol", vip.protocol},           {"backends", vip.backends},
+          {"attached_to", vip.attached_to},     {"health", vip.health}};
 }
 
 json down_port_json(const survey::DownPort& port) {

@@ -76,7 +76,7 @@ Diags test_findings(const checks::TestRun& run) {
       if (check.is_expected(result) || !result.outcome.path || !result.outcome.path->decided_by) continue;
       const checks::Hop& hop = *result.outcome.path->decided_by;
       if (hop.place.known() && std::ranges::find(diag.notes, hop.place, &Note::span) == diag.notes.end())
-        diag.notes.push_back({"decided by " + hop.kind + ' ' + hop.name, hop.place});
+        diag.notes.push_back({"decided by " + hop.title(), hop.place});
     }
   }
   return findings;

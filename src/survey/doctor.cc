@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "engine/observation/addresses.h"
 #include "engine/observation/settle.h"
 #include "health/confirmed_references.h"
 #include "health/host_checks.h"
@@ -192,6 +193,8 @@ Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Lim
   // Everything that is judged is seen, absent or unknown.
   RunInput with_history = desired;
   with_history.history = engine::read_history(seams.history, desired, facts);
+  Diags of_addresses;
+  engine::keep_addresses(with_history, facts, of_addresses);
   Checkup checkup = judge_all(with_history, facts, seams.clock.now());
   if (engine::nobody_answers(desired, facts)) {  // all else is unknown for the same reasons
     std::erase_if(checkup.checks, [](const Examination& check) { return check.check != kHosts; });
@@ -200,7 +203,7 @@ Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Lim
   const bool ended = checkup.checks.size() == 1;  // the file is not the deployment's
   engine::Pending rest =
       ended ? engine::Pending{}
-            : engine::pending(with_history, facts, seams.random, seams.history.way_to_former);
+            : engine::pending(with_history, facts, seams.random, seams.history.way_to_former, of_addresses);
   const auto told = [&](const std::string& error) {
     return std::ranges::any_of(checkup.checks.front().findings,
                                [&](const Finding& finding) { return finding.evidence.starts_with(error); });

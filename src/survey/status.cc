@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "catalog/catalog.h"
+#include "engine/observation/addresses.h"
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/settle.h"
 #include "health/beside.h"
@@ -60,8 +61,9 @@ bool well(const CertificateStatus& certificate) {
 std::vector<Probe> status_probes(const RunInput& desired) {
   std::vector<Probe> probes = engine::plan_probes(desired);
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
-  for (std::vector<Probe> more : {node_probes(desired), database_probes(desired), chassis_probes(),
-                                  certificate_probes(desired), external_probes(desired)})
+  for (std::vector<Probe> more :
+       {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired),
+        external_probes(desired), backend_health_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
   if (desired.mode() != Mode::chassis && !desired.rows_of(catalog::logical_router()).empty())
     for (Probe& probe : health::binding_probes()) probes.push_back(std::move(probe));
@@ -104,6 +106,8 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
     return observe(nodes, status_probes(nodes), seams, limits);
   });
   settle(desired, facts, seams, limits);
+  Diags of_addresses;
+  engine::keep_addresses(desired, facts, of_addresses);
   // Everything that is shown is seen, absent or unknown.
   std::vector<std::string> problems;
   const resources::Placement placement = resources::place(desired, facts, problems);
@@ -131,7 +135,7 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   status.beside = health::beside(context);
   for (Trouble& trouble : health::troubles(context))
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
-  status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former);
+  status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former, of_addresses);
   return status;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -95,6 +96,8 @@ struct VipStatus {
   std::string protocol;
   std::vector<std::string> backends;
   std::vector<std::string> attached_to;  ///< names of switches and routers
+  /// By backend: "online", "offline" or "unknown". Empty if the address has no health check.
+  std::map<std::string, std::string> health = {};
 };
 /// A managed VM port that no chassis has bound. Only a port with a workload is expected to be up.
 struct DownPort {

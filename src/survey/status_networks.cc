@@ -1,6 +1,7 @@
 #include "survey/status_networks.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -8,11 +9,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/address.h"
 #include "base/text.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/networks.h"
+#include "model/fact.h"
+#include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
@@ -47,12 +51,56 @@ std::vector<RouterStatus> router_statuses(const resources::Context& context) {
   return routers;
 }
 
+RowsLook service_monitors_look() {
+  return {Database::southbound, "Service_Monitor", {"ip", "logical_port", "port", "protocol", "status"}};
+}
+
+/// The results of OVN's health checks.
+class BackendHealth {
+ public:
+  explicit BackendHealth(const resources::Context& context)
+      : checks_(live_rows(context, catalog::health_check())) {
+    const auto* seen = context.facts.seen<RowsSeen>(kCluster, service_monitors_look());
+    if (seen == nullptr) return;
+    for (const auto& [uuid, row] : seen->rows()) {
+      const std::string protocol = text_in(row, "protocol");
+      results_[{text_in(row, "logical_port"), normal_words(text_in(row, "ip")),
+                column(row, "port").as_integer().value_or(0), protocol.empty() ? "tcp" : protocol}] =
+          text_in(row, "status");
+    }
+  }
+
+  void add(const ovsdb::Row& balancer, VipStatus& vip) const {
+    const auto covers = [&](const Uuid& uuid) {
+      return checks_.contains(uuid) && text_in(checks_.at(uuid), "vip") == vip.vip;
+    };
+    if (std::ranges::none_of(column(balancer, "health_check").as_uuids(), covers)) return;
+    for (const std::string& text : vip.backends) {
+      const Endpoint backend = Endpoint::parse(text).value_or(Endpoint{});
+      // "PORT:SOURCE", where the source is in brackets if it is an IPv6 address.
+      const std::string mapping =
+          column(balancer, "ip_port_mappings").at(backend.address.bracketed()).value_or("");
+      const std::string port = mapping.substr(0, mapping.rfind(backend.address.v6 ? ":[" : ":"));
+      const auto result = results_.find({port, backend.address.text, backend.port, vip.protocol});
+      const bool is_known =
+          result != results_.end() && (result->second == "online" || result->second == "offline");
+      vip.health[text] = is_known ? result->second : "unknown";
+    }
+  }
+
+ private:
+  const ovsdb::Table& checks_;
+  /// By logical port, address, port number and protocol.
+  std::map<std::tuple<std::string, std::string, std::int64_t, std::string>, std::string> results_;
+};
+
 std::vector<VipStatus> vip_statuses(const resources::Context& context) {
   std::map<Uuid, std::set<std::string>> holders;
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
     for (const auto& [uuid, row] : live_rows(context, *kind))
       for (const Uuid& balancer : column(row, "load_balancer").as_uuids())
         holders[balancer].insert(text_in(row, "name"));
+  const BackendHealth health(context);
   std::vector<VipStatus> vips;
   for (const auto& [uuid, row] : live_rows(context, catalog::load_balancer())) {
     if (!resources::is_of(row, context.desired.cluster.name)) continue;
@@ -62,6 +110,7 @@ std::vector<VipStatus> vip_statuses(const resources::Context& context) {
       for (const std::string& backend : split(list, ',')) backends.emplace_back(trim(backend));
       vips.push_back({text_in(row, "name"), vip, column(row, "protocol").as_string().value_or("tcp"),
                       std::move(backends), std::vector(on.begin(), on.end())});
+      health.add(row, vips.back());
     }
   }
   std::ranges::sort(vips, {}, [](const VipStatus& one) { return std::tie(one.load_balancer, one.vip); });
@@ -90,6 +139,11 @@ std::vector<DownPort> ports_that_are_down(const resources::Context& context) {
 }
 
 }  // namespace
+
+std::vector<Probe> backend_health_probes(const Desired& desired) {
+  if (desired.mode() == Mode::chassis || desired.rows_of(catalog::health_check()).empty()) return {};
+  return {{kCluster, service_monitors_look()}};
+}
 
 NetworkStatus networks_of(const resources::Context& context) {
   return {router_statuses(context), vip_statuses(context), ports_that_are_down(context),

@@ -8,6 +8,7 @@
 #include "cli/terminal.h"
 #include "engine/carry_out.h"
 #include "engine/converge.h"
+#include "engine/observation/addresses.h"
 #include "engine/observation/former_nodes.h"
 #include "engine/safety/recheck.h"
 #include "render/json_text.h"
@@ -81,7 +82,9 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
     return ExitCode::stale;
   };
   if (const auto edited = planner::edited(saved->plan); !edited.empty()) return refuse(edited);
-  const RunInput desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
+  const RunInput desired = engine::with_kept_addresses(
+      engine::find_former_nodes(wanted->desired, session.seams(), session.limits()), session.seams(),
+      session.limits());
   // The plan may be about nodes that the file no longer has: they can be reached.
   const planner::Recheck now = engine::recheck(saved->plan, desired, session.seams(), session.limits());
   if (!now.stale.empty()) return refuse(now.stale);

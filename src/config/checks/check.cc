@@ -3,13 +3,20 @@
 #include <algorithm>
 
 #include "config/checks/remotes.h"
+#include "config/sugar/shorthands.h"
 
 namespace kiln::config {
 
-void check(const Decoded& decoded, const SourceTexts& sources, Diags& diags) {
+void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   const bool readable = !diags.has_errors();
   Diags found;
   check_references(decoded, found);
+  // The checks of rows need what shorthands stand for, and those can be expanded only from valid values.
+  bool has_rows = !uses_shorthands(decoded.desired);
+  if (!has_rows && readable && !found.has_errors()) {
+    expand_shorthands(decoded.desired, {}, found);
+    has_rows = !found.has_errors();
+  }
   check_remotes(decoded.desired, found);
   check_central(decoded.desired, found);
   check_trust(decoded.desired, found);
@@ -18,10 +25,12 @@ void check(const Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   check_nodes(decoded.desired, found);
   check_maintenance(decoded.desired, found);
   check_underlay(decoded.desired, found);
-  check_network(decoded.desired, found);
-  check_filters(decoded.desired, found);
-  check_matches(decoded.desired, sources, found);
-  check_workloads(decoded.desired, found);
+  if (has_rows) {
+    check_network(decoded.desired, found);
+    check_filters(decoded.desired, found);
+    check_matches(decoded.desired, sources, found);
+    check_workloads(decoded.desired, found);
+  }
   check_unattended(decoded.desired, found);
   check_bgp(decoded.desired, found);
   if (readable && !found.has_errors()) check_routers(decoded.desired, found);

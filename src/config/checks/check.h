@@ -7,7 +7,7 @@ namespace kiln::config {
 
 /// What no single key can tell: do the tables fit each other, and is the whole a deployment that works? A
 /// value that was refused before holds its default here and is not reported again.
-void check(const Decoded& decoded, const SourceTexts& sources, Diags& diags);
+void check(Decoded& decoded, const SourceTexts& sources, Diags& diags);
 
 // The parts of `check`, each in the file of its name.
 void check_references(const Decoded& decoded, Diags& diags);

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,7 +27,12 @@ constexpr const char* kWaysToGetAGateway =
 void report_no_gateway(const Desired& desired, const RowSpec& router,
                        const std::vector<const RowSpec*>& rules, Diags& diags) {
   const bool may_be_unmanaged = may_have_unmanaged_parts(desired, router);
-  if (!router.texts("load-balancers").empty()) {
+  // A load balancer with `router` is also on the router's switches, where it needs no gateway.
+  const auto needs_gateway = [&](const std::string& name) {
+    const RowSpec& balancer = *desired.find(catalog::load_balancer(), name);
+    return balancer.text("router") != router.name || !balancer.origin.empty();
+  };
+  if (std::ranges::any_of(router.texts("load-balancers"), needs_gateway)) {
     const Span& place = router.places.at("load-balancers");
     const std::string message = fmt::format(
         "router `{}` has no gateway in the configuration; without one, its load balancers have no effect",

@@ -15,7 +15,7 @@ void take_from_blocks(Rows& rows, Desired& desired) {
   for (auto& [key, row] : rows) {
     row.fresh.clear();
     for (auto& [kind, below] : row.blocks) {
-      for (auto& [name, each] : below) each.parent = key;
+      for (auto& [name, each] : below) each.parent = row.key();
       take_from_blocks(below, desired);
       while (!below.empty()) {
         auto each = below.extract(below.begin());
@@ -49,8 +49,13 @@ Decoded decode(const Value& root, Diags& diags) {
     decoded.refused.insert(root.span);  // nothing is decoded, so nothing is reported as missing
     return decoded;
   }
+  std::size_t listed_names = 0;
   TableReader reader(root, "", root.span,
-                     {.diags = diags, .references = decoded.references, .refused = decoded.refused}, nullptr);
+                     {.diags = diags,
+                      .references = decoded.references,
+                      .refused = decoded.refused,
+                      .listed_names = listed_names},
+                     nullptr);
   describe(reader, decoded.desired);
   reader.finish();
   derive(decoded.desired);

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "base/address.h"
+#include "base/bit_rate.h"
+#include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/time_span.h"
@@ -266,6 +268,34 @@ Normal port_address(std::string_view text) {
   return join(words, " ");
 }
 
+/// ovn-nb(5), Logical_Switch_Port.port_security; or one IP address or network without a MAC.
+Normal allowed_address(std::string_view text) {
+  std::vector<std::string> words = split(text, ' ');
+  std::erase(words, "");
+  if (words.empty() || (words.size() > 1 && !normal_mac(words.front())))
+    return refuse(Format::allowed_address, "bad-address");
+  for (std::string& word : words) {
+    if (const auto mac = normal_mac(word); mac && &word == &words.front())
+      word = *mac;
+    else if (const auto address = IpAddress::parse(word))
+      word = address->text;
+    else if (const auto network = IpInterface::parse(word))
+      word = network->text();
+    else
+      return refuse(Format::allowed_address, "bad-address",
+                    fmt::format("{} is not an IP address or a network", in_backticks(word)));
+  }
+  return join(words, " ");
+}
+
+Normal port_range(std::string_view text) {
+  const std::size_t dash = text.find('-');
+  const int first = number_in<std::uint16_t>(text.substr(0, dash)).value_or(0);
+  const int last = number_in<std::uint16_t>(text.substr(dash + 1)).value_or(0);  // npos + 1 is 0
+  const bool valid = first > 0 && (dash == std::string_view::npos || first < last);
+  return valid ? Normal(std::string(text)) : refuse(Format::port_range, "bad-value");
+}
+
 /// ovn-nb(5), Port_Group and Address_Set: what an ACL's match can name.
 Normal set_name(std::string_view text) {
   const bool fits = !text.empty() && text.size() <= 63 && only(text, {kLower, kUpper, kDigits, "_."}) &&
@@ -371,6 +401,24 @@ Normal word(Format format, std::string_view text, std::string_view punctuation) 
   return refuse(format, "bad-value");
 }
 
+Normal ip_range(std::string_view text) {
+  const std::vector<std::string> ends = split(text, '-');
+  const auto first = ends.size() == 2 ? Ip::parse(trim(ends[0])) : std::nullopt;
+  const auto last = ends.size() == 2 ? Ip::parse(trim(ends[1])) : std::nullopt;
+  if (!first || !last || first->v6 != last->v6 || *last < *first)
+    return refuse(Format::ip_range, "bad-address");
+  return first->text() + '-' + last->text();
+}
+
+Normal domain_name(std::string_view text) {
+  constexpr std::size_t kLongest = 189;  // leaves room for one more label
+  std::string lower(text.ends_with('.') ? text.substr(0, text.size() - 1) : text);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  if (lower.empty() || lower.size() > kLongest || !std::ranges::all_of(split(lower, '.'), is_label))
+    return refuse(Format::domain_name, "bad-name");
+  return lower;
+}
+
 }  // namespace
 
 std::expected<std::string, TextProblem> normal_text(Format format, std::string_view text) {
@@ -429,6 +477,21 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
     case Format::next_hop:
       return text == "discard" || IpAddress::parse(text) ? Normal(normal_words(text))
                                                          : refuse(format, "bad-address");
+    case Format::ip_or_interface:
+      return text.contains('/') ? interface(text) : ip(text);
+    case Format::ip_range:
+      return ip_range(text);
+    case Format::allowed_address:
+      return allowed_address(text);
+    case Format::port_range:
+      return port_range(text);
+    case Format::domain_name:
+      return domain_name(text);
+    case Format::bit_rate:
+      return read_bit_rate(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
+    case Format::physnet:
+      return text.find_first_of(",:\"\\") == std::string_view::npos ? name(format, text, 63, false)
+                                                                    : refuse(format, "bad-name");
   }
   return std::string(text);
 }
@@ -439,7 +502,7 @@ bool is_normal(Format format, std::string_view text) {
 }
 
 bool is_in_range(const Field& field, std::string_view text) {
-  const std::optional<int> number = number_in<int>(text);
+  const std::optional<std::int64_t> number = number_in<std::int64_t>(text);
   return number && *number >= field.minimum && *number <= field.maximum;
 }
 
@@ -511,6 +574,20 @@ std::string wanted(Format format) {
       return "an IP address, or a network such as `198.51.100.0/24`";
     case Format::next_hop:
       return "an IP address or `discard`";
+    case Format::ip_or_interface:
+      return "an IP address, with or without a prefix length";
+    case Format::ip_range:
+      return "a range of IP addresses such as `10.0.1.100-10.0.1.199`";
+    case Format::allowed_address:
+      return "an IP address, a network, or a MAC address followed by any number of these";
+    case Format::port_range:
+      return "a port from 1 to 65535, or a range such as `1024-30000`";
+    case Format::domain_name:
+      return "a DNS name: letters, digits and hyphens, in parts of at most 63 characters joined by dots";
+    case Format::bit_rate:
+      return "a rate from `1 kbit/s` to `4000 Gbit/s`, such as `100 Mbit/s`";
+    case Format::physnet:
+      return "the name of a physical network: at most 63 bytes, with no spaces, quotes, `,`, `:` or `/`";
   }
   return "";
 }

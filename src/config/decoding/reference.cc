@@ -34,6 +34,7 @@ std::string text_type(const Field& field) {
 
 std::string array_type(const Field& field) {
   const std::string element = text_type(field);
+  if (field.or_one) return element + ", or an array of these";
   return element == "string" ? "array of strings" : "array; each element is " + element;
 }
 
@@ -74,6 +75,7 @@ class TableRows {
     add(field, array_type(field), elements.empty() ? "" : fmt::format("`[{}]`", join(elements, ", ")));
   }
   void operator()(const Field& field, TextMap& /*member*/) {
+    if (field.of_numbers) return add(field, "table of integers");
     add(field,
         has_typed_values(field) ? "table of strings, integers, booleans and arrays" : "table of strings");
   }

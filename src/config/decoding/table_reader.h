@@ -21,6 +21,7 @@ class TableReader {
     Diags& diags;
     std::vector<Reference>& references;
     std::set<Span>& refused;
+    std::size_t& listed_names;  ///< how many names the ranges in lists have made
   };
 
   /// `path`: the keys that lead here, "nodes.n1"; empty for the top of the file. Places of keys go to
@@ -148,6 +149,7 @@ class TableReader {
   const Entry* take_named_tables(const Field& field);
   void read_text_map_entry(const Field& field, const std::vector<std::string>& keys, const Entry& entry,
                            TextMap& member);
+  void read_number_entry(const Field& field, const Entry& entry, TextMap& member);
   std::string things_have_names(const Field& field) const;
   std::string key_inside(const std::string& key) const;
   bool is_named_table(const Field& field, const Entry& named, const std::string& path);

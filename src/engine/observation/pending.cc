@@ -53,9 +53,9 @@ bool nobody_answers(const Desired& desired, const Facts& facts) {
   });
 }
 
-Pending pending(const RunInput& desired, const Facts& facts, Random& random, const WayToNode& way) {
+Pending pending(const RunInput& desired, const Facts& facts, Random& random, const WayToNode& way,
+                Diags diags) {
   Pending pending;
-  Diags diags;
   health::check_against_hosts(desired, facts, diags);
   for (const Diag& diag : diags.all())
     if (diag.severity == Severity::error)

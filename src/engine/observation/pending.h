@@ -39,8 +39,9 @@ std::set<HostName> silent_hosts(const Desired& desired, const Facts& facts);
 /// There are nodes, and nothing is known of any.
 bool nobody_answers(const Desired& desired, const Facts& facts);
 /// Pure. Nodes that only the roster has are changes, and what they have is not looked at.
+/// `diags`: findings about the configuration that the caller has made already.
 Pending pending(const RunInput& desired, const Facts& facts, Random& random,
-                const WayToNode& way = HistorySource().way_to_former);
+                const WayToNode& way = HistorySource().way_to_former, Diags diags = {});
 
 /// "3 changes: update bridge/n1/br-phys, …": at most three of them; "" for none.
 std::string changes_in_short(const Pending& pending);

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "engine/observation/addresses.h"
 #include "engine/observation/observe.h"
 #include "engine/observation/pending.h"
 #include "engine/proof/checks.h"
@@ -189,7 +190,9 @@ std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const
   return reports;
 }
 
-std::vector<StepReport> verify(const RunInput& desired, Seams& seams, const Limits& limits) {
+std::vector<StepReport> verify(const RunInput& configured, Seams& seams, const Limits& limits) {
+  const RunInput desired =
+      configured.checks.empty() ? configured : with_kept_addresses(configured, seams, limits);
   ThreadRunner runner;
   ThreadWaiter waiter;
   // Whoever is off now is off for as long as a check would wait for him.

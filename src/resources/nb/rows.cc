@@ -9,7 +9,8 @@ namespace kiln::resources {
 namespace {
 
 RowsLook made_look(const RowKind& kind) {
-  std::set<std::string> columns{"external_ids"};
+  std::set<std::string> columns;
+  if (kind.has_external_ids) columns.insert("external_ids");
   for (const char* column : {kind.name_column, kind.label_column})
     if (column[0] != '\0') columns.insert(column);
   for (const RowKey& key : kind.keys) columns.insert(key.column);
@@ -75,11 +76,20 @@ std::string protection(const ovsdb::Row& row) {
          "false`, apply, then remove it again";
 }
 
-ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys) {
+ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys,
+                    const std::string& allocated) {
   std::map<std::string, std::string> ids{{kOwnerKey, mark}};
   if (protect) ids.emplace(kProtectKey, "true");
   if (!keys.empty()) ids.emplace(kKeysKey, keys);
+  if (!allocated.empty()) ids.emplace(kAllocatedKey, allocated);
   return ovsdb::Value::string_map(ids);
+}
+
+std::vector<ovsdb::Mutation> set_allocated(const std::string& allocated) {
+  std::vector<ovsdb::Mutation> mutations{{"external_ids", "delete", ovsdb::Value(kAllocatedKey)}};
+  if (!allocated.empty())
+    mutations.push_back({"external_ids", "insert", ovsdb::Value::string_map({{kAllocatedKey, allocated}})});
+  return mutations;
 }
 
 std::vector<ovsdb::Mutation> set_protection(bool protect) {

@@ -17,6 +17,9 @@ namespace kiln::resources {
 /// The pool of steps that the planner may merge into batches (planner::kRowsPool).
 inline constexpr const char* kRows = "rows";
 
+/// external_ids:kiln-allocated-ips of a switch port: the addresses that kiln allocated, separated by spaces.
+inline constexpr const char* kAllocatedKey = "kiln-allocated-ips";
+
 /// The one look at all rows of a kind.
 const RowsLook& look_of(const RowKind& kind);
 inline const RowsLook& switches_look() {
@@ -45,7 +48,10 @@ std::vector<ovsdb::Mutation> set_mark(const Change& change, const std::string& m
 /// Why a row whose block is gone stays all the same, or "": it holds external_ids:kiln-protect = "true".
 std::string protection(const ovsdb::Row& row);
 /// external_ids of a new row. `keys`: which of its maps' keys are kiln's, or "".
-ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys = {});
+ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys = {},
+                    const std::string& allocated = {});
+/// The mutations that set kAllocatedKey, or remove it if `allocated` is empty.
+std::vector<ovsdb::Mutation> set_allocated(const std::string& allocated);
 /// The mutations that set or lift the protection of a row.
 std::vector<ovsdb::Mutation> set_protection(bool protect);
 

@@ -3,6 +3,9 @@
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/ovs/plugged.h"
+#include "resources/rows/owned.h"
+
+#include <unordered_map>
 
 namespace kiln::resources {
 
@@ -26,6 +29,30 @@ std::string why_it_stays(const Context& context, const RowKind& kind, const std:
   const auto& held = ports_in_use(context).out_of_reach;
   const auto found = held.find(name);
   return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
+}
+
+ovsdb::Transaction joins_of_new_row(const Context& context, const RowSpec& spec) {
+  if (spec.kind != &catalog::logical_switch_port()) return {};
+  struct FilteringGroups {
+    std::unordered_map<std::string, std::vector<Uuid>> of_port;
+  };
+  const auto groups = context.cached<FilteringGroups>([&] {
+    FilteringGroups found;
+    for (const auto& [name, group] : context.desired.rows_of(catalog::port_group())) {
+      if (context.desired.rows_in(group, catalog::acl()).empty()) continue;
+      const Uuid uuid = uuid_of(context, group);
+      for (const std::string& port : group.texts("ports")) found.of_port[port].push_back(uuid);
+    }
+    return found;
+  });
+  ovsdb::Transaction joins;
+  const auto own = groups->of_port.find(spec.key());
+  if (own == groups->of_port.end()) return joins;
+  const ovsdb::Value port(uuid_of(context, spec));
+  for (const Uuid& group : own->second)
+    joins.emplace_back(
+        ovsdb::Mutate{catalog::port_group().table, ovsdb::by_uuid(group), {{"ports", "insert", port}}});
+  return joins;
 }
 
 /// Before OVN 26.03.2, a port keeps its `tag`, and stays in the VLAN, when only `tag_request` is cleared.

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "model/spec.h"
+#include "ovsdb/operation.h"
 
 /// Why a row that others work with has to stay as it is for now, or "". Only ports of logical switches are
 /// known to others by their names.
@@ -17,6 +18,10 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
                                   bool by_the_file);
 /// That it is there at all.
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name);
+
+/// Adds a new switch port to its port groups that have ACLs, so that it never exists without them
+/// (planner/security_order.h). Empty for other rows.
+ovsdb::Transaction joins_of_new_row(const Context& context, const RowSpec& spec);
 
 /// The column that ovn-northd fills from `column` and does not clear with it, or null.
 const char* column_filled_from(const RowKind& kind, std::string_view column);

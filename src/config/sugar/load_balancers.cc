@@ -1,0 +1,189 @@
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/address.h"
+#include "base/diag.h"
+#include "base/ip.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/decoding/format.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/range.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/row.h"
+
+// `router` and `health-check` of a load balancer, and backends that are written as ports or groups.
+
+namespace kiln::config {
+namespace {
+
+struct Backend {
+  Ip ip;
+  int port = 0;
+  const RowSpec* row = nullptr;  ///< null if it was written as an address
+
+  std::string host() const { return ip.v6 ? '[' + ip.text() + ']' : ip.text(); }
+  std::string text() const { return port == 0 ? ip.text() : host() + ':' + std::to_string(port); }
+};
+
+class BalancerExpansion {
+ public:
+  BalancerExpansion(Expansion& to, const MonitorAddresses& monitors)
+      : to_(to), wiring_(to.desired()), monitors_(monitors) {}
+
+  void expand(RowSpec& balancer) {
+    attach(balancer);
+    const bool is_checked = balancer.flag("health-check");
+    if (!is_checked && balancer.places.has("health-check-options"))
+      to_.diags()
+          .warning("ignored-setting", balancer.places.at("health-check-options"),
+                   "`health-check-options` has no effect without `health-check`")
+          .help = "add health-check = true";
+    TextMap vips = std::get<TextMap>(balancer.at("vips"));
+    for (auto& [text, targets] : vips) {
+      const std::optional<Endpoint> vip = Endpoint::parse(text);
+      const bool names_ports = targets.find_first_of("@/") != std::string::npos;
+      // check_routers() reports what is not valid here.
+      if (!vip || (!names_ports && !is_checked)) continue;
+      const Span place = balancer.places.at("vips." + text);
+      const std::vector<Backend> backends = read_backends(*vip, targets, place);
+      std::vector<std::string> texts;
+      for (const Backend& backend : backends) {
+        texts.push_back(backend.text());
+        if (backend.row && !balancer.text("router").empty())
+          check_behind_router(to_, *to_.desired().find(catalog::logical_router(), balancer.text("router")),
+                              backend.ip, place);
+      }
+      if (names_ports) targets = join(texts, ",");
+      if (is_checked) add_health_check(balancer, text, *vip, backends);
+    }
+    balancer["vips"] = std::move(vips);
+  }
+
+ private:
+  /// On the router alone, replies to clients inside would not be translated.
+  void attach(const RowSpec& balancer) {
+    const std::string& router = balancer.text("router");
+    if (router.empty()) return;
+    to_.at(balancer.places.at("router"));
+    to_.append(to_.desired().row(catalog::logical_router(), router), "load-balancers", balancer.name);
+    for (const std::string& on : wiring_.inner_switches(router))
+      to_.append(to_.desired().row(catalog::logical_switch(), on), "load-balancers", balancer.name);
+  }
+
+  std::vector<Backend> read_backends(const Endpoint& vip, const std::string& targets, const Span& place) {
+    std::vector<Backend> backends;
+    for (const std::string& word : split(targets, ',')) {
+      if (const std::optional<Endpoint> address = Endpoint::parse(word)) {
+        backends.push_back({.ip = valid_ip(address->address.text), .port = address->port});
+        continue;
+      }
+      // Without a port of its own, a backend has that of the virtual address.
+      const std::size_t colon = word.rfind(':');
+      const std::optional<int> port =
+          colon == std::string::npos ? std::nullopt : number_in<int>(word.substr(colon + 1));
+      const std::string name = port ? word.substr(0, colon) : word;
+      std::vector<std::string> names = names_in_range(name, kMostRangeNames);
+      if (names.empty()) names.push_back(name);
+      for (const std::string& each : names)
+        if (!add_ports(each, {vip.address, port.value_or(vip.port)}, place, backends)) break;
+    }
+    std::set<std::string> seen;
+    std::erase_if(backends, [&](const Backend& backend) { return !seen.insert(backend.text()).second; });
+    return backends;
+  }
+
+  /// `like` has the IP version and the port of the backends. Returns false after an error.
+  bool add_ports(const std::string& name, const Endpoint& like, const Span& place,
+                 std::vector<Backend>& backends) {
+    const auto ports = ports_of(to_, name, place);
+    if (!ports) return false;
+    const std::size_t before = backends.size();
+    for (const RowSpec* port : *ports)
+      if (const std::optional<Ip> ip = first_ip(*port, like.address.v6))
+        backends.push_back({.ip = *ip, .port = like.port, .row = port});
+    if (ports->empty() || backends.size() > before) return true;
+    to_.diags()
+        .error("bad-address", place,
+               fmt::format("backend {} has no IPv{} address", in_backticks(name), like.address.v6 ? 6 : 4))
+        .help = "give its switch a `subnet` of that IP version, or its ports an `ip`";
+    return false;
+  }
+
+  /// The port with this address. Where networks overlap, one on a switch of the load balancer's router.
+  const RowSpec* port_with(const Ip& ip, const RowSpec& balancer) {
+    if (ports_.empty())
+      for (const auto& [key, port] : to_.rows(catalog::logical_switch_port()))
+        for (const Ip& own : ips_of(port)) ports_[own].push_back(&port);
+    std::vector<const RowSpec*> ports = ports_[ip];
+    if (ports.size() > 1)
+      std::erase_if(ports, [&](const RowSpec* port) {
+        return !wiring_.inner_switches(balancer.text("router")).contains(port->parent);
+      });
+    return ports.size() == 1 ? ports.front() : nullptr;
+  }
+
+  /// "PORT:SOURCE", or "" if the backend has no known port or its subnet no free address.
+  std::string monitor_mapping(const Backend& backend, const RowSpec& balancer) {
+    const RowSpec* port = backend.row ? backend.row : port_with(backend.ip, balancer);
+    if (!port || !monitors_.contains(port->parent)) return "";
+    for (const Prefix& source : monitors_.at(port->parent))
+      if (source.contains(backend.ip)) return port->row_name() + ':' + Backend{.ip = source.address}.host();
+    return "";
+  }
+
+  void add_health_check(RowSpec& balancer, const std::string& text, const Endpoint& vip,
+                        const std::vector<Backend>& backends) {
+    const Span place = balancer.places.at("health-check");
+    if (vip.port == 0 || balancer.text("protocol") == "sctp") {
+      to_.diags()
+          .error("bad-value", place, fmt::format("OVN cannot check the backends of {}", in_backticks(text)))
+          .help = "a health check needs TCP or UDP, and a virtual address with a port";
+      return;
+    }
+    // A backend without a mapping would get no traffic.
+    for (const Backend& backend : backends) {
+      auto& mappings = std::get<TextMap>(balancer["ip-port-mappings"]);
+      if (mappings.contains(backend.host())) continue;
+      if (std::string mapping = monitor_mapping(backend, balancer); !mapping.empty())
+        mappings[backend.host()] = std::move(mapping);
+      else
+        to_.diags()
+            .error("bad-address", place,
+                   fmt::format("OVN cannot check backend {} of load balancer `{}`", backend.text(),
+                               balancer.name))
+            .help =
+            "a checked backend must be a port on a switch with a `subnet` or a router, and its subnet needs "
+            "one free address for the probes";
+    }
+    TextMap options = std::get<TextMap>(balancer.at("health-check-options"));
+    options.insert({{"interval", "2"}, {"timeout", "2"}, {"success_count", "2"}, {"failure_count", "2"}});
+    to_.at(place, "health check of load balancer " + balancer.name);
+    to_.add(catalog::health_check(), balancer.name + '/' + text,
+            {{"vip", text}, {"options", std::move(options)}});
+  }
+
+  Expansion& to_;
+  Wiring wiring_;
+  const MonitorAddresses& monitors_;
+  std::map<Ip, std::vector<const RowSpec*>> ports_;
+};
+
+}  // namespace
+
+void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors) {
+  BalancerExpansion expansion(to, monitors);
+  for (auto& [name, balancer] : to.rows(catalog::load_balancer())) expansion.expand(balancer);
+}
+
+}  // namespace kiln::config

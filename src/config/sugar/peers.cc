@@ -1,0 +1,113 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/address_pool.h"
+#include "base/diag.h"
+#include "base/ip.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/bgp.h"
+#include "model/row.h"
+
+// `peers` of a router: a direct link to another router, and routes to its networks. Peering is not
+// transitive.
+
+namespace kiln::config {
+namespace {
+
+/// Each link takes two addresses of 169.254.64.0/18, and the two with the same number in an IPv6 network.
+constexpr Number kPeerLinks = 8192;
+
+std::string peer_link_address(Number link, int side, bool v6) {
+  const Ip base = valid_ip(v6 ? "fd6b:696c:6e02::" : "169.254.64.0");
+  // The IPv6 links are /126 networks without their first address, which is an anycast address.
+  return Ip{v6, base.value + (v6 ? (4 * link) + 1 : 2 * link) + static_cast<Number>(side)}.text();
+}
+
+class Peering {
+ public:
+  explicit Peering(Expansion& to) : to_(to) {}
+
+  void connect(const RowSpec& one, const RowSpec& other, const Span& place) {
+    to_.at(place, fmt::format("peering of routers {} and {}", one.name, other.name));
+    if (!add_destinations(one, other, place) || !add_destinations(other, one, place)) return;
+    const std::optional<Ip> link =
+        links_.allocate({{false, 0}, {false, kPeerLinks - 1}}, stable_number(one.name + '/' + other.name));
+    if (!link) {
+      to_.diags().error("expansion-too-large", place, "a configuration can have at most 8192 peerings").help =
+          "connect the routers through a shared switch";
+      return;
+    }
+    add_side(one, other, link->value, 0);
+    add_side(other, one, link->value, 1);
+  }
+
+ private:
+  /// Returns false if `router` already reaches one of the peer's networks in another way.
+  bool add_destinations(const RowSpec& router, const RowSpec& peer, const Span& place) {
+    const auto [known, is_new] = destinations_.try_emplace(router.name);
+    if (is_new)
+      for (const Prefix& network : networks_behind(to_.desired(), router))
+        known->second.emplace_back(network, router.name);
+    const std::set<Prefix> networks = networks_behind(to_.desired(), peer);
+    for (const Prefix& network : networks)
+      for (const auto& [other, owner] : known->second)
+        if (other.contains(network.address) || network.contains(other.address)) {
+          to_.diags()
+              .error("bad-address", place,
+                     fmt::format("router `{}` cannot peer with `{}`: {} of `{}` overlaps {} of `{}`",
+                                 router.name, peer.name, network.text(), peer.name, other.text(), owner))
+              .help = "give the routers networks that do not overlap";
+          return false;
+        }
+    for (const Prefix& network : networks) known->second.emplace_back(network, peer.name);
+    return true;
+  }
+
+  void add_side(const RowSpec& router, const RowSpec& peer, Number link, int side) {
+    const std::string key = router.name + "/peer." + peer.name;
+    to_.add(catalog::logical_router_port(), key,
+            {{"networks", std::vector{peer_link_address(link, side, false) + "/31",
+                                      peer_link_address(link, side, true) + "/126"}},
+             {"peer", peer.name + "-peer." + router.name}});
+    for (const Prefix& network : networks_behind(to_.desired(), peer))
+      to_.add(catalog::static_route(), key + '.' + as_key_part(network.text()),
+              {{"ip-prefix", network.text()},
+               {"nexthop", peer_link_address(link, 1 - side, network.address.v6)}});
+  }
+
+  Expansion& to_;
+  AddressPool links_;
+  /// By router: each network that it reaches, and the router that has it.
+  std::map<std::string, std::vector<std::pair<Prefix, std::string>>> destinations_;
+};
+
+}  // namespace
+
+void expand_peers(Expansion& to) {
+  const Rows& routers = to.rows(catalog::logical_router());
+  // Either router, or both, may name the other.
+  std::map<std::pair<std::string, std::string>, Span> pairs;
+  for (const auto& [name, router] : routers)
+    for (const std::string& peer : router.texts("peers"))
+      if (peer == name)
+        to.diags()
+            .error("bad-value", router.places.at("peers"), "router `" + name + "` names itself in `peers`")
+            .help = "name another router";
+      else
+        pairs.emplace(std::minmax(name, peer), router.places.at("peers"));
+  Peering peering(to);
+  for (const auto& [names, place] : pairs)
+    peering.connect(routers.at(names.first), routers.at(names.second), place);
+}
+
+}  // namespace kiln::config

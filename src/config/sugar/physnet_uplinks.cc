@@ -1,0 +1,210 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/address.h"
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// `uplink` of a router with `physnet`: an external switch, a gateway port, default routes, SNAT and a filter.
+
+namespace kiln::config {
+namespace {
+
+class PhysnetUplink {
+ public:
+  PhysnetUplink(Expansion& to, const RowSpec& router)
+      : to_(to),
+        router_(router),
+        spec_(router.uplinks.front()),
+        name_("uplink." + router.name),
+        inner_(networks_behind(to.desired(), router)) {}
+
+  void add() {
+    if (!is_valid()) return;
+    at("physnet");
+    to_.add(catalog::logical_switch(), name_);
+    add_localnet(to_, name_, spec_.physnet, spec_.vlan);
+    add_gateway_chassis();
+    at("address");
+    to_.add(catalog::logical_router_port(), router_.name + "/uplink",
+            {{"switch", name_}, {"networks", spec_.addresses}, {"ha-chassis-group", name_}});
+    add_default_routes();
+    if (spec_.snat == "auto") add_snat();
+    add_inbound_filter();
+    warn_about_lost_replies();
+  }
+
+ private:
+  void at(const char* key) { to_.at(spec_.places.at(key), "uplink of router " + router_.name); }
+
+  void refuse(const char* slug, const char* key, const std::string& message, std::string help) {
+    to_.diags().error(slug, spec_.places.at(key), message).help = std::move(help);
+  }
+
+  bool is_valid() {
+    constexpr std::size_t kMostNodes = 200;
+    const std::size_t before = to_.diags().size();
+    for (const auto& [key, example] : {std::pair("physnet", R"(physnet = "public", or bgp = ["n1", "n2"])"),
+                                       std::pair("address", R"(address = "203.0.113.2/24")"),
+                                       std::pair("nodes", R"(nodes = ["n1", "n2"])")})
+      if (!spec_.places.has(key)) {
+        refuse("missing-key", key, fmt::format("the uplink of router `{}` has no `{}`", router_.name, key),
+               fmt::format("add {}", example));
+        if (spec_.physnet.empty()) return false;
+      }
+    if (spec_.nodes.size() > kMostNodes)
+      refuse("bad-value", "nodes", "an uplink can have at most 200 nodes", "list fewer nodes");
+    for (const std::string& text : spec_.addresses)
+      if (!text.contains('/'))
+        refuse("bad-address", "address", "the uplink's address " + text + " has no prefix length",
+               fmt::format("add the length of the physical network: `{}/{}`", text,
+                           text.contains(':') ? 64 : 24));
+    if (to_.diags().size() > before) return false;
+    std::set<bool> versions;
+    for (const std::string& text : spec_.gateways) {
+      const auto leads_there = [&](const std::string& own) {
+        return valid_prefix(own).contains(valid_ip(text)) && valid_prefix(own).address != valid_ip(text);
+      };
+      if (!std::ranges::any_of(spec_.addresses, leads_there) && !text.starts_with("fe80:"))
+        refuse("bad-address", "gateway", "gateway " + text + " is not another host in the uplink's network",
+               "use the address of the next router in " + join(spec_.addresses, " or "));
+      else if (!versions.insert(text.contains(':')).second)
+        refuse("bad-address", "gateway", "the uplink has two gateways of one IP version", "remove " + text);
+    }
+    return to_.diags().size() == before;
+  }
+
+  /// A node that is being removed keeps its place, so the priorities of the others do not change.
+  void add_gateway_chassis() {
+    at("nodes");
+    to_.add(catalog::ha_chassis_group(), name_);
+    int priority = 1000;
+    for (const std::string& name : spec_.nodes) {
+      --priority;
+      const auto node = to_.desired().nodes.find(name);
+      if (node != to_.desired().nodes.end() && !node->second.stays()) continue;
+      if (RowSpec* member = to_.add(catalog::ha_chassis(), name_ + '/' + as_key_part(name),
+                                    {{"priority", std::optional(priority)}}))
+        to_.set_default(*member, "chassis-name", name);
+    }
+  }
+
+  void add_default_routes() {
+    at("gateway");
+    for (const std::string& gateway : spec_.gateways) {
+      const bool v6 = gateway.contains(':');
+      RowSpec* route = to_.add(catalog::static_route(), router_.name + (v6 ? "/uplink.ip6" : "/uplink.ip4"),
+                               {{"ip-prefix", v6 ? "::/0" : "0.0.0.0/0"}, {"nexthop", gateway}});
+      if (route && gateway.starts_with("fe80:")) (*route)["output-port"] = router_.name + "-uplink";
+    }
+  }
+
+  std::optional<Ip> own_address(bool v6) const {
+    for (const std::string& text : spec_.addresses)
+      if (const Ip ip = valid_prefix(text).address; ip.v6 == v6) return ip;
+    return std::nullopt;
+  }
+
+  bool is_routed(const Prefix& network) const {
+    return std::ranges::any_of(spec_.inbound, [&](const std::string& text) {
+      const Prefix open = valid_prefix(text);
+      return open.length <= network.length && open.contains(network.address);
+    });
+  }
+
+  /// A network that the outside reaches directly is not translated.
+  void add_snat() {
+    at("snat");
+    for (const Prefix& network : inner_)
+      if (const std::optional<Ip> external = own_address(network.address.v6); external && !is_routed(network))
+        to_.add(catalog::nat(), router_.name + "/uplink." + as_key_part(network.text()),
+                {{"type", "snat"}, {"external-ip", external->text()}, {"logical-ip", network.text()}});
+  }
+
+  /// The destinations that packets from outside may have. A virtual address in an inner network stays
+  /// private.
+  std::set<Prefix> public_addresses() const {
+    const Desired& desired = to_.desired();
+    std::set<Prefix> addresses;
+    const auto add_outer = [&](const Ip& ip) {
+      if (std::ranges::none_of(inner_, [&](const Prefix& network) { return network.contains(ip); }))
+        addresses.insert(Prefix::of(ip));
+    };
+    for (const std::string& text : spec_.inbound) addresses.insert(valid_prefix(text));
+    for (const std::string& text : spec_.addresses) add_outer(valid_prefix(text).address);
+    for (const RowSpec* rule : desired.rows_in(router_, catalog::nat()))
+      add_outer(valid_ip(rule->text("external-ip")));
+    for (const std::string& name : router_.texts("load-balancers"))
+      for (const auto& [text, backends] :
+           std::get<TextMap>(desired.find(catalog::load_balancer(), name)->at("vips")))
+        if (const std::optional<Endpoint> vip = Endpoint::parse(text)) add_outer(valid_ip(vip->address.text));
+    return addresses;
+  }
+
+  /// SNAT filters nothing. The filter is on the uplink's switch, because the router sees packets only after
+  /// DNAT. OVN tracks no connections on a localnet port, so the filter is stateless.
+  void add_inbound_filter() {
+    at("inbound");
+    const std::string from_outside = "inport == " + match_string(name_ + "-localnet");
+    const auto add_acl = [&](const std::string& name, int priority, const std::string& match,
+                             const char* action) {
+      to_.add(catalog::switch_acl(), name_ + '/' + name,
+              {{"direction", "from-lport"},
+               {"priority", std::optional(priority)},
+               {"match", from_outside + " && " + match},
+               {"action", action}});
+    };
+    add_acl("inbound.drop", 1000, "ip", "drop");
+    const std::set<Prefix> open = public_addresses();
+    for (const bool v6 : {false, true}) {
+      const std::string version = v6 ? "ip6" : "ip4";
+      std::vector<std::string> constants;
+      for (const Prefix& address : open)
+        if (address.address.v6 == v6) constants.push_back(address.text());
+      if (!constants.empty())
+        add_acl("inbound." + version, 1001, version + ".dst == " + match_set(constants), "allow");
+    }
+  }
+
+  void warn_about_lost_replies() {
+    if (!to_.desired().rows_in(router_, catalog::nat()).empty() || !spec_.inbound.empty() ||
+        !router_.texts("load-balancers").empty() || inner_.empty())
+      return;
+    to_.diags()
+        .warning("ignored-setting", spec_.places.at("snat"),
+                 fmt::format("the uplink of router `{}` translates nothing and admits nothing, so not even "
+                             "replies reach its networks",
+                             router_.name))
+        .help =
+        R"(set snat = "auto" with an `address` of the networks' IP version, or list the routed networks in `inbound`)";
+  }
+
+  Expansion& to_;
+  const RowSpec& router_;
+  const UplinkSpec& spec_;
+  std::string name_;  ///< of its switch and its HA chassis group
+  std::set<Prefix> inner_;
+};
+
+}  // namespace
+
+void expand_physnet_uplinks(Expansion& to) {
+  for (const auto& [name, router] : to.rows(catalog::logical_router()))
+    if (router.uplinks.size() == 1 && !router.uplinks.front().uses_bgp()) PhysnetUplink(to, router).add();
+}
+
+}  // namespace kiln::config

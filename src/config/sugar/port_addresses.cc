@@ -1,0 +1,316 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/address.h"
+#include "base/address_pool.h"
+#include "base/diag.h"
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/checks/topology.h"
+#include "config/decoding/map_value.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/bgp.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// `ip` and `mac` of switch ports, and the addresses that kiln allocates where `ip` is omitted.
+
+namespace kiln::config {
+namespace {
+
+/// The addresses of routers, NAT and load balancers. They can lie in the subnet of any switch.
+std::set<Ip> service_addresses(const Desired& desired) {
+  std::set<Ip> addresses;
+  const auto add_keys = [&](const RowSpec& row, const char* map) {
+    for (const auto& [text, target] : std::get<TextMap>(row.at(map)))
+      if (const auto endpoint = Endpoint::parse(text.substr(0, text.find('/'))))
+        addresses.insert(valid_ip(endpoint->address.text));
+  };
+  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) add_keys(balancer, "vips");
+  for (const auto& [key, rule] : desired.rows_of(catalog::nat()))
+    addresses.insert(valid_ip(rule.text("external-ip")));
+  for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
+    add_keys(router, "floating-ips");
+    add_keys(router, "forwards");
+    for (const UplinkSpec& uplink : router.uplinks)
+      for (const auto* texts : {&uplink.addresses, &uplink.gateways})
+        for (const std::string& text : *texts) addresses.insert(valid_prefix(text).address);
+  }
+  return addresses;
+}
+
+/// What the switches share.
+struct AddressInputs {
+  const Wiring& wiring;
+  const LiveAddresses& live;
+  std::set<Ip> services;
+  bool has_health_checks = false;
+};
+
+/// A port whose `addresses` kiln writes.
+struct AddressedPort {
+  RowSpec* row = nullptr;
+  std::string mac;
+  std::vector<Ip> ips;
+  std::vector<Ip> allocated;
+
+  bool has_version(bool v6) const { return std::ranges::count(ips, v6, &Ip::v6) > 0; }
+  void take(const Ip& ip) {
+    ips.push_back(ip);
+    allocated.push_back(ip);
+  }
+};
+
+/// Gives addresses to the ports of one switch. The order makes them stable: written addresses come first,
+/// then those that ports already have, and new ones last.
+class SwitchAddresses {
+ public:
+  SwitchAddresses(Expansion& to, const AddressInputs& inputs, const RowSpec& on, std::vector<Subnet> subnets)
+      : to_(to), inputs_(inputs), on_(on), subnets_(std::move(subnets)) {}
+
+  /// Returns the source addresses for health checks.
+  std::vector<Prefix> assign() && {
+    read_pools();
+    std::vector<RowSpec*> rows;
+    for (const RowSpec* port : to_.desired().rows_in(on_, catalog::logical_switch_port()))
+      rows.push_back(&to_.desired().row(*port->kind, port->key()));
+    for (RowSpec* port : rows) read_port(*port);
+    reserve_routers_and_services();
+    for (AddressedPort& port : ports_) keep(port);
+    if (const auto used = inputs_.live.on_switch.find(on_.name); used != inputs_.live.on_switch.end())
+      for (const Ip& ip : used->second) pool_.reserve(ip);
+    std::vector<Prefix> monitors = reserve_monitors();
+    for (AddressedPort& port : ports_) {
+      if (!allocate(port, false) || !allocate(port, true)) break;
+      write(port);
+    }
+    for (RowSpec* port : rows) serve_dhcp(*port);
+    return monitors;
+  }
+
+ private:
+  const Subnet* subnet_with(const Ip& ip) const {
+    const auto found = std::ranges::find_if(
+        subnets_, [&](const Subnet& subnet) { return IpRange::hosts_of(subnet.network).contains(ip); });
+    return found == subnets_.end() ? nullptr : &*found;
+  }
+  bool uses_slaac() const { return on_.text("ipv6-mode") != "dhcpv6-stateful"; }
+
+  void read_pools() {
+    for (const std::string& text : on_.texts("pool")) {
+      const std::vector<std::string> ends = split(text, '-');
+      const IpRange range{valid_ip(ends.front()), valid_ip(ends.back())};
+      if (subnet_with(range.first) && subnet_with(range.first) == subnet_with(range.last))
+        ranges_.push_back(range);
+      else
+        to_.diags()
+            .error("bad-address", on_.places.at("pool"),
+                   fmt::format("pool {} is not within the host addresses of a subnet of switch `{}`", text,
+                               on_.name))
+            .help = "use a range in one of " + join(on_.texts("subnet"), ", ");
+    }
+    const std::vector<IpRange> given = ranges_;
+    for (const Subnet& subnet : subnets_)
+      if (std::ranges::count(given, subnet.gateway.v6, [](const IpRange& range) { return range.first.v6; }) ==
+          0)
+        ranges_.push_back(IpRange::hosts_of(subnet.network));
+  }
+
+  void read_port(RowSpec& row) {
+    for (const Ip& ip : ips_of(row)) claim(ip, row, "addresses");
+    if (const auto ip = Ip::parse(map_entry(row, "options", "virtual-ip")))
+      claim(*ip, row, "options.virtual-ip");
+    const char* const given = row.places.has("ip") ? "ip" : "mac";
+    const std::string& type = row.text("type");
+    if (!row.texts("addresses").empty()) {
+      if (row.places.has(given))
+        to_.diags()
+            .error("bad-value", row.places.at(given),
+                   fmt::format("port `{}` has both `addresses` and `{}`", row.key(), given))
+            .help = "remove `addresses`, and use `ip` and `mac`";
+      return;
+    }
+    const bool is_host = type.empty() || type == "localport" || type == "external";
+    if (!row.places.has(given) && (subnets_.empty() || !is_host || row.places.has("addresses"))) return;
+    AddressedPort& port = ports_.emplace_back(&row, row.text("mac"));
+    if (port.mac.empty()) port.mac = stable_mac(to_.desired().cluster.name, row.row_name());
+    for (const std::string& text : row.texts("ip")) {
+      check_written_ip(row, port.ips.emplace_back(valid_ip(text)));
+      claim(port.ips.back(), row, "ip");
+    }
+    for (const Subnet& subnet : subnets_) {
+      const Ip own = eui64_address(subnet.network, parse_mac(port.mac).value_or(0));
+      if (subnet.gateway.v6 && uses_slaac() && std::ranges::count(port.ips, own) == 0)
+        port.ips.push_back(own);
+    }
+  }
+
+  void claim(const Ip& ip, const RowSpec& row, const char* key) {
+    pool_.reserve(ip);
+    written_.emplace(ip, row.places.at(key));
+  }
+
+  void check_written_ip(const RowSpec& row, const Ip& ip) {
+    const Subnet* subnet = subnet_with(ip);
+    // A port may be the gateway, such as a firewall, if no router is.
+    const bool is_routers =
+        subnet && subnet->gateway == ip && !inputs_.wiring.router_ports_on(on_.name).empty();
+    if (subnets_.empty() || (subnet && !is_routers)) return;
+    Diag& diag = to_.diags().error(
+        is_routers ? "duplicate-ip" : "bad-address", row.places.at("ip"),
+        fmt::format("{} of port `{}` is {} of switch `{}`", ip.text(), row.key(),
+                    is_routers ? "the gateway" : "not a host address in a subnet", on_.name));
+    diag.notes.push_back({.text = "the subnets are set here", .span = on_.places.at("subnet")});
+    diag.help = "use a free address in " + join(on_.texts("subnet"), " or ") +
+                ", or remove `ip` to have one allocated";
+  }
+
+  void reserve_routers_and_services() {
+    const auto claim_for = [&](const Ip& ip, const Span& place) {
+      pool_.reserve(ip);
+      written_.emplace(ip, place);
+    };
+    for (const Subnet& subnet : subnets_) claim_for(subnet.gateway, on_.places.at("gateway"));
+    for (const RowSpec* port : inputs_.wiring.router_ports_on(on_.name))
+      for (const std::string& text : port->texts("networks"))
+        claim_for(valid_prefix(text).address, port->places.at("networks"));
+    for (const std::string& text : on_.texts("dns-servers")) pool_.reserve(valid_ip(text));
+    for (const Prefix& network : inputs_.wiring.subnets_of(on_))
+      for (auto ip = inputs_.services.lower_bound(network.address);
+           ip != inputs_.services.end() && network.contains(*ip); ++ip)
+        pool_.reserve(*ip);
+  }
+
+  void keep(AddressedPort& port) {
+    const auto live = inputs_.live.of_port.find(port.row->key());
+    if (live == inputs_.live.of_port.end()) return;
+    for (const Ip& ip : live->second) {
+      if (!subnet_with(ip) || port.has_version(ip.v6)) continue;
+      // A DNS server may well be a port with an allocated address.
+      const bool is_dns_server =
+          std::ranges::count(on_.texts("dns-servers"), ip.text()) > 0 && !written_.contains(ip);
+      if (!pool_.reserve(ip) && !is_dns_server) report_in_use(port, ip);
+      port.take(ip);
+    }
+  }
+
+  void report_in_use(const AddressedPort& port, const Ip& ip) {
+    const auto other = written_.find(ip);
+    Diag& diag = to_.diags().error(
+        "duplicate-ip", other == written_.end() ? port.row->places.self : other->second,
+        fmt::format("{} is allocated to port `{}`, but the configuration uses it for something else",
+                    ip.text(), port.row->key()));
+    if (other != written_.end())
+      diag.notes.push_back({.text = "the port is defined here", .span = port.row->places.self});
+    diag.help = "use another address there, or renumber the port by giving it an `ip`";
+  }
+
+  std::vector<Prefix> reserve_monitors() {
+    std::vector<Prefix> monitors;
+    if (!inputs_.has_health_checks) return monitors;
+    for (const Prefix& network : inputs_.wiring.subnets_of(on_)) {
+      IpRange hosts = IpRange::hosts_of(network);
+      // The last 128 addresses of an IPv6 subnet are reserved for anycast (RFC 2526).
+      if (network.address.v6 && network.length <= 120) hosts.last.value -= 128;
+      if (const std::optional<Ip> ip = pool_.highest_free(hosts)) {
+        pool_.reserve(*ip);
+        monitors.push_back({*ip, network.length});
+      }
+    }
+    return monitors;
+  }
+
+  /// Returns false if the switch is full.
+  bool allocate(AddressedPort& port, bool v6) {
+    if (port.has_version(v6)) return true;
+    bool is_served = false;
+    const Number offset = stable_number(to_.desired().cluster.name + ':' + port.row->row_name());
+    for (const IpRange& range : ranges_) {
+      if (range.first.v6 != v6) continue;
+      is_served = true;
+      if (const std::optional<Ip> ip = pool_.allocate(range, offset)) {
+        port.take(*ip);
+        return true;
+      }
+    }
+    if (!is_served) return true;
+    const char* const key = on_.places.has("pool") ? "pool" : "subnet";
+    to_.diags()
+        .error("subnet-full", on_.places.at(key),
+               fmt::format("switch `{}` has no free IPv{} address for port `{}`", on_.name, v6 ? 6 : 4,
+                           port.row->key()))
+        .help = fmt::format(
+        "enlarge `{}`, or add another one to it; a deleted port's address is free after the deletion is "
+        "applied",
+        key);
+    return false;
+  }
+
+  void write(AddressedPort& port) {
+    RowSpec& row = *port.row;
+    const auto texts = [](std::vector<Ip> ips) {
+      std::ranges::stable_sort(ips, {}, &Ip::v6);
+      std::vector<std::string> words;
+      words.reserve(ips.size());
+      for (const Ip& ip : ips) words.push_back(ip.text());
+      return join(words, " ");
+    };
+    row["addresses"] = std::vector{port.ips.empty() ? port.mac : port.mac + ' ' + texts(port.ips)};
+    const Span place = row.places.at(row.places.has("ip") ? "ip" : "mac");
+    row.places.keys["addresses"] = place;
+    row.allocated = texts(port.allocated);
+    if (!row.places.has("port-security") && row.text("type").empty()) row["port-security"] = true;
+  }
+
+  void serve_dhcp(RowSpec& row) {
+    if (subnets_.empty() || !(row.text("type").empty() || row.text("type") == "external")) return;
+    to_.at(on_.places.at("subnet"));
+    for (const Ip& ip : ips_of(row))
+      if (const Subnet* subnet = subnet_with(ip); subnet && !subnet->dhcp.empty())
+        to_.set_default(row, ip.v6 ? "dhcpv6-options" : "dhcpv4-options", subnet->dhcp);
+    quote_host_name(row);
+  }
+
+  Expansion& to_;
+  const AddressInputs& inputs_;
+  const RowSpec& on_;
+  std::vector<Subnet> subnets_;
+  std::vector<IpRange> ranges_;
+  std::vector<AddressedPort> ports_;
+  AddressPool pool_;
+  std::map<Ip, Span> written_;
+};
+
+}  // namespace
+
+MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live) {
+  const Wiring wiring(to.desired());
+  const AddressInputs inputs{
+      .wiring = wiring,
+      .live = live,
+      .services = service_addresses(to.desired()),
+      .has_health_checks = std::ranges::any_of(to.rows(catalog::load_balancer()), [](const auto& balancer) {
+        return balancer.second.flag("health-check");
+      })};
+  MonitorAddresses monitors;
+  for (const auto& [name, on] : to.rows(catalog::logical_switch())) {
+    const auto own = subnets.find(name);
+    std::vector<Prefix> sources =
+        SwitchAddresses(to, inputs, on, own == subnets.end() ? std::vector<Subnet>() : own->second).assign();
+    if (!sources.empty()) monitors[name] = std::move(sources);
+  }
+  return monitors;
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,365 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/address.h"
+#include "base/diag.h"
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/checks/first_use.h"
+#include "config/decoding/format.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/bgp.h"
+#include "model/field.h"
+#include "model/row.h"
+#include "model/security_group.h"
+#include "model/spec.h"
+#include "model/traffic.h"
+
+// `[security-groups]`: a port group with its own default drop and one ACL for each rule. Rules are above all
+// drops, so a port in several groups may do what any of them allows. Sources are matched by address, because
+// `inport` is lost at a router.
+
+namespace kiln::config {
+namespace {
+
+// An audit rule is below the drop, so that a port stays filtered by its other groups.
+constexpr int kAuditPriority = 999;
+constexpr int kDropPriority = 1000;
+constexpr int kInfrastructurePriority = 1001;
+constexpr int kRulePriority = 1002;
+
+constexpr const char* kDhcpRequests =
+    "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))";
+constexpr const char* kDhcpReplies =
+    "((ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546))";
+
+/// OVN needs parentheses wherever && and || meet.
+std::string any_of_terms(const std::vector<std::string>& terms) {
+  if (terms.size() == 1) return terms.front();
+  std::vector<std::string> wrapped;
+  wrapped.reserve(terms.size());
+  for (const std::string& term : terms) wrapped.push_back(term.contains("&&") ? '(' + term + ')' : term);
+  return '(' + join(wrapped, " || ") + ')';
+}
+
+/// The protocols of a rule, as terms of a match and as words for its name.
+struct RuleServices {
+  std::vector<std::string> terms;
+  std::vector<std::string> words;
+
+  explicit RuleServices(const SecurityRule& rule) {
+    add_ports("tcp", rule.tcp);
+    add_ports("udp", rule.udp);
+    add_ports("sctp", rule.sctp);
+    if (rule.icmp) {
+      terms.emplace_back("icmp");
+      words.emplace_back("icmp");
+    }
+    if (rule.protocol) {
+      terms.push_back(fmt::format("ip.proto == {}", *rule.protocol));
+      words.push_back(fmt::format("protocol:{}", *rule.protocol));
+    }
+  }
+
+  void add_ports(const char* protocol, const std::vector<PortRange>& ranges) {
+    std::vector<std::string> singles;
+    std::vector<std::string> texts;
+    for (const PortRange& range : ranges) {
+      texts.push_back(range.text());
+      if (range.size() == 1)
+        singles.push_back(range.text());
+      else
+        terms.push_back(range.size() == 65535 ? protocol
+                                              : fmt::format("{0}.dst >= {1} && {0}.dst <= {2}", protocol,
+                                                            range.first, range.last));
+    }
+    if (!singles.empty()) terms.push_back(fmt::format("{}.dst == {}", protocol, match_set(singles)));
+    if (!texts.empty()) words.push_back(fmt::format("{}:{}", protocol, join(texts, ",")));
+  }
+};
+
+/// The name depends on the content, so adding a rule leaves the rows of the others alone.
+std::string security_rule_name(const std::string& side, const SecurityRule& rule,
+                               const RuleServices& services) {
+  constexpr std::size_t kLongest = 48;
+  std::string name = side + '.' + (services.words.empty() ? "all" : join(services.words, "+"));
+  if (!rule.peers.empty()) name += (side == "ingress" ? ".from:" : ".to:") + join(rule.peers, ",");
+  const bool is_ascii = std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~'; });
+  if (name.size() > kLongest || !is_ascii)
+    name = fmt::format("{}.{:08x}", is_ascii ? name.substr(0, kLongest - 9) : side, stable_number(name));
+  return as_key_part(name);
+}
+
+/// The constants that the peers of a rule stand for.
+struct PeerAddresses {
+  bool is_everything = false;
+  std::array<std::set<std::string>, 2> by_version;
+
+  void add(bool v6, std::string constant) { by_version.at(v6 ? 1 : 0).insert(std::move(constant)); }
+
+  std::string term(const char* field) const {
+    std::vector<std::string> terms;
+    for (const bool v6 : {false, true}) {
+      const std::set<std::string>& constants = by_version.at(v6 ? 1 : 0);
+      const char* const version = v6 ? "ip6" : "ip4";
+      if (constants.contains(v6 ? "::/0" : "0.0.0.0/0"))
+        terms.emplace_back(version);
+      else if (!constants.empty())
+        terms.push_back(
+            fmt::format("{}.{} == {}", version, field, match_set({constants.begin(), constants.end()})));
+    }
+    return is_everything || terms.empty() ? "ip" : any_of_terms(terms);
+  }
+};
+
+/// By backend address: the virtual addresses that lead to it.
+using VipsByBackend = std::map<Ip, std::set<Ip>>;
+
+VipsByBackend vips_by_backend(const Desired& desired) {
+  VipsByBackend vips;
+  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
+    for (const auto& [text, backends] : std::get<TextMap>(balancer.at("vips")))
+      for (const std::string& word : split(backends, ','))
+        if (const auto vip = Endpoint::parse(text), backend = Endpoint::parse(word); vip && backend)
+          vips[valid_ip(backend->address.text)].insert(valid_ip(vip->address.text));
+  return vips;
+}
+
+class GroupRules {
+ public:
+  GroupRules(Expansion& to, const Wiring& wiring, const VipsByBackend& vips, const SecurityGroupSpec& group)
+      : to_(to),
+        wiring_(wiring),
+        vips_(vips),
+        group_(group),
+        name_(port_group_name(group.name)),
+        members_(ports_of(to, '@' + name_, group.places.self).value_or(std::vector<const RowSpec*>())) {}
+
+  void add() {
+    to_.at(group_.places.at("ingress"), origin("ingress default"));
+    add_default("ingress");
+    if (std::ranges::any_of(members_, [&](const RowSpec* port) { return needs_dhcp_replies(*port); }))
+      add_acl("ingress", "ingress.dhcp", kInfrastructurePriority, kDhcpReplies, "allow");
+    for (const SecurityRule& rule : group_.ingress) add_rule("ingress", rule);
+
+    to_.at(group_.places.at("egress"), origin("egress default"));
+    if (!group_.filters_egress()) {
+      add_acl("egress", "egress.all", kRulePriority, "ip", "allow-related");
+      return;
+    }
+    add_default("egress");
+    add_acl("egress", "egress.dhcp", kInfrastructurePriority, kDhcpRequests, "allow");
+    add_acl("egress", "egress.dns", kInfrastructurePriority, "udp.dst == 53", "allow-related");
+    for (const SecurityRule& rule : group_.egress) add_rule("egress", rule);
+  }
+
+ private:
+  std::string origin(const std::string& part) const { return part + " of security group " + group_.name; }
+
+  /// OVN's own replies pass all ACLs, but those of another DHCP server do not.
+  bool needs_dhcp_replies(const RowSpec& port) const {
+    return port.text("dhcpv4-options").empty() && port.text("dhcpv6-options").empty() &&
+           (!to_.desired().find(catalog::logical_switch(), port.parent)->flag("dhcp") ||
+            ips_of(port).empty());
+  }
+
+  RowSpec* add_acl(const std::string& side, const std::string& name, int priority, const std::string& match,
+                   const char* action) {
+    const bool is_ingress = side == "ingress";
+    RowSpec* acl =
+        to_.add(catalog::acl(), name_ + '/' + name,
+                {{"direction", is_ingress ? "to-lport" : "from-lport"},
+                 {"priority", std::optional(priority)},
+                 {"match", fmt::format("{} == @{} && {}", is_ingress ? "outport" : "inport", name_, match)},
+                 {"action", action}});
+    // Egress rules then see the backend of a load balancer, not its virtual address.
+    if (acl && !is_ingress) (*acl)["options"] = TextMap{{"apply-after-lb", "true"}};
+    return acl;
+  }
+
+  void add_default(const std::string& side) {
+    const bool is_audit = group_.mode == "audit";
+    RowSpec* acl = is_audit ? add_acl(side, side + ".would-drop", kAuditPriority, "ip", "allow-related")
+                            : add_acl(side, side + ".drop", kDropPriority, "ip", "drop");
+    if (acl && (is_audit || group_.log)) log(*acl, "warning");
+  }
+
+  /// A meter keeps a flood of packets from overloading ovn-controller. Each ACL has the rate for itself.
+  void log(RowSpec& acl, const char* severity) {
+    const std::string meter = "acl-log." + to_.desired().cluster.name;
+    acl["log"] = true;
+    acl["severity"] = severity;
+    acl["meter"] = meter;
+    if (to_.desired().find(catalog::meter(), meter)) return;
+    to_.at(acl.places.self, "log limit of security groups");
+    to_.add(catalog::meter(), meter, {{"unit", "pktps"}, {"fair", true}});
+    to_.add(catalog::meter_band(), meter + "/limit", {{"action", "drop"}, {"rate", std::int64_t{100}}});
+    to_.at(acl.places.self, acl.origin);
+  }
+
+  void add_rule(const std::string& side, const SecurityRule& rule) {
+    const bool is_ingress = side == "ingress";
+    const RuleServices services(rule);
+    if (services.terms.empty() && rule.places.has("icmp")) {
+      to_.diags()
+          .error("bad-value", rule.places.at("icmp"),
+                 "a rule with only icmp = false would allow every protocol")
+          .help = "rules only allow traffic; remove this one, or name the protocols to allow";
+      return;
+    }
+    const std::string name = security_rule_name(side, rule, services);
+    if (const auto* first = names_.claim(name, group_.name, rule.places.self)) {
+      report_twice(to_.diags(), "duplicate-entry", rule.places.self,
+                   fmt::format("security group `{}` has this rule twice", group_.name), *first)
+          .help = "remove one of them";
+      return;
+    }
+    PeerAddresses peers{.is_everything = rule.peers.empty(), .by_version = {}};
+    for (const std::string& text : rule.peers)
+      if (!read_peer(text, rule.places.at(is_ingress ? "from" : "to"), peers)) return;
+    if (is_ingress) add_hairpin_sources(rule, peers);
+    std::string match = peers.term(is_ingress ? "src" : "dst");
+    if (!services.terms.empty()) match += " && " + any_of_terms(services.terms);
+    to_.at(rule.places.self, origin(side + " rule"));
+    if (RowSpec* acl = add_acl(side, name, kRulePriority, match, "allow-related"); acl && rule.log)
+      log(*acl, "info");
+  }
+
+  /// Returns false after an error. A peer without any address is an error, since it must not mean all.
+  bool read_peer(const std::string& text, const Span& place, PeerAddresses& peers) {
+    const Selector selector = Selector::parse(text);
+    if (text.starts_with('$')) return read_address_set(text, place, peers);
+    if (selector.kind == Selector::Kind::everything) return peers.is_everything = true;
+    if (Prefix::parse(text)) {
+      const auto normal = normal_text(Format::set_address, text);
+      if (normal)
+        peers.add(text.contains(':'), *normal);
+      else
+        to_.diags()
+            .error("bad-address", place,
+                   fmt::format("{} is not a network: {}", in_backticks(text), normal.error().why))
+            .help = normal.error().help;
+      return normal.has_value();
+    }
+    const auto ports = ports_of(to_, text, place);
+    if (!ports) return false;
+    std::set<Prefix> networks;
+    if (selector.kind == Selector::Kind::group) {
+      for (const bool v6 : {false, true})
+        peers.add(v6, fmt::format("${}_ip{}", port_group_name(selector.name), v6 ? 6 : 4));
+      return true;
+    }
+    if (selector.kind == Selector::Kind::whole_switch)
+      networks = wiring_.subnets_of(*to_.desired().find(catalog::logical_switch(), selector.name));
+    if (networks.empty())
+      for (const RowSpec* port : *ports)
+        for (const Ip& ip : ips_of(*port)) networks.insert(Prefix::of(ip));
+    for (const Prefix& network : networks) peers.add(network.address.v6, network.text());
+    if (networks.empty())
+      to_.diags()
+          .error("bad-address", place, in_backticks(text) + " has no IP address in the configuration")
+          .help = "give its switch a `subnet`, or name a group that contains it";
+    return !networks.empty();
+  }
+
+  bool read_address_set(const std::string& text, const Span& place, PeerAddresses& peers) {
+    const RowSpec* set = to_.desired().find(catalog::address_set(), text.substr(1));
+    if (!set) {
+      to_.diags()
+          .error("unknown-reference", place, "address set " + in_backticks(text) + " is not defined")
+          .help = "define it as [address-sets.NAME], or write `@NAME` for a group";
+      return false;
+    }
+    const std::vector<std::string>& addresses = set->texts("addresses");
+    const std::optional<Prefix> first = addresses.empty() ? Prefix{} : Prefix::parse(addresses.front());
+    if (first)
+      peers.add(first->address.v6, text);
+    else
+      to_.diags()
+          .error("bad-address", place, "address set " + in_backticks(text) + " holds MAC addresses")
+          .help = "use a set of IP addresses";
+    return first.has_value();
+  }
+
+  /// A backend that reaches itself through a load balancer sees the virtual address as the source.
+  void add_hairpin_sources(const SecurityRule& rule, PeerAddresses& peers) const {
+    if (vips_.empty()) return;
+    std::set<std::string> sources;
+    std::vector<Prefix> networks;
+    for (const std::string& text : rule.peers)
+      if (const RowSpec* group = text.starts_with('@') ? to_.desired().find(catalog::port_group(),
+                                                                            port_group_name(text.substr(1)))
+                                                       : nullptr)
+        sources.insert(group->texts("ports").begin(), group->texts("ports").end());
+    for (const std::set<std::string>& constants : peers.by_version)
+      for (const std::string& constant : constants)
+        if (const std::optional<Prefix> network = Prefix::parse(constant)) networks.push_back(*network);
+    for (const RowSpec* port : members_)
+      for (const Ip& ip : ips_of(*port)) {
+        const auto vips = vips_.find(ip);
+        if (vips == vips_.end()) continue;
+        if (sources.contains(port->key()) ||
+            std::ranges::any_of(networks, [&](const Prefix& network) { return network.contains(ip); }))
+          for (const Ip& vip : vips->second) peers.add(vip.v6, vip.text());
+      }
+  }
+
+  Expansion& to_;
+  const Wiring& wiring_;
+  const VipsByBackend& vips_;
+  const SecurityGroupSpec& group_;
+  std::string name_;
+  std::vector<const RowSpec*> members_;
+  FirstUse names_;
+};
+
+}  // namespace
+
+void expand_group_members(Expansion& to) {
+  Desired& desired = to.desired();
+  std::map<std::string, std::vector<std::string>> members;
+  for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
+    if (port.text("type") != "router" && port.text("type") != "localnet")
+      for (const std::string& group : port.texts("security-groups")) members[group].push_back(key);
+  for (const auto& [name, group] : desired.security_groups) {
+    if (!is_normal(Format::set_name, port_group_name(name))) {
+      to.diags()
+          .error("bad-name", group.places.self,
+                 fmt::format("security group {} has a name that OVN cannot use", in_backticks(name)))
+          .help = "use letters, digits, `-`, `_` and `.`, and start with a letter";
+      continue;
+    }
+    to.at(group.places.self, "security group " + name);
+    RowSpec* row = to.add(catalog::port_group(), port_group_name(name),
+                          {{"ports", std::move(members[name])}, {"exclusive", group.exclusive}});
+    if (row && group.exclusive) row->places.keys["exclusive"] = group.places.at("exclusive");
+  }
+  for (CheckSpec& check : desired.checks)
+    for (auto* endpoints : {&check.traffic.from, &check.traffic.to, &check.traffic.except})
+      for (std::string& text : *endpoints)
+        if (text.starts_with('@') && desired.security_groups.contains(text.substr(1)))
+          text = port_group_name(text);
+}
+
+void expand_security_rules(Expansion& to) {
+  if (to.desired().security_groups.empty()) return;
+  const Wiring wiring(to.desired());
+  const VipsByBackend vips = vips_by_backend(to.desired());
+  for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, wiring, vips, group).add();
+}
+
+}  // namespace kiln::config

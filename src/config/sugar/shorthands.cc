@@ -1,0 +1,91 @@
+#include "config/sugar/shorthands.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "base/diag.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+namespace kiln::config {
+namespace {
+
+bool has_shorthand_key(const RowSpec& row) {
+  return std::ranges::any_of(row.kind->sugar, [&](const RowKey& key) {
+    return key.field.name != "exclusive" && key.field.name != "partly-managed" &&
+           row.places.has(std::string(key.field.name));
+  });
+}
+
+bool names_ports(const RowSpec& balancer) {
+  return std::ranges::any_of(std::get<TextMap>(balancer.at("vips")), [](const auto& vip) {
+    return vip.second.find_first_of("@/") != std::string::npos;
+  });
+}
+
+/// Workloads take their addresses from their ports, so they change with the rows.
+void take_expanded_values(Desired& desired, const Desired& expanded) {
+  for (auto& [kind, rows] : desired.rows)
+    if (const auto fresh = expanded.rows.find(kind); fresh != expanded.rows.end()) rows = fresh->second;
+  for (auto& [name, workload] : desired.workloads)
+    if (const auto fresh = expanded.workloads.find(name); fresh != expanded.workloads.end())
+      workload = fresh->second;
+}
+
+}  // namespace
+
+bool uses_shorthands(const Desired& desired) {
+  const auto any = [&](const RowKind& kind, const auto& test) {
+    return std::ranges::any_of(desired.rows_of(kind), [&](const auto& row) { return test(row.second); });
+  };
+  const auto has_physnet_uplink = [](const RowSpec& router) {
+    return !std::ranges::all_of(router.uplinks,
+                                [](const UplinkSpec& uplink) { return uplink.places.has("bgp"); });
+  };
+  return !desired.security_groups.empty() || any(catalog::logical_switch(), has_shorthand_key) ||
+         any(catalog::logical_switch_port(), has_shorthand_key) ||
+         any(catalog::logical_router(), has_shorthand_key) ||
+         any(catalog::load_balancer(), has_shorthand_key) || any(catalog::load_balancer(), names_ports) ||
+         any(catalog::logical_router(), has_physnet_uplink);
+}
+
+void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags) {
+  auto unexpanded = std::make_shared<const Desired>(desired);
+  // Rows are copied on their first change. Copying them now keeps pointers to them valid.
+  for (const RowKind* kind : catalog::row_kinds()) desired.rows[kind->name].change();
+  Expansion to(desired, diags);
+  const Subnets subnets = expand_subnets(to);
+  if (diags.has_errors()) return;
+  const MonitorAddresses monitors = expand_port_addresses(to, subnets, live);
+  expand_group_members(to);
+  if (diags.has_errors()) return;
+  expand_dns_names(to);
+  expand_rate_limits(to);
+  expand_peers(to);
+  expand_floating_ips(to);
+  expand_forwards(to);
+  expand_load_balancers(to, monitors);
+  expand_security_rules(to);
+  expand_physnet_uplinks(to);
+  const bool allocates = std::ranges::any_of(to.rows(catalog::logical_switch_port()),
+                                             [](const auto& port) { return !port.second.allocated.empty(); });
+  if (allocates || !monitors.empty()) desired.unexpanded = std::move(unexpanded);
+}
+
+void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags) {
+  Desired expanded = *desired.unexpanded;
+  Diags found;
+  expand_shorthands(expanded, live, found);
+  if (!found.has_errors()) expand(expanded, found);
+  if (!found.has_errors()) take_expanded_values(desired, expanded);
+  // The warnings were shown when the configuration was loaded.
+  for (const Diag& diag : found.all())
+    if (diag.severity == Severity::error) diags.add(diag);
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/diag.h"
+#include "base/ip.h"
+#include "config/sugar/expand.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+/// Subnets, security groups, uplinks and the other shorthands of logical networks. Each has a file here.
+
+namespace kiln::config {
+
+/// The addresses that the live northbound database has.
+struct LiveAddresses {
+  std::map<std::string, std::vector<Ip>> of_port;  ///< those that a port keeps, by its key
+  std::map<std::string, std::set<Ip>> on_switch;   ///< those of all its ports, also of unmanaged ones
+};
+
+bool uses_shorthands(const Desired& desired);
+
+/// Expands the shorthands of logical networks to plain rows. Every reference must be defined.
+void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags);
+
+/// Expands `desired.unexpanded` again, so that ports keep their live addresses, and updates the rows and
+/// workloads of `desired`. If that fails, `desired` is unchanged.
+void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags);
+
+/// One subnet of a switch.
+struct Subnet {
+  Prefix network;
+  Ip gateway;        ///< also the address of the DHCP server, so it is reserved even without a router
+  std::string dhcp;  ///< its DHCP option set, or ""
+};
+/// By switch.
+using Subnets = std::map<std::string, std::vector<Subnet>>;
+/// The source addresses of health checks, each with the length of its subnet, by switch.
+using MonitorAddresses = std::map<std::string, std::vector<Prefix>>;
+
+// The steps of expand_shorthands(), in its order.
+Subnets expand_subnets(Expansion& to);
+MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live);
+void expand_group_members(Expansion& to);
+void expand_dns_names(Expansion& to);
+void expand_rate_limits(Expansion& to);
+void expand_peers(Expansion& to);
+void expand_floating_ips(Expansion& to);
+void expand_forwards(Expansion& to);
+void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
+void expand_security_rules(Expansion& to);
+void expand_physnet_uplinks(Expansion& to);
+
+/// Adds the port `localnet`, which bridges a switch to a physical network.
+void add_localnet(Expansion& to, const std::string& on, const std::string& physnet, std::optional<int> vlan);
+/// The domain of a switch's ports, or "" if they have no DNS names.
+std::string dns_domain_of(const RowSpec& on);
+
+}  // namespace kiln::config

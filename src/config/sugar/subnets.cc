@@ -1,0 +1,233 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/address_pool.h"
+#include "base/diag.h"
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/bgp.h"
+#include "model/row.h"
+
+// `subnet` of a switch: its gateway, DHCP option sets and router advertisements. Also its `physnet`.
+
+namespace kiln::config {
+namespace {
+
+/// Leaves room for Geneve on an underlay with an MTU of 1500, and is the default of workloads.
+constexpr int kOverlayMtu = 1400;
+
+class SubnetExpansion {
+ public:
+  SubnetExpansion(Expansion& to, const Wiring& wiring, RowSpec& on) : to_(to), on_(on) {
+    for (const RowSpec* port : wiring.router_ports_on(on.name))
+      if (!router_port_ && (on.text("router").empty() || port->parent == on.text("router")))
+        router_port_ = &to.desired().row(catalog::logical_router_port(), port->key());
+  }
+
+  std::vector<Subnet> expand() && {
+    add_localnet_port();
+    if (on_.texts("subnet").empty()) {
+      refuse_keys_that_need_a_subnet();
+      return {};
+    }
+    for (const std::string& text : on_.texts("subnet")) read_subnet(valid_prefix(text));
+    read_gateways();
+    connect_router();
+    to_.at(on_.places.at("subnet"), "subnet of switch " + on_.name);
+    if (on_.flag("dhcp"))
+      for (Subnet& subnet : subnets_) add_dhcp(subnet);
+    return std::move(subnets_);
+  }
+
+ private:
+  Diag& refuse(const char* slug, const char* key, std::string message) {
+    return to_.diags().error(slug, on_.places.at(key), std::move(message));
+  }
+
+  void refuse_keys_that_need_a_subnet() {
+    for (const char* const key : {"router", "gateway", "pool", "dhcp", "dhcp-options", "dhcpv6-options",
+                                  "ipv6-mode", "mtu", "dns-servers"})
+      if (on_.places.has(key))
+        refuse("missing-key", key, fmt::format("switch `{}` has `{}`, but no `subnet`", on_.name, key)).help =
+            "add subnet = \"10.0.1.0/24\"";
+  }
+
+  void add_localnet_port() {
+    const auto& vlan = std::get<std::optional<int>>(on_.at("vlan"));
+    if (on_.text("physnet").empty()) {
+      if (vlan)
+        refuse("missing-key", "vlan", "switch `" + on_.name + "` has `vlan`, but no `physnet`").help =
+            "add physnet = \"public\"";
+      return;
+    }
+    to_.at(on_.places.at("physnet"), "physical network of switch " + on_.name);
+    add_localnet(to_, on_.name, on_.text("physnet"), vlan);
+  }
+
+  bool uses_slaac() const { return on_.text("ipv6-mode") != "dhcpv6-stateful"; }
+
+  void read_subnet(const Prefix& network) {
+    const int longest = network.address.width() - 2;
+    const IpRange hosts = IpRange::hosts_of(network);
+    if (network.length > longest || !hosts.first.is_unicast())
+      refuse("bad-address", "subnet", "subnet " + network.text() + " has no room for a gateway and a host")
+          .help = fmt::format("use a unicast network with a prefix length of at most {}", longest);
+    else if (network.address.v6 && uses_slaac() && network.length != 64)
+      refuse("bad-address", "subnet",
+             "SLAAC needs a subnet of length 64, but the subnet is " + network.text())
+          .help = "use a /64, or remove `ipv6-mode`";
+    for (const Subnet& other : subnets_)
+      if (other.network.contains(network.address) || network.contains(other.network.address))
+        refuse("bad-address", "subnet",
+               fmt::format("subnets {} and {} overlap", other.network.text(), network.text()))
+            .help = "remove one of them";
+    subnets_.push_back({.network = network, .gateway = hosts.first, .dhcp = ""});
+  }
+
+  Subnet* subnet_with(const Ip& ip) {
+    const auto found = std::ranges::find_if(
+        subnets_, [&](const Subnet& subnet) { return IpRange::hosts_of(subnet.network).contains(ip); });
+    return found == subnets_.end() ? nullptr : &*found;
+  }
+
+  void read_gateways() {
+    if (router_port_)
+      for (const std::string& text : router_port_->texts("networks"))
+        if (const Ip ip = valid_prefix(text).address; Subnet* subnet = subnet_with(ip)) subnet->gateway = ip;
+    std::set<Prefix> seen;
+    for (const std::string& text : on_.texts("gateway")) {
+      Subnet* subnet = subnet_with(valid_ip(text));
+      if (subnet && seen.insert(subnet->network).second)
+        subnet->gateway = valid_ip(text);
+      else
+        refuse("bad-address", "gateway",
+               fmt::format("gateway {} is {} of switch `{}`", text,
+                           subnet ? "the second gateway in a subnet" : "not a host address in a subnet",
+                           on_.name))
+            .help = "give at most one gateway for each of " + join(on_.texts("subnet"), ", ");
+    }
+  }
+
+  /// A router port that the user attached to the switch is used instead of a new one.
+  void connect_router() {
+    to_.at(on_.places.at(on_.places.has("router") ? "router" : "subnet"), "gateway of switch " + on_.name);
+    if (!router_port_ && !on_.text("router").empty())
+      router_port_ = to_.add(catalog::logical_router_port(), on_.text("router") + '/' + on_.name,
+                             {{"switch", on_.name}});
+    if (!router_port_) return;
+    std::vector<std::string> networks;
+    for (const Subnet& subnet : subnets_)
+      networks.push_back(with_length(subnet.gateway, subnet.network.length));
+    to_.set_default(*router_port_, "networks", std::move(networks));
+    const auto v6 = std::ranges::find(subnets_, true, [](const Subnet& subnet) { return subnet.gateway.v6; });
+    if (v6 != subnets_.end()) advertise(*v6);
+  }
+
+  void advertise(const Subnet& subnet) {
+    constexpr int kLeastMtu = 1280;
+    if (mtu().value_or(kLeastMtu) < kLeastMtu)
+      refuse(
+          "out-of-range", "mtu",
+          fmt::format("switch `{}` has an IPv6 subnet, so `mtu` must be at least {}", on_.name, kLeastMtu));
+    std::string mode = on_.flag("dhcp") ? on_.text("ipv6-mode") : "slaac";
+    // Without DHCP, only `ipv6-mode` makes hosts configure an address, which their port then has too.
+    if (!on_.flag("dhcp") && !uses_slaac()) mode = "dhcpv6-stateful";
+    std::ranges::replace(mode, '-', '_');
+    TextMap settings{{"address_mode", mode}, {"send_periodic", "true"}};
+    if (const std::optional<int> size = mtu()) settings["mtu"] = std::to_string(*size);
+    if (const std::vector<std::string> servers = dns_servers(subnet); !servers.empty())
+      settings["rdnss"] = servers.front();
+    if (const std::string domain = dns_domain_of(on_); !domain.empty()) settings["dnssl"] = domain;
+    std::get<TextMap>((*router_port_)["ipv6-ra-configs"]).merge(settings);
+  }
+
+  std::optional<int> mtu() const {
+    const auto& given = std::get<std::optional<int>>(on_.at("mtu"));
+    return given || !on_.text("physnet").empty() ? given : std::optional(kOverlayMtu);
+  }
+
+  /// OVN answers queries to any address, but a host sends none unless the address resolves to a MAC address.
+  std::vector<std::string> dns_servers(const Subnet& subnet) const {
+    std::vector<std::string> servers = on_.texts("dns-servers");
+    if (servers.empty() && router_port_ && on_.flag("dns")) return {subnet.gateway.text()};
+    std::erase_if(servers, [&](const std::string& text) { return valid_ip(text).v6 != subnet.gateway.v6; });
+    return servers;
+  }
+
+  std::string server_mac() const {
+    const std::string& cluster = to_.desired().cluster.name;
+    if (!router_port_) return stable_mac(cluster, "dhcp." + on_.name);
+    return router_port_->text("mac").empty() ? stable_mac(cluster, router_port_->row_name())
+                                             : router_port_->text("mac");
+  }
+
+  TextMap generated_dhcp_options(const Subnet& subnet) const {
+    const bool v6 = subnet.gateway.v6;
+    TextMap options;
+    if (const auto servers = dns_servers(subnet); !servers.empty())
+      options["dns_server"] = match_set(servers);
+    if (const std::string domain = dns_domain_of(on_); !domain.empty())
+      options[v6 ? "domain_search" : "domain_name"] = match_string(domain);
+    options["server_id"] = v6 ? server_mac() : subnet.gateway.text();
+    if (v6) {
+      if (uses_slaac()) options["dhcpv6_stateless"] = "true";
+      return options;
+    }
+    options["server_mac"] = server_mac();
+    options["lease_time"] = "3600";
+    if (router_port_ || on_.places.has("gateway") || on_.places.has("physnet"))
+      options["router"] = subnet.gateway.text();
+    if (const std::optional<int> size = mtu()) options["mtu"] = std::to_string(*size);
+    return options;
+  }
+
+  void add_dhcp(Subnet& subnet) {
+    if (subnet.gateway.v6 && on_.text("ipv6-mode") == "slaac") return;
+    const std::string overrides = subnet.gateway.v6 ? "dhcpv6-options" : "dhcp-options";
+    TextMap options = std::get<TextMap>(on_.at(overrides));
+    options.merge(generated_dhcp_options(subnet));
+    subnet.dhcp = on_.name + '.' + as_key_part(subnet.network.text());
+    RowSpec* set = to_.add(catalog::dhcp_options(), subnet.dhcp,
+                           {{"cidr", subnet.network.text()}, {"options", std::move(options)}});
+    if (!set) return;
+    for (const auto& [name, value] : std::get<TextMap>(on_.at(overrides)))
+      set->places.keys["options." + name] = on_.places.at(fmt::format("{}.{}", overrides, name));
+  }
+
+  Expansion& to_;
+  const RowSpec& on_;
+  RowSpec* router_port_ = nullptr;
+  std::vector<Subnet> subnets_;
+};
+
+}  // namespace
+
+void add_localnet(Expansion& to, const std::string& on, const std::string& physnet, std::optional<int> vlan) {
+  to.add(catalog::logical_switch_port(), on + "/localnet",
+         {{"type", "localnet"},
+          {"addresses", std::vector<std::string>{"unknown"}},
+          {"options", TextMap{{"network_name", physnet}}},
+          {"tag-request", vlan}});
+}
+
+Subnets expand_subnets(Expansion& to) {
+  const Wiring wiring(to.desired());
+  Subnets subnets;
+  for (auto& [name, on] : to.rows(catalog::logical_switch()))
+    if (std::vector<Subnet> own = SubnetExpansion(to, wiring, on).expand(); !own.empty())
+      subnets[name] = std::move(own);
+  return subnets;
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,185 @@
+#include "config/sugar/wiring.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/diag.h"
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/checks/topology.h"
+#include "config/decoding/format.h"
+#include "config/sugar/expand.h"
+#include "model/row.h"
+#include "model/spec.h"
+#include "model/traffic.h"
+
+namespace kiln::config {
+namespace {
+
+bool is_gateway_port(const RowSpec& router_port) {
+  return !router_port.text("ha-chassis-group").empty();
+}
+
+void report_undefined_ports(Expansion& to, const std::string& text, const Span& place) {
+  constexpr std::size_t kMostSuggestions = 100;  // each one compares all names
+  Diag& diag = to.diags().error("unknown-reference", place, in_backticks(text) + " is not defined");
+  diag.help = "write a port as `SWITCH/PORT`, the ports of a switch as `SWITCH/*`, or a group as `@GROUP`";
+  if (to.diags().size() > kMostSuggestions) return;
+  std::vector<std::string> names;
+  std::vector<std::string> meant;
+  for (const auto& [name, group] : to.rows(catalog::port_group()))
+    (name == text ? meant : names).push_back('@' + name);
+  for (const auto& [name, row] : to.rows(catalog::logical_switch()))
+    (name == text ? meant : names).push_back(name + "/*");
+  for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
+    (port.name == text ? meant : names).push_back(key);
+  if (meant.empty()) meant = near_names(text, names);
+  if (!meant.empty()) diag.help = "did you mean `" + meant.front() + "`?";
+}
+
+}  // namespace
+
+Wiring::Wiring(const Desired& desired) {
+  const auto attach = [&](const RowSpec& port, const std::string& on) {
+    router_ports_[on].push_back(&port);
+    if (!is_gateway_port(port)) switches_[port.parent].insert(on);
+  };
+  std::map<std::string, const RowSpec*> by_name;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
+    if (port.text("switch").empty())
+      by_name[port.row_name()] = &port;
+    else
+      attach(port, port.text("switch"));
+  if (by_name.empty()) return;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
+    if (const auto peer = by_name.find(map_entry(port, "options", "router-port")); peer != by_name.end())
+      attach(*peer->second, port.parent);
+}
+
+const std::vector<const RowSpec*>& Wiring::router_ports_on(const std::string& on) const {
+  static const std::vector<const RowSpec*> kNoPorts;
+  const auto found = router_ports_.find(on);
+  return found == router_ports_.end() ? kNoPorts : found->second;
+}
+
+const std::set<std::string>& Wiring::inner_switches(const std::string& router) const {
+  static const std::set<std::string> kNoSwitches;
+  const auto found = switches_.find(router);
+  return found == switches_.end() ? kNoSwitches : found->second;
+}
+
+std::set<Prefix> Wiring::subnets_of(const RowSpec& on) const {
+  std::set<Prefix> subnets;
+  for (const std::string& text : on.texts("subnet")) subnets.insert(valid_prefix(text));
+  if (!subnets.empty()) return subnets;
+  for (const RowSpec* port : router_ports_on(on.name))
+    for (const std::string& text : port->texts("networks")) subnets.insert(valid_prefix(text).network());
+  return subnets;
+}
+
+std::set<Prefix> networks_behind(const Desired& desired, const RowSpec& router) {
+  std::set<Prefix> networks;
+  for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
+    if (!is_gateway_port(*port) && port->text("peer").empty())
+      for (const std::string& text : port->texts("networks")) networks.insert(valid_prefix(text).network());
+  return networks;
+}
+
+void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place) {
+  if (router.flag("partly-managed")) return;
+  for (const RowSpec* port : to.desired().rows_in(router, catalog::logical_router_port()))
+    for (const std::string& text : port->texts("networks"))
+      if (valid_prefix(text).contains(ip)) return;
+  for (const RowSpec* route : to.desired().rows_in(router, catalog::static_route()))
+    if (const Prefix prefix = valid_prefix(route->text("ip-prefix"));
+        prefix.length > 0 && prefix.contains(ip))
+      return;
+  to.diags()
+      .error("bad-address", place,
+             fmt::format("router `{}` has no network or route that leads to {}", router.name, ip.text()))
+      .help = fmt::format("set router = \"{}\" on the switch that has this address", router.name);
+}
+
+std::vector<Ip> ips_of(const RowSpec& port) {
+  std::vector<Ip> ips;
+  for (const std::string& entry : port.texts("addresses"))
+    for (const std::string& word : split(entry, ' '))
+      if (const std::optional<Ip> ip = Ip::parse(word)) ips.push_back(*ip);
+  return ips;
+}
+
+std::optional<Ip> first_ip(const RowSpec& port, bool v6) {
+  for (const Ip& ip : ips_of(port))
+    if (ip.v6 == v6) return ip;
+  return std::nullopt;
+}
+
+std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,
+                                                    const Span& place) {
+  const Desired& desired = to.desired();
+  const RowKind& kind = catalog::logical_switch_port();
+  const Selector selector = Selector::parse(text);
+  std::vector<const RowSpec*> ports;
+  if (selector.kind == Selector::Kind::group) {
+    if (const RowSpec* group = desired.find(catalog::port_group(), port_group_name(selector.name))) {
+      for (const std::string& key : group->texts("ports")) ports.push_back(desired.find(kind, key));
+      return ports;
+    }
+  } else if (selector.kind == Selector::Kind::whole_switch) {
+    if (const RowSpec* on = desired.find(catalog::logical_switch(), selector.name)) {
+      ports = desired.rows_in(*on, kind);
+      std::erase_if(ports, [](const RowSpec* port) { return !port->text("type").empty(); });
+      return ports;
+    }
+  } else if (const RowSpec* port = desired.find(kind, text)) {
+    ports.push_back(port);
+    return ports;
+  }
+  report_undefined_ports(to, text, place);
+  return std::nullopt;
+}
+
+std::string port_group_name(std::string security_group) {
+  std::ranges::replace(security_group, '-', '_');
+  return security_group;
+}
+
+std::string as_key_part(std::string text) {
+  std::ranges::replace(text, '/', '_');
+  return text;
+}
+
+std::string match_string(const std::string& text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
+std::string match_set(const std::vector<std::string>& constants) {
+  return constants.size() == 1 ? constants.front() : '{' + join(constants, ", ") + '}';
+}
+
+Ip valid_ip(const std::string& text) {
+  return Ip::parse(text).value_or(Ip{});
+}
+
+Prefix valid_prefix(const std::string& text) {
+  return Prefix::parse(text).value_or(Prefix{});
+}
+
+std::string with_length(const Ip& ip, int length) {
+  return ip.text() + '/' + std::to_string(length);
+}
+
+}  // namespace kiln::config

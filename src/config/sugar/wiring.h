@@ -1,0 +1,68 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/diag.h"
+#include "base/ip.h"
+#include "config/sugar/expand.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+/// Queries and text that several shorthands need.
+
+namespace kiln::config {
+
+/// How switches and routers are connected, while shorthands are expanded. It points into the configuration.
+class Wiring {
+ public:
+  explicit Wiring(const Desired& desired);
+
+  /// The router ports that are attached to a switch.
+  const std::vector<const RowSpec*>& router_ports_on(const std::string& on) const;
+  /// The switches of a router, except those behind its gateway ports.
+  const std::set<std::string>& inner_switches(const std::string& router) const;
+  /// The `subnet` of a switch, or else the networks of its router ports.
+  std::set<Prefix> subnets_of(const RowSpec& on) const;
+
+ private:
+  std::map<std::string, std::vector<const RowSpec*>> router_ports_;
+  std::map<std::string, std::set<std::string>> switches_;
+};
+
+/// The networks of a router's ports, except its gateway ports and the links to its peers.
+std::set<Prefix> networks_behind(const Desired& desired, const RowSpec& router);
+
+/// Reports an error at `place` unless a port or a route of the router, other than a default route, leads to
+/// `ip`.
+void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place);
+
+/// The IP addresses in `addresses` of a switch port.
+std::vector<Ip> ips_of(const RowSpec& port);
+std::optional<Ip> first_ip(const RowSpec& port, bool v6);
+
+/// The ports that `@group`, `switch/*` or `switch/port` names. If it names nothing that is defined, this
+/// reports an error at `place` and returns nothing.
+std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,
+                                                    const Span& place);
+
+/// The name of the port group of a security group. OVN allows no hyphen in it.
+std::string port_group_name(std::string security_group);
+
+/// Text as part of a row's key, which cannot contain a slash.
+std::string as_key_part(std::string text);
+/// A string constant of the match language.
+std::string match_string(const std::string& text);
+/// One constant, or several in braces.
+std::string match_set(const std::vector<std::string>& constants);
+
+/// Parses text that the decoder has validated.
+Ip valid_ip(const std::string& text);
+Prefix valid_prefix(const std::string& text);
+/// "10.0.1.1/24". Unlike Prefix::text(), it always has the length.
+std::string with_length(const Ip& ip, int length);
+
+}  // namespace kiln::config

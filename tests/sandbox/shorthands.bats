@@ -1,0 +1,193 @@
+#!/usr/bin/env bats
+# Subnets, security groups, uplinks, load balancers and peering, with real packets.
+# shellcheck disable=SC2016,SC2154 # rules contain `$`; sandbox.bash sets $file and $root
+
+load sandbox
+
+setup() { own_directory; }
+
+teardown() {
+  [ -z "${server:-}" ] || kill "$server"
+  end_sandboxes
+}
+
+check() { printf '[[checks]]\nfrom = "%s"\nto = "%s"\n%s\nexpect = "%s"\n' "$1" "$2" "$3" "${4:-allow}" >> "$file"; }
+on_each_release() {
+  for release in 23.03 25.03 26.03; do
+    kiln sandbox fetch --ovn "$release"
+    "$@" "$release"
+  done
+}
+passes() { kiln test --ovn "$1"; }
+
+# deploy [RELEASE]: applies the file to a new sandbox.
+deploy() {
+  kiln sandbox down > /dev/null 2>&1 || true
+  kiln sandbox up --ovn "${1:-25.03}"
+  eval "$(kiln sandbox env)"
+  apply --sandbox
+}
+plug() {
+  local port
+  for port; do
+    ovs-vsctl add-port br-int "$port" -- set Interface "$port" type=dummy "external_ids:iface-id=$port" "options:pstream=punix:$TMPDIR/$port"
+    ovn-nbctl --timeout=60 wait-until Logical_Switch_Port "$port" up=true
+  done
+  ovn-nbctl --timeout=60 --wait=hv sync
+}
+word_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f"$2"; } # PORT 1 is the MAC address, 2 the first IP address
+host() { "$root/tests/sandbox/host.py" "$TMPDIR/$1" "$(word_of "$1" 1)" "${@:2}"; }
+hexadecimal() { python3 -c 'import ipaddress, sys; print(ipaddress.ip_address(sys.argv[1]).packed.hex())' "$1"; }
+prints() { "${@:2}" | grep -x "$1"; }
+
+@test "the examples pass on each release" {
+  for example in cloud dual-stack vlan; do
+    cp "$root/examples/$example.toml" "$file"
+    run -0 kiln validate
+    [[ $output != *warning* ]]
+    on_each_release passes
+  done
+}
+
+@test "the cloud survives its active gateway, and a failed check names the rule as it is written" {
+  cp "$root/examples/cloud.toml" "$file"
+  run -0 kiln test --down n1
+  shows "moved from n1 to n2"
+  run -1 kiln trace web/web1 db/db1 tcp/22
+  shows "ingress default of security group db*kiln.toml:$(grep -n 'tcp = 5432 }' "$file" | cut -d: -f1)"
+}
+
+@test "security groups hold across routers and through load balancers" {
+  cat > "$file" << 'TOML'
+[cluster]
+name = "shop"
+[routers]
+front.peers = "back"
+back = {}
+[switches.web]
+subnet = ["10.0.1.0/24", "fd00:1::/64"]
+router = "front"
+ports."web[1-2]".security-groups = "web-tier"
+ports.both.security-groups = ["web-tier", "ssh"]
+ports.api.security-groups = "api"
+ports.plain = {}
+[switches.db]
+subnet = ["10.0.2.0/24", "fd00:2::/64"]
+router = "back"
+ports.db1.security-groups = "db"
+ports.admin.ip = "10.0.2.7"
+ports.watched.security-groups = "watched"
+[address-sets.admins]
+addresses = ["10.0.2.7"]
+[security-groups]
+web-tier = { ingress = [{ from = "@web-tier", tcp = 80 }], egress = [{ to = "@db", tcp = "5432-5433" }, { to = ["@api", "@web-tier"], tcp = [80, 8080] }] }
+api.ingress = [{ from = "web/*", tcp = 8080 }]
+ssh = { ingress = [{ from = "$admins", tcp = 22 }], egress = [] }
+db = { ingress = [{ from = "@web-tier", tcp = 5432 }], log = true }
+watched = { mode = "audit", egress = [] }
+[load-balancers.inside]
+router = "front"
+vips = { "10.0.9.1:80" = "@api:8080", "10.0.9.2:80" = "@web-tier", "10.0.9.3:80" = "web/plain:8080" }
+TOML
+  check @web-tier @db 'tcp = 5432'
+  check @web-tier @db 'tcp = [22, 5433]' deny
+  check web/plain @db 'tcp = "1-65535"' deny
+  check @web-tier 10.0.9.1 'tcp = 80'
+  check @web-tier 10.0.9.2 'tcp = 80'
+  check @web-tier 10.0.9.3 'tcp = 80' deny
+  check web/plain 10.0.9.2 'tcp = 80' deny
+  check 10.0.2.7 web/both 'tcp = 22'
+  check db/admin 'web/web[1-2]' 'tcp = 22' deny
+  check db/watched db/admin 'icmp = true'
+  check web/plain db/watched 'udp = 9'
+  on_each_release passes
+}
+
+services() {
+  deploy "$1"
+  plug web-a desk-c
+  eventually 60 prints "6=0a000101" "$root/tests/sandbox/dhcp_discover.py" "$TMPDIR/web-a" "$(word_of web-a 1)"
+  eventually 60 prints "$(word_of web-a 3)" host web-a dhcpv6
+  eventually 60 prints flags=80 host web-a router
+  eventually 60 prints "3=40c0.*fd000002000000000000000000000000" host desk-c router
+  eventually 60 prints "$(hexadecimal "$(word_of desk-c 2)")" host web-a dns "$(word_of web-a 2)" 10.0.1.1 C.desk.internal 1
+  eventually 60 prints "$(hexadecimal "$(word_of web-a 3)")" host desk-c dns "$(word_of desk-c 2)" 192.0.2.53 a.shop.example 28
+}
+
+@test "DHCP, router advertisements and DNS pass a group that allows nothing" {
+  cat > "$file" << 'TOML'
+[cluster]
+name = "shop"
+[routers.r]
+[defaults.port]
+security-groups = "closed"
+[security-groups.closed]
+egress = []
+[switches.web]
+subnet = ["10.0.1.0/24", "fd00:1::/64"]
+router = "r"
+dns-domain = "shop.example"
+ports.a = {}
+[switches.desk]
+subnet = ["10.0.2.0/24", "fd00:2::/64"]
+ipv6-mode = "slaac"
+router = "r"
+ports.c = {}
+TOML
+  on_each_release services
+}
+
+# received FROM TO: how many of 200 large packets arrive.
+received() {
+  host "$2" count > count 2> listening &
+  eventually 60 grep -q listening listening
+  host "$1" flood "$(word_of "$1" 2)" "$(word_of "$2" 2)" "$(word_of "$2" 1)"
+  wait "$!"
+  rm listening
+  cat count
+}
+
+@test "a rate limit drops the excess in its direction, and audit mode logs" {
+  cat > "$file" << 'TOML'
+[cluster]
+name = "shop"
+[switches.s]
+subnet = "10.0.1.0/24"
+ports.slow.egress-rate-limit = "10 kbit/s"
+ports.other.security-groups = "watched"
+[security-groups.watched]
+mode = "audit"
+TOML
+  deploy
+  plug s-slow s-other
+  [ "$(received s-slow s-other)" -lt 50 ]
+  [ "$(received s-other s-slow)" -gt 100 ]
+  eventually 30 grep 'name="watched/ingress.would-drop", verdict=allow' "$OVN_RUNDIR/ovn-controller.log"
+}
+
+backend_health() { kiln status --sandbox --json | field vips.0.health; }
+
+@test "status shows the health of each backend" {
+  cat > "$file" << 'TOML'
+[cluster]
+name = "shop"
+[routers.r]
+[switches.s]
+subnet = "10.0.1.0/24"
+router = "r"
+ports."web[1-3]" = { ip = "10.0.1.{n+10}", security-groups = "web" }
+[security-groups.web]
+[load-balancers.shop]
+router = "r"
+vips."10.0.9.1:443" = "@web"
+health-check = true
+health-check-options = { interval = "1", timeout = "1" }
+TOML
+  deploy
+  plug s-web1 s-web2
+  "$root/tests/sandbox/host.py" "$TMPDIR/s-web1" "$(word_of s-web1 1)" serve 3>&- &
+  server=$!
+  eventually 90 prints '{"10.0.1.11:443": "online", "10.0.1.12:443": "offline", "10.0.1.13:443": "[a-z]*"}' backend_health
+  run kiln status --sandbox
+  shows "10.0.1.12:443 10.0.9.1:443 offline"
+}
