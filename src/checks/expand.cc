@@ -19,6 +19,7 @@
 #include "checks/ip.h"
 #include "checks/network.h"
 #include "checks/probe.h"
+#include "checks/variants.h"
 #include "engine/proof/checks.h"
 #include "model/traffic.h"
 
@@ -137,6 +138,18 @@ struct ServiceClass {
   std::uint64_t size = 1;
 };
 
+/// A DHCP port is not probed from every source port, so it stands only for itself.
+void add_class(Protocol protocol, const PortClass& ports, std::vector<ServiceClass>& services) {
+  bool has_sample = false;
+  for (PortRange rest : ports.ranges) {
+    for (; !has_sample && rest.first <= rest.last; ++rest.first) {
+      services.push_back({{protocol, rest.first}});
+      has_sample = dhcp_ports(services.back().sample) == 0;
+    }
+    if (rest.first <= rest.last) services.back().size += rest.size();
+  }
+}
+
 std::vector<ServiceClass> services_of(const TrafficSpec& traffic, const Distinctions& distinctions) {
   constexpr std::size_t kShortRange = 8;
   std::vector<ServiceClass> services;
@@ -149,10 +162,8 @@ std::vector<ServiceClass> services_of(const TrafficSpec& traffic, const Distinct
       for (int port = range.first; range.size() <= kShortRange && port <= range.last; ++port)
         if (listed.insert(port).second) services.push_back({{protocol, port}});
     }
-    for (const PortClass& ports : distinctions.port_classes(protocol, long_ranges)) {
-      services.push_back({{protocol, ports.sample}, 0});
-      for (const PortRange& range : ports.ranges) services.back().size += range.size();
-    }
+    for (const PortClass& ports : distinctions.port_classes(protocol, long_ranges))
+      add_class(protocol, ports, services);
   }
   if (traffic.icmp) services.push_back({});
   return services;

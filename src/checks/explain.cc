@@ -19,6 +19,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "checks/adapt.h"
+#include "checks/first_hop.h"
 #include "checks/network.h"
 #include "ovsdb/operation.h"
 
@@ -112,14 +113,26 @@ std::string why_dropped_in(const std::string& stage) {
   return "drops the packet in the stage " + stage;
 }
 
-/// The port by which a packet leaves a switch.
+/// The port by which a packet leaves a switch. Its MAC address selects the port, which may be a host that
+/// forwards it. The IP address counts too, because a trace does not show the MAC address of a hairpin.
 PortChoice outport_of(const AclHit& hit, bool v6, const Network& network) {
   PortChoice choice;
+  for (const Number mac : hit.packet.values.at("eth.dst"))
+    for (const auto& [label, port] : network.ports())
+      if (port.on == hit.on && port.macs.contains(static_cast<Mac>(mac))) choice.hosts.push_back(&port);
+  choice.link = choice.hosts.empty();
   for (const Number address : hit.packet.values.at(v6 ? "ip6.dst" : "ip4.dst"))
     for (const Port* const port : network.owners({v6, address}))
       if (port->on == hit.on) choice.hosts.push_back(port);
-  choice.link = choice.hosts.empty();
   return choice;
+}
+
+/// The port by which a request or its reply enters OVN. For an outside end, it can be a host that forwards.
+PortChoice inport_of(const Probe& probe, const Outcome& outcome, bool is_request, const Network& network) {
+  const Ip destination = probe.via ? probe.via->ip : probe.to.ip;
+  const auto sender = network.ports().find(
+      is_request ? first_hops(probe.from, destination, network).at(outcome.first_hop).interface : outcome.receiver);
+  return sender == network.ports().end() ? PortChoice{{}, true} : PortChoice{{&sender->second}};
 }
 
 std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
@@ -298,9 +311,7 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
     std::vector<Hop>& hops = is_request ? path.request : path.reply;
     if (std::ranges::any_of(hops, &Hop::drops)) continue;
     AclHit sent{{}, {}, is_request, (is_request ? rules_.request_of(probe) : rules_.reply_of(probe)).packet};
-    const auto sender = testbed_.network().ports().find(is_request ? probe.from.port : outcome.receiver);
-    sent.packet.inport =
-        sender == testbed_.network().ports().end() ? PortChoice{{}, true} : PortChoice{{&sender->second}};
+    sent.packet.inport = inport_of(probe, outcome, is_request, testbed_.network());
     std::vector<AclHit> ignored;
     KILN_TRY_ASSIGN(
         hops, follow(flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,

@@ -17,7 +17,7 @@ namespace {
 
 using Kind = Frame::Kind;
 
-constexpr unsigned kIcmp4 = IPPROTO_ICMP, kIcmp6 = IPPROTO_ICMPV6;
+constexpr unsigned kProtocolIcmp4 = IPPROTO_ICMP, kProtocolIcmp6 = IPPROTO_ICMPV6;
 constexpr unsigned kSyn = kTcpSyn, kReset = 0x04, kAck = kTcpAck;
 constexpr unsigned kEcho4 = 8, kEchoReply4 = 0, kEcho6 = 128, kEchoReply6 = 129;
 constexpr unsigned kNeighbourSolicitation = 135, kNeighbourAdvertisement = 136;
@@ -48,7 +48,7 @@ std::string ip_packet(const Ip& source, const Ip& destination, unsigned protocol
                       std::string segment, std::size_t checksum_at) {
   const std::string addresses = bytes_of(source) + bytes_of(destination);
   const std::string pseudo_header =
-      protocol == kIcmp4 ? "" : addresses + two_bytes(protocol) + two_bytes(segment.size());
+      protocol == kProtocolIcmp4 ? "" : addresses + two_bytes(protocol) + two_bytes(segment.size());
   segment.replace(checksum_at, 2, checksum(pseudo_header + segment));
   const auto hop_limit = static_cast<unsigned>(fields.ttl);
   const auto traffic_class = static_cast<unsigned>(fields.dscp << 2 | fields.ecn);
@@ -78,7 +78,7 @@ std::string data_packet(const Frame& frame) {
   if (frame.protocol == Protocol::udp)
     return packet(IPPROTO_UDP, ports + two_bytes(8 + payload.size()) + two_bytes(0) + payload, 6);
   const unsigned type = frame.source.v6 ? (asks ? kEcho6 : kEchoReply6) : (asks ? kEcho4 : kEchoReply4);
-  return packet(frame.source.v6 ? kIcmp6 : kIcmp4,
+  return packet(frame.source.v6 ? kProtocolIcmp6 : kProtocolIcmp4,
                 two_bytes(type << 8) + two_bytes(0) + port_bytes(frame.source_port) + two_bytes(1) + payload,
                 2);
 }
@@ -95,7 +95,8 @@ std::string neighbour_packet(const Frame& frame) {
                               two_bytes(0) + to_bytes(asks ? 0 : 0x60000000, 4) +
                               bytes_of(asks ? frame.destination : frame.source) +
                               two_bytes(asks ? 0x0101 : 0x0201) + own_mac;
-  return ip_packet(frame.source, asks ? solicited_node : frame.destination, kIcmp6, {.ttl = 255}, message, 2);
+  return ip_packet(frame.source, asks ? solicited_node : frame.destination, kProtocolIcmp6, {.ttl = 255},
+                   message, 2);
 }
 
 /// Reads big-endian fields. A field beyond the end reads as 0 and makes the frame invalid.
@@ -172,7 +173,7 @@ bool read_ip(FieldReader& in, bool v6, Frame& frame) {
   frame.source = in.ip(v6);
   frame.destination = in.ip(v6);
   if (!v6 && header_words != 5) return false;
-  if (protocol == (v6 ? kIcmp6 : kIcmp4)) return read_icmp(in, frame);
+  if (protocol == (v6 ? kProtocolIcmp6 : kProtocolIcmp4)) return read_icmp(in, frame);
   if (protocol != IPPROTO_TCP && protocol != IPPROTO_UDP) return false;
   frame.protocol = protocol == IPPROTO_TCP ? Protocol::tcp : Protocol::udp;
   frame.source_port = in.port();

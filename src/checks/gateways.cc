@@ -37,6 +37,7 @@ Candidates candidates_of(const ovsdb::Tables& tables, const ovsdb::Row& holder, 
     const ovsdb::Row& row = table_in(tables, table).at(uuid);
     const Candidate member{text_in(row, "chassis_name"),
                            ovsdb::column(row, "priority").as_integer().value_or(0), uuid};
+    best.names.insert(member.chassis);
     if (chassis.is_up(member.chassis) && outranks(member, best.surviving)) best.surviving = member;
     if (chassis.fails(member.chassis) && outranks(member, best.stopped)) best.stopped = member;
   }

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct Candidate {
 struct Candidates {
   std::optional<Candidate> surviving = {};
   std::optional<Candidate> stopped = {};
+  std::set<std::string> names = {};  ///< of all candidates
 
   /// True if the stopped candidate has the gateway until it stops.
   bool starts_on_stopped() const;

@@ -25,6 +25,18 @@ bool is_false_for_probes(const std::string& field) {
          field == "vlan.present";
 }
 
+bool has_variable(const match::Comparison& comparison) {
+  return std::ranges::find(comparison.constants, Constant::Kind::variable, &Constant::kind) !=
+         comparison.constants.end();
+}
+
+bool names_port(const match::Comparison& comparison, const Port& port) {
+  return std::ranges::any_of(comparison.constants, [&](const Constant& constant) {
+    return constant.kind == Constant::Kind::port_group ? port.groups.contains(constant.name)
+                                                       : port.name == constant.name;
+  });
+}
+
 }  // namespace
 
 bool Matcher::may_match(const match::Expression& expression, const Packet& packet, bool negated) const {
@@ -38,30 +50,54 @@ bool Matcher::may_match(const match::Expression& expression, const Packet& packe
                                              : std::ranges::any_of(expression.operands, may);
 }
 
+bool Matcher::must_match(const match::Expression& expression, const Packet& packet, bool negated) const {
+  using enum match::Expression::Kind;
+  if (expression.kind == boolean) return expression.truth != negated;
+  if (expression.kind == comparison) return must_hold(expression.comparison, packet, negated);
+  if (expression.kind == negation) return must_match(expression.operands.front(), packet, !negated);
+  if (expression.kind != all && expression.kind != any) return false;
+  const auto must = [&](const match::Expression& operand) { return must_match(operand, packet, negated); };
+  return (expression.kind == all) != negated ? std::ranges::all_of(expression.operands, must)
+                                             : std::ranges::any_of(expression.operands, must);
+}
+
+bool Matcher::may_match_only(const match::Expression& expression, const Packet& one, const Packet& other,
+                             bool negated) const {
+  using enum match::Expression::Kind;
+  if (expression.kind == negation) return may_match_only(expression.operands.front(), one, other, !negated);
+  if (!may_match(expression, one, negated) || must_match(expression, other, negated)) return false;
+  if (expression.kind == comparison) return !may_hold(expression.comparison, other, negated);
+  return std::ranges::any_of(expression.operands, [&](const match::Expression& operand) {
+    return may_match_only(operand, one, other, negated);
+  });
+}
+
 bool Matcher::may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const {
   using Type = match::Field::Type;
   const match::Field* const field = match::find_field(comparison.field);
-  const auto has_kind = [&](Constant::Kind kind) {
-    return std::ranges::find(comparison.constants, kind, &Constant::kind) != comparison.constants.end();
-  };
-  if (field == nullptr || has_kind(Constant::Kind::variable)) return true;
+  if (field == nullptr || has_variable(comparison)) return true;
   if (field->type == Type::port) {  // OVN accepts only tests for equality
     const PortChoice& choice = comparison.field == "inport" ? packet.inport : packet.outport;
-    return std::ranges::any_of(comparison.constants, [&](const Constant& constant) {
-      const auto is_named = [&](const Port* port) {
-        return constant.kind == Constant::Kind::port_group ? port->groups.contains(constant.name)
-                                                           : port->name == constant.name;
-      };
-      return std::ranges::any_of(choice.hosts, is_named) || (choice.link && names_link(constant));
-    });
+    const auto is_link = [&](const Constant& constant) { return names_link(constant); };
+    return std::ranges::any_of(choice.hosts,
+                               [&](const Port* port) { return names_port(comparison, *port); }) ||
+           (choice.link && std::ranges::any_of(comparison.constants, is_link));
   }
   const auto fits = [&](Number value) { return holds(comparison, value) != negated; };
   // The prerequisites of a field also apply under a negation. Those of a predicate are negated with it.
   if ((field->protocols & packet.protocols) == 0) return field->type == Type::predicate && fits(0);
+  if (const auto known = packet.values.find(comparison.field); known != packet.values.end())
+    return std::ranges::any_of(known->second, fits);
   if (is_false_for_probes(comparison.field)) return fits(0);
-  if (field->type == Type::nominal_predicate) return fits(1);
-  const auto known = packet.values.find(comparison.field);
-  return known == packet.values.end() || std::ranges::any_of(known->second, fits);
+  return field->type != Type::nominal_predicate || fits(1);
+}
+
+bool Matcher::must_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const {
+  if (comparison.field != "inport" && comparison.field != "outport")
+    return may_hold(comparison, packet, negated) && !may_hold(comparison, packet, !negated);
+  const PortChoice& choice = comparison.field == "inport" ? packet.inport : packet.outport;
+  return !choice.link && !choice.hosts.empty() &&
+         std::ranges::all_of(choice.hosts, [&](const Port* port) { return names_port(comparison, *port); });
 }
 
 bool Matcher::holds(const match::Comparison& comparison, Number value) const {

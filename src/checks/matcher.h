@@ -22,7 +22,7 @@ struct PortChoice {
   bool link = false;  ///< any port that leads to a router or a physical network
 };
 
-/// What is known about a unicast IP packet.
+/// What is known about a packet. Unless `values` says otherwise, it is unicast.
 struct Packet {
   match::Protocols protocols = 0;
   /// The possible values of fields, by their names in a match. A field that is missing can have any value.
@@ -38,11 +38,18 @@ class Matcher {
 
   /// False only if the match is false for all values that the packet can have.
   bool may_match(const match::Expression& expression, const Packet& packet, bool negated = false) const;
+  /// True only if the match is true for all values that the packet can have.
+  bool must_match(const match::Expression& expression, const Packet& packet, bool negated = false) const;
+  /// False only if the match cannot be true for `one` and false for `other`, where each field that is unknown
+  /// in both has the same value in both.
+  bool may_match_only(const match::Expression& expression, const Packet& one, const Packet& other,
+                      bool negated = false) const;
   /// The result of a comparison for one value of its field.
   bool holds(const match::Comparison& comparison, Number value) const;
 
  private:
   bool may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
+  bool must_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
   const std::vector<Pattern>& address_set(const std::string& name) const;
   bool names_link(const match::Constant& constant) const;
 

@@ -14,6 +14,14 @@
 namespace kiln::checks {
 namespace {
 
+/// True if a match may select a UDP packet only because it is a fragment.
+bool may_match_only_fragment(const std::string& text) {
+  const Network network({}, {});
+  const Packet whole{match::protocols::kUdp, {{"ip.is_frag", {0}}}};
+  const Packet fragment{match::protocols::kUdp, {{"ip.is_frag", {1}}}};
+  return Matcher(network).may_match_only(match::parse(text).expression.value(), fragment, whole);
+}
+
 /// Evaluates a match for a TCP packet from 10.0.1.11 to port 22, whose destination NAT has changed.
 bool may_match_ssh(const std::string& text) {
   ovsdb::Tables tables;
@@ -50,6 +58,14 @@ TEST(Matcher, an_unknown_field_can_have_any_value) {
   EXPECT_TRUE(may_match_ssh("tcp.src == 53"));
   EXPECT_TRUE(may_match_ssh("tcp.src != 53"));
   EXPECT_FALSE(may_match_ssh("tcp.src == 53 && tcp.dst == 80"));
+}
+
+TEST(Matcher, an_unknown_field_does_not_hide_a_difference_between_two_packets) {
+  for (const char* const text :
+       {"ip.is_frag", "ip.is_frag || ct.est", "ip.is_frag && ct.new", "!(!ip.is_frag && ct.new)"})
+    EXPECT_TRUE(may_match_only_fragment(text)) << text;
+  for (const char* const text : {"ct.est", "!ip.is_frag || ct.est", "ip.is_frag || udp", "ip.is_frag && tcp"})
+    EXPECT_FALSE(may_match_only_fragment(text)) << text;
 }
 
 }  // namespace kiln::checks

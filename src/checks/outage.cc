@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "base/text.h"
 #include "model/id.h"
 #include "ovsdb/deadline.h"
 #include "ovsdb/operation.h"
@@ -22,6 +23,8 @@ namespace {
 /// BFD needs some seconds, but a chassis computes the flows of a large network before it claims a gateway.
 constexpr Duration kOutageTimeout = std::chrono::minutes(5);
 constexpr Duration kOutagePoll{50};
+/// The sockets of a daemon can close before the daemon is seen as dead.
+constexpr Duration kTimeToDie = std::chrono::seconds(2);
 constexpr const char* kWitnessChassis = "kiln-witness";
 constexpr int kStoppedNumber = 1;
 constexpr int kWitnessNumber = 2;
@@ -31,9 +34,11 @@ bool has_survivor(const AffectedGateway& gateway) {
 }
 
 std::string why_lost(const AffectedGateway& gateway) {
-  const auto& [surviving, stopped] = gateway.candidates;
+  const auto& [surviving, stopped, names] = gateway.candidates;
   const std::string down = stopped.value_or(Candidate{}).chassis + " is down";
   if (gateway.port.empty()) return "its chassis " + down;
+  if (!surviving && names.size() > 1)
+    return "all its chassis are down (" + join({names.begin(), names.end()}, ", ") + ')';
   if (!surviving) return down + ", and it has no other chassis that is up";
   return down + ", and " + surviving->chassis + " needs a BFD session with another chassis to be active";
 }
@@ -45,6 +50,27 @@ Outage::Outage(const sandbox::Sandbox& sandbox, ovsdb::Client& southbound, ovsdb
     : sandbox_(sandbox), southbound_(southbound), local_(local), gateways_(std::move(gateways)) {}
 
 Result<> Outage::start_chassis(const sandbox::Installation& ovn, const Chassis& chassis) {
+  Result<> started = start_and_connect(ovn, chassis);
+  if (!started) KILN_TRY(check_further_chassis(kTimeToDie));
+  return started;
+}
+
+Result<Failover> Outage::run(const Network& network, const std::function<Result<>()>& settle) {
+  Result<Failover> failover = fail_over(network, settle);
+  if (!failover) KILN_TRY(check_further_chassis(kTimeToDie));
+  return failover;
+}
+
+/// Fails if a daemon of a further chassis is dead, or dies within `patience`.
+Result<> Outage::check_further_chassis(Duration patience) const {
+  for (const ovsdb::Deadline deadline(patience);; std::this_thread::sleep_for(kOutagePoll)) {
+    if (stopped_) KILN_TRY(stopped_->files.check());
+    if (witness_) KILN_TRY(witness_->files.check());
+    if ((!stopped_ && !witness_) || deadline.left() == Duration{0}) return {};
+  }
+}
+
+Result<> Outage::start_and_connect(const sandbox::Installation& ovn, const Chassis& chassis) {
   KILN_TRY_ASSIGN(auto stopped,
                   sandbox::start_further_chassis(sandbox_, ovn, kStoppedChassis, kStoppedNumber));
   std::vector<const sandbox::FurtherChassis*> others{&stopped_.emplace(std::move(stopped))};
@@ -56,7 +82,7 @@ Result<> Outage::start_chassis(const sandbox::Installation& ovn, const Chassis& 
   return sandbox::connect_chassis(sandbox_, others);
 }
 
-Result<Failover> Outage::run(const Network& network, const std::function<Result<>()>& settle) {
+Result<Failover> Outage::fail_over(const Network& network, const std::function<Result<>()>& settle) {
   KILN_TRY(read_state());
   drop_gateways_without_bindings();
   KILN_TRY(await_preferred_chassis());
@@ -176,8 +202,7 @@ Result<> Outage::release_from_bfd() {
 Result<> Outage::wait_until(const std::string& what, const std::function<Result<bool>()>& is_ready) {
   for (const ovsdb::Deadline deadline(kOutageTimeout);; std::this_thread::sleep_for(kOutagePoll)) {
     KILN_TRY(sandbox_.check());
-    if (stopped_) KILN_TRY(stopped_->files.check());
-    if (witness_) KILN_TRY(witness_->files.check());
+    KILN_TRY(check_further_chassis());
     KILN_TRY(read_state());
     KILN_TRY_ASSIGN(const bool ready, is_ready());
     if (ready) return {};

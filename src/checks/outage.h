@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/seams.h"
 #include "base/uuid.h"
 #include "checks/failover.h"
 #include "checks/gateways.h"
@@ -40,6 +41,9 @@ class Outage {
     std::optional<Uuid> group;
   };
 
+  Result<> start_and_connect(const sandbox::Installation& ovn, const Chassis& chassis);
+  Result<Failover> fail_over(const Network& network, const std::function<Result<>()>& settle);
+  Result<> check_further_chassis(Duration patience = {}) const;
   Result<> read_state();
   void drop_gateways_without_bindings();
   bool is_on(const AffectedGateway& gateway, const char* chassis) const;

@@ -8,33 +8,94 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/uuid.h"
 #include "checks/explain.h"
+#include "checks/matcher.h"
 #include "checks/probe.h"
+#include "checks/resolution.h"
 #include "checks/rules.h"
 #include "checks/traced_packet.h"
 
 namespace kiln::checks {
+namespace {
 
-Overlaps::Overlaps(const Rules& rules) : rules_(rules) {
+const char* leg_name(bool is_request) {
+  return is_request ? "request" : "reply";
+}
+
+}  // namespace
+
+Overlaps::Overlaps(const Rules& rules) : rules_(rules), resolutions_(rules.network()) {
+  std::vector<const Rule*> acls;
   for (const auto& [uuid, rule] : rules.all())
-    if (rule.table == "ACL") levels_[{rule.stage, rule.priority}].push_back(&rule);
+    if (rule.table == "ACL") acls.push_back(&rule);
+  std::ranges::stable_sort(acls, {}, [](const Rule* acl) { return std::pair(acl->tier, -acl->priority); });
+  for (const Rule* const acl : acls) {
+    levels_[{acl->pipeline, acl->tier, acl->priority}].push_back(acl);
+    for (const Uuid& on : acl->switches) pipelines_[on][acl->pipeline].push_back(acl);
+  }
   std::erase_if(levels_, [](const auto& level) {
     return std::ranges::all_of(
         level.second, [&](const Rule* rule) { return rule->effect == level.second.front()->effect; });
   });
 }
 
-std::string Overlaps::describe(const Rule& one, const Rule& other, const char* verb, bool is_request) const {
+std::string Overlaps::describe(const Rule& one, const Rule& other, const char* verb,
+                               const char* packet) const {
   const bool is_first = one.effect < other.effect;
   return fmt::format(
       "kiln cannot decide between {} and {}: both {} the {} at priority {}, and OVN may apply either; give "
       "them different priorities",
-      rules_.text(is_first ? one : other), rules_.text(is_first ? other : one), verb,
-      is_request ? "request" : "reply", one.priority);
+      rules_.text(is_first ? one : other), rules_.text(is_first ? other : one), verb, packet, one.priority);
+}
+
+std::string Overlaps::conflict_in(const std::vector<const Rule*>& pipeline,
+                                  const ResolutionPacket& sent) const {
+  const Matcher& matcher = rules_.matcher();
+  const Rule* previous = nullptr;  // the last ACL that may match
+  const Rule* certain = nullptr;   // the first ACL of its tier that must match
+  bool may_pass = false;           // to the next tier
+  for (const Rule* const acl : pipeline) {
+    if (previous != nullptr && previous->tier != acl->tier) {
+      if (certain != nullptr && !may_pass) break;
+      previous = certain = nullptr;
+      may_pass = false;
+    }
+    if ((certain != nullptr && acl->priority < certain->priority) ||
+        !matcher.may_match(acl->match, sent.packet))
+      continue;
+    if (previous != nullptr && previous->priority == acl->priority && previous->effect != acl->effect)
+      return describe(*previous, *acl, "match", sent.is_request ? "ARP request" : "ARP reply");
+    previous = acl;
+    may_pass = may_pass || acl->effect == Rule::Effect::other;
+    if (certain == nullptr && matcher.must_match(acl->match, sent.packet)) certain = acl;
+  }
+  return "";
+}
+
+std::string Overlaps::conflict_in(const Resolution& resolution) const {
+  const auto pipelines = pipelines_.find(resolution.asker->on);
+  if (pipelines == pipelines_.end()) return "";
+  for (const ResolutionPacket& sent : resolutions_.packets_of(resolution))
+    for (const auto& [name, pipeline] : pipelines->second) {
+      if (pipeline.front()->is_to_port() != sent.leaves) continue;
+      if (std::string conflict = conflict_in(pipeline, sent); !conflict.empty()) return conflict;
+    }
+  return "";
+}
+
+std::string Overlaps::conflict_in_resolution(const Probe& probe, const Outcome& outcome) const {
+  for (const Resolution& resolution : resolutions_.of(probe, outcome)) {
+    const auto [known, is_new] = conflicts_.try_emplace(resolution);
+    if (is_new) known->second = conflict_in(resolution);
+    if (!known->second.empty()) return known->second;
+  }
+  return "";
 }
 
 std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const {
   if (levels_.empty() || outcome.reached == Reached::nothing) return "";
+  if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) return conflict;
   const Probe sent = as_sent(probe, outcome);
   for (const bool is_request : {true, false}) {
     if (!is_request && outcome.reached < Reached::network_back) break;
@@ -43,7 +104,7 @@ std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const 
       const Rule* first = nullptr;
       for (const Rule* const acl : acls) {
         if ((first != nullptr && acl->effect == first->effect) || !rules_.may_apply(*acl, leg)) continue;
-        if (first != nullptr) return describe(*first, *acl, "may match", is_request);
+        if (first != nullptr) return describe(*first, *acl, "may match", leg_name(is_request));
         first = acl;
       }
     }
@@ -55,16 +116,26 @@ std::string Overlaps::conflict_at(const AclHit& hit) const {
   const auto found = rules_.all().find(hit.acl);
   if (found == rules_.all().end()) return "";
   const Rule& applied = found->second;
-  const auto level = levels_.find({applied.stage, applied.priority});
+  const auto level = levels_.find({applied.pipeline, applied.tier, applied.priority});
   if (level == levels_.end()) return "";
   for (const Rule* const other : level->second)
     if (other->effect != applied.effect && other->is_on(hit.on) &&
         rules_.matcher().may_match(other->match, hit.packet))
-      return describe(applied, *other, "match", hit.is_request);
+      return describe(applied, *other, "match", leg_name(hit.is_request));
   return "";
 }
 
 Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explainer) const {
+  const auto leave_undecided = [&](std::string conflict) {
+    outcome.verdict = Verdict::unknown;
+    outcome.reason = std::move(conflict);
+    outcome.path->decided_by.reset();
+  };
+  if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) {
+    KILN_TRY(explainer.explain(probe, outcome));
+    leave_undecided(std::move(conflict));
+    return {};
+  }
   for (const Sent& sent : outcome.attempts) {
     Outcome traced = outcome;
     traced.first_hop = sent.first_hop;
@@ -74,9 +145,7 @@ Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explai
     for (const AclHit& hit : hits)
       if (std::string conflict = conflict_at(hit); !conflict.empty()) {
         outcome = std::move(traced);
-        outcome.verdict = Verdict::unknown;
-        outcome.reason = std::move(conflict);
-        outcome.path->decided_by.reset();
+        leave_undecided(std::move(conflict));
         return {};
       }
   }

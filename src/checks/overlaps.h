@@ -3,12 +3,14 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include <utility>
+#include <tuple>
 #include <vector>
 
 #include "base/error.h"
+#include "base/uuid.h"
 #include "checks/explain.h"
 #include "checks/probe.h"
+#include "checks/resolution.h"
 #include "checks/rules.h"
 #include "checks/traced_packet.h"
 
@@ -21,19 +23,27 @@ class Overlaps {
   /// The rules must outlive this object.
   explicit Overlaps(const Rules& rules);
 
-  /// Describes two such ACLs that may match the probe, or returns "". It sends no packets, and does not
-  /// consider ACLs of a higher priority.
+  /// Describes two such ACLs that may match the probe or its address resolution, or returns "". It sends no
+  /// packets. For the probe itself, it does not consider ACLs of a higher priority.
   std::string suspect(const Probe& probe, const Outcome& outcome) const;
-  /// Traces the probe. If OVN applied one of two such ACLs, the verdict becomes `unknown`.
+  /// Traces the probe. If OVN applied one of two such ACLs, or address resolution depends on them, the
+  /// verdict becomes `unknown`.
   Result<> judge(const Probe& probe, Outcome& outcome, Explainer& explainer) const;
 
  private:
   std::string conflict_at(const AclHit& hit) const;
-  std::string describe(const Rule& one, const Rule& other, const char* verb, bool is_request) const;
+  std::string conflict_in_resolution(const Probe& probe, const Outcome& outcome) const;
+  std::string conflict_in(const Resolution& resolution) const;
+  std::string conflict_in(const std::vector<const Rule*>& pipeline, const ResolutionPacket& sent) const;
+  std::string describe(const Rule& one, const Rule& other, const char* verb, const char* packet) const;
 
   const Rules& rules_;
-  /// By stage and priority; only the levels whose ACLs have different effects.
-  std::map<std::pair<std::string, std::int64_t>, std::vector<const Rule*>> levels_;
+  Resolutions resolutions_;
+  /// By pipeline, tier and priority; only the levels whose ACLs have different effects.
+  std::map<std::tuple<std::string, std::int64_t, std::int64_t>, std::vector<const Rule*>> levels_;
+  /// The ACLs of each switch and pipeline, in the order of evaluation.
+  std::map<Uuid, std::map<std::string, std::vector<const Rule*>>> pipelines_;
+  mutable std::map<Resolution, std::string> conflicts_;
 };
 
 }  // namespace kiln::checks

@@ -1,7 +1,5 @@
 #include "checks/rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -78,10 +76,10 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       Rule& rule = rules_[uuid] = {table, uuid, std::move(*parsed.expression),
                                    effect_of_action(text_in(row, "action")),
                                    column(row, "priority").as_integer().value_or(0)};
-      const std::string direction = text_in(row, "direction");
-      if (rule.table == "ACL")
-        rule.stage = fmt::format("{} {} {}", direction, column(row, "tier").as_integer().value_or(0),
-                                 direction == "from-lport" && option_in(row, "apply-after-lb") == "true");
+      if (rule.table != "ACL") continue;
+      rule.tier = column(row, "tier").as_integer().value_or(0);
+      rule.pipeline = text_in(row, "direction");
+      if (!rule.is_to_port() && option_in(row, "apply-after-lb") == "true") rule.pipeline += " after-lb";
     }
   read_holders();
   for (const auto& [uuid, each] : network.switches())
@@ -135,12 +133,21 @@ Leg Rules::leg_of(const Probe& probe, bool is_request) const {
   }
   if (!probe.from.port.empty()) add_host(network_.ports().at(probe.from.port), client);
   if (!probe.to.port.empty()) add_host(network_.ports().at(probe.to.port), server);
-  // An outside address can lie behind a host that forwards packets.
-  for (const auto& [end, peer] : {std::pair(&probe.from, &client), std::pair(&probe.to, &server)}) {
-    if (!end->port.empty()) continue;
-    for (const Route& route : network_.routes())
-      if (route.prefix.contains(end->ip))
-        for (const Port* const port : network_.owners(route.next_hop)) add_host(*port, *peer);
+  // An outside address can lie behind a host that forwards packets. A route or a policy can also divert the
+  // packets for a port to such a host, and so can the gateway of the sender.
+  const auto add_owners = [&](const Ip& ip, Peer& peer) {
+    for (const Port* const port : network_.owners(ip)) add_host(*port, peer);
+  };
+  Peer& receiver = is_request ? server : client;
+  for (const Port* const sender : (is_request ? client : server).logical.hosts)
+    for (const HostAddress& address : sender->addresses)
+      if (address.gateway) add_owners(*address.gateway, receiver);
+  for (const Route& route : network_.routes()) {
+    if ((!is_request || probe.from.port.empty()) && route.prefix.contains(probe.from.ip))
+      add_owners(route.next_hop, client);
+    if ((is_request || probe.to.port.empty()) &&
+        std::ranges::any_of(targets, [&](const Via& target) { return route.prefix.contains(target.ip); }))
+      add_owners(route.next_hop, server);
   }
 
   Packet& packet = leg.packet;
@@ -159,6 +166,10 @@ bool Rules::may_apply(const Rule& rule, const Leg& leg) const {
   return (rule.table != "ACL" || std::ranges::any_of(leg.switches, is_on) ||
           std::ranges::any_of(transit_switches_, is_on)) &&
          matcher_.may_match(rule.match, leg.packet);
+}
+
+bool Rules::may_apply_only(const Rule& rule, const Leg& one, const Leg& other) const {
+  return may_apply(rule, one) && matcher_.may_match_only(rule.match, one.packet, other.packet);
 }
 
 std::string Rules::text(const Rule& rule) const {

@@ -23,16 +23,18 @@ struct Rule {
   match::Expression match;
   Effect effect = Effect::other;
   std::int64_t priority = 0;
-  std::string stage = {};           ///< Equal for the ACLs that OVN evaluates together, by priority.
+  std::int64_t tier = 0;
+  std::string pipeline = {};        ///< Equal for the ACLs that OVN evaluates by tier, and then by priority.
   std::vector<Uuid> switches = {};  ///< that an ACL is applied on; sorted
 
   bool is_on(const Uuid& logical_switch) const;
+  bool is_to_port() const { return pipeline == "to-lport"; }
 };
 
 /// Every form that a probe's request or reply can take on its way, before and after NAT.
 struct Leg {
   Packet packet;
-  std::set<Uuid> switches;  ///< of its ends
+  std::set<Uuid> switches;  ///< of its ends, and of the hosts that may forward it
 };
 
 /// The probe with the source port that it was sent from.
@@ -53,6 +55,8 @@ class Rules {
   Leg reply_of(const Probe& probe) const { return leg_of(probe, false); }
   /// False only if the rule cannot match at any point of the leg.
   bool may_apply(const Rule& rule, const Leg& leg) const;
+  /// False only if the rule cannot match `one` without also matching `other`, a form of the same leg.
+  bool may_apply_only(const Rule& rule, const Leg& one, const Leg& other) const;
   /// "ACL db/default (kiln.toml:73)".
   std::string text(const Rule& rule) const;
 

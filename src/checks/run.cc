@@ -96,7 +96,7 @@ void add_variants(CheckResult& check, Variants& variants, const Rules& rules) {
     add_once(check.problems, variation.problem);
     for (const Probe& variant : variation.probes) {
       added.push_back({variant, {}});
-      if (!expects_allow && variant.header.source_port != 0 && backends_of(variant, rules.network()) > 1)
+      if (variant.header.source_port != 0 && backends_of(variant, rules.network()) > 1)
         add_once(check.problems,
                  fmt::format("{} depends on the source port, and from one source port kiln cannot reach "
                              "every backend of {}",

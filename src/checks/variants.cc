@@ -56,14 +56,6 @@ bool opens_connection(int flags) {
   return (flags & (0x01 | kTcpSyn | 0x04 | kTcpAck)) == kTcpSyn;
 }
 
-/// The lower of the two ports of DHCP or DHCPv6 if the service uses one of them, and otherwise 0.
-int dhcp_ports(const Service& service) {
-  for (const int first : {67, 546})
-    if (service.protocol == Protocol::udp && (service.port == first || service.port == first + 1))
-      return first;
-  return 0;
-}
-
 /// Values that include at least one of each class that the comparisons divide the range into.
 std::set<int> candidates(const std::vector<const match::Leaf*>& leaves, const PortRange& range) {
   std::set<int> values{range.first};
@@ -107,6 +99,13 @@ bool names_other_protocol(const match::Leaf& leaf) {
 }
 
 }  // namespace
+
+int dhcp_ports(const Service& service) {
+  for (const int first : {67, 546})
+    if (service.protocol == Protocol::udp && (service.port == first || service.port == first + 1))
+      return first;
+  return 0;
+}
 
 Variants::Variants(const Rules& rules) : rules_(rules) {
   for (const auto& [uuid, rule] : rules.all()) {
@@ -166,7 +165,10 @@ void Variants::multiply(const Probe& probe, const Outcome& outcome, const Tests&
     const auto results = [&](int value) { return results_for(value, field, leaves, rules_.matcher()); };
     const auto [samples, is_new] = samples_.try_emplace({leaves, range.first, dhcp});
     std::set<std::vector<bool>> seen;
-    for (const int value : is_new ? candidates(leaves, range) : std::set<int>()) {
+    std::set<int> values = is_new ? candidates(leaves, range) : std::set<int>();
+    // It stands in for the DHCP ports if they are the first of their class.
+    if (values.contains(dhcp + 1) && dhcp != 0) values.insert(dhcp + 2);
+    for (const int value : values) {
       if (dhcp != 0 && (value == dhcp || value == dhcp + 1)) continue;
       if (field.member == &Header::tcp_flags && !opens_connection(value)) continue;
       if (seen.insert(results(value)).second) samples->second.push_back(value);
@@ -185,16 +187,16 @@ void Variants::multiply(const Probe& probe, const Outcome& outcome, const Tests&
   variation.probes.assign(probes.begin() + 1, probes.end());
 }
 
-std::string Variants::fragment_problem(const Probe& probe) const {
+std::string Variants::fragment_problem(const Probe& probe, bool is_request) const {
   if (on_fragments_.empty()) return "";
-  Leg whole = rules_.request_of(probe);
+  const Leg whole = is_request ? rules_.request_of(probe) : rules_.reply_of(probe);
   Leg first = whole;
   for (const char* const field : {"ip.frag", "ip.is_frag", "ip.first_frag"}) first.packet.values[field] = {1};
-  for (const Rule* const rule : on_fragments_) {
-    const bool drops = rule->effect == Rule::Effect::drops;
-    if (rules_.may_apply(*rule, whole) == drops && rules_.may_apply(*rule, first) != drops)
-      return rules_.text(*rule) + " may let a fragmented request pass, and kiln sends no fragments";
-  }
+  for (const Rule* const rule : on_fragments_)
+    if ((rule->effect != Rule::Effect::drops && rules_.may_apply_only(*rule, first, whole)) ||
+        (rule->effect != Rule::Effect::allows && rules_.may_apply_only(*rule, whole, first)))
+      return fmt::format("{} may let a fragmented {} pass, and kiln sends no fragments", rules_.text(*rule),
+                         is_request ? "request" : "reply");
   return "";
 }
 
@@ -202,7 +204,7 @@ Variation Variants::of_denied(const Probe& probe, const Outcome& outcome) {
   Variation variation;
   if (outcome.reached < Reached::network) return variation;
   const bool arrived = outcome.reached >= Reached::target;
-  if (!arrived) variation.problem = fragment_problem(probe);
+  variation.problem = fragment_problem(probe, !arrived);
   if (on_request_.empty() && !arrived) return variation;
   const Probe sent = as_sent(probe, outcome);
   Tests tests;
@@ -238,9 +240,8 @@ const Rule* Variants::allows_other_traffic(const Probe& probe) const {
     other.packet.values.erase(field);
   for (Number number = 0; number <= 255; ++number)
     if (number != 6 && number != 17) other.packet.values["ip.proto"].push_back(number);
-  const auto found = std::ranges::find_if(on_other_protocols_, [&](const Rule* rule) {
-    return rules_.may_apply(*rule, other) && !rules_.may_apply(*rule, echo);
-  });
+  const auto found = std::ranges::find_if(
+      on_other_protocols_, [&](const Rule* rule) { return rules_.may_apply_only(*rule, other, echo); });
   return found == on_other_protocols_.end() ? nullptr : *found;
 }
 

@@ -12,6 +12,10 @@
 
 namespace kiln::checks {
 
+/// The lower of the two ports of DHCP or DHCPv6 if the service uses one of them, and otherwise 0. No variant
+/// of a probe to such a service is sent from either port.
+int dhcp_ports(const Service& service);
+
 /// Copies of a probe with other values in the header fields that the sender chooses.
 struct Variation {
   std::vector<Probe> probes = {};
@@ -44,7 +48,7 @@ class Variants {
 
   const Rule* collect(const std::vector<Dependency>& dependencies, const Leg& ordinary, Leg varied,
                       bool is_request, Tests& tests) const;
-  std::string fragment_problem(const Probe& probe) const;
+  std::string fragment_problem(const Probe& probe, bool is_request) const;
   void multiply(const Probe& probe, const Outcome& outcome, const Tests& tests, Variation& variation);
 
   const Rules& rules_;

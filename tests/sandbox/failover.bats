@@ -41,7 +41,7 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
   for release in 23.03 25.03 26.03; do
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release" --down n1 --down n2
-    lost='gateway port edge-public of router edge is lost: n1 is down, and it has no other chassis that is up'
+    lost='gateway port edge-public of router edge is lost: all its chassis are down (n1, n2)'
     shows "Failover: $lost*web servers reach the internet*$lost*customers reach the shop*$lost*2 checks passed, 2 failed"
   done
 }
@@ -125,5 +125,5 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
   run -0 kiln trace web/web2 198.51.100.7 tcp/443 --live --down a
   shows "NAT rule edge/web*allowed"
   run -0 kiln trace web/web2 198.51.100.7 tcp/443 --live --down a --down b
-  shows "denied*is lost: a is down"
+  shows "denied*is lost: all its chassis are down (a, b)"
 }

@@ -126,3 +126,94 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "tcp/22 with ip.dscp 46 denied"
   shows "note: $(named db sctp) may allow another protocol*5 checks passed"
 }
+
+@test "an overlap at a host that forwards packets is found" {
+  printf '[routers.edge.routes.vpn]\nip-prefix = "192.168.50.0/24"\nnexthop = "10.0.2.22"\n' >> "$file"
+  printf '[routers.edge.policies.divert]\npriority = 10\nmatch = "ip4.dst == 10.0.1.13"\n' >> "$file"
+  printf 'action = "reroute"\nnexthops = ["10.0.2.22"]\n' >> "$file"
+  acl db ssh to-lport 1000 'outport == @db && tcp.dst == 22' allow-related
+  acl db out from-lport 5 'inport == @db && tcp.dst == 23' allow-related
+  acl db closed from-lport 5 'inport == @db && ip' drop
+  for expect in allow deny; do
+    check web/web1 192.168.50.5 'tcp = 22' "$expect"
+    check 192.168.50.5 web/web1 'tcp = 23' "$expect"
+  done
+  check db/backup 10.0.1.13 'tcp = 22' deny
+  run -1 kiln test
+  to="cannot decide between $(named db ssh) and $(named db default)"
+  from="cannot decide between $(named db out) and $(named db closed)"
+  shows "$to*$from*$to*$from*$to*0 checks passed, 5 failed"
+}
+
+@test "an allowed VIP is undecided if a backend tells ephemeral ports apart" {
+  check 198.51.100.7 203.0.113.80 'tcp = 443'
+  acl web low to-lport 11 'outport == @web && tcp.src < 1024' drop
+  run -0 kiln test
+  acl web high to-lport 10 'outport == \"web-web1\" && tcp.src >= 60000' drop
+  for backend in web1 web2; do
+    sed -i "s/web-web1/web-$backend/" "$file"
+    run -1 kiln test
+    shows "cannot decide: $(named web high) depends on the source port"
+  done
+}
+
+@test "an overlap on the ARP request of the source is found, unless a higher priority overrides it" {
+  acl web arp from-lport 1000 'inport == @web && arp' allow
+  acl web rest from-lport 1000 'inport == @web' drop
+  acl web ip from-lport 1001 'inport == @web && ip' allow-related
+  check web/web1 10.0.2.21 'tcp = 5432'
+  check web/web1 10.0.2.21 'tcp = 5432' deny
+  run -1 kiln test
+  shows "cannot decide between $(named web arp) and $(named web rest): both match the ARP request*0 checks passed, 2 failed"
+  run -1 kiln trace web/web1 db/db1 tcp/5432
+  shows "both match the ARP request"
+  acl web gateway from-lport 1002 'inport == @web && arp.tpa == 10.0.1.1' drop
+  run -1 kiln test
+  shows "dropped by $(named web gateway)*1 check passed, 1 failed"
+}
+
+@test "an overlap on the ARP of a target or a router is found" {
+  acl db arp to-lport 5 'outport == @db && arp.op == 2' drop
+  acl db rest to-lport 5 'outport == @db' allow
+  printf '[port-groups.uplink]\nports = ["public/wire"]\n' >> "$file"
+  acl uplink arp to-lport 5 'outport == @uplink && arp.tpa == 203.0.113.1' allow
+  acl uplink rest to-lport 5 'outport == @uplink && eth.bcast' drop
+  check web/web1 10.0.2.21 'tcp = 5432'
+  check web/web1 198.51.100.7 'tcp = 443'
+  check web/web1 web/web2 'tcp = 22'
+  run -1 kiln test
+  shows "cannot decide between $(named db rest) and $(named db arp): both match the ARP reply"
+  shows "cannot decide between $(named uplink arp) and $(named uplink rest): both match the ARP request*1 check passed, 2 failed"
+}
+
+@test "an overlap on ICMPv6 counts for an echo request, but not for neighbour discovery" {
+  acl web yes from-lport 10 'inport == @web && icmp6' allow
+  acl web no from-lport 10 'inport == @web && icmp6' drop
+  check web/web1 web/web2 'tcp = 22'
+  check web/web1 web/web2 'icmp = true'
+  run -1 kiln test
+  shows "cannot decide between $(named web yes) and $(named web no): both match the request*1 check passed, 1 failed"
+}
+
+@test "a DHCP port does not stand for other ports" {
+  acl db server to-lport 1001 'outport == @db && udp.src == 67 && udp.dst >= 68' allow-related
+  acl db range to-lport 1001 'outport == @db && 545 < udp.src < 600 && udp.dst == 546' allow-related
+  check db/backup db/db1 'udp = "68-500"' deny
+  check db/backup db/db1 'udp = 546' deny
+  check db/backup db/db1 'udp = "1-68"' deny
+  run -1 kiln test
+  shows "udp/69 with udp.src 67 allowed by $(named db server)"
+  shows "udp/546 with udp.src 548 allowed by $(named db range)*1 check passed, 2 failed"
+}
+
+@test "a rule about fragments is found beside terms that kiln cannot evaluate" {
+  acl db fragments to-lport 1001 'outport == @db && (ip.is_frag || ct.est)' allow
+  acl web whole from-lport 10 'inport == @web && udp && (!ip.is_frag || ip.ttl == 1)' drop
+  acl web stateless to-lport 10 'outport == @web && udp.dst == 53' allow-stateless
+  check db/backup db/db1 'udp = 53' deny
+  check web/web1 web/web3 'udp = 53' deny
+  check db/backup web/web3 'udp = 53' deny
+  run -1 kiln test
+  shows "cannot decide: $(named db fragments) may let a fragmented request pass"
+  shows "$(named web whole) may let a fragmented request pass*$(named web whole) may let a fragmented reply pass"
+}
