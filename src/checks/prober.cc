@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <string>
@@ -216,7 +217,7 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
       const auto size =
           static_cast<std::size_t>(std::ranges::adjacent_find(all, is_repeated) - all.begin()) + 1;
       const auto rest = all.begin() + static_cast<std::ptrdiff_t>(std::min({kBatch, size, all.size()}));
-      KILN_TRY(send_until_conclusive({all.begin(), rest}));
+      KILN_TRY(send_round({all.begin(), rest}));
       all.erase(all.begin(), rest);
     }
     for (std::size_t at = first; at < next; ++at) {
@@ -235,6 +236,28 @@ Result<Reached> Prober::replay(const Probe& probe, const Outcome& outcome) {
                   outcome.source_port};
   KILN_TRY(exchange({&attempt}));
   return attempt.reached;
+}
+
+/// The userspace datapath drops a packet after a few recirculations. The sandbox reaches that limit sooner
+/// than hosts do, because one chassis does the work of several. Such a drop is not a denial.
+Result<> Prober::send_round(const std::vector<Attempt*>& attempts) {
+  KILN_TRY_ASSIGN(const std::string before, testbed_.recirculation_drops());
+  KILN_TRY(send_until_conclusive(attempts));
+  KILN_TRY_ASSIGN(const std::string after, testbed_.recirculation_drops());
+  if (after == before) return {};
+  std::vector<Attempt*> failed = attempts;
+  std::erase_if(failed, [](const Attempt* attempt) { return attempt->reached == Reached::source_again; });
+  if (attempts.size() == 1 && !failed.empty()) {
+    failed.front()->undecided = true;
+    failed.front()->reason =
+        "the path has more steps of NAT and connection tracking than the sandbox's datapath can follow on "
+        "one "
+        "chassis; check it between workloads with `kiln verify`";
+    return {};
+  }
+  const auto middle = failed.begin() + (std::ssize(failed) / 2);
+  if (middle != failed.begin()) KILN_TRY(send_round({failed.begin(), middle}));
+  return middle == failed.end() ? Result<>() : send_round({middle, failed.end()});
 }
 
 /// A router loses or delays packets while it learns a neighbour. A failure therefore counts only in a round

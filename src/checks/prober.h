@@ -61,6 +61,7 @@ class Prober {
   static Outcome combine(const std::vector<Attempt>& attempts);
   static std::vector<Sent> distinct(const std::vector<Attempt>& attempts, Verdict verdict);
 
+  Result<> send_round(const std::vector<Attempt*>& attempts);
   Result<> send_until_conclusive(std::vector<Attempt*> attempts);
   Result<> exchange(const std::vector<Attempt*>& attempts);
   Result<> await_controller(const Wire::Receive& receive);

@@ -52,6 +52,18 @@ Result<std::vector<ovsdb::Row>> select_rows(ovsdb::Client& client, const char* d
   return std::move(results.front().rows);
 }
 
+/// If Open vSwitch refuses one flow, ovn-controller sends all of them again, for ever.
+Result<> check_flows_are_accepted(const sandbox::Sandbox& box) {
+  KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(box.log("ovn-controller")));
+  std::vector<std::string> errors = split(log, '\n');
+  std::erase_if(errors, [](const std::string& line) { return !line.contains("OpenFlow error: "); });
+  if (errors.size() < 3) return {};
+  return fail(ErrorCode::failed, "Open vSwitch refuses a flow of this network (" +
+                                     errors.back().substr(errors.back().rfind(' ') + 1) +
+                                     "), so ovn-controller cannot install its flows, here or on a host; one "
+                                     "known cause is an ACL that matches `ct.inv`");
+}
+
 Result<ovsdb::Tables> read_everything(ovsdb::Client& northbound) {
   KILN_TRY_ASSIGN(const ovsdb::Schema schema, northbound.get_schema("OVN_Northbound", kDaemonTimeout));
   ovsdb::TableColumns all;
@@ -313,12 +325,15 @@ Result<> Testbed::settle() {
 }
 
 Result<> Testbed::wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const {
+  constexpr int kPollsPerLogCheck = 50;
   const ovsdb::Deadline deadline(kDaemonTimeout);
+  int polls = 0;
   for (Duration pause{1};; pause = std::min(pause + Duration{1}, Duration{50})) {
     const Result<bool> ready = is_ready();
     if (ready && *ready) return {};
     KILN_TRY(check());
     if (!ready) return std::unexpected(ready.error());
+    if (++polls % kPollsPerLogCheck == 0) KILN_TRY(check_flows_are_accepted(running_.sandbox));
     if (deadline.left() == Duration{0})
       return fail(ErrorCode::timed_out, "timed out waiting for the sandbox's " + daemon);
     std::this_thread::sleep_for(pause);
@@ -337,6 +352,10 @@ Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
       rows.push_back(std::move(row));
   for (health::RejectedRow& row : nat_without_gateway(*network_)) rows.push_back(std::move(row));
   return rows;
+}
+
+Result<std::string> Testbed::recirculation_drops() {
+  return vswitchd_->call("coverage/read-counter", {"datapath_drop_recirc_error"});
 }
 
 Result<> Testbed::forget_connections() {

@@ -62,6 +62,8 @@ class Testbed {
   Result<std::vector<health::RejectedRow>> rejected_rows() const;
   /// Empties connection tracking and the datapath's flow cache.
   Result<> forget_connections();
+  /// A counter of the packets that the datapath dropped for too many passes through connection tracking.
+  Result<std::string> recirculation_drops();
   /// Fails if a daemon has died.
   Result<> check() const { return running_.sandbox.check(); }
 
