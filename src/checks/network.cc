@@ -181,13 +181,19 @@ void Network::read_workloads() {
     Port& port = found->second;
     port.workload = name;
     port.node = workload.node;
-    const std::optional<Prefix> own = Prefix::parse(workload.ip);
-    if (!own || port.macs.empty()) continue;
-    auto address = std::ranges::find(port.addresses, own->address, &HostAddress::ip);
-    if (address == port.addresses.end())
-      address = port.addresses.insert(address, {own->address, *port.macs.begin()});
-    address->subnet = own->network();
-    address->gateway = Ip::parse(workload.gateway);
+    const std::vector<std::string> ips = workload.ips();
+    std::vector<std::string> gateways = workload.other_gateways;
+    gateways.insert(gateways.begin(), workload.gateway);
+    gateways.resize(ips.size());
+    for (std::size_t at = 0; at < ips.size(); ++at) {
+      const std::optional<Prefix> own = Prefix::parse(ips[at]);
+      if (!own || port.macs.empty()) continue;
+      auto address = std::ranges::find(port.addresses, own->address, &HostAddress::ip);
+      if (address == port.addresses.end())
+        address = port.addresses.insert(address, {own->address, *port.macs.begin()});
+      address->subnet = own->network();
+      address->gateway = Ip::parse(gateways[at]);
+    }
   }
 }
 

@@ -127,7 +127,7 @@ std::optional<WorkloadCheck> between_workloads(const TrafficSpec& traffic, const
   if (sources->size() * targets->size() > kMostWorkloadPairs) return std::nullopt;
   std::map<std::string, const WorkloadSpec*> by_port;
   for (const auto& [name, workload] : desired.workloads)
-    if (Prefix::parse(workload.ip)) by_port[workload.port] = &workload;
+    if (Prefix::parse(workload.ip) && workload.has_namespace()) by_port[workload.port] = &workload;
   WorkloadCheck check{{}, {}, traffic.expects_allow()};
   for (const std::string& source : *sources)
     for (const std::string& target : *targets) {

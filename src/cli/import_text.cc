@@ -121,6 +121,12 @@ std::string speaker_text(const NodeSpec& node) {
          entry("graceful-restart", bgp.graceful_restart, false) + '\n';
 }
 
+std::string bond_text(const BridgeSpec& bridge) {
+  if (!bridge.has_bond()) return "";
+  return "bond = { interfaces = " + list_of(bridge.bond.interfaces) + ", mode = " + quoted(bridge.bond.mode) +
+         ", lacp = " + quoted(bridge.bond.lacp) + " }\n";
+}
+
 std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   std::string text = comments(notes, "nodes." + node.name) + "[nodes." + as_key(node.name) + "]\n" +
                      entry("address", node.address);
@@ -128,6 +134,8 @@ std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   if (!node.ssh.host.empty()) text += "ssh = { host = " + quoted(node.ssh.host) + " }\n";
   text += "services = " + list_of(node.services) + '\n' + encap_text(node) + entry("datapath", node.datapath);
   if (node.client) text += entry("client", *node.client);
+  if (!node.controller_options.empty())
+    text += "controller-options = " + table_of(node.controller_options) + '\n';
   text += '\n' + speaker_text(node) + logging_text(node.logging, "nodes." + as_key(node.name) + '.');
   for (const auto& [daemon, own] : node.certs)
     text += "[nodes." + as_key(node.name) + ".certs." + as_key(daemon) + "]\n" + entry("key", own.key) +
@@ -135,7 +143,8 @@ std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   for (const auto& [name, bridge] : node.bridges)
     text += "[nodes." + as_key(node.name) + ".bridges." + as_key(name) + "]\n" +
             (bridge.datapath == "system" ? "" : entry("datapath", bridge.datapath)) +
-            entry("port", bridge.port) + entry("address", bridge.address) + '\n';
+            entry("port", bridge.port) + bond_text(bridge) + entry("address", bridge.address) +
+            entry("physnet", bridge.physnet) + entry("mtu", bridge.mtu.value_or(0), 0) + '\n';
   return text;
 }
 
@@ -173,9 +182,17 @@ std::string row_text(const Desired& desired, const RowSpec& row, const std::stri
   return (keys.empty() && !below.empty() ? "" : '[' + path + "]\n" + keys + '\n') + below;
 }
 
+/// An empty list keeps a workload without addresses from getting those of its port.
+std::string workload_ip_text(const WorkloadSpec& workload) {
+  if (workload.dhcp || !workload.has_namespace()) return "";
+  return workload.ips().size() == 1 ? entry("ip", workload.ip) : "ip = " + list_of(workload.ips()) + '\n';
+}
+
 std::string workload_text(const WorkloadSpec& workload) {
   return "[workloads." + as_key(workload.name) + "]\n" + entry("node", workload.node) +
-         entry("port", workload.port) + entry("ip", workload.ip) +
+         entry("port", workload.port) + entry("iface-id", workload.iface_id) + entry("mac", workload.mac) +
+         (workload.is_internal() ? entry("type", workload.type) : "") + entry("attach", workload.attach) +
+         workload_ip_text(workload) + entry("dhcp", workload.dhcp, false) +
          entry("mtu", workload.mtu, WorkloadSpec{}.mtu) + entry("protect", workload.protect, false) + '\n';
 }
 

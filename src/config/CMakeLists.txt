@@ -9,11 +9,12 @@ kiln_layer(config RANK 4
     checks/check_load_balancers.cc checks/check_match_ports.cc checks/check_matches.cc checks/check_port_references.cc
     checks/check_router_addresses.cc checks/check_routing.cc checks/check_switch_ports.cc checks/check_tunnel_keys.cc
     checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
+    checks/check_host_network.cc checks/check_physnets.cc checks/check_pings.cc
     checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
     decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
-    sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
+    sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc sugar/workload_defaults.cc
     syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
   DEPENDS base ovsdb pki model match catalog
@@ -23,7 +24,7 @@ kiln_layer(config RANK 4
     checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
-    sugar/expand_uplink_test.cc sugar/range_test.cc
+    sugar/expand_uplink_test.cc sugar/range_test.cc sugar/workload_defaults_test.cc
     syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
     syntax/readable_test.cc)
 if(TARGET kiln_config_test)

@@ -9,6 +9,7 @@
 #include "health/works.h"
 #include "model/fact.h"
 #include "model/id.h"
+#include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "model/trouble.h"
@@ -58,6 +59,10 @@ void add_down_port_troubles(const resources::Context& context, std::vector<Troub
     if (plugged[port] != std::vector{workload->node} ||
         std::ranges::find(at_work, workload->node, &NodeSpec::name) == at_work.end() ||
         std::ranges::any_of(troubles, [&](const Trouble& one) { return explains_down_port(one, *workload); }))
+      continue;
+    // The owner of an attached interface may delete it at any time, as a stopped VM does.
+    if (const auto* host = context.facts.seen<HostSeen>(workload->node, HostLook{});
+        !workload->has_namespace() && host != nullptr && host->find_link(workload->attach) == nullptr)
       continue;
     troubles.push_back(
         {resources::workload_id(workload->name), workload->node,

@@ -77,7 +77,7 @@ std::string owner_of(const Context& context, const NodeSpec& node, const LinkSee
   const auto [port, bridge] = place_in_switch(context.facts, node, link.name);
   if (!bridge) return "";
   // An interface has one row: as long as a bond has it no other port can, not even one of the same bridge.
-  if (name_of(*port) != link.name) return name_of(*port);
+  if (name_of(*port) != link.name && !is_of(*port, context.desired.cluster.name)) return name_of(*port);
   const bool ours = node.bridges.contains(name_of(*bridge)) || is_of(*bridge, context.desired.cluster.name);
   return ours ? "" : name_of(*bridge);
 }
@@ -85,11 +85,11 @@ std::string owner_of(const Context& context, const NodeSpec& node, const LinkSee
 /// The name of the link that has kiln's end of the SSH connection, if the port is below it and would be taken
 /// away from it: "" if not.
 std::string carrier_over(const Context& context, const NodeSpec& node, const BridgeSpec& bridge,
-                         const HostSeen& host) {
+                         const std::string& port, const HostSeen& host) {
   const LinkSeen* carrier = host.ssh_address.empty() ? nullptr : host.link_of(host.ssh_address);
   if (!carrier) return {};
-  if (host.links_below(host.ssh_address).contains(bridge.port)) return carrier->name;
-  const ovsdb::Row* row = place_in_switch(context.facts, node, bridge.port).bridge;
+  if (host.links_below(host.ssh_address).contains(port)) return carrier->name;
+  const ovsdb::Row* row = place_in_switch(context.facts, node, port).bridge;
   return row && name_of(*row) == carrier->name && carrier->name != bridge.name ? carrier->name : "";
 }
 
@@ -102,32 +102,34 @@ std::string candidates(const Context& context, const NodeSpec& node, const HostS
     if (link.name != "lo" && link.addresses.empty() && link.master.empty() && !has_ports &&
         !carriers.contains(link.name) && !place_in_switch(context.facts, node, link.name).bridge &&
         std::ranges::none_of(node.bridges,
-                             [&](const auto& named) { return named.second.port == link.name; }) &&
+                             [&](const auto& named) {
+                               return std::ranges::count(named.second.interfaces(), link.name) > 0;
+                             }) &&
         !link.name.starts_with("ovs-") && !link.name.starts_with("br-"))
       names += (names.empty() ? "" : ", ") + link.name;
   }
   return names;
 }
 
-void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen& host,
-                  const Context& context, Diags& diags) {
-  if (bridge.port.empty()) return;
+void check_bridge_port(const NodeSpec& node, const BridgeSpec& bridge, const std::string& port,
+                       const HostSeen& host, const Context& context, Diags& diags) {
   const std::string where =
       bridge.of_bgp ? "a BGP bridge" : "[nodes." + node.name + ".bridges." + bridge.name + "]";
   const std::string names = candidates(context, node, host);
   const std::string help = names.empty() ? node.name + " has no other unused interface"
                                          : "unused interfaces on " + node.name + ": " + names;
-  const Span& place = bridge.places.at("port");
-  const LinkSeen* link = host.find_link(bridge.port);
+  const Span& place = bridge.places.at(bridge.interfaces_key());
+  const LinkSeen* link = host.find_link(port);
+  // A bond exists to survive the loss of a member. One that it has already is therefore no mistake.
+  if (!link && bridge.has_bond() && place_in_switch(context.facts, node, port).bridge) return;
   if (!link) {
-    diags.error("missing-interface", place, node.name + " has no interface `" + bridge.port + '`').help =
-        help;
+    diags.error("missing-interface", place, node.name + " has no interface `" + port + '`').help = help;
     return;
   }
-  if (const std::string carrier = carrier_over(context, node, bridge, host); !carrier.empty()) {
+  if (const std::string carrier = carrier_over(context, node, bridge, port, host); !carrier.empty()) {
     Diag& diag = diags.error("interface-carries-ssh", place,
-                             '`' + bridge.port + "` carries kiln's SSH connection to " + node.name + " (" +
-                                 host.ssh_address + (carrier == bridge.port ? "" : " on `" + carrier + '`') +
+                             '`' + port + "` carries kiln's SSH connection to " + node.name + " (" +
+                                 host.ssh_address + (carrier == port ? "" : " on `" + carrier + '`') +
                                  "), so it cannot become a port of " + where);
     diag.notes.push_back({"the host would become unreachable", {}});
     diag.help = help;
@@ -136,7 +138,7 @@ void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen
   if (const std::string use = bridge.of_bgp ? use_of_link(context.facts, node, *link) : ""; !use.empty()) {
     diags
         .error("interface-in-use", place,
-               '`' + bridge.port + "` on " + node.name + " has " + use +
+               '`' + port + "` on " + node.name + " has " + use +
                    ", which would stop working if BGP used the interface")
         .help = help;
     return;
@@ -144,7 +146,7 @@ void check_bridge(const NodeSpec& node, const BridgeSpec& bridge, const HostSeen
   const std::string owner = owner_of(context, node, *link);
   if (owner.empty()) return;
   Diag& diag = diags.error("interface-in-use", place,
-                           '`' + bridge.port + "` on " + node.name + " is already a port of `" + owner +
+                           '`' + port + "` on " + node.name + " is already a port of `" + owner +
                                "`, so it cannot become a port of " + where);
   diag.help = "remove it from `" + owner + "` if nothing needs it there; " + help;
 }
@@ -486,7 +488,9 @@ void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& dia
     const auto* host = facts.seen<HostSeen>(node->name, HostLook{});
     if (!host && placement.has(node->name, "central")) check_moved(*node, facts, diags);
     if (!host || check_owner(*node, desired, facts, diags)) continue;
-    for (const auto& [name, bridge] : node->bridges) check_bridge(*node, bridge, *host, context, diags);
+    for (const auto& [name, bridge] : node->bridges)
+      for (const std::string& port : bridge.interfaces())
+        check_bridge_port(*node, bridge, port, *host, context, diags);
     const bool chassis = placement.has(node->name, "chassis");
     if (placement.has(node->name, "switch")) check_kernel_datapath(*node, chassis, *host, diags);
     if (node->auto_services || node->has("chassis")) check_encaps(*node, *host, context, diags);

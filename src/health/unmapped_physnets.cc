@@ -93,7 +93,7 @@ Trouble unmapped(const RowSpec& port, const std::string& where) {
           kCluster,
           "physnet " + physnet + " is not mapped to a bridge on " + where +
               ", so packets to that network are dropped",
-          "there, add `" + physnet +
+          "set `physnet = \"" + physnet + "\"` on a bridge there, or add `" + physnet +
               ":BRIDGE` to external_ids:ovn-bridge-mappings of Open_vSwitch, with a bridge that exists",
           Passing::by_hand,
           place_of_entry(port, "options", "network_name")};

@@ -6,6 +6,7 @@
 #include "health/works_parts.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/port_move.h"
 #include "rows/map_keys.h"
 
 namespace kiln::health {
@@ -72,7 +73,8 @@ void judge_keys(const ovsdb::Row& row, const RowSpec& spec, const char* column_n
     if (kilns.contains(std::string(column_name) + ':' + key)) continue;
     const auto known = keys.find(key);
     if (known != keys.end() && value == known->second.idle) continue;
-    if (key == "requested-chassis" && here.contains(value)) continue;
+    if (key == "requested-chassis" && (here.contains(value) || column(row, "external_ids").at(kMoveKey)))
+      continue;
     troubles.push_back(
         {row_id(spec), kCluster,
          std::string(column_name) + ':' + key + " = " + value + " was set outside kiln: " +

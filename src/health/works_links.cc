@@ -26,7 +26,7 @@ class LinkJudge {
     if (context_.placement.has(node_.name, "switch") && is_active(context_.facts, node_.name, kSwitchUnit))
       for (const auto& [name, bridge] : node_.bridges) {
         if (!is_made(name)) continue;
-        judge_link(bridge_id(node_.name, name), bridge.port);
+        for (const std::string& port : bridge.interfaces()) judge_link(bridge_id(node_.name, name), port);
         if (!bridge.address.empty()) judge_link(bridge_id(node_.name, name), name);
       }
     if (!context_.placement.has(node_.name, "chassis") || !has_peers(context_) ||
@@ -113,8 +113,9 @@ class LinkJudge {
 }  // namespace
 
 std::string in_userspace_encap_is_on_a_bridge(const NodeSpec& node) {
-  const auto bridge = std::ranges::find_if(
-      node.bridges, [](const auto& named) { return !named.second.of_bgp && !named.second.port.empty(); });
+  const auto bridge = std::ranges::find_if(node.bridges, [](const auto& named) {
+    return !named.second.of_bgp && !named.second.interfaces().empty();
+  });
   if (bridge == node.bridges.end())
     return "add [nodes." + node.name +
            ".bridges.br-phys] with a `port` and an `address`, and set `encap` to that address";
@@ -136,9 +137,13 @@ const LinkSeen* underlay(const NodeSpec& node, const std::string& encap_ip, cons
   const LinkSeen* link = host.link_of(encap_ip);
   if (!link) return nullptr;
   const auto bridge = node.bridges.find(link->name);
-  const LinkSeen* port = bridge == node.bridges.end() ? nullptr : host.find_link(bridge->second.port);
-  if (!port || !link->up) return link;
-  return !port->up || port->mtu < link->mtu ? port : link;
+  if (bridge == node.bridges.end() || !link->up) return link;
+  for (const std::string& name : bridge->second.interfaces()) {
+    const LinkSeen* port = host.find_link(name);
+    // A bond works while one of its members is down.
+    if (port && (port->up ? port->mtu < link->mtu : !bridge->second.has_bond())) link = port;
+  }
+  return link;
 }
 
 void add_link_troubles(const Context& context, const NodeSpec& node, const HostSeen& host,

@@ -60,6 +60,15 @@ std::string describe(const Condition& condition) {
       return "a TLS connection of " + wait.holder + " to " + wait.address + " port " +
              std::to_string(wait.port) + " succeeds";
     }
+    std::string operator()(const PortRequested& wait) const {
+      return "port " + wait.port + " is requested on " + wait.chassis;
+    }
+    std::string operator()(const PortBound& wait) const {
+      return "port " + wait.port + (wait.main ? " has its main binding" : " is bound");
+    }
+    std::string operator()(const AddressLeased& wait) const {
+      return wait.network_namespace + " has leased " + wait.address;
+    }
     std::string operator()(const PackagesFree&) const { return "the dpkg lock is free"; }
     std::string operator()(const MayUpgrade& wait) const {
       return "the upgrade to OVN " + wait.release + " is allowed";

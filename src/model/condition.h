@@ -264,11 +264,49 @@ struct HandshakeSucceeds {
   bool operator==(const HandshakeSucceeds&) const = default;
 };
 
-using Condition = std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
-                               CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone,
-                               ElectionTimer, LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted,
-                               QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade,
-                               MembersUnderstand, SchemaServed, BgpEstablished, HandshakeSucceeds>;
+/// ovn-northd has copied this `requested-chassis` to the port's Port_Binding.
+struct PortRequested {
+  static constexpr const char* kType = "port-requested";
+  std::string port;
+  std::string chassis;
+  static void fields(auto& visit, auto& it) {
+    visit({"port"}, it.port);
+    visit({"chassis", "the value of options:requested-chassis"}, it.chassis);
+  }
+  bool operator==(const PortRequested&) const = default;
+};
+
+/// The chassis of the host has bound the port.
+struct PortBound {
+  static constexpr const char* kType = "port-bound";
+  std::string port;
+  bool main = false;
+  static void fields(auto& visit, auto& it) {
+    visit({"port"}, it.port);
+    visit({"main", "if true, the host must be the port's main chassis and have installed its flows"},
+          it.main);
+  }
+  bool operator==(const PortBound&) const = default;
+};
+
+/// An interface in the network namespace has this address.
+struct AddressLeased {
+  static constexpr const char* kType = "address-leased";
+  std::string network_namespace;
+  std::string address;
+  static void fields(auto& visit, auto& it) {
+    visit({"network_namespace"}, it.network_namespace);
+    visit({"address", "without a prefix length"}, it.address);
+  }
+  bool operator==(const AddressLeased&) const = default;
+};
+
+using Condition =
+    std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
+                 CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone, ElectionTimer,
+                 LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted, QuorumKept, NoDatabase,
+                 PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed, BgpEstablished,
+                 HandshakeSucceeds, PortRequested, PortBound, AddressLeased>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

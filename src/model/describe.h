@@ -7,6 +7,7 @@
 #include "model/describe_bgp.h"
 #include "model/describe_checks.h"
 #include "model/describe_git.h"
+#include "model/describe_host.h"
 #include "model/describe_network.h"
 #include "model/describe_remote.h"
 #include "model/describe_trust.h"
@@ -361,26 +362,6 @@ void describe(Visitor& visit, EncapSpec& encap) {
 }
 
 template <typename Visitor>
-void describe(Visitor& visit, BridgeSpec& bridge) {
-  visit({.name = "datapath",
-         .doc = "Bridge.datapath_type: `system` is the kernel datapath, `netdev` the userspace datapath.",
-         .choices = {"system", "netdev"},
-         .example = "\"system\""},
-        bridge.datapath);
-  visit({.name = "port",
-         .doc = "Host interface that kiln adds to the bridge as a port and brings up.",
-         .format = Format::link_name,
-         .example = "\"eth1\""},
-        bridge.port);
-  visit({.name = "address",
-         .doc = "Address on the bridge itself, such as the node's tunnel endpoint.",
-         .format = Format::interface,
-         .example = "\"10.0.1.11/24\"",
-         .own = true},
-        bridge.address);
-}
-
-template <typename Visitor>
 void describe(Visitor& visit, NodeSpec& node) {
   visit({.name = "address",
          .doc = "IP address at which kiln and the other nodes reach this node. The databases listen on it.",
@@ -431,6 +412,7 @@ void describe(Visitor& visit, NodeSpec& node) {
        .format = Format::bridge_name,
        .example = "br-phys"},
       node.bridges, BridgeSpec{});
+  visit(controller_options_field(), node.controller_options);
   visit.table({.name = "bgp",
                .doc = "BGP settings of this node. They override [bgp].",
                .example = "{ interfaces = [\"eth2\"] }"},
@@ -471,46 +453,6 @@ void describe(Visitor& visit, RowSpec& row) {
          .example = "true"},
         row.protect);
   visit(row.kind->moved, row.moved);
-}
-
-template <typename Visitor>
-void describe(Visitor& visit, WorkloadSpec& workload) {
-  visit({.name = "node",
-         .doc = "Node that runs the workload. Changing it moves the workload.",
-         .format = Format::label,
-         .reference = "nodes",
-         .example = "\"n1\"",
-         .required = true},
-        workload.node);
-  visit(
-      {.name = "port",
-       .doc =
-           "Logical switch port of the workload. Interface external_ids:iface-id is set to the port's name.",
-       .format = Format::port_key,
-       .reference = "ports",
-       .example = "\"ls1/vm1\"",
-       .required = true},
-      workload.port);
-  visit({.name = "ip",
-         .doc = "Address of the workload's interface. If the port lists addresses, it must be one of them.",
-         .format = Format::interface,
-         .example = "\"172.16.255.11/24\""},
-        workload.ip);
-  visit(
-      {.name = "mtu",
-       .doc =
-           "MTU of the workload's interface. 1400 leaves room for Geneve on an underlay with an MTU of 1500.",
-       .minimum = 576,
-       .maximum = 9000,
-       .unit = "bytes",
-       .example = "1400"},
-      workload.mtu);
-  visit({.name = "protect",
-         .doc =
-             "If true, kiln does not delete this workload, even if you remove it from the configuration. To "
-             "delete it, first apply `protect = false`. Stored in external_ids:kiln-protect of its Port row.",
-         .example = "true"},
-        workload.protect);
 }
 
 }  // namespace kiln

@@ -133,4 +133,27 @@ SecretReference SecretReference::parse(const std::string& text) {
   return {};
 }
 
+std::vector<std::string> WorkloadSpec::ips() const {
+  if (ip.empty()) return {};
+  std::vector<std::string> all{ip};
+  all.insert(all.end(), other_ips.begin(), other_ips.end());
+  return all;
+}
+
+void WorkloadSpec::set_ips(const std::vector<std::string>& addresses) {
+  ip = addresses.empty() ? "" : addresses.front();
+  other_ips.assign(addresses.begin() + (addresses.empty() ? 0 : 1), addresses.end());
+}
+
+std::string WorkloadSpec::link() const {
+  return attach.empty() ? workload_link(name) : attach;
+}
+
+std::pair<std::string, std::string> ping_addresses(const WorkloadSpec& from, const WorkloadSpec& to) {
+  for (const std::string& target : to.ips())
+    for (const std::string& source : from.ips())
+      if (source.contains(':') == target.contains(':')) return {source, target};
+  return {from.ip, to.ip};
+}
+
 }  // namespace kiln

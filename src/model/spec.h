@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -212,6 +213,13 @@ struct EncapSpec {
   std::vector<std::string> types{"geneve"};  ///< geneve, vxlan
 };
 
+/// Several host interfaces that form one port of a bridge.
+struct BondSpec {
+  std::vector<std::string> interfaces = {};  ///< empty if the bridge has no bond
+  std::string mode = "active-backup";
+  std::string lacp = "off";
+};
+
 /// An Open vSwitch bridge of the host's own, such as the one that holds the underlay address.
 struct BridgeSpec {
   std::string name;
@@ -219,7 +227,18 @@ struct BridgeSpec {
   std::string port;                 ///< the host interface that becomes its port, or ""
   std::string address;              ///< "10.0.1.11/24" on the bridge itself, or ""
   bool of_bgp = false;              ///< its port is one of `bgp.interfaces`
+  std::string physnet = {};         ///< the physical network that is mapped to it, or ""
+  BondSpec bond = {};               ///< instead of `port`
+  std::optional<int> mtu = {};
   Places places;
+
+  bool has_bond() const { return !bond.interfaces.empty(); }
+  /// The name of its Port row: `port`, the name of the bond, or "".
+  std::string port_name() const { return has_bond() ? "bond-" + name : port; }
+  /// The host interfaces in it: `port`, or the members of the bond.
+  std::vector<std::string> interfaces() const { return port.empty() ? bond.interfaces : std::vector{port}; }
+  /// The key that lists them.
+  const char* interfaces_key() const { return port.empty() ? "bond.interfaces" : "port"; }
 };
 
 /// [bgp], and a node's own over it.
@@ -259,6 +278,7 @@ struct NodeSpec {
       datapath;  ///< of the integration bridge: "system", "netdev", or "" (netdev if any bridge here is)
   std::optional<std::string> client;  ///< user who may use ovn-nbctl here; unset: root on centrals
   std::map<std::string, BridgeSpec> bridges;
+  TextMap controller_options = {};  ///< keys of Open_vSwitch external_ids
   BgpSpec bgp;
   std::map<std::string, OwnCertificateSpec> certs;  ///< by daemon
   LoggingSpec logging;                              ///< comes over [logging]
@@ -282,17 +302,35 @@ struct NodeSpec {
   std::string encap_key() const;
 };
 
-/// A network namespace wired to a logical port.
+/// A network namespace, or an existing interface, that is connected to a logical port.
 struct WorkloadSpec {
   std::string name;
   std::string node;
-  std::string port;          ///< "<switch>/<port>"
-  std::string ip;            ///< "172.16.255.11/24"
+  std::string port;          ///< "<switch>/<port>", or "" with `iface_id`
+  std::string ip;            ///< its first address, "172.16.255.11/24", or ""
   std::string gateway = {};  ///< of the router port on its switch whose network has `ip`, or ""
   int mtu = 1400;            ///< fits Geneve over an underlay of 1500
   bool protect = false;
+  std::vector<std::string> other_ips = {};       ///< the addresses after `ip`
+  std::vector<std::string> other_gateways = {};  ///< for each of `other_ips`, as `gateway` is for `ip`
+  std::string type = "veth";                     ///< or "internal"
+  std::string attach = {};                       ///< an existing interface; then there is no namespace
+  bool dhcp = false;                             ///< a DHCP client gets the addresses; kiln assigns none
+  std::string iface_id = {};                     ///< the name of a port that is not in the configuration
+  std::string mac = {};                          ///< only with `iface_id`
   Places places;
+
+  std::vector<std::string> ips() const;
+  void set_ips(const std::vector<std::string>& addresses);
+  bool has_namespace() const { return attach.empty(); }
+  bool is_internal() const { return type == "internal"; }
+  /// The name of its Port and Interface rows in Open vSwitch.
+  std::string link() const;
 };
+
+/// The addresses, with their prefix lengths, that a ping between two workloads uses: the first address of
+/// `to` whose IP version `from` has too. Without a common version, they are the first address of each.
+std::pair<std::string, std::string> ping_addresses(const WorkloadSpec& from, const WorkloadSpec& to);
 
 /// The host's end of a workload's link.
 inline std::string workload_link(const std::string& workload) {

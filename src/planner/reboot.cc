@@ -80,8 +80,11 @@ class RebootPlanning {
   void find_what_works() {
     units_ = resources::units_to_run(desired_, context_.placement, facts_);
     for (const auto& [name, workload] : desired_.workloads)
-      if (const RowSpec* port = desired_.find(catalog::logical_switch_port(), workload.port))
-        ports_[workload.node].push_back(port->row_name());
+      if (workload.has_namespace()) {  // kiln does not recreate an attached interface
+        const RowSpec* port = desired_.find(catalog::logical_switch_port(), workload.port);
+        if (port || !workload.iface_id.empty())
+          ports_[workload.node].push_back(port ? port->row_name() : workload.iface_id);
+      }
   }
 
   Step step(const HostName& node, const std::string& what, std::string title, std::string why) const {

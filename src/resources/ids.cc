@@ -72,6 +72,9 @@ ResourceId bridge_id(const std::string& node, const std::string& bridge) {
 ResourceId chassis_id(const std::string& node) {
   return {kChassisKind, node};
 }
+ResourceId chassis_options_id(const std::string& node) {
+  return {"chassis-options", node};
+}
 ResourceId row_id(const RowSpec& row) {
   return {row.kind->name, row.key()};
 }

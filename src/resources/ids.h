@@ -32,6 +32,7 @@ ResourceId client_id(const std::string& node);
 ResourceId openvswitch_id(const std::string& node);
 ResourceId bridge_id(const std::string& node, const std::string& bridge);
 ResourceId chassis_id(const std::string& node);
+ResourceId chassis_options_id(const std::string& node);
 ResourceId row_id(const RowSpec& row);
 ResourceId logical_switch_id(const std::string& name);
 ResourceId logical_switch_port_id(const std::string& key);

@@ -195,7 +195,8 @@ std::vector<Kind> kinds_by_hand() {
        .ids = "bridge/NODE/NAME",
        .what = "An Open vSwitch bridge: OVN's br-int, or a bridge from the configuration.",
        .from = "`[nodes.NAME.bridges.NAME]`, `[nodes.NAME] datapath`",
-       .holds = "The row of Bridge: `datapath_type`, `fail_mode`, its port; unit `kiln-bridge-NAME`, which "
+       .holds = "The row of Bridge: `datapath_type`, `fail_mode`, its port or bond; `mtu_request` of its "
+                "interfaces; unit `kiln-bridge-NAME`, which "
                 "brings up the port and the address and announces the address to its neighbours.",
        .make = make_bridges,
        .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, bridges_look()}}; },
@@ -213,6 +214,18 @@ std::vector<Kind> kinds_by_hand() {
        .marks_in_databases = [] { return std::vector<RowsLook>{chassis_look(), chassis_private_look()}; },
        .telling = {"external_ids:ovn-encap-ip"},
        .majority = Majority::southbound},
+      {.name = "chassis-options",
+       .ids = "chassis-options/NODE",
+       .what = "The bridge mappings and further options of ovn-controller. Keys and list elements that other "
+               "tools set are kept.",
+       .from = "`[nodes.NAME] controller-options`, `[nodes.NAME.bridges.NAME] physnet`",
+       .holds =
+           "Open_vSwitch `external_ids`: the options, and elements of `ovn-bridge-mappings` and "
+           "`ovn-cms-options`; `kiln-keys`, `kiln-bridge-mappings` and `kiln-cms-options`, which list them.",
+       .make = make_chassis_options,
+       .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, open_vswitch_look()}}; },
+       .no_loss = any,
+       .telling = {"external_ids:ovn-bridge-mappings"}},
       {.name = "modes",
        .ids = "modes/NODE",
        .what = "File permissions that stop other users of a node from changing kiln's files or reading a "
@@ -236,10 +249,11 @@ std::vector<Kind> kinds_by_hand() {
        .no_loss = any},
       {.name = kWorkloadKind,
        .ids = "workload/NAME",
-       .what = "A network namespace that is connected to a logical switch port.",
+       .what = "A network namespace, or an existing interface, that is connected to a logical switch port.",
        .from = "`[workloads.NAME]`",
        .holds = "Unit `kiln-workload-NAME`, the namespace with its `eth0`; rows of Port and Interface "
-                "`w-NAME` with `external_ids:iface-id`.",
+                "`w-NAME` with `external_ids:iface-id`. With `attach`, only the rows. During a move, "
+                "`options:requested-chassis` and `external_ids:kiln-move` of the logical switch port.",
        .make = make_workloads,
        .marks_on = marks_of_workloads,
        .telling = {"address", "iface-id"},

@@ -31,6 +31,7 @@ void make_rbac(const Context& context, Resources& resources);
 void make_openvswitch(const Context& context, Resources& resources);
 void make_bridges(const Context& context, Resources& resources);
 void make_chassis(const Context& context, Resources& resources);
+void make_chassis_options(const Context& context, Resources& resources);
 void make_workloads(const Context& context, Resources& resources);
 void make_modes(const Context& context, Resources& resources);
 void make_policies(const Context& context, Resources& resources);

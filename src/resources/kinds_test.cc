@@ -205,6 +205,7 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.see("n1", FileLook{"/etc/firewalld/policies/kiln.xml"}, file(""));
   bench.see("n1", FileLook{kMarkPath}, file(file_header("edge", "mark/n1")));
   bench.see("n1", ModesLook{}, TextSeen{"777 root 22 root /etc/kiln"});
+  bench.desired.nodes.at("n2").controller_options["ovn-monitor-all"] = "true";
   for (const RowKind* kind : catalog::row_kinds())
     bench.desired.row(*kind, kind->parent ? "of-a-test/of-a-test" : "of-a-test");
   for (const Kind& kind : kinds()) {

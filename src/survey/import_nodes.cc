@@ -3,13 +3,17 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "catalog/catalog.h"
 #include "config/decoding/format.h"
+#include "model/bgp.h"
+#include "model/describe_host.h"
 #include "model/logging.h"
 #include "resources/central/central.h"
 #include "resources/host/logging.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/chassis_options.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/shared_list.h"
 #include "resources/paths.h"
 #include "survey/import.h"
 
@@ -62,6 +66,11 @@ class Host {
     read_northd();
     if (const ovsdb::Value* ids = resources::switch_external_ids(facts_, host_)) read_external_ids(*ids);
     read_bridges();
+    if (const ovsdb::Value* ids = resources::switch_external_ids(facts_, host_);
+        ids && node_.has("chassis")) {
+      read_bridge_mappings(*ids);
+      read_controller_options(*ids);
+    }
     read_client();
     read_logging();
     if (node_.services.empty())
@@ -138,8 +147,6 @@ class Host {
       take_probe(number_in<int>(*probe).value_or(0), to_);
     if (const auto bridge = ids.at("ovn-bridge"); bridge && *bridge != kIntegrationBridge)
       notes_.push_back("TODO: the host's integration bridge is " + *bridge + "; kiln supports only br-int.");
-    if (const auto mappings = ids.at("ovn-bridge-mappings"))
-      notes_.push_back("Not imported, stays unmanaged: ovn-bridge-mappings = " + *mappings + '.');
     if (const auto remote = ids.at("ovn-remote"); remote && !remote->starts_with("ssl:"))
       notes_.push_back("The host connects to the southbound database at " + *remote +
                        "; apply switches it to TLS.");
@@ -203,13 +210,50 @@ class Host {
       if (!ports || !ports->rows().contains(uuid)) continue;
       const ovsdb::Row& port = ports->rows().at(uuid);
       const std::string name = column(port, "name").as_string().value_or("");
-      if (name != bridge.name &&
-          column(port, "external_ids").at(kOwnerKey) == column(row, "external_ids").at(kOwnerKey))
+      if (name == bridge.name ||
+          column(port, "external_ids").at(kOwnerKey) != column(row, "external_ids").at(kOwnerKey))
+        continue;
+      if (column(port, "interfaces").as_uuids().size() > 1)
+        bridge.bond = resources::read_bond(facts_, host_, port);
+      else
         bridge.port = name;
     }
+    if (const auto mtu = resources::managed_mtu(facts_, host_, bridge.name); mtu > 0) bridge.mtu = mtu;
     const auto* unit =
         facts_.seen<FileSeen>(host_, FileLook{resources::unit_path(resources::bridge_unit(bridge.name))});
     if (unit) bridge.address = word_after(unit->content, "address replace ");
+  }
+
+  /// In a deployment that kiln manages already, only kiln's own mappings are imported.
+  void read_bridge_mappings(const ovsdb::Value& ids) {
+    const std::vector<std::string> managed = resources::managed_bridge_mappings(ids);
+    std::set<std::string> physnets;
+    std::vector<std::string> left;
+    for (const std::string& mapping : resources::list_elements(ids.at(resources::kBridgeMappings))) {
+      if (mapping.starts_with(kBgpPrefix)) continue;
+      const std::string physnet = mapping.substr(0, mapping.find(':'));
+      const auto bridge = node_.bridges.find(mapping.substr(mapping.find(':') + 1));
+      if ((to_.desired.cluster.adopt || std::ranges::count(managed, mapping) > 0) && mapping.contains(':') &&
+          bridge != node_.bridges.end() && bridge->second.physnet.empty() &&
+          config::is_normal(Format::physnet, physnet) && physnets.insert(physnet).second)
+        bridge->second.physnet = physnet;
+      else
+        left.push_back(mapping);
+    }
+    if (!left.empty())
+      notes_.push_back("Not imported, stays unmanaged: ovn-bridge-mappings = " + join(left, ",") + '.');
+  }
+
+  void read_controller_options(const ovsdb::Value& ids) {
+    node_.controller_options = resources::managed_controller_options(ids);
+    if (!to_.desired.cluster.adopt) return;
+    for (const std::string& key : controller_options_field().all_keys()) {
+      const std::string value = ids.at(key).value_or("");
+      const Field* known = controller_options_field().find_key(key);
+      const bool is_valid = known ? std::ranges::count(known->choices, value) > 0
+                                  : !value.empty() && config::is_normal(Format::text, value);
+      if (is_valid && !value.contains("card-serial-number=")) node_.controller_options[key] = value;
+    }
   }
 
   void read_client() {
@@ -292,44 +336,6 @@ std::vector<Probe> import_unit_probes(const ImportSource& source) {
         probes.push_back({host->name, workload_look(name)});
   }
   return probes;
-}
-
-void import_workloads(const ImportSource& source, Imported& to) {
-  std::map<std::string, std::string> keys;  // of ports, by their name in the northbound
-  for (const auto& [key, port] : to.desired.rows_of(catalog::logical_switch_port()))
-    keys[port.row_name()] = key;
-  for (const NodeSpec* host : source.hosts.nodes_in_file_order()) {
-    const auto* ports = source.facts.seen<RowsSeen>(host->name, resources::ports_look());
-    const auto* interfaces = source.facts.seen<RowsSeen>(host->name, resources::interfaces_look());
-    if (!ports || !interfaces) continue;
-    for (const auto& [name, uuid] : resources::owned_names(*ports, to.desired.cluster.name, kWorkloadKind)) {
-      const auto link = interfaces->names().find(workload_link(name));
-      const auto* unit = source.facts.seen<FileSeen>(host->name, workload_look(name));
-      const std::string iface_id =
-          link == interfaces->names().end()
-              ? ""
-              : column(interfaces->rows().at(link->second), "external_ids").at("iface-id").value_or("");
-      const auto port = keys.find(iface_id);
-      const std::string why = !unit ? "its unit " + resources::workload_unit(name) + " does not exist"
-                              : iface_id.empty() ? "its interface has no iface-id"
-                              : port == keys.end()
-                                  ? "its port `" + iface_id + "` is not in this configuration"
-                                  : "";
-      if (!why.empty()) {
-        // It is kiln's: what the file does not have goes.
-        to.notes["nodes." + source.names.at(host->name)].push_back(
-            "TODO: workload " + name + " was not imported, so apply would delete it: " + why + '.');
-        continue;
-      }
-      WorkloadSpec& workload = to.desired.workloads[name];
-      workload.name = name;
-      workload.node = source.names.at(host->name);
-      workload.port = port->second;
-      workload.ip = word_after(unit->content, "address replace ");
-      workload.mtu = number_in<int>(word_after(unit->content, " mtu ")).value_or(workload.mtu);
-      workload.protect = column(ports->rows().at(uuid), "external_ids").at(kProtectKey) == "true";
-    }
-  }
 }
 
 }  // namespace kiln::survey

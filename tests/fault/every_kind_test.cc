@@ -26,6 +26,8 @@ const std::map<std::string, Edit>& edits() {
          desired.nodes.at("n2").bridges["br-more"] = {
              .name = "br-more", .datapath = "netdev", .port = "eth8", .address = "10.0.8.2/24", .places = {}};
        }},
+      {"chassis-options",
+       [](RunInput& desired) { desired.nodes.at("n2").bridges.at("br-phys").physnet = "public"; }},
       {"client", [](RunInput& desired) { desired.nodes.at("n4").client = "admin"; }},
       {"logging", [](RunInput& desired) { desired.logging.ovn_northd.levels = {"any:file:dbg"}; }},
       {"package-files",

@@ -50,6 +50,8 @@ class AppliedExample : public Example {};
 
 TEST_P(AppliedExample, leaves_nothing_to_do_after_one_apply) {
   Lab lab(load());
+  // The ports of these belong to another tool, which the fake does not have.
+  std::erase_if(lab.desired.workloads, [](const auto& named) { return !named.second.iface_id.empty(); });
   EXPECT_THAT(steps_with(lab.apply(), StepStatus::failed), IsEmpty());
   EXPECT_THAT(lab.remaining(), IsEmpty());
   EXPECT_THAT(lab.cluster.oracle().violations(), IsEmpty());

@@ -55,6 +55,29 @@ TEST(Import, keeps_ciphers_and_log_levels_of_single_nodes) {
   EXPECT_THAT(plan_after_import(lab), IsEmpty());
 }
 
+TEST(Import, keeps_bonds_physnets_options_and_every_type_of_workload) {
+  RunInput desired = deployment(3);
+  NodeSpec& node = desired.nodes.at("n2");
+  node.controller_options = {{"ovn-monitor-all", "true"}, {"ovn-cms-options", "enable-chassis-as-gw"}};
+  node.bridges["br-ex"] = {.name = "br-ex",
+                           .port = {},
+                           .address = {},
+                           .physnet = "public",
+                           .bond = {.interfaces = {"eth9", "eth8"}, .mode = "balance-tcp", .lacp = "active"},
+                           .mtu = 9000,
+                           .places = {}};
+  desired.checks.clear();
+  desired.workloads.at("vm1").type = "internal";
+  desired.workloads.at("vm1").other_ips = {"fd00::11/64"};
+  desired.workloads.at("vm2").dhcp = true;
+  desired.workloads.at("vm3").attach = "tap0";
+  Lab lab(desired);
+  lab.cluster.host("n3").links["tap0"].seen.name = "tap0";
+  EXPECT_THAT(plan_after_import(lab), IsEmpty());
+  EXPECT_EQ(lab.desired.nodes.at("n2").bridges.at("br-ex").physnet, "public");
+  EXPECT_EQ(lab.desired.workloads.at("vm3").attach, "tap0");
+}
+
 TEST(Import, keeps_a_node_in_maintenance) {
   Lab lab(deployment(3));
   EXPECT_THAT(apply_in_rounds(lab), IsEmpty());

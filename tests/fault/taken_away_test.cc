@@ -86,6 +86,15 @@ const std::map<std::string, Edit>& edits() {
              .name = "br-more", .datapath = "netdev", .port = "eth8", .address = "10.0.8.2/24", .places = {}};
        }},
       {"nodes.bridges.address", [](RunInput& desired) { bridge(desired).address = "10.0.9.2/24"; }},
+      {"nodes.bridges.bond.interfaces",
+       [](RunInput& desired) { bridge(desired).bond.interfaces = {"eth8", "eth9"}; }},
+      {"nodes.bridges.mtu", [](RunInput& desired) { bridge(desired).mtu = 9000; }},
+      {"nodes.bridges.physnet", [](RunInput& desired) { bridge(desired).physnet = "public"; }},
+      {"nodes.controller-options",
+       [](RunInput& desired) {
+         n2(desired).controller_options = {{"ovn-monitor-all", "true"},
+                                           {"ovn-cms-options", "enable-chassis-as-gw"}};
+       }},
       {"nodes.bridges.datapath",
        [](RunInput& desired) {
          bridge(desired).datapath = "system";
@@ -145,6 +154,9 @@ const std::map<std::string, Edit>& edits() {
        }},
       {"switches.protect", [](RunInput& desired) { switch_of(desired, "ls1").protect = true; }},
       {"workloads.ip", [](RunInput& desired) { workload(desired).ip = "172.16.255.12/24"; }},
+      {"workloads.attach", [](RunInput& desired) { workload(desired).attach = "eth9"; }},
+      {"workloads.dhcp", [](RunInput& desired) { workload(desired).dhcp = true; }},
+      {"workloads.type", [](RunInput& desired) { workload(desired).type = "internal"; }},
       {"workloads.mtu", [](RunInput& desired) { workload(desired).mtu = 1300; }},
       {"workloads.protect", [](RunInput& desired) { workload(desired).protect = true; }}};
   return kEdits;
@@ -242,6 +254,10 @@ const std::map<std::string, std::string>& excused() {
       {"routers.ports.switch", "no column, but a port of that switch: bgp.bats"},
       {"workloads.node", "required"},
       {"workloads.port", "required"},
+      {"workloads.iface-id", "required instead of `port`: host_network_test.cc"},
+      {"workloads.mac", "required with `iface-id`"},
+      {"nodes.bridges.bond.mode", "always written with the bond: host_network_test.cc"},
+      {"nodes.bridges.bond.lacp", "always written with the bond: host_network_test.cc"},
       {"checks.name", kHow},
       {"checks.from", kHow},
       {"checks.to", kHow},
@@ -350,6 +366,10 @@ TEST_P(TakenAway, LeavesNothingBehind) {
   // An interface that was brought up stays so: others may use it by now.
   if (GetParam() == "nodes.bridges.address" || GetParam() == "nodes.bridges.port")
     without_it.cluster.host("n2").links.at("br-phys").seen.up = true;
+
+  if (GetParam() == "nodes.bridges.bond.interfaces")
+    for (const char* link : {"br-phys", "eth8", "eth9"})
+      without_it.cluster.host("n2").links.at(link).seen.up = true;
 
   Lab had(with, fresh);
   had.apply();

@@ -11,6 +11,17 @@ namespace {
 
 constexpr const char* kIp = "/usr/sbin/ip ";
 
+/// "… set Interface NAME type=TYPE": ovs-vswitchd deletes an internal port's link, or creates it.
+Result<> set_interface_type(FakeHost& host, const std::string& command) {
+  const std::string name = split(command, ' ').at(4);
+  if (!host.running("ovs-vswitchd.service") || !host.switch_database->find("Interface", "name", name))
+    return fail(ErrorCode::failed, "ovs-vsctl: no row \"" + name + "\" in table Interface");
+  host.links.erase(name);
+  for (auto& [space, links] : host.namespaces) links.erase(name);
+  if (command.contains("type=internal")) host.links[name].seen.name = name;
+  return {};
+}
+
 /// Lines of the unit that begin with "ExecStart=" or "ExecStop="; "-" in front: a failure does not matter.
 Result<> execute_lines(FakeHost& host, const std::string& definition, const std::string& key) {
   for (const std::string& line : split(definition, '\n')) {
@@ -19,6 +30,15 @@ Result<> execute_lines(FakeHost& host, const std::string& definition, const std:
     const bool may_fail = command.starts_with('-');
     if (may_fail) command.erase(0, 1);
     if (command.starts_with("/bin/sh -c 'echo 1 >/proc/sys/net/")) continue;  // it tells the neighbours
+    if (command.starts_with("/usr/bin/ovs-vsctl ")) {
+      KILN_TRY(set_interface_type(host, command));
+      continue;
+    }
+    if (command.starts_with("/bin/sh -c 'systemctl -q is-enabled ")) {  // … UNIT || COMMAND'
+      if (host.units.at(split(command, ' ').at(5)).enabled) continue;
+      command = command.substr(command.find("|| ") + 3);
+      command.pop_back();
+    }
     if (!command.starts_with(kIp)) return fail(ErrorCode::failed, "the fake cannot run " + command);
     const Result<> ran = run_ip(host, command.substr(std::string(kIp).size()));
     if (!ran && !may_fail) return fail(ran.error(), command);
@@ -132,8 +152,10 @@ Result<> launch_daemon(FakeHost& host, const std::string& name, FakeUnit& unit, 
     unit.active = "active";  // its bridges' links are there before it says that it is ready
     sync_bridge_links(host);
   }
-  if (name.starts_with("kiln-") && name != resources::kReachUnit)
+  if (name.starts_with("kiln-") && name != resources::kReachUnit) {
+    KILN_TRY(execute_lines(host, unit.loaded, "ExecStartPre="));
     return execute_lines(host, unit.loaded, "ExecStart=");
+  }
   return {};
 }
 
@@ -193,7 +215,9 @@ Result<> set_levels(FakeUnit& unit, const std::vector<std::string>& levels) {
 }
 
 void end_daemon(FakeHost& host, const std::string& name, FakeUnit& unit) {
-  if (name.starts_with("kiln-")) static_cast<void>(execute_lines(host, unit.loaded, "ExecStop="));
+  if (name.starts_with("kiln-"))
+    for (const char* key : {"ExecStop=", "ExecStopPost="})
+      static_cast<void>(execute_lines(host, unit.loaded, key));
   if (name != "ovs-vswitchd.service" || !host.switch_database) return;
   // A userspace bridge's link goes with the daemon.
   for (const auto& [uuid, row] : host.switch_database->table("Bridge"))

@@ -100,7 +100,7 @@ FakeHost make_host(const NodeSpec& node) {
   host.links["lo"] = link("lo", "127.0.0.1/8");
   host.links["eth0"] = link("eth0", node.address + "/24");
   for (const auto& [name, bridge] : node.bridges) {
-    if (!bridge.port.empty()) host.links[bridge.port] = link(bridge.port, "");
+    for (const std::string& port : bridge.interfaces()) host.links[port] = link(port, "");
   }
   int links = 0;
   for (const std::string& ip : node.encap_ips()) {

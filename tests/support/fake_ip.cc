@@ -56,7 +56,15 @@ Result<> set_link(Links& links, const Words& words) {
   const auto found = links.find(device);
   if (found == links.end()) return no_link(device);
   if (const std::string mtu = after(words, "mtu"); !mtu.empty()) found->second.seen.mtu = std::stoi(mtu);
+  if (const std::string mac = after(words, "address"); !mac.empty()) found->second.seen.mac = mac;
   if (words.back() == "up") found->second.seen.up = true;
+  return {};
+}
+
+Result<> move_link(FakeHost& host, const Words& words) {
+  auto link = host.links.extract(after(words, "dev"));
+  if (!link) return no_link(after(words, "dev"));
+  host.namespaces.at(after(words, "netns")).insert(std::move(link));
   return {};
 }
 
@@ -97,12 +105,18 @@ Result<> run_ip(FakeHost& host, const std::string& arguments) {
     words.erase(words.begin(), words.begin() + 2);
   }
   if (words.size() < 3) return fail(ErrorCode::failed, "the fake's ip(8) does not know this: " + arguments);
+  if (words[0] == "link" && words[1] == "delete" && links != &host.links)
+    return links->erase(words[2]) > 0 ? Result<>() : no_link(words[2]);
+  if (words[0] == "link" && words[1] == "set" && !after(words, "netns").empty())
+    return move_link(host, words);
   if (words[0] == "link" && words[1] == "delete") return delete_link(host, words[2]);
   if (words[0] == "link" && words[1] == "add" && words.size() > 7) return add_veth(host, words);
   if (words[0] == "link" && words[1] == "set") return set_link(*links, words);
   if (words[0] == "address" && words[1] == "replace") return replace_address(*links, words);
   if (words[0] == "route") return {};  // its pings stay on their switch
   if (words[0] == "netns" && words[1] != "exec") return change_namespace(host, words[1], words[2]);
+  if (words[0] == "netns" && arguments.contains("systemd-networkd"))
+    return {};  // FakeNetwork gives the lease
   if (words[0] == "netns" && words[3] == "/usr/sbin/ethtool")
     return host.packages.contains("ethtool") ? Result<>() : fail(ErrorCode::failed, "ethtool: not found");
   return fail(ErrorCode::failed, "the fake's ip(8) does not know this: " + arguments);

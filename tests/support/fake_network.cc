@@ -34,6 +34,26 @@ std::string external_id(const FakeHost& host, const std::string& key) {
   return column(row, "external_ids").at(key).value_or("");
 }
 
+/// The host has the link, in whatever namespace.
+bool has_link(const FakeHost& host, const std::string& name) {
+  return host.links.contains(name) ||
+         std::ranges::any_of(host.namespaces, [&](const auto& space) { return space.second.contains(name); });
+}
+
+/// ovn-controller marks every interface whose flows it has installed. The fake does so only during a move,
+/// where kiln reads the mark.
+void mark_installed(FakeHost& host, const std::string& iface_id, bool installed, Random& random) {
+  ovsdb::Transaction transaction;
+  for (const auto& [uuid, row] : host.switch_database->table("Interface"))
+    if (const Value& ids = column(row, "external_ids");
+        ids.at("ovn-installed").has_value() != installed && ids.at("iface-id") == iface_id)
+      transaction.push_back(ovsdb::Mutate{"Interface",
+                                          ovsdb::by_uuid(uuid),
+                                          {{"external_ids", installed ? "insert" : "delete",
+                                            Value::string_map({{"ovn-installed", "true"}})}}});
+  if (!transaction.empty()) static_cast<void>(host.switch_database->transact(transaction, random));
+}
+
 }  // namespace
 
 bool FakeNetwork::reaches(const FakeHost& host, const std::string& remotes, const std::string& certificate,
@@ -58,6 +78,7 @@ void FakeNetwork::tick() {
   run_northd();
   for (auto& [name, host] : hosts_) run_controller(host);
   bind_ports();
+  lease_addresses();
 }
 
 Fact FakeNetwork::northd_status(const HostName& host) const {
@@ -108,8 +129,15 @@ void FakeNetwork::run_northd() {
   ovsdb::Transaction bindings;
   for (const auto& [uuid, row] : nb.table("Logical_Switch_Port")) {
     const std::string name = column(row, "name").as_string().value_or("");
-    if (!sb.find("Port_Binding", "logical_port", name))
+    const ovsdb::Row* binding = sb.find("Port_Binding", "logical_port", name);
+    if (!binding)
       bindings.push_back(ovsdb::Insert{"Port_Binding", {{"logical_port", name}}, std::nullopt, {}});
+    const auto requested = column(row, "options").at("requested-chassis");
+    if (binding && column(*binding, "options").at("requested-chassis") != requested)
+      bindings.push_back(ovsdb::Update{
+          "Port_Binding",
+          {{"logical_port", "==", Value(name)}},
+          {{"options", requested ? Value::string_map({{"requested-chassis", *requested}}) : Value()}}});
   }
   for (const auto& [uuid, row] : sb.table("Port_Binding"))
     if (!nb.find("Logical_Switch_Port", "name", column(row, "logical_port").as_string().value_or("")))
@@ -228,20 +256,44 @@ bool FakeNetwork::plugged(const FakeHost& host, const std::string& iface_id) con
   if (!host.running("ovs-vswitchd.service") || !host.switch_database) return false;
   for (const auto& [uuid, row] : host.switch_database->table("Interface"))
     if (column(row, "external_ids").at("iface-id") == iface_id &&
-        host.links.contains(column(row, "name").as_string().value_or("")))
+        has_link(host, column(row, "name").as_string().value_or("")))
       return true;
   return false;
 }
 
-HostName FakeNetwork::holder_of(const std::string& iface_id) {
-  HostName holder;
+std::vector<HostName> FakeNetwork::holders_of(const std::string& iface_id, const std::string& requested) {
+  const std::vector<std::string> allowed =
+      requested.empty() ? std::vector<std::string>() : split(requested, ',');
+  std::vector<HostName> holders{""};
   for (const auto& [name, host] : hosts_) {
     if (!host.running(kControllerUnit) || !plugged(host, iface_id)) continue;
     if (!southbound_.data() || !southbound_.data()->find("Chassis", "name", system_id(host))) continue;
-    if (!holder.empty()) conflict_ = iface_id + " on " + holder + " and " + name;
-    holder = name;
+    if (allowed.empty() || allowed.front() == name) {
+      if (!holders.front().empty()) conflict_ = iface_id + " on " + holders.front() + " and " + name;
+      holders.front() = name;
+    } else if (std::ranges::count(allowed, name) > 0) {
+      holders.push_back(name);
+    }
   }
-  return holder;
+  return holders;
+}
+
+/// A DHCP client gets the first address of its port, once that is bound.
+void FakeNetwork::lease_addresses() {
+  if (!northbound_.data()) return;
+  for (auto& [name, host] : hosts_)
+    for (auto& [space, links] : host.namespaces) {
+      const FakeUnit* unit = unit_of(host, "kiln-workload-" + space + ".service");
+      if (!unit || unit->active != "active" || !unit->loaded.contains("systemd-networkd")) continue;
+      const ovsdb::Row* interface = host.switch_database->find("Interface", "name", workload_link(space));
+      const std::string port =
+          interface ? column(*interface, "external_ids").at("iface-id").value_or("") : "";
+      const ovsdb::Row* logical = northbound_.data()->find("Logical_Switch_Port", "name", port);
+      if (!logical || column(*logical, "dhcpv4_options").empty() || !plugged(host, port)) continue;
+      const std::string ip = split(column(*logical, "addresses").as_string().value_or(""), ' ').at(1);
+      for (auto& [inner, link] : links)
+        if (inner != "lo" && link.seen.addresses.empty()) link.seen.addresses = {ip + "/24"};
+    }
 }
 
 void FakeNetwork::bind_ports() {
@@ -252,7 +304,16 @@ void FakeNetwork::bind_ports() {
   ovsdb::Transaction ports;
   for (const auto& [uuid, row] : sb.table("Port_Binding")) {
     const std::string port = column(row, "logical_port").as_string().value_or("");
-    const HostName holder = holder_of(port);
+    const std::string requested = column(row, "options").at("requested-chassis").value_or("");
+    const std::vector<HostName> holders = holders_of(port, requested);
+    const HostName& holder = holders.front();
+    std::vector<ovsdb::Atom> additional;
+    for (std::size_t at = 1; at < holders.size(); ++at)
+      additional.emplace_back(*sb.uuid_of("Chassis", "name", system_id(hosts_.at(holders[at]))));
+    if (column(row, "additional_chassis").atoms().size() + additional.size() > 0)
+      bindings.push_back(ovsdb::Update{
+          "Port_Binding", ovsdb::by_uuid(uuid), {{"additional_chassis", Value::set(additional)}}});
+    if (!holder.empty()) mark_installed(hosts_.at(holder), port, !requested.empty(), random_);
     const auto chassis =
         holder.empty() ? std::nullopt : sb.uuid_of("Chassis", "name", system_id(hosts_.at(holder)));
     const Value value = chassis ? Value(*chassis) : Value();
@@ -281,18 +342,15 @@ Fact FakeNetwork::ping(const HostName& host, const PingLook& look) const {
     return Unknown{"Cannot open network namespace \"" + look.network_namespace + "\""};
   PingSeen seen{.sent = look.count, .received = 0};
   const auto up = [&](const FakeHost& on, const std::string& space) {
-    for (const auto& [name, link] : on.links) {
-      if (link.peer_namespace != space || !link.seen.up || !on.switch_database) continue;
-      const ovsdb::Row* row = on.switch_database->find("Interface", "name", name);
-      const auto port = row ? column(*row, "external_ids").at("iface-id") : std::nullopt;
-      const ovsdb::Row* logical = port && northbound_.data()
-                                      ? northbound_.data()->find("Logical_Switch_Port", "name", *port)
-                                      : nullptr;
-      if (logical && column(*logical, "up").as_bool() == true &&
-          column(*logical, "enabled").as_bool() != false)
-        return true;
-    }
-    return false;
+    const std::string name = workload_link(space);
+    const auto& links = on.namespaces.at(space).contains(name) ? on.namespaces.at(space) : on.links;
+    if (!links.contains(name) || !links.at(name).seen.up || !on.switch_database) return false;
+    const ovsdb::Row* row = on.switch_database->find("Interface", "name", name);
+    const auto port = row ? column(*row, "external_ids").at("iface-id") : std::nullopt;
+    const ovsdb::Row* logical =
+        port && northbound_.data() ? northbound_.data()->find("Logical_Switch_Port", "name", *port) : nullptr;
+    return logical && column(*logical, "up").as_bool() == true &&
+           column(*logical, "enabled").as_bool() != false;
   };
   for (const auto& [name, to] : hosts_)
     for (const auto& [space, links] : to.namespaces)

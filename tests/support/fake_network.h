@@ -49,7 +49,7 @@ class FakeNetwork {
   bool reaches(const FakeHost& host, const std::string& remotes, const std::string& client_certificate,
                Database database) const;
 
-  /// Two hosts hold one iface-id at once: who it was, or "".
+  /// Two hosts hold one iface-id at once, without a `requested-chassis`: who it was, or "".
   const std::string& conflict() const { return conflict_; }
 
  private:
@@ -65,7 +65,9 @@ class FakeNetwork {
                         const std::string& ip);
   void bind_ports();
   bool plugged(const FakeHost& host, const std::string& iface_id) const;
-  HostName holder_of(const std::string& iface_id);
+  /// The hosts that bind the port: the main chassis, or "", and then the additional ones.
+  std::vector<HostName> holders_of(const std::string& iface_id, const std::string& requested);
+  void lease_addresses();
   std::string system_id(const FakeHost& host) const;
   bool tunnels(const FakeHost& host) const;
 

@@ -99,12 +99,12 @@ Schema southbound() {
             .owns = {},
             .knows = {}}},
           {"Port_Binding",
-           {.columns = {"logical_port", "chassis", "up", "external_ids"},
+           {.columns = {"logical_port", "chassis", "additional_chassis", "options", "up", "external_ids"},
             .root = true,
             .single = false,
             .index = "logical_port",
             .owns = {},
-            .knows = {{"chassis", "Chassis"}}}}};
+            .knows = {{"chassis", "Chassis"}, {"additional_chassis", "Chassis"}}}}};
 }
 
 Schema open_vswitch() {
@@ -123,14 +123,15 @@ Schema open_vswitch() {
             .owns = {{"ports", "Port"}},
             .knows = {}}},
           {"Port",
-           {.columns = {"name", "interfaces", "external_ids", "other_config", "tag", "trunks", "vlan_mode"},
+           {.columns = {"name", "interfaces", "external_ids", "other_config", "tag", "trunks", "vlan_mode",
+                        "bond_mode", "lacp"},
             .root = false,
             .single = false,
             .index = "name",
             .owns = {{"interfaces", "Interface"}},
             .knows = {}}},
           {"Interface",
-           {.columns = {"name", "type", "options", "external_ids", "other_config"},
+           {.columns = {"name", "type", "options", "external_ids", "other_config", "mtu_request"},
             .root = false,
             .single = false,
             .index = "name",

@@ -13,11 +13,17 @@ namespace {
 
 using Units = std::vector<std::string>;
 
+bool is_bound_to_switch(const FakeHost& host, const std::string& unit) {
+  return unit.starts_with("kiln-bridge-") ||
+         (unit.starts_with("kiln-workload-") &&
+          host.units.at(unit).loaded.contains("BindsTo=ovs-vswitchd.service"));
+}
+
 /// Requires= and BindsTo= (the others of Debian's units are Wants=, see wanted_by).
-Units required_by(const std::string& unit) {
+Units required_by(const FakeHost& host, const std::string& unit) {
   if (unit == "openvswitch-switch.service") return {"ovsdb-server.service", "ovs-vswitchd.service"};
   if (unit == "ovs-vswitchd.service") return {"ovsdb-server.service"};
-  if (unit.starts_with("kiln-bridge-")) return {"ovs-vswitchd.service"};
+  if (is_bound_to_switch(host, unit)) return {"ovs-vswitchd.service"};
   return {};
 }
 
@@ -28,7 +34,7 @@ Units wants_of(const FakeHost& host, const std::string& unit) {
   Units wanted;
   if (unit == "ovs-vswitchd.service")
     for (const auto& [name, candidate] : host.units)
-      if (name.starts_with("kiln-bridge-") && candidate.enabled) wanted.push_back(name);
+      if (is_bound_to_switch(host, name) && candidate.enabled) wanted.push_back(name);
   return wanted;
 }
 
@@ -68,7 +74,8 @@ Result<> start_known(FakeHost& host, const std::string& name, bool asked_for, Ra
   FakeUnit& unit = host.units[name];
   if (unit.active == "active") return {};
   if (unit.loaded.empty()) unit.loaded = definition_of(host, name);
-  for (const std::string& required : required_by(name)) KILN_TRY(start_known(host, required, false, random));
+  for (const std::string& required : required_by(host, name))
+    KILN_TRY(start_known(host, required, false, random));
   const std::string condition = line_of(unit.loaded, "ConditionPathExists=");
   if (!condition.empty() && !host.exists(condition)) {
     if (!asked_for) return {};
@@ -114,7 +121,7 @@ void stop_unit(FakeHost& host, const std::string& name) {
     for (const Database database : {Database::northbound, Database::southbound})
       stop_unit(host, std::string(server_unit(database)));
   for (auto& [other, unit] : host.units) {
-    const Units needs = required_by(other);
+    const Units needs = required_by(host, other);
     if (std::ranges::find(needs, name) != needs.end() || part_of(other, name)) stop_unit(host, other);
   }
 }
@@ -158,7 +165,7 @@ Result<transport::Outcome> run_systemctl(FakeHost& host, const UnitAction& actio
       for (const char* daemon : {"ovsdb-server.service", "ovs-vswitchd.service"})
         host.units.at(daemon).program = program_of(host, daemon);
       for (auto& [other, unit] : host.units)
-        if (other.starts_with("kiln-bridge-") && unit.active == "active") unit.active = "inactive";
+        if (is_bound_to_switch(host, other) && unit.active == "active") unit.active = "inactive";
       return transport::Outcome{};
     case UnitVerb::reset_failed:
       if (host.units.contains(name) && host.units[name].active == "failed")
@@ -201,7 +208,7 @@ void start_enabled(FakeHost& host, Random& random) {
   // Open vSwitch first, as all the others are After= it.
   std::ranges::stable_partition(enabled, [](const std::string& name) { return name.starts_with("openv"); });
   for (const std::string& name : enabled)
-    if (!name.starts_with("kiln-bridge-")) static_cast<void>(start_known(host, name, false, random));
+    if (!is_bound_to_switch(host, name)) static_cast<void>(start_known(host, name, false, random));
 }
 
 Fact see_unit(const FakeHost& host, const std::string& name) {

@@ -16,6 +16,7 @@ void check(const Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   check_packages(decoded.desired, found);
   check_logging(decoded.desired, found);
   check_nodes(decoded.desired, found);
+  check_host_network(decoded.desired, found);
   check_maintenance(decoded.desired, found);
   check_underlay(decoded.desired, found);
   check_network(decoded.desired, found);

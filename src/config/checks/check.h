@@ -16,6 +16,7 @@ void check_trust(const Desired& desired, Diags& diags);
 void check_packages(const Desired& desired, Diags& diags);
 void check_logging(const Desired& desired, Diags& diags);
 void check_nodes(const Desired& desired, Diags& diags);
+void check_host_network(const Desired& desired, Diags& diags);
 void check_maintenance(const Desired& desired, Diags& diags);
 void check_underlay(const Desired& desired, Diags& diags);
 void check_network(const Desired& desired, Diags& diags);

@@ -78,10 +78,11 @@ void check_speaker(const NodeSpec& node, const Desired& desired, Diags& diags) {
         "remove `asn`, and kiln assigns a number";
   const std::set<std::string> interfaces(bgp.interfaces.begin(), bgp.interfaces.end());
   for (const auto& [name, bridge] : node.bridges)
-    if (interfaces.contains(bridge.port))
-      report_twice(diags, "bad-value", place, '`' + bridge.port + "` is already the port of a bridge",
-                   {name, bridge.places.at("port")})
-          .help = "give BGP a dedicated interface";
+    for (const std::string& port : bridge.interfaces())
+      if (interfaces.contains(port))
+        report_twice(diags, "bad-value", place, '`' + port + "` is already the port of a bridge",
+                     {name, bridge.places.at(bridge.interfaces_key())})
+            .help = "give BGP a dedicated interface";
   if (bgp.password.source == SecretReference::Source::command)
     diags
         .error("bad-value", bgp.places.at("password"),

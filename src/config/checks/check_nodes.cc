@@ -90,12 +90,12 @@ void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
   for (const BridgeSpec* spec : in_file_order(node.bridges)) {
     const BridgeSpec& bridge = *spec;
     const std::string whole_name = node.name + "/" + bridge.name;
-    if (!bridge.port.empty())
-      if (const auto* first = ports.claim(bridge.port, whole_name, bridge.places.at("port")))
+    for (const std::string& port : bridge.interfaces())
+      if (const auto* first = ports.claim(port, whole_name, bridge.places.at(bridge.interfaces_key())))
         report_twice(
-            diags, "duplicate-bridge-port", bridge.places.at("port"),
+            diags, "duplicate-bridge-port", bridge.places.at(bridge.interfaces_key()),
             fmt::format("`{}` is a port of two bridges of node `{}`; an interface can be in only one bridge",
-                        bridge.port, node.name),
+                        port, node.name),
             *first);
     const auto address = IpInterface::parse(bridge.address);
     if (!address) continue;

@@ -60,33 +60,12 @@ void check_type_options(const RowSpec& port, Diags& diags) {
         .help = "set type = \"localnet\", or remove `tag-request`";
 }
 
-/// The bridge mappings of a node are not in the configuration. A node without any bridge is unlikely to have
-/// one.
-bool may_map_physical_networks(const Desired& desired) {
-  if (desired.mode() != Mode::hosts) return true;
-  for (const auto& [name, node] : desired.nodes)
-    for (const auto& [bridge_name, bridge] : node.bridges)
-      if (!bridge.of_bgp && bridge_name != "br-int") return true;
-  return false;
-}
-
 }  // namespace
 
 void check_switch_ports(const Desired& desired, Diags& diags) {
-  const bool may_be_mapped = may_map_physical_networks(desired);
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
     check_port_security(port, diags);
     check_type_options(port, diags);
-    if (may_be_mapped || port.text("type") != "localnet" || !port.places.has("options.network_name"))
-      continue;
-    const std::string& network = map_entry(port, "options", "network_name");
-    diags
-        .warning("physnet-without-bridge", port.places.at("options.network_name"),
-                 fmt::format("no node has a bridge for physical network `{}`; unless it is mapped by hand, "
-                             "port `{}` drops every packet",
-                             network, key))
-        .help = fmt::format(
-        "add a bridge to the nodes, and set external_ids:ovn-bridge-mappings={}:<bridge> on them", network);
   }
 }
 

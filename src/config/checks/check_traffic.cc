@@ -55,6 +55,12 @@ void check_endpoints(const CheckSpec& check, const Desired& desired, Diags& diag
   for (const auto& [key, texts] :
        {std::pair("from", &traffic.from), std::pair("to", &traffic.to), std::pair("except", &traffic.except)})
     for (const std::string& text : *texts) {
+      if (const auto workload = desired.workloads.find(text);
+          workload != desired.workloads.end() && !workload->second.iface_id.empty())
+        diags
+            .error("bad-value", check.places.at(key),
+                   fmt::format("the port of workload `{}` is not in the configuration", text))
+            .help = "use a `ping` check for this workload";
       if (is_defined(Selector::parse(text), desired)) continue;
       Diag& diag = diags.error(
           "unknown-reference", check.places.at(key),

@@ -167,18 +167,20 @@ void check_link_names(const Desired& desired, Diags& diags) {
     for (const auto& [name, bridge] : node.bridges)
       claim(node_name, name, {fmt::format("bridge `{}`", name), bridge.places.self});
     for (const auto& [name, bridge] : node.bridges)
-      if (node.bridges.contains(bridge.port))
-        claim(node_name, bridge.port,
-              {fmt::format("the port of bridge `{}`", name), bridge.places.at("port")});
-      else if (!bridge.port.empty())
-        links[node_name].emplace(
-            bridge.port, LinkUse{fmt::format("the port of bridge `{}`", name), bridge.places.at("port")});
+      for (const std::string& port : bridge.interfaces()) {
+        const LinkUse use{fmt::format("the port of bridge `{}`", name),
+                          bridge.places.at(bridge.interfaces_key())};
+        if (node.bridges.contains(port))
+          claim(node_name, port, use);
+        else
+          links[node_name].emplace(port, use);
+      }
+    for (const std::string& interface : node.bgp.interfaces)
+      links[node_name].emplace(interface, LinkUse{"a BGP interface", node.bgp.places.at("interfaces")});
   }
   for (const WorkloadSpec* workload : in_file_order(desired.workloads))
-    if (const auto node = links.find(workload->node);
-        node != links.end() && node->second.contains(workload_link(workload->name)))
-      claim(workload->node, workload_link(workload->name),
-            {fmt::format("workload `{}`", workload->name), workload->places.self});
+    claim(workload->node, workload->link(),
+          {fmt::format("workload `{}`", workload->name), workload->places.at("attach")});
 }
 
 }  // namespace

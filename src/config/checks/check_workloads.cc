@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "base/address.h"
 #include "base/text.h"
@@ -11,7 +10,7 @@
 #include "config/checks/check_traffic.h"
 #include "config/checks/first_use.h"
 
-// Workloads and the checks between them.
+// Workloads, as the configuration has them before their defaults are known.
 
 namespace kiln::config {
 namespace {
@@ -41,8 +40,9 @@ void check_node(const WorkloadSpec& workload, const Desired& desired, Diags& dia
                           node->second.has("switch") ? "" : " and \"switch\"");
 }
 
-void check_ip(const WorkloadSpec& workload, const RowSpec& port, FirstUse& used, Diags& diags) {
-  const auto ip = IpInterface::parse(workload.ip);
+void check_ip(const WorkloadSpec& workload, const std::string& text, const RowSpec& port, FirstUse& used,
+              Diags& diags) {
+  const auto ip = IpInterface::parse(text);
   if (!ip) return;
   const Span& place = workload.places.at("ip");
   const std::vector<std::string> listed = listed_ips(port);
@@ -65,8 +65,8 @@ void check_ip(const WorkloadSpec& workload, const RowSpec& port, FirstUse& used,
 /// RFC 8200: Linux takes no IPv6 address on a link of less.
 void check_mtu(const WorkloadSpec& workload, Diags& diags) {
   constexpr int kLeastForIpv6 = 1280;
-  const auto ip = IpInterface::parse(workload.ip);
-  if (!ip || !ip->address.v6 || workload.mtu >= kLeastForIpv6) return;
+  const auto is_v6 = [](const std::string& ip) { return ip.contains(':'); };
+  if (workload.mtu >= kLeastForIpv6 || std::ranges::none_of(workload.ips(), is_v6)) return;
   diags
       .error("out-of-range", workload.places.at("mtu"),
              fmt::format("`mtu` in [workloads.{}] is {}; IPv6 needs at least {}", workload.name, workload.mtu,
@@ -87,82 +87,66 @@ void check_port(const WorkloadSpec& workload, const Desired& desired, FirstUse& 
             {.text = "two interfaces with the same iface-id would compete for the port", .span = {}});
     return;
   }
-  if (mac_of(*port).empty()) {
+  if (workload.has_namespace() && mac_of(*port).empty()) {
     Diag& diag = diags.error("port-without-mac", workload.places.at("port"),
                              fmt::format("port `{}` of workload `{}` has no MAC address in its `addresses`",
                                          workload.port, workload.name));
     diag.notes.push_back({.text = "the port is defined here", .span = port->places.at("addresses")});
     diag.help = "write addresses = [\"02:00:00:00:00:01\"]; IP addresses may follow the MAC address";
   }
-  check_ip(workload, *port, ips, diags);
+  for (const std::string& ip : workload.ips()) check_ip(workload, ip, *port, ips, diags);
 }
 
-/// The routers that each switch is attached to.
-using AttachedRouters = std::map<std::string, std::set<std::string>>;
-
-AttachedRouters attached_routers(const Desired& desired) {
-  AttachedRouters attached;
-  std::map<std::string, std::string> routers;  // by the name of a router port
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port())) {
-    attached[port.text("switch")].insert(port.parent);
-    routers[port.row_name()] = port.parent;
+/// Keys that exclude or require each other.
+void check_workload_keys(const WorkloadSpec& workload, Diags& diags) {
+  const Places& places = workload.places;
+  const auto exclude = [&](const char* key, const char* other, const char* why) {
+    if (places.has(key))
+      diags
+          .error("bad-value", places.at(key),
+                 fmt::format("a workload cannot have both `{}` and `{}`", other, key))
+          .help = fmt::format("remove `{}`: {}", key, why);
+  };
+  if (places.has("port")) {
+    exclude("iface-id", "port", "it is for a port that is not in the configuration");
+    exclude("mac", "port", "the MAC address belongs to the port");
+  } else if (!places.has("iface-id") && !places.keys.empty()) {
+    diags.error("missing-key", places.self, fmt::format("[workloads.{}] has no `port`", workload.name)).help =
+        "add port = \"ls1/vm1\", or `iface-id` for a port that is not in the configuration";
+  } else if (places.has("iface-id") && !places.has("mac") && !places.has("attach")) {
+    diags
+        .error("missing-key", places.at("iface-id"),
+               fmt::format("[workloads.{}] has `iface-id` but no `mac`", workload.name))
+        .help = "add `mac` with the MAC address in the port's `addresses`";
   }
-  if (routers.empty()) return attached;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
-    const auto& options = std::get<TextMap>(port.at("options"));
-    if (const auto peer = options.find("router-port");
-        peer != options.end() && routers.contains(peer->second))
-      attached[port.parent].insert(routers.at(peer->second));
-  }
-  return attached;
+  if (places.has("attach"))
+    for (const char* key : {"type", "dhcp", "mtu", "mac"})
+      exclude(key, "attach", "kiln does not configure an attached interface");
+  if (workload.dhcp && places.has("ip") && !places.has("iface-id"))
+    exclude("ip", "dhcp", "the workload gets the addresses of its port");
 }
 
-bool share_a_router(const AttachedRouters& attached, const std::string& one, const std::string& other) {
-  if (!attached.contains(one) || !attached.contains(other)) return false;
-  return std::ranges::any_of(attached.at(one),
-                             [&](const std::string& router) { return attached.at(other).contains(router); });
-}
-
-/// Only a warning: an unmanaged router, or several routers in a row, may connect the two.
-void check_network_of_ping(const CheckSpec& check, const WorkloadSpec& from, const WorkloadSpec& to,
-                           const Desired& desired, const AttachedRouters& attached, Diags& diags) {
-  const RowSpec* const source = desired.find(catalog::logical_switch_port(), from.port);
-  const RowSpec* const target = desired.find(catalog::logical_switch_port(), to.port);
-  const auto one = IpInterface::parse(from.ip);
-  const auto other = IpInterface::parse(to.ip);
-  if (!source || !target || !one || !other) return;
-  std::string why;
-  if (source->parent != target->parent)
-    why = fmt::format("`{}` is on switch `{}` and `{}` on `{}`", from.name, source->parent, to.name,
-                      target->parent);
-  else if (!one->contains(other->address) || !other->contains(one->address))
-    why = fmt::format("`{}` ({}) and `{}` ({}) are in different networks", from.name, one->text(), to.name,
-                      other->text());
-  if (why.empty() || share_a_router(attached, source->parent, target->parent)) return;
-  Diag& diag = diags.warning("ping-between-networks", check.places.at("ping.to"),
-                             why + "; no router in the configuration connects them directly");
-  diag.notes.push_back({.text = fmt::format("the address of `{}`", from.name), .span = from.places.at("ip")});
-  diag.notes.push_back({.text = fmt::format("the address of `{}`", to.name), .span = to.places.at("ip")});
-}
-
-void check_ping(const CheckSpec& check, const Desired& desired, const AttachedRouters& attached,
-                Diags& diags) {
-  if (check.from == check.to && !check.from.empty()) {
-    diags.error("ping-to-itself", check.places.at("ping.to"),
-                fmt::format("`{}` pings itself; `to` must be a different workload", check.to));
-    return;
+void check_iface_ids(const Desired& desired, Diags& diags) {
+  FirstUse used;
+  std::map<std::string, const WorkloadSpec*> by_iface_id;
+  for (const WorkloadSpec* workload : in_file_order(desired.workloads)) {
+    if (workload->iface_id.empty()) continue;
+    by_iface_id.emplace(workload->iface_id, workload);
+    const Span& place = workload->places.at("iface-id");
+    if (const auto* first = used.claim(workload->iface_id, workload->name, place))
+      report_twice(diags, "port-in-use", place,
+                   fmt::format("workloads `{}` and `{}` have the same iface-id `{}`", first->by,
+                               workload->name, workload->iface_id),
+                   *first);
   }
-  const auto from = desired.workloads.find(check.from);
-  const auto to = desired.workloads.find(check.to);
-  for (const auto& [end, key] : {std::pair(from, "ping.from"), std::pair(to, "ping.to")}) {
-    if (end == desired.workloads.end() || end->second.places.has("ip")) continue;
-    Diag& diag =
-        diags.error("ping-without-ip", check.places.at(key),
-                    fmt::format("workload `{}` has no `ip`; a ping needs one on both ends", end->first));
-    diag.notes.push_back({.text = "the workload is defined here", .span = end->second.places.self});
-  }
-  if (from != desired.workloads.end() && to != desired.workloads.end())
-    check_network_of_ping(check, from->second, to->second, desired, attached, diags);
+  if (by_iface_id.empty()) return;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
+    if (const auto found = by_iface_id.find(port.row_name());
+        found != by_iface_id.end() && found->second->port.empty())
+      diags
+          .error("bad-value", found->second->places.at("iface-id"),
+                 fmt::format("`{}` is the name of a port in the configuration", found->first))
+          .help = fmt::format("write port = \"{}\" instead", key);
 }
 
 }  // namespace
@@ -171,14 +155,13 @@ void check_workloads(const Desired& desired, Diags& diags) {
   FirstUse ports;
   FirstUse ips;
   for (const WorkloadSpec* workload : in_file_order(desired.workloads)) {
+    check_workload_keys(*workload, diags);
     check_node(*workload, desired, diags);
     check_port(*workload, desired, ports, ips, diags);
     check_mtu(*workload, diags);
   }
-  if (desired.checks.empty()) return;
-  check_traffic(desired, diags);
-  const AttachedRouters attached = attached_routers(desired);
-  for (const CheckSpec& check : desired.checks) check_ping(check, desired, attached, diags);
+  check_iface_ids(desired, diags);
+  if (!desired.checks.empty()) check_traffic(desired, diags);
 }
 
 }  // namespace kiln::config

@@ -15,6 +15,8 @@ void check_logical_network(const Desired& desired, const SourceTexts& sources, D
   check_ipam(desired, diags);
   check_load_balancers(desired, diags);
   check_match_ports(desired, topology, sources, diags);
+  check_physnets(desired, topology, diags);
+  check_pings(desired, diags);
   check_port_references(desired, topology, diags);
   check_router_addresses(desired, topology, diags);
   check_routing(desired, diags);

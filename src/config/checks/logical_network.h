@@ -21,6 +21,8 @@ void check_gateways(const Desired& desired, Diags& diags);
 void check_ipam(const Desired& desired, Diags& diags);
 void check_load_balancers(const Desired& desired, Diags& diags);
 void check_match_ports(const Desired& desired, Topology& topology, const SourceTexts& sources, Diags& diags);
+void check_physnets(const Desired& desired, const Topology& topology, Diags& diags);
+void check_pings(const Desired& desired, Diags& diags);
 void check_port_references(const Desired& desired, Topology& topology, Diags& diags);
 void check_router_addresses(const Desired& desired, const Topology& topology, Diags& diags);
 void check_routing(const Desired& desired, Diags& diags);

@@ -256,9 +256,10 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
        .why = "kiln sets ovn-remote on every chassis; to use external central nodes"},
       {.table = "nodes",
        .words = "ovn-bridge-mappings bridge-mappings physnet physnets physical-network provider-network",
-       .write = kBridge,
-       .why = "bridge mappings have no configuration key, and kiln keeps those set on the host; to create "
-              "the bridge"},
+       .write = "[nodes.n1.bridges.br-ex]\nport = \"eth1\"\nphysnet = \"public\""},
+      {.table = "nodes",
+       .words = "external-ids options controller ovn-monitor-all ovn-cms-options ovn-transport-zones",
+       .write = "controller-options = { ovn-monitor-all = \"true\" }"},
       {.table = "nodes",
        .words =
            "interface interfaces nic nics ethernets bonds vlans bridge uplink network networks mtu gateway "
@@ -287,8 +288,9 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
        .write = "address = \"10.0.1.11/24\""},
       {.table = "nodes.bridges", .words = "type datapath-type", .write = "datapath = \"system\""},
       {.table = "nodes.bridges",
-       .words = "mtu vlan vlan-id tag gateway gateway4 stp fail-mode",
-       .why = "remove it: kiln manages only the `port`, `address` and `datapath` of a bridge"},
+       .words = "vlan vlan-id tag gateway gateway4 stp fail-mode",
+       .why = "remove it: kiln manages only the `port`, `bond`, `address`, `physnet`, `mtu` and `datapath` "
+              "of a bridge"},
   };
   list.insert(list.end(), words.begin(), words.end());
 }
@@ -334,12 +336,10 @@ void add_words_of_networks(std::vector<OtherWords>& list) {
        .words = "address addresses ips ip-address fixed-ip",
        .write = "ip = \"172.16.255.11/24\""},
       {.table = "workloads",
-       .words = "mac mac-address",
+       .words = "mac-address",
        .write = kPort,
        .why = "the MAC address belongs to the port"},
-      {.table = "workloads",
-       .words = "nic nics interface interfaces iface-id",
-       .write = "port = \"ls1/vm1\""},
+      {.table = "workloads", .words = "nic nics interface interfaces", .write = "port = \"ls1/vm1\""},
       {.table = "workloads",
        .words = "switch network networks subnet",
        .why = "remove it: `port` includes the switch, as in port = \"ls1/vm1\""},

@@ -1,13 +1,10 @@
 #include "config/sugar/expand.h"
 
 #include <algorithm>
-#include <set>
 
-#include "base/address.h"
 #include "catalog/catalog.h"
 #include "config/checks/check_encap.h"
 #include "config/checks/first_use.h"
-#include "config/checks/network_index.h"
 #include "config/limits.h"
 #include "model/bgp.h"
 
@@ -25,37 +22,6 @@ void wire_router_ports(Expansion& to) {
            {{"type", "router"},
             {"addresses", std::vector<std::string>{"router"}},
             {"options", TextMap{{"router-port", port.row_name()}}}});
-  }
-}
-
-/// By the switches' ports: an imported file has those, and no `switch`.
-void give_gateways(Desired& desired) {
-  std::map<std::string, const RowSpec*> router_ports;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
-    router_ports[port.row_name()] = &port;
-  if (router_ports.empty()) return;
-  std::set<std::string> with_workloads;
-  for (const auto& [name, workload] : desired.workloads)
-    with_workloads.insert(workload.port.substr(0, workload.port.find('/')));
-  std::set<std::pair<std::string, std::string>> joined;    // switch and router port
-  std::map<std::string, std::vector<IpInterface>> listed;  // by switch
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
-    const auto& options = std::get<TextMap>(port.at("options"));
-    const auto named = options.find("router-port");
-    if (named == options.end() || !router_ports.contains(named->second)) continue;
-    if (!with_workloads.contains(port.parent) || !joined.emplace(port.parent, named->second).second) continue;
-    for (const std::string& network : router_ports.at(named->second)->texts("networks"))
-      listed[port.parent].push_back(*IpInterface::parse(network));
-  }
-  std::map<std::string, NetworkIndex> gateways;
-  for (auto& [on, networks] : listed) gateways.emplace(on, std::move(networks));
-  for (auto& [name, workload] : desired.workloads) {
-    const auto own = IpInterface::parse(workload.ip);
-    const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
-    const auto index = port ? gateways.find(port->parent) : gateways.end();
-    if (!own || index == gateways.end()) continue;
-    if (const auto& inside = index->second.inside(*own); !inside.empty())
-      workload.gateway = index->second.at(inside.front()).address.text;
   }
 }
 
@@ -81,7 +47,7 @@ void expand(Desired& desired, Diags& diags) {
   expand_bgp(to);
   expand_uplinks(to);
   wire_router_ports(to);
-  give_gateways(desired);
+  complete_workloads(desired);
   check_advertised(desired, diags);
   check_vxlan(desired, diags);
 }

@@ -44,5 +44,7 @@ class Expansion {
 
 void expand_bgp(Expansion& to);
 void expand_uplinks(Expansion& to);
+/// Gives each workload its default addresses, gateways and MTU. The switches' router ports must be wired.
+void complete_workloads(Desired& desired);
 
 }  // namespace kiln::config

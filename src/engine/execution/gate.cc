@@ -48,6 +48,16 @@ RowsLook ports_look() {
   return {Database::northbound, "Logical_Switch_Port", {"name", "up"}};
 }
 
+RowsLook port_chassis_look() {
+  return {Database::southbound, "Port_Binding", {"additional_chassis", "chassis", "logical_port", "options"}};
+}
+
+const ovsdb::Row* find_port_binding(const RowsSeen& bindings, const std::string& port) {
+  for (const auto& [uuid, row] : bindings.rows())
+    if (column(row, "logical_port").as_string() == port) return &row;
+  return nullptr;
+}
+
 struct ProbesOf {
   const HostName& host;
 
@@ -98,6 +108,13 @@ struct ProbesOf {
     return {{host, HandshakeLook{wait.address, wait.port, wait.holder}}};
   }
   std::vector<Probe> operator()(const PortUp&) const { return {{kCluster, ports_look()}}; }
+  std::vector<Probe> operator()(const PortRequested&) const { return {{kCluster, port_chassis_look()}}; }
+  std::vector<Probe> operator()(const PortBound&) const {
+    return {{kCluster, port_chassis_look()}, {kCluster, chassis_look()}, {host, interfaces_look()}};
+  }
+  std::vector<Probe> operator()(const AddressLeased& wait) const {
+    return {{host, NamespaceLook{wait.network_namespace}}};
+  }
   std::vector<Probe> operator()(const BgpEstablished& wait) const { return {{host, BgpLook{wait.daemon}}}; }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
   std::vector<Probe> operator()(const PortsReached& wait) const {
@@ -310,6 +327,47 @@ struct GateJudge {
     const auto up = column(rows->rows().at(named->second), "up").as_bool();
     if (!up) return not_yet("`up` is not set");
     return *up ? holds("up") : not_yet("down");
+  }
+
+  Verdict operator()(const PortRequested& wait) const {
+    const auto* bindings = facts.seen<RowsSeen>(kCluster, port_chassis_look());
+    if (!bindings) return not_seen(kCluster, port_chassis_look(), facts, "OVN_Southbound does not exist");
+    const ovsdb::Row* binding = find_port_binding(*bindings, wait.port);
+    return binding && column(*binding, "options").at("requested-chassis") == wait.chassis
+               ? holds("requested")
+               : not_yet("ovn-northd has not updated the Port_Binding");
+  }
+
+  Verdict operator()(const PortBound& wait) const {
+    for (const Probe& probe : ProbesOf{host}(wait))
+      if (!facts.seen<RowsSeen>(probe.host, probe.look))
+        return not_seen(probe.host, probe.look, facts, "the database does not exist");
+    const ovsdb::Row* binding =
+        find_port_binding(*facts.seen<RowsSeen>(kCluster, port_chassis_look()), wait.port);
+    const auto& chassis = facts.seen<RowsSeen>(kCluster, chassis_look())->names();
+    const auto own = chassis.find(host);
+    const auto is_in = [&](const char* name) {
+      return binding && own != chassis.end() &&
+             std::ranges::count(column(*binding, name).as_uuids(), own->second) > 0;
+    };
+    if (!is_in("chassis") && !is_in("additional_chassis")) return not_yet(host + " has not bound the port");
+    if (!wait.main) return holds("bound on " + host);
+    if (!is_in("chassis")) return not_yet(host + " is only an additional chassis of the port");
+    for (const auto& [uuid, row] : facts.seen<RowsSeen>(host, interfaces_look())->rows())
+      if (const ovsdb::Value& ids = column(row, "external_ids");
+          ids.at("iface-id") == wait.port && ids.at("ovn-installed") == "true")
+        return holds("bound on " + host);
+    return not_yet(host + " has not installed the port's flows");
+  }
+
+  Verdict operator()(const AddressLeased& wait) const {
+    const NamespaceLook look{wait.network_namespace};
+    const auto* seen = facts.seen<NamespaceSeen>(host, look);
+    if (!seen) return not_seen(host, look, facts, "the network namespace does not exist");
+    for (const LinkSeen& link : seen->links)
+      for (const std::string& address : link.addresses)
+        if (address.starts_with(wait.address + '/')) return holds(address);
+    return not_yet("its DHCP client has no lease for that address");
   }
 
   Verdict operator()(const BgpEstablished& wait) const {

@@ -17,8 +17,9 @@ struct Check {
 };
 
 /// The address of the other workload, without its prefix length.
-std::string address_of(const WorkloadSpec& workload) {
-  return workload.ip.substr(0, workload.ip.find('/'));
+std::string target_address(const WorkloadSpec& from, const WorkloadSpec& to) {
+  const std::string ip = ping_addresses(from, to).second;
+  return ip.substr(0, ip.find('/'));
 }
 
 Check make_check(const Desired& desired, const CheckSpec& spec, std::size_t number, Duration deadline,
@@ -31,7 +32,7 @@ Check make_check(const Desired& desired, const CheckSpec& spec, std::size_t numb
     check.problem = "there is no workload `" + (from == desired.workloads.end() ? spec.from : spec.to) + '`';
     return check;
   }
-  const std::string target = address_of(to->second);
+  const std::string target = target_address(from->second, to->second);
   if (target.empty()) check.problem = "workload `" + spec.to + "` has no `ip`";
   for (const HostName& node : {to->second.node, from->second.node})
     if (std::string why = why_not_looked_at(silent, node); !why.empty()) check.problem = std::move(why);

@@ -4,6 +4,7 @@
 #include "resources/ids.h"
 #include "resources/kinds.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/shared_list.h"
 #include "resources/steps.h"
 
 // Kind `bgp-ports/<node>`: the veths in the integration bridge, and kiln's elements of two lists that others
@@ -12,7 +13,6 @@
 namespace kiln::resources {
 namespace {
 
-constexpr const char* kBridgeMappings = "ovn-bridge-mappings";
 constexpr const char* kPortMapping = "dynamic-routing-port-mapping";
 
 class BgpPorts : public Resource {
@@ -99,9 +99,8 @@ class BgpPorts : public Resource {
   }
 
   std::vector<std::string> elements(const Facts& facts, const char* key, bool ours) const {
-    std::vector<std::string> all = split(list_in(facts, key).value_or(""), ',');
-    std::erase_if(all,
-                  [&](const std::string& one) { return one.empty() || one.starts_with(kBgpPrefix) != ours; });
+    std::vector<std::string> all = list_elements(list_in(facts, key));
+    std::erase_if(all, [&](const std::string& one) { return one.starts_with(kBgpPrefix) != ours; });
     return all;
   }
 
@@ -127,17 +126,10 @@ class BgpPorts : public Resource {
     return left;
   }
 
-  /// Nothing changes where somebody has written the list since: the pair is not found, and the key is there.
   ovsdb::Mutate set_mappings(const Facts& facts, const char* key) const {
     std::vector<std::string> all = elements(facts, key, false);
     if (mappings_.contains(key)) all.insert(all.end(), mappings_.at(key).begin(), mappings_.at(key).end());
-    ovsdb::Mutate mutate{"Open_vSwitch", {}, {}};
-    if (const auto before = list_in(facts, key))
-      mutate.mutations.push_back({"external_ids", "delete", ovsdb::Value::string_map({{key, *before}})});
-    if (!all.empty())
-      mutate.mutations.push_back(
-          {"external_ids", "insert", ovsdb::Value::string_map({{key, join(all, ",")}})});
-    return mutate;
+    return replace_list(key, list_in(facts, key), all);
   }
 
   void add_port(const BgpLink& link, ovsdb::Transaction& transaction) const {

@@ -80,10 +80,12 @@ class OpenVswitchPackage : public Resource {
     for (const ResourceId& id : {openvswitch_id(node.name), northd_id(node.name), chassis_id(node.name)})
       needs_.push_back({id, "the node's daemons must not change during the upgrade", true});
     for (const auto& [name, bridge] : node.bridges)
-      if (!bridge.port.empty() || !bridge.address.empty()) bridge_units_.push_back(bridge_unit(name));
+      if (!bridge.interfaces().empty() || !bridge.address.empty()) bound_units_.push_back(bridge_unit(name));
     for (const auto& [name, workload] : context.desired.workloads)
       if (workload.node == node.name)
         needs_.push_back({workload_id(name), "the node's ports must not change during the upgrade", true});
+    for (const auto& [name, workload] : context.desired.workloads)
+      if (workload.node == node.name && workload.is_internal()) bound_units_.push_back(workload_unit(name));
     for (const HostName& earlier : turns.before(node.name))
       needs_.push_back({openvswitch_package_id(earlier),
                         "nodes are upgraded in turn so that the others keep running", true});
@@ -193,7 +195,7 @@ class OpenVswitchPackage : public Resource {
     Step step = make_step(change, "reload", "restart into Open vSwitch " + spec_.ovs + ", keeping the flows");
     step.actions.push_back(UnitAction{kOpenVswitchUnit, UnitVerb::reload});
     // They are bound to ovs-vswitchd, and stop with the one of before.
-    for (const std::string& unit : bridge_units_) step.actions.push_back(UnitAction{unit, UnitVerb::start});
+    for (const std::string& unit : bound_units_) step.actions.push_back(UnitAction{unit, UnitVerb::start});
     step.gates.push_back({host(), DatabaseConnected{Database::open_vswitch}, Duration{30000}});
     step.gates.push_back({host(), UnitActive{kSwitchUnit}, Duration{30000}});
     if (!bgp_daemon_.empty()) step.gates.push_back({host(), BgpEstablished{bgp_daemon_}, Duration{45000}});
@@ -223,8 +225,8 @@ class OpenVswitchPackage : public Resource {
   PoolLimits batch_;
   std::string why_not_;
   std::map<Database, QuorumKept> servers_;  ///< of the node, and what must hold when one is restarted
-  std::vector<std::string> bridge_units_;
-  std::string bgp_daemon_;  ///< that has a session, or ""
+  std::vector<std::string> bound_units_;    ///< those that stop with ovs-vswitchd
+  std::string bgp_daemon_;                  ///< that has a session, or ""
   std::vector<Need> needs_;
 };
 

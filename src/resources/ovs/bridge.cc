@@ -6,6 +6,7 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/rows.h"
@@ -49,6 +50,7 @@ class Bridge : public Resource {
   std::vector<Probe> probes() const override {
     std::vector<Probe> probes = {{host(), bridges_look()}, {host(), ports_look()}};
     if (integration_) return probes;  // the file gives it no address
+    probes.push_back({host(), interfaces_look()});
     probes.push_back({host(), HostLook{}});
     probes.push_back({host(), UnitLook{unit()}});
     probes.push_back({host(), FileLook{unit_path(unit())}});
@@ -59,7 +61,9 @@ class Bridge : public Resource {
     // An empty datapath_type is the kernel's (ovs-vswitchd.conf.db(5), Bridge).
     State state{{"datapath_type", spec_.datapath}, {kOwnerKey, mark_}};
     if (integration_) state["fail_mode"] = std::string("secure");
-    if (!spec_.port.empty()) state["port"] = spec_.port;
+    if (has_port()) state["port"] = spec_.port_name();
+    if (spec_.has_bond()) add_bond_attributes(spec_.bond, state);
+    if (spec_.mtu) state["mtu"] = std::int64_t{*spec_.mtu};
     if (!needs_unit()) return state;
     if (!spec_.address.empty()) state["address"] = spec_.address;
     state[unit()] = std::string("active");
@@ -94,10 +98,15 @@ class Bridge : public Resource {
       state["datapath_type"] = datapath.empty() ? "system" : datapath;
       if (const auto mode = column(bridge, "fail_mode").as_string()) state["fail_mode"] = *mode;
       std::vector<std::string> ports;
-      for (const auto& [name, port] : held_ports(facts, bridge)) ports.push_back(name);
+      for (const auto& [name, port] : held_ports(facts, bridge)) {
+        ports.push_back(name);
+        if (spec_.has_bond() && name == spec_.port_name())
+          add_bond_attributes(read_bond(facts, host(), port_row(facts, port)), state);
+      }
+      if (!integration_) add_mtu_seen(facts, host(), spec_, state);
       if (!ports.empty()) state["port"] = join(ports, ", ");
       for (const auto& [name, port] : marked_ports(facts, bridge))
-        add_port_columns_seen(facts.seen<RowsSeen>(host(), ports_look())->rows().at(port), name, state);
+        add_port_columns_seen(port_row(facts, port), name, state);
     }
     if (needs_unit() || unit_file(facts)) {
       if (const std::string address = address_seen(facts); !address.empty()) state["address"] = address;
@@ -111,15 +120,17 @@ class Bridge : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
-    const std::optional<Holder> holder = holder_of_port(facts);
-    Step rows = make_step(change, "rows", rows_title(change, holder));
+    const std::vector<Holder> holders = holders_of_port(facts);
+    Step rows = make_step(change, "rows", rows_title(change, holders));
     ovsdb::Transaction transaction = row_operations(change, facts);
+    if (change.touches("mtu") || (spec_.mtu && !transaction.empty()))
+      set_mtu(facts, host(), spec_, transaction);
     const bool told = !transaction.empty();
     if (told) rows.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
     if (told || (needs_unit() && !has_link(facts)))
       rows.gates.push_back({host(), LinkPresent{spec_.name}, Duration{20000}});
-    rows.risk = change.verb == Verb::create && !holder ? Risk::none : Risk::data_plane;
+    rows.risk = change.verb == Verb::create && holders.empty() ? Risk::none : Risk::data_plane;
     add_step(steps, std::move(rows));
     if (integration_) return steps;
     if (const std::string old = old_address(facts); !old.empty() && is_way_in(facts, old))
@@ -132,12 +143,16 @@ class Bridge : public Resource {
 
   Span span_of(const std::string& attribute) const override {
     if (attribute == "datapath_type") return spec_.places.at("datapath");
-    return spec_.places.at(attribute);
+    return spec_.places.at(attribute == "port" ? spec_.interfaces_key() : attribute);
   }
 
  private:
+  bool has_port() const { return !spec_.port_name().empty(); }
+  const ovsdb::Row& port_row(const Facts& facts, const Uuid& port) const {
+    return facts.seen<RowsSeen>(host(), ports_look())->rows().at(port);
+  }
   /// Nobody else brings its links up: not when they are made, and not after a reboot.
-  bool needs_unit() const { return !integration_ && (!spec_.address.empty() || !spec_.port.empty()); }
+  bool needs_unit() const { return !integration_ && (!spec_.address.empty() || has_port()); }
   std::string unit() const { return bridge_unit(spec_.name); }
 
   /// Whoever knew the address at another MAC, as of a bridge that was there before, would send there until he
@@ -171,7 +186,11 @@ class Bridge : public Resource {
     if (spec_.of_bgp)
       text += "ExecStart=/bin/sh -c 'cd /proc/sys/net/ipv6/conf && echo 1 >" + spec_.name +
               "/disable_ipv6 && echo 0 >" + spec_.port + "/accept_ra'\n";
-    if (!spec_.port.empty()) text += "ExecStart=/usr/sbin/ip link set dev " + spec_.port + " up\n";
+    // The order of a bond's members has no meaning, and one that is missing must not keep the others down.
+    const std::vector<std::string> interfaces = spec_.interfaces();
+    for (const std::string& interface : std::set(interfaces.begin(), interfaces.end()))
+      text += (spec_.has_bond() ? "ExecStart=-" : "ExecStart=") + ("/usr/sbin/ip link set dev " + interface) +
+              " up\n";
     text += "ExecStart=/usr/sbin/ip link set dev " + spec_.name + " up\n";
     if (!spec_.address.empty()) text += kAddressLine + spec_.address + " dev " + spec_.name + '\n';
     if (!spec_.address.empty() && announces) text += announce_line();
@@ -246,7 +265,8 @@ class Bridge : public Resource {
       if (port == ports->rows().end()) continue;
       const std::string name = column(port->second, "name").as_string().value_or("");
       const bool marked = column(port->second, "external_ids").at(kOwnerKey) == mark_;
-      if (name != spec_.name && (marked || name == spec_.port)) held.emplace(name, uuid);
+      const bool is_wanted = name == spec_.port_name() || std::ranges::count(spec_.bond.interfaces, name) > 0;
+      if (name != spec_.name && (marked || is_wanted)) held.emplace(name, uuid);
     }
     return held;
   }
@@ -269,35 +289,45 @@ class Bridge : public Resource {
     Uuid row;
     Uuid port;
   };
-  std::optional<Holder> holder_of_port(const Facts& facts) const {
-    if (const auto* rows = facts.seen<RowsSeen>(host(), bridges_look()))
-      for (const auto& [name, row] : rows->names())
-        if (name != spec_.name && is_of(rows->rows().at(row), cluster_))
-          if (const auto port = port_of_bridge(facts, host(), row, spec_.port))
-            return Holder{name, row, *port};
-    return std::nullopt;
+  std::vector<Holder> holders_of_port(const Facts& facts) const {
+    std::vector<Holder> holders;
+    const auto* rows = facts.seen<RowsSeen>(host(), bridges_look());
+    if (!rows) return holders;
+    for (const auto& [name, row] : rows->names()) {
+      if (name == spec_.name || !is_of(rows->rows().at(row), cluster_)) continue;
+      for (const std::string& interface : spec_.interfaces())
+        if (const auto port = port_of_bridge(facts, host(), row, interface);
+            port && std::ranges::count(holders, *port, &Holder::port) == 0)
+          holders.push_back({name, row, *port});
+    }
+    return holders;
   }
 
-  std::string rows_title(const Change& change, const std::optional<Holder>& holder) const {
-    if (holder && !integration_)
-      return "move " + spec_.port + " from " + holder->name + " to bridge " + spec_.name;
+  std::string rows_title(const Change& change, const std::vector<Holder>& holders) const {
+    if (!holders.empty())
+      return "move " + join(spec_.interfaces(), " and ") + " from " + holders.front().name + " to bridge " +
+             spec_.name;
     return (change.verb == Verb::create ? "create bridge " : "update bridge ") + spec_.name;
   }
 
   std::map<std::string, std::string> mark() const { return {{kOwnerKey, mark_}}; }
 
-  /// Port and Interface rows that the bridge refers to in the same transaction (neither is a root table).
-  void insert_port(ovsdb::Transaction& transaction, const std::string& name, const std::string& type) const {
+  Uuid insert_interface(ovsdb::Transaction& transaction, const std::string& name,
+                        const std::string& type) const {
     const Uuid interface = row_uuid(mark_ + "#interface/" + name);
     ovsdb::Row row{{"name", name}, {"external_ids", ovsdb::Value::strings(mark())}};
     if (!type.empty()) row["type"] = type;
     transaction.push_back(ovsdb::Insert{"Interface", std::move(row), interface, {}});
-    transaction.push_back(ovsdb::Insert{"Port",
-                                        {{"name", name},
-                                         {"interfaces", ovsdb::Value(interface)},
-                                         {"external_ids", ovsdb::Value::strings(mark())}},
-                                        row_uuid(mark_ + "#port/" + name),
-                                        {}});
+    return interface;
+  }
+
+  /// The bridge must refer to the row in the same transaction, because Port is not a root table.
+  Uuid insert_port(ovsdb::Transaction& transaction, const std::string& name, ovsdb::Row row) const {
+    const Uuid port = row_uuid(mark_ + "#port/" + name);
+    row["name"] = name;
+    row["external_ids"] = ovsdb::Value::strings(mark());
+    transaction.push_back(ovsdb::Insert{"Port", std::move(row), port, {}});
+    return port;
   }
 
   ovsdb::Transaction row_operations(const Change& change, const Facts& facts) const {
@@ -306,22 +336,30 @@ class Bridge : public Resource {
     return uuid ? update(change, facts, *uuid) : insert(facts);
   }
 
-  /// An interface has one row: who has the port lets it go in the same transaction.
-  void take_port(const Facts& facts, ovsdb::Transaction& transaction) const {
-    if (const auto holder = holder_of_port(facts))
+  /// The columns of the port or bond. An interface has one row: those in `existing` are reused, and another
+  /// bridge releases its own in the same transaction.
+  ovsdb::Row take_interfaces(const Facts& facts, const std::map<std::string, Uuid>& existing,
+                             ovsdb::Transaction& transaction) const {
+    for (const Holder& holder : holders_of_port(facts))
       transaction.push_back(ovsdb::Mutate{
-          "Bridge", ovsdb::by_uuid(holder->row), {{"ports", "delete", ovsdb::Value(holder->port)}}});
-    insert_port(transaction, spec_.port, "");
+          "Bridge", ovsdb::by_uuid(holder.row), {{"ports", "delete", ovsdb::Value(holder.port)}}});
+    std::vector<ovsdb::Atom> interfaces;
+    for (const std::string& name : spec_.interfaces())
+      interfaces.emplace_back(existing.contains(name) ? existing.at(name)
+                                                      : insert_interface(transaction, name, ""));
+    ovsdb::Row row = spec_.has_bond() ? bond_columns(spec_.bond) : ovsdb::Row();
+    row["interfaces"] = ovsdb::Value::set(interfaces);
+    return row;
   }
 
   ovsdb::Transaction insert(const Facts& facts) const {
     ovsdb::Transaction transaction;
-    insert_port(transaction, spec_.name, "internal");
-    std::vector<ovsdb::Atom> ports{row_uuid(mark_ + "#port/" + spec_.name)};
-    if (!spec_.port.empty()) {
-      take_port(facts, transaction);
-      ports.emplace_back(row_uuid(mark_ + "#port/" + spec_.port));
-    }
+    const Uuid local = insert_interface(transaction, spec_.name, "internal");
+    std::vector<ovsdb::Atom> ports{
+        insert_port(transaction, spec_.name, {{"interfaces", ovsdb::Value(local)}})};
+    if (has_port())
+      ports.emplace_back(
+          insert_port(transaction, spec_.port_name(), take_interfaces(facts, {}, transaction)));
     ovsdb::Row row = columns();
     row["name"] = spec_.name;
     row["ports"] = ovsdb::Value::set(ports);
@@ -351,17 +389,29 @@ class Bridge : public Resource {
     const ovsdb::Row& bridge = facts.seen<RowsSeen>(host(), bridges_look())->rows().at(uuid);
     for (const auto& [name, port] : marked_ports(facts, bridge))
       empty_port_columns(change, port, name, transaction);
-    if (!change.touches("port")) return transaction;
-    std::map<std::string, Uuid> held = held_ports(facts, bridge);
-    if (!spec_.port.empty() && held.erase(spec_.port) == 0) {
-      take_port(facts, transaction);
-      transaction.push_back(ovsdb::Mutate{
-          "Bridge", where, {{"ports", "insert", ovsdb::Value(row_uuid(mark_ + "#port/" + spec_.port))}}});
+    if (change.touches("port") || touches_bond(change)) update_port(facts, uuid, transaction);
+    return transaction;
+  }
+
+  void update_port(const Facts& facts, const Uuid& bridge, ovsdb::Transaction& transaction) const {
+    const ovsdb::Where where = ovsdb::by_uuid(bridge);
+    std::map<std::string, Uuid> held =
+        held_ports(facts, facts.seen<RowsSeen>(host(), bridges_look())->rows().at(bridge));
+    std::map<std::string, Uuid> existing;
+    for (const auto& [name, port] : held)
+      existing.merge(interfaces_of_port(facts, host(), port_row(facts, port)));
+    const auto kept = held.extract(spec_.port_name());
+    if (kept && spec_.has_bond()) {
+      ovsdb::Row row = take_interfaces(facts, existing, transaction);
+      transaction.push_back(ovsdb::Update{"Port", ovsdb::by_uuid(kept.mapped()), std::move(row)});
+    } else if (!kept && has_port()) {
+      const Uuid port =
+          insert_port(transaction, spec_.port_name(), take_interfaces(facts, existing, transaction));
+      transaction.push_back(ovsdb::Mutate{"Bridge", where, {{"ports", "insert", ovsdb::Value(port)}}});
     }
     // Two ports that lead to one network would be a loop.
     for (const auto& [name, port] : held)
       transaction.push_back(ovsdb::Mutate{"Bridge", where, {{"ports", "delete", ovsdb::Value(port)}}});
-    return transaction;
   }
 
   ovsdb::Row columns() const {
@@ -373,7 +423,7 @@ class Bridge : public Resource {
   std::string address_title(const std::string& old) const {
     if (!spec_.address.empty()) return "set the address of " + spec_.name;
     if (!needs_unit() || !old.empty()) return "remove the address of " + spec_.name;
-    return "bring up " + spec_.port + " on " + spec_.name;
+    return "bring up " + join(spec_.interfaces(), " and ") + " on " + spec_.name;
   }
 
   /// The address that was goes first: as long as the unit tells of it, a run that was killed is finished.

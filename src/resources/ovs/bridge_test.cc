@@ -406,13 +406,13 @@ TEST(Bridge, takes_port_and_address_over_from_the_one_that_it_was) {
       << steps;
   EXPECT_EQ(bench.planned(kId).front().title, "move eth2 from br-old to bridge br-phys");
   EXPECT_EQ(bench.needs(kId), "openvswitch/n1\nbridge/n1/br-old\n");
-  EXPECT_EQ(bench.needs(old), "chassis/n1\nbridge/n1/br-phys\n");
+  EXPECT_EQ(bench.needs(old), "chassis/n1\nchassis-options/n1\nbridge/n1/br-phys\n");
 }
 
 TEST(Bridge, of_a_node_that_is_to_have_no_switch_hands_nothing_over) {
   Bench bench = renamed();
   bench.placement.services["n1"] = {"central"};
-  EXPECT_EQ(bench.needs({"bridge", "n1/br-old"}), "chassis/n1\n");
+  EXPECT_EQ(bench.needs({"bridge", "n1/br-old"}), "chassis/n1\nchassis-options/n1\n");
 }
 
 TEST(Bridge, is_not_renamed_while_kiln_comes_by_its_address) {

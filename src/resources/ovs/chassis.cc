@@ -9,6 +9,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
+#include "resources/resources.h"
 #include "resources/steps.h"
 #include "resources/trusted.h"
 
@@ -82,6 +83,10 @@ class Chassis : public Resource {
     needs_.push_back({bridge_id(node.name, "br-int"), "ovn-controller needs the integration bridge"});
     for (const auto& [name, bridge] : node.bridges)
       needs_.push_back({bridge_id(node.name, name), "the tunnel endpoint must exist first"});
+    if (node.drained())
+      for (ResourceId& workload : unwanted_workloads(context, node.name))
+        if (moves(workload, context.desired))
+          needs_.push_back({std::move(workload), "workloads move away before ovn-controller stops", true});
   }
 
   std::vector<Probe> probes() const override {

@@ -365,5 +365,16 @@ TEST(Chassis, leaves_the_southbound_of_others_before_it_goes_to_ours_and_the_oth
   EXPECT_FALSE(stops(theirs, "ssl:203.0.113.9:6642"));
 }
 
+TEST(ChassisOptions, a_mapping_is_added_to_the_list_that_bgp_leaves_in_the_same_plan) {
+  Bench bench;
+  NodeSpec& node = bench.desired.nodes["n1"];
+  node.bridges["br-ex"] = {.name = "br-ex", .port = {}, .address = {}, .physnet = "public", .places = {}};
+  bench.see_rows("n1", Database::open_vswitch, "Open_vSwitch",
+                 {{row(1), {{"external_ids", ids({{"ovn-bridge-mappings", "a:br-a,kiln-bgp-x:br-x"}})}}}});
+  const std::string steps = bench.steps({"chassis-options", "n1"});
+  for (const char* list : {"a:br-a,kiln-bgp-x:br-x,public:br-ex", "a:br-a,public:br-ex"})
+    EXPECT_TRUE(steps.contains(std::string("insert {ovn-bridge-mappings=") + list + '}')) << steps;
+}
+
 }  // namespace
 }  // namespace kiln::resources::chassis_test

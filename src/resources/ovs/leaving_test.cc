@@ -100,7 +100,7 @@ TEST(UnwantedChassis, waits_for_the_southbound_unless_it_is_somebody_elses) {
 
 TEST(UnwantedBridge, goes_when_the_controller_has_and_its_link_is_seen_to_go) {
   Bench bench = leaving();
-  EXPECT_EQ(bench.needs(kBridge), "chassis/n2\n");
+  EXPECT_EQ(bench.needs(kBridge), "chassis/n2\nchassis-options/n2\n");
   EXPECT_EQ(bench.steps(kBridge),
             "bridge/n2/br-int:remove (risk data-plane)\n"
             "  disable kiln-bridge-br-int.service\n"

@@ -89,6 +89,7 @@ class UnwantedOpenVswitch : public Resource {
       : Resource(openvswitch_id(node.name), node.name, place_of_services(node)),
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller is stopped before Open vSwitch"});
+    needs_.push_back({chassis_options_id(node.name), "the options are removed before Open vSwitch stops"});
     for (const auto& [bridge, row] : unwanted_bridges(context, node))
       needs_.push_back({bridge_id(node.name, bridge), "bridges are deleted before Open vSwitch stops"});
     for (ResourceId& id : unwanted_workloads(context, node.name))

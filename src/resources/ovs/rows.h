@@ -32,8 +32,9 @@ inline RowsLook bridges_look() {
           {"controller", "datapath_type", "external_ids", "fail_mode", "name", "ports"}};
 }
 inline RowsLook ports_look() {
-  return {
-      Database::open_vswitch, "Port", {"external_ids", "interfaces", "name", "tag", "trunks", "vlan_mode"}};
+  return {Database::open_vswitch,
+          "Port",
+          {"bond_mode", "external_ids", "interfaces", "lacp", "name", "tag", "trunks", "vlan_mode"}};
 }
 inline RowsLook managers_look() {
   return {Database::open_vswitch, "Manager", {"target"}};
@@ -44,7 +45,7 @@ inline RowsLook controllers_look() {
 inline RowsLook interfaces_look() {
   return {Database::open_vswitch,
           "Interface",
-          {"bfd_status", "error", "external_ids", "name", "ofport", "options", "type"}};
+          {"bfd_status", "error", "external_ids", "mtu_request", "name", "ofport", "options", "type"}};
 }
 
 /// The southbound's: who is a chassis (ovn-sb(5)).

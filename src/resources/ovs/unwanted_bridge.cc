@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "resources/bgp/bgp.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
@@ -25,6 +26,7 @@ class UnwantedBridge : public Resource {
         row_(row),
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller must stop using the bridge first"});
+    needs_.push_back({chassis_options_id(node.name), "the bridge is removed from the bridge mappings first"});
     if (context.facts.seen(node.name, FileLook{kBgpLinksPath}))
       needs_.push_back({bgp_ports_id(node.name), "the bridge is removed from the bridge mappings first"});
     for (ResourceId& id : unwanted_workloads(context, node.name))
@@ -118,13 +120,15 @@ std::optional<Uuid> port_of_bridge(const Facts& facts, const HostName& host, con
   if (!bridges || !ports || !bridges->rows().contains(bridge)) return std::nullopt;
   for (const Uuid& uuid : column(bridges->rows().at(bridge), "ports").as_uuids())
     if (const auto port = ports->rows().find(uuid);
-        port != ports->rows().end() && column(port->second, "name").as_string() == name)
+        port != ports->rows().end() && (column(port->second, "name").as_string() == name ||
+                                        interfaces_of_port(facts, host, port->second).contains(name)))
       return uuid;
   return std::nullopt;
 }
 
 bool hands_over(const Facts& facts, const HostName& host, const Uuid& bridge, const BridgeSpec& to) {
-  if (port_of_bridge(facts, host, bridge, to.port)) return true;
+  for (const std::string& interface : to.interfaces())
+    if (port_of_bridge(facts, host, bridge, interface)) return true;
   const auto* bridges = facts.seen<RowsSeen>(host, bridges_look());
   const auto* seen = facts.seen<HostSeen>(host, HostLook{});
   if (!bridges || !seen) return false;

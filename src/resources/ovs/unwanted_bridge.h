@@ -18,7 +18,7 @@ inline constexpr const char* kSwitchUnit = "ovs-vswitchd.service";
 std::vector<std::string> foreign_ports(const RowsSeen& ports, const ovsdb::Row& bridge,
                                        const std::string& cluster);
 
-/// The port of this name, if the bridge has it.
+/// The port of this name, or the bond with such a member, if the bridge has it.
 std::optional<Uuid> port_of_bridge(const Facts& facts, const HostName& host, const Uuid& bridge,
                                    const std::string& name);
 

@@ -9,75 +9,110 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
+#include "resources/ovs/port_move.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_workload.h"
+#include "resources/ovs/workload_unit.h"
 #include "resources/paths.h"
 #include "resources/resources.h"
 #include "resources/rows/owned.h"
 #include "resources/steps.h"
 
-// Kind `workload/<name>`: a network namespace wired to a logical port, by a unit of its own so that it is
-// there again after a reboot. A veth and not an internal port: a tap moved into a namespace dies with
-// ovs-vswitchd.
+// Kind `workload/<name>`: an interface in the integration bridge with the iface-id of a logical port. It is a
+// veth or an internal port that leads into a network namespace, or an existing interface.
 
 namespace kiln::resources {
 namespace {
 
-constexpr const char* kInnerLink = "eth0";
-constexpr int kDefaultVethMtu = 1500;
 constexpr const char* kPortPrefix = "port";
-constexpr const char* kGiveAddress = "address replace ";
-
-/// Steps that wait for each other where a workload moves: its namespace is made on the new host, then the old
-/// host lets the port go, then it is plugged on the new one.
-constexpr const char* kMakeStep = "namespace";
-constexpr const char* kReleaseStep = "release";
-constexpr const char* kPlugStep = "port";
+constexpr const char* kLinkState = "link";  ///< attribute: of both ends, "up" or "down"
 
 /// What is known of a workload and its port elsewhere.
 struct Elsewhere {
-  std::vector<Need> lets_go;   ///< of those that have the port, or this workload, on other hosts
+  std::vector<const LeftWorkload*> left;  ///< those that have the port, or are this workload, on other hosts
   bool runs = false;           ///< on one of these hosts, which answers: so it is there that the port is up
   std::vector<Silent> silent;  ///< hosts
   std::vector<Uuid> port;      ///< rows of the port in the northbound
-  std::string out_of_reach;    ///< why somebody may have the port where it cannot be taken from him, or ""
+  std::string out_of_reach;    ///< why the port may be bound on a host that kiln cannot change, or ""
 };
 
-constexpr const char* kLinkState = "link";  ///< attribute: of both ends, "up" or "down"
+std::string iface_id_of(const WorkloadSpec& spec, const RowSpec* port) {
+  return port ? port->row_name() : spec.iface_id;
+}
+
+/// The IPv4 address that OVN offers to the workload's DHCP client, or "" if none is known.
+std::string expected_lease(const WorkloadSpec& spec, const RowSpec* port) {
+  if (!spec.dhcp || !port || port->text("dhcpv4-options").empty() || !port->flag("enabled")) return {};
+  for (const std::string& ip : spec.ips())
+    if (!ip.contains(':')) return ip.substr(0, ip.find('/'));
+  return {};
+}
+
+/// The host from which the workload moves with its port: "" if there is none, and nothing if other
+/// workloads or several hosts are involved.
+std::optional<HostName> only_holder(const std::string& workload, const std::string& iface_id,
+                                    const Elsewhere& elsewhere) {
+  if (elsewhere.left.empty()) return HostName();
+  const LeftWorkload& left = *elsewhere.left.front();
+  // An interrupted release may have deleted the iface-id.
+  const bool has_same_port = left.iface_id == iface_id || left.iface_id.empty();
+  return elsewhere.left.size() == 1 && left.name == workload && has_same_port ? std::optional(left.node)
+                                                                              : std::nullopt;
+}
 
 class Workload : public Resource {
  public:
-  Workload(const Context& context, const WorkloadSpec& spec, const RowSpec& port, Elsewhere elsewhere)
+  /// `port` is null if it is not in the configuration.
+  Workload(const Context& context, const WorkloadSpec& spec, const RowSpec* port, Elsewhere elsewhere)
       : Resource(workload_id(spec.name), spec.node, spec.places.self),
-        spec_(spec),
-        port_(port.row_name()),
-        mac_(mac_of(port)),
+        unit_{.spec = spec,
+              .mac = port ? mac_of(*port) : spec.mac,
+              .header = file_header(context.desired.cluster.name, id().text()),
+              .userspace = context.node(spec.node).integration_datapath() == "netdev"},
+        port_(iface_id_of(spec, port)),
         mark_(context.mark(id())),
-        cluster_(context.desired.cluster.name),
         drained_(context.node(spec.node).drained()),
-        userspace_(context.node(spec.node).integration_datapath() == "netdev"),
+        lease_(drained_ ? "" : expected_lease(spec, port)),
         adopts_(context.desired.cluster.adopt),
         switch_stopped_(is_switch_stopped(context, spec.node)),
-        elsewhere_(std::move(elsewhere)),
-        needs_(elsewhere_.lets_go) {
-    needs_.push_back({row_id(port), "the workload needs its logical switch port"});
+        elsewhere_(std::move(elsewhere)) {
+    if (port) move_ = PortMove(context, spec, *port, only_holder(spec.name, port_, elsewhere_));
+    for (const LeftWorkload* left : std::exchange(elsewhere_.left, {}))
+      needs_.push_back({.resource = unwanted_workload_id(left->name, left->node),
+                        .reason = "two hosts with the same iface-id would compete for the port",
+                        .step = move_.overlaps() || move_.is_unfinished() ? kFinishStep : kPlugStep,
+                        .until = move_.overlaps() ? kRemoveStep : kReleaseStep});
+    if (port) needs_.push_back({row_id(*port), "the workload needs its logical switch port"});
     needs_.push_back({chassis_id(spec.node), "ovn-controller binds the port"});
     needs_.push_back({northd_id_of_any(context), "ovn-northd creates the port's flows", true});
   }
 
+  /// The step after which another host may release the port.
+  const char* ready_step() const {
+    if (!move_.overlaps()) return kMakeStep;
+    return lease_.empty() ? kHandOverStep : kLeaseStep;
+  }
+
   std::vector<Probe> probes() const override {
-    return {{host(), UnitLook{unit()}},          {host(), FileLook{unit_path(unit())}},
-            {host(), NamespaceLook{spec_.name}}, {host(), ports_look()},
-            {host(), interfaces_look()},         {host(), HostLook{}},
+    return {{host(), UnitLook{unit()}},           {host(), FileLook{unit_path(unit())}},
+            {host(), NamespaceLook{spec().name}}, {host(), ports_look()},
+            {host(), interfaces_look()},          {host(), HostLook{}},
             {kCluster, switch_ports_look()}};
   }
 
   std::optional<State> wanted() const override {
-    State state{{"iface-id", port_},
-                {"mac", mac_},
-                {"mtu", std::int64_t{spec_.mtu}},
-                {kLinkState, std::string("up")},
-                {"protect", spec_.protect}};
-    if (!spec_.ip.empty()) state["address"] = spec_.ip;
+    State state{{"iface-id", port_}, {"protect", spec().protect}};
+    // A saved plan is complete when its attributes are as wanted, so the move has to be one of them.
+    if (move_.overlaps() || move_.is_unfinished()) state["move"] = std::string("finished");
+    if (!spec().has_namespace()) {
+      state["attach"] = spec().attach;
+      return state;
+    }
+    state.insert({{"mac", unit_.mac}, {"mtu", std::int64_t{spec().mtu}}, {kLinkState, std::string("up")}});
+    if (spec().is_internal()) state["type"] = spec().type;
+    if (spec().dhcp) state["dhcp"] = true;
+    if (const std::string address = spec().dhcp ? lease_ : join(spec().ips(), ", "); !address.empty())
+      state["address"] = address;
     state[unit()] = std::string("active");
     add_enabled(state, unit());
     add_file_wanted(state, unit_path(unit()));
@@ -90,30 +125,109 @@ class Workload : public Resource {
       if (auto why = facts.unknown(host(), probe.look); why && probe.host != kCluster) return Unknown{*why};
     if (switch_stopped_) return Unknown{"its port cannot be inspected until Open vSwitch runs on " + host()};
     State state;
-    if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()})) state[unit()] = seen->active_state;
-    if (auto why = add_enabled_seen(facts, host(), unit(), state)) return Unknown{*why};
-    if (auto why = add_unit_file_seen(facts, host(), unit(), unit_text(), state)) return Unknown{*why};
-    // One that no unit of kiln's has made is somebody's.
-    if (!state.empty() || port_row(facts) || adopts_) add_namespace(facts, state);
-    if (const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look())) {
-      const auto named = rows->names().find(workload_link(spec_.name));
-      if (named != rows->names().end()) {
-        const ovsdb::Value& ids = column(rows->rows().at(named->second), "external_ids");
-        if (ids.at(kOwnerKey) != mark_)
-          return Foreign{"interface " + workload_link(spec_.name) + " on " + host() +
-                         " already exists and is not managed by kiln"};
-        if (const auto iface_id = ids.at("iface-id")) state["iface-id"] = *iface_id;
-      }
+    if (auto why = add_unit_seen(facts, state)) return Unknown{*why};
+    // A namespace that no unit of kiln's has created is unmanaged.
+    if (!state.empty() || own_row(facts, ports_look()) || adopts_) add_namespace(facts, state);
+    if (const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look()))
+      if (const auto named = rows->names().find(spec().link());
+          named != rows->names().end() &&
+          column(rows->rows().at(named->second), "external_ids").at(kOwnerKey) != mark_)
+        return Foreign{"interface " + spec().link() + " on " + host() +
+                       " already exists and is not managed by kiln"};
+    add_interface(facts, state);
+    for (const Silent& other : elsewhere_.silent)
+      if (other.name != host() && std::ranges::count(move_.requested(), other.name) > 0)
+        return Unknown{"the move of " + port_ + " is unfinished, and " + other.name +
+                       " did not report whether the port is still bound there"};
+    const auto* port = own_row(facts, ports_look());
+    if (!port && state.empty()) return observe_missing(facts);
+    if (!elsewhere_.out_of_reach.empty() && state["iface-id"] != AttributeValue(port_))
+      return Unknown{elsewhere_.out_of_reach + ": two hosts would compete for the port"};
+    state["protect"] = port && !protection(port->second).empty();
+    if (port) add_port_columns_seen(port->second, kPortPrefix, state);
+    if (move_.is_unfinished()) state["move"] = std::string("unfinished");
+    return state;
+  }
+
+  Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    const bool has_rows = own_row(facts, interfaces_look()) != nullptr;
+    const bool replaces = has_rows && (change.touches("type") || change.touches("attach"));
+    const bool inserts = !has_rows || replaces;
+    if (inserts || change.touches("iface-id")) KILN_TRY(check_connectable(facts, inserts));
+    std::vector<Step> steps;
+    if (replaces || (!spec().has_namespace() && unit_file(facts)))
+      steps.push_back(unplug_step(change, facts));
+    if (inserts && spec().is_internal()) {
+      Step step = make_step(change, "interface", "create internal port " + spec().link());
+      step.actions.push_back(Transact{Database::open_vswitch, insert_rows(false)});
+      steps.push_back(std::move(step));
     }
-    if (const ovsdb::Row* port = port_row(facts); port || !state.empty()) {
-      if (!elsewhere_.out_of_reach.empty() && state["iface-id"] != AttributeValue(port_))
-        return Unknown{elsewhere_.out_of_reach + ": two hosts would compete for the port"};
-      state["protect"] = port && !protection(*port).empty();
-      if (port) add_port_columns_seen(*port, kPortPrefix, state);
-      return state;
+    if (spec().has_namespace()) add_step(steps, namespace_step(change, facts, replaces));
+    if (move_.overlaps())
+      add_step(steps, move_.request_step(change, !inserts && !change.touches("iface-id")));
+    else if (move_.is_unfinished())
+      steps.push_back(move_.finish_step(change));
+    add_step(steps, plug_step(change, facts, inserts));
+    if (move_.overlaps()) steps.push_back(move_.hand_over_step(change));
+    if (!lease_.empty()) {
+      Step step = make_step(change, kLeaseStep, "");
+      // A client that started long before its port was bound retries only once a minute.
+      step.gates.push_back({host(), AddressLeased{spec().name, lease_}, Duration{90000}});
+      add_step(steps, std::move(step));
     }
-    if (!adopts_ && facts.seen<NamespaceSeen>(host(), NamespaceLook{spec_.name}))
-      return Foreign{"network namespace " + spec_.name + " already exists on " + host() +
+    if (move_.overlaps()) steps.push_back(move_.finish_step(change));
+    return steps;
+  }
+
+  Span span_of(const std::string& attribute) const override {
+    if (attribute == "iface-id" && spec().iface_id.empty()) return spec().places.at("port");
+    if (attribute == "address") return spec().places.at("ip");
+    if (attribute == kLinkState) return spec().places.self;
+    return spec().places.at(attribute);
+  }
+
+ private:
+  const WorkloadSpec& spec() const { return unit_.spec; }
+  std::string unit() const { return workload_unit(spec().name); }
+  const FileSeen* unit_file(const Facts& facts) const {
+    return facts.seen<FileSeen>(host(), FileLook{unit_path(unit())});
+  }
+  /// What the unit on the host configures.
+  UnitSettings settings_seen(const Facts& facts) const {
+    const FileSeen* file = unit_file(facts);
+    return file ? read_workload_unit(file->content) : UnitSettings{};
+  }
+
+  /// The workload's Port or Interface, or null.
+  const ovsdb::Table::value_type* own_row(const Facts& facts, const RowsLook& look) const {
+    const auto* rows = facts.seen<RowsSeen>(host(), look);
+    const auto owned = rows ? rows->owned(mark_) : std::vector<Uuid>{};
+    return owned.empty() ? nullptr : &*rows->rows().find(owned.front());
+  }
+
+  static ResourceId northd_id_of_any(const Context& context) {
+    const auto centrals = context.nodes_with("central");
+    return northd_id(centrals.empty() ? "" : centrals.front()->name);
+  }
+
+  /// Some chassis has bound the port (ovn-nb(5), Logical_Switch_Port.up).
+  bool may_be_up(const Facts& facts) const {
+    if (facts.unknown(kCluster, switch_ports_look())) return true;
+    const auto* rows = facts.seen<RowsSeen>(kCluster, switch_ports_look());
+    if (!rows) return false;
+    std::vector<Uuid> port = elsewhere_.port;
+    // A port that is not managed yet has no mark.
+    if (const auto named = rows->names().find(port_); named != rows->names().end())
+      port.push_back(named->second);
+    return std::ranges::any_of(port, [&](const Uuid& uuid) {
+      const auto row = rows->rows().find(uuid);
+      return row != rows->rows().end() && column(row->second, "up").as_bool().value_or(false);
+    });
+  }
+
+  Observation observe_missing(const Facts& facts) const {
+    if (spec().has_namespace() && !adopts_ && facts.seen<NamespaceSeen>(host(), NamespaceLook{spec().name}))
+      return Foreign{"network namespace " + spec().name + " already exists on " + host() +
                      " and is not managed by kiln: rename the workload, or set `adopt = true` in [cluster] "
                      "to adopt the namespace"};
     for (const Silent& other : elsewhere_.silent)
@@ -124,308 +238,235 @@ class Workload : public Resource {
     return Absent{};
   }
 
-  Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    const std::string path = unit_path(unit());
-    std::vector<Step> steps;
-    Step link = make_step(change, kMakeStep, "set up network namespace " + spec_.name);
-    // The unit as it was tells which address goes: it ends with that before there is another.
-    if (spec_.ip.empty() && change.touches("address"))
-      link.actions.push_back(UnitAction{unit(), UnitVerb::stop});
-    if (change.touches(path)) {
-      link.actions.push_back(WriteFile{path, unit_text(), 0644});
-      link.actions.push_back(DaemonReload{});
-    }
-    if (change.touches(at_boot(unit()))) link.actions.push_back(UnitAction{unit(), UnitVerb::enable});
-    const bool again =
-        std::ranges::any_of(std::initializer_list<const char*>{"address", "mac", "mtu", kLinkState},
-                            [&](const char* attribute) { return change.touches(attribute); });
-    if (again || change.touches(path) || change.touches(unit()))
-      link.actions.push_back(
-          UnitAction{unit(), change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart});
-    if (!link.actions.empty()) link.gates.push_back({host(), UnitActive{unit()}, Duration{20000}});
-    link.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
-    add_step(steps, std::move(link));
-
-    // The binding follows iface-id at once, so it is written when MAC and address are right.
-    Step wire = make_step(change, kPlugStep, "connect " + spec_.name + " to port " + port_);
-    if (change.touches("iface-id")) wire.actions.push_back(Transact{Database::open_vswitch, plug(facts)});
-    const auto* ports = facts.seen<RowsSeen>(host(), ports_look());
-    const auto owned = ports ? ports->owned(mark_) : std::vector<Uuid>{};
-    if (change.touches("protect") && !owned.empty())
-      wire.actions.push_back(
-          Transact{Database::open_vswitch,
-                   {ovsdb::Mutate{"Port", ovsdb::by_uuid(owned.front()), set_protection(spec_.protect)}}});
-    if (touches_port_columns(change, kPortPrefix) && !owned.empty()) {
-      ovsdb::Transaction empty;
-      empty_port_columns(change, owned.front(), kPortPrefix, empty);
-      wire.actions.push_back(Transact{Database::open_vswitch, std::move(empty)});
-    }
-    // In maintenance nobody binds the port.
-    if (!drained_) wire.gates.push_back({kCluster, PortUp{port_}, Duration{30000}});
-    wire.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
-    add_step(steps, std::move(wire));
-    return steps;
+  std::optional<std::string> add_unit_seen(const Facts& facts, State& state) const {
+    if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()})) state[unit()] = seen->active_state;
+    if (auto why = add_enabled_seen(facts, host(), unit(), state)) return why;
+    const FileSeen* file = unit_file(facts);
+    if (settings_seen(facts).dhcp) state["dhcp"] = true;
+    return add_unit_file_seen(facts, host(), unit(), unit_.accepted_text(file ? file->content : ""), state);
   }
 
-  Span span_of(const std::string& attribute) const override {
-    if (attribute == "iface-id") return spec_.places.at("port");
-    if (attribute == "address") return spec_.places.at("ip");
-    if (attribute == kLinkState) return spec_.places.self;
-    return spec_.places.at(attribute);
-  }
-
- private:
-  std::string unit() const { return workload_unit(spec_.name); }
-  std::string inside() const { return "ExecStart=/usr/sbin/ip -n " + spec_.name + ' '; }
-
-  /// The host's end of the veth drops frames that exceed its own MTU. It keeps its default where that is
-  /// enough.
-  int outer_mtu() const { return std::max(spec_.mtu, kDefaultVethMtu); }
-
-  const ovsdb::Row* port_row(const Facts& facts) const {
-    const auto* rows = facts.seen<RowsSeen>(host(), ports_look());
-    const auto owned = rows ? rows->owned(mark_) : std::vector<Uuid>{};
-    return owned.empty() ? nullptr : &rows->rows().at(owned.front());
-  }
-
-  /// Some chassis has bound the port (ovn-nb(5), Logical_Switch_Port.up).
-  bool may_be_up(const Facts& facts) const {
-    if (facts.unknown(kCluster, switch_ports_look())) return true;
-    const auto* rows = facts.seen<RowsSeen>(kCluster, switch_ports_look());
-    if (!rows) return false;
-    std::vector<Uuid> port = elsewhere_.port;
-    // One that is nobody's yet has no mark.
-    if (const auto named = rows->names().find(port_); named != rows->names().end())
-      port.push_back(named->second);
-    return std::ranges::any_of(port, [&](const Uuid& uuid) {
-      const auto row = rows->rows().find(uuid);
-      return row != rows->rows().end() && column(row->second, "up").as_bool().value_or(false);
-    });
-  }
-
-  static ResourceId northd_id_of_any(const Context& context) {
-    const auto centrals = context.nodes_with("central");
-    return northd_id(centrals.empty() ? "" : centrals.front()->name);
+  void add_interface(const Facts& facts, State& state) const {
+    const auto* row = own_row(facts, interfaces_look());
+    if (!row) return;
+    const ovsdb::Value& ids = column(row->second, "external_ids");
+    if (const auto iface_id = ids.at("iface-id")) state["iface-id"] = *iface_id;
+    if (const auto type = ids.at(kLinkTypeKey); type == kAttached)
+      state["attach"] = column(row->second, "name").as_string().value_or("");
+    else if (type)
+      state["type"] = *type;
   }
 
   void add_namespace(const Facts& facts, State& state) const {
-    const auto* seen = facts.seen<NamespaceSeen>(host(), NamespaceLook{spec_.name});
-    if (!seen) return;
-    const auto link = std::ranges::find(seen->links, kInnerLink, &LinkSeen::name);
+    const auto* seen = facts.seen<NamespaceSeen>(host(), NamespaceLook{spec().name});
+    if (!seen || !spec().has_namespace()) return;
+    const auto link = std::ranges::find(seen->links, inner_link(spec()), &LinkSeen::name);
     if (link == seen->links.end()) return;
     state["mac"] = link->mac;
     state["mtu"] = std::int64_t{link->mtu};
     const auto* seen_host = facts.seen<HostSeen>(host(), HostLook{});
-    const LinkSeen* outer = seen_host ? seen_host->find_link(workload_link(spec_.name)) : nullptr;
-    if (outer && link->mtu == spec_.mtu && outer->mtu != spec_.mtu && outer->mtu != outer_mtu())
+    const LinkSeen* outer = seen_host ? seen_host->find_link(spec().link()) : nullptr;
+    if (outer && link->mtu == spec().mtu && outer->mtu != spec().mtu && outer->mtu != outer_mtu(spec()))
       state["mtu"] = std::to_string(outer->mtu) + " on " + outer->name;
-    state[kLinkState] = std::string(link->up && outer && outer->up ? "up" : "down");
-    if (!link->up) return;
-    const auto has = [&](const std::string& address) {
-      return std::ranges::find(link->addresses, address) != link->addresses.end();
+    // If the host has an internal port too, Open vSwitch has recreated it and the namespace's is stale.
+    const bool is_connected = spec().is_internal() ? !outer : outer && outer->up;
+    state[kLinkState] = std::string(link->up && is_connected ? "up" : "down");
+    if (const std::string address = link->up ? address_seen(*link, facts) : ""; !address.empty())
+      state["address"] = address;
+  }
+
+  /// Only addresses that kiln assigns, or has assigned, count: a workload may get more from elsewhere.
+  std::string address_seen(const LinkSeen& link, const Facts& facts) const {
+    if (spec().dhcp) {
+      const auto is_lease = [&](const std::string& address) { return address.starts_with(lease_ + '/'); };
+      return std::ranges::any_of(link.addresses, is_lease) ? lease_ : "";
+    }
+    std::vector<std::string> own = spec().ips();
+    for (const std::string& given : settings_seen(facts).ips)
+      if (std::ranges::count(own, given) == 0) own.push_back(given);
+    std::erase_if(own, [&](const std::string& ip) { return std::ranges::count(link.addresses, ip) == 0; });
+    return own.empty() && !spec().ip.empty() && !link.addresses.empty() ? link.addresses.front()
+                                                                        : join(own, ", ");
+  }
+
+  /// kiln creates neither a port that it knows only by name, nor an attached interface.
+  Result<> check_connectable(const Facts& facts, bool inserts) const {
+    if (!spec().iface_id.empty()) {
+      if (auto why = facts.unknown(kCluster, switch_ports_look())) return fail(ErrorCode::precondition, *why);
+      const auto* ports = facts.seen<RowsSeen>(kCluster, switch_ports_look());
+      if (!ports || !ports->names().contains(port_))
+        return fail(ErrorCode::precondition,
+                    "logical switch port " + port_ + " does not exist: create it, or correct `iface-id`");
+    }
+    const auto* seen = facts.seen<HostSeen>(host(), HostLook{});
+    if (spec().has_namespace() || !inserts || !seen) return {};
+    const std::string what = "interface " + spec().attach + " on " + host();
+    const LinkSeen* link = seen->find_link(spec().attach);
+    if (!link) return fail(ErrorCode::precondition, what + " does not exist: create it, or correct `attach`");
+    std::string use;
+    if (!link->master.empty() && link->master != "ovs-system") use = "is a port of " + link->master;
+    if (!link->addresses.empty()) use = "has the address " + link->addresses.front();
+    if (seen->links_below(seen->ssh_address).contains(link->name)) use = "carries kiln's SSH connection";
+    if (use.empty()) return {};
+    return fail(ErrorCode::precondition, what + ' ' + use + ", so it cannot be attached to a logical port");
+  }
+
+  /// Removes the interface that the workload had before it got another `type` or `attach`. The rows go last,
+  /// because the next plan compares those.
+  Step unplug_step(const Change& change, const Facts& facts) const {
+    Step step = make_step(change, "unplug", "remove the previous interface of " + spec().name);
+    step.risk = Risk::data_plane;
+    if (unit_file(facts))
+      step.actions = {UnitAction{unit(), UnitVerb::disable}, UnitAction{unit(), UnitVerb::stop},
+                      RemoveFile{unit_path(unit())}, DaemonReload{}};
+    if (const auto* port = own_row(facts, ports_look());
+        port && (change.touches("type") || change.touches("attach")))
+      step.actions.push_back(
+          Transact{Database::open_vswitch,
+                   {ovsdb::Mutate{"Bridge", {}, {{"ports", "delete", ovsdb::Value(port->first)}}}}});
+    return step;
+  }
+
+  /// Once the unit is rewritten, nothing else shows that an address or the DHCP client is to be removed.
+  bool must_stop_first(const Change& change, const Facts& facts) const {
+    if (!unit_file(facts)) return false;
+    const std::vector<std::string> given = settings_seen(facts).ips;
+    const auto is_given = [&](const std::string& ip) { return std::ranges::count(given, ip) > 0; };
+    return change.touches("dhcp") || (change.touches("address") && given.size() > spec().ips().size() &&
+                                      std::ranges::all_of(spec().ips(), is_given));
+  }
+
+  Step namespace_step(const Change& change, const Facts& facts, bool is_unplugged) const {
+    const std::string path = unit_path(unit());
+    Step step = make_step(change, kMakeStep, "set up network namespace " + spec().name);
+    if (!is_unplugged && must_stop_first(change, facts))
+      step.actions.push_back(UnitAction{unit(), UnitVerb::stop});
+    if (is_unplugged || change.touches(path))
+      append(step.actions, {WriteFile{path, unit_.text(), 0644}, DaemonReload{}});
+    if (is_unplugged || change.touches(at_boot(unit())))
+      step.actions.push_back(UnitAction{unit(), UnitVerb::enable});
+    const std::vector<std::string> restarting{"address", "mac", "mtu", kLinkState, "type", path, unit()};
+    if (is_unplugged ||
+        std::ranges::any_of(restarting, [&](const std::string& one) { return change.touches(one); }))
+      step.actions.push_back(
+          UnitAction{unit(), change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart});
+    if (!step.actions.empty()) step.gates.push_back({host(), UnitActive{unit()}, Duration{20000}});
+    step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
+    return step;
+  }
+
+  /// The binding follows iface-id at once, so it is written when MAC and address are right.
+  Step plug_step(const Change& change, const Facts& facts, bool inserts) const {
+    Step step = make_step(change, kPlugStep, "connect " + spec().name + " to port " + port_);
+    const auto add = [&](ovsdb::Transaction transaction) {
+      step.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     };
-    // Without one in the file the workload may get it from elsewhere, such as OVN's DHCP: only what kiln has
-    // given it is to go.
-    const std::string given = spec_.ip.empty() ? given_address(facts) : spec_.ip;
-    if (has(given))
-      state["address"] = given;
-    else if (!spec_.ip.empty() && !link->addresses.empty())
-      state["address"] = link->addresses.front();
+    if (inserts)
+      add(spec().is_internal() ? set_iface_id(new_uuid("#interface")) : insert_rows(true));
+    else if (change.touches("iface-id"))
+      add(set_iface_id(own_row(facts, interfaces_look())->first));
+    if (const auto* port = inserts ? nullptr : own_row(facts, ports_look())) {
+      if (change.touches("protect"))
+        add({ovsdb::Mutate{"Port", ovsdb::by_uuid(port->first), set_protection(spec().protect)}});
+      ovsdb::Transaction empty;
+      empty_port_columns(change, port->first, kPortPrefix, empty);
+      if (!empty.empty()) add(std::move(empty));
+    }
+    // In maintenance nobody binds the port.
+    if (move_.overlaps())
+      step.gates.push_back({host(), PortBound{port_, false}, Duration{30000}});
+    else if (!drained_)
+      step.gates.push_back({kCluster, PortUp{port_}, Duration{30000}});
+    step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
+    return step;
   }
 
-  /// The address that the unit, as it is on the host, gives; or "".
-  std::string given_address(const Facts& facts) const {
-    const auto* file = facts.seen<FileSeen>(host(), FileLook{unit_path(unit())});
-    if (!file) return {};
-    const std::string begin = inside() + kGiveAddress;
-    const std::string end = std::string(" dev ") + kInnerLink;
-    for (const std::string& line : split(file->content, '\n'))
-      if (line.starts_with(begin) && line.ends_with(end))
-        return line.substr(begin.size(), line.size() - begin.size() - end.size());
-    return {};
+  /// The value of kLinkTypeKey.
+  std::string link_type() const {
+    if (!spec().has_namespace()) return kAttached;
+    return spec().is_internal() ? spec().type : "";
   }
 
-  /// Names, MAC and address hold nothing that systemd or ip(8) would read in another way: config/ checks
-  /// them.
-  std::string unit_text() const {
-    const std::string outer = workload_link(spec_.name);
-    std::string text =
-        file_header(cluster_, id().text()) + "[Unit]\nDescription=kiln: workload " + spec_.name +
-        "\nAfter=network-pre.target ovs-vswitchd.service\n\n[Service]\nType=oneshot\nRemainAfterExit=yes\n";
-    text += "ExecStart=-/usr/sbin/ip link delete " + outer + '\n';
-    text += "ExecStart=-/usr/sbin/ip netns add " + spec_.name + '\n';
-    text += "ExecStart=/usr/sbin/ip link add " + outer + " type veth peer name " + kInnerLink + " netns " +
-            spec_.name + " address " + mac_ + '\n';
-    text += inside() + "link set dev lo up\n";
-    text += inside() + "link set dev " + kInnerLink + " mtu " + std::to_string(spec_.mtu) + " up\n";
-    if (!spec_.ip.empty()) text += inside() + kGiveAddress + spec_.ip + " dev " + kInnerLink + '\n';
-    if (!spec_.gateway.empty()) text += inside() + "route add default via " + spec_.gateway + '\n';
-    // The userspace datapath reads raw frames: a checksum left to hardware would never be filled in, and TCP
-    // would hang while ping works.
-    if (userspace_)
-      text += "ExecStart=/usr/sbin/ip netns exec " + spec_.name + " /usr/sbin/ethtool -K " + kInnerLink +
-              " tx off\n";
-    text += "ExecStart=/usr/sbin/ip link set dev " + outer +
-            (outer_mtu() == kDefaultVethMtu ? "" : " mtu " + std::to_string(outer_mtu())) + " up\n";
-    // The userspace datapath keeps the socket of the link that was; it opens a link again when its type
-    // changes.
-    if (userspace_)
-      for (const char* type : {"none", "system"})
-        text += "ExecStartPost=-/usr/bin/ovs-vsctl --timeout=10 --if-exists set Interface " + outer +
-                " type=" + type + '\n';
-    text += "ExecStop=-/usr/sbin/ip link delete " + outer + '\n';
-    text += "ExecStop=-/usr/sbin/ip netns delete " + spec_.name + '\n';
-    return text + "\n[Install]\nWantedBy=multi-user.target\n";
+  /// Each type and name has its own rows, so that deleting the previous ones twice does no harm.
+  Uuid new_uuid(const char* table) const {
+    return row_uuid(mark_ + table + (link_type().empty() ? "" : '/' + link_type() + '/' + spec().link()));
   }
 
-  ovsdb::Transaction plug(const Facts& facts) const {
-    const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look());
-    const ovsdb::Row ids{
-        {"external_ids", ovsdb::Value::string_map({{kOwnerKey, mark_}, {"iface-id", port_}})}};
-    if (rows)
-      if (const auto owned = rows->owned(mark_); !owned.empty())
-        return {ovsdb::Mutate{"Interface",
-                              ovsdb::by_uuid(owned.front()),
-                              {{"external_ids", "delete", ovsdb::Value("iface-id")},
-                               {"external_ids", "insert", column(ids, "external_ids")}}}};
-    ovsdb::Row interface = ids;
-    interface["name"] = workload_link(spec_.name);
-    const Uuid interface_uuid = row_uuid(mark_ + "#interface");
-    const Uuid port_uuid = row_uuid(mark_ + "#port");
-    return {
-        ovsdb::Insert{"Interface", interface, interface_uuid, {}},
-        ovsdb::Insert{"Port",
-                      {{"name", workload_link(spec_.name)},
-                       {"interfaces", ovsdb::Value(interface_uuid)},
-                       {"external_ids", marked(mark_, spec_.protect)}},
-                      port_uuid,
-                      {}},
-        // By name: a host has few bridges, and this one may be made earlier in the plan.
-        ovsdb::Mutate{"Bridge", {{"name", "==", "br-int"}}, {{"ports", "insert", ovsdb::Value(port_uuid)}}}};
+  ovsdb::Transaction set_iface_id(const Uuid& interface) const {
+    return {ovsdb::Mutate{
+        "Interface",
+        ovsdb::by_uuid(interface),
+        {{"external_ids", "delete", ovsdb::Value("iface-id")},
+         {"external_ids", "insert", ovsdb::Value::string_map({{kOwnerKey, mark_}, {"iface-id", port_}})}}}};
   }
 
-  WorkloadSpec spec_;
+  ovsdb::Transaction insert_rows(bool with_iface_id) const {
+    std::map<std::string, std::string> ids{{kOwnerKey, mark_}};
+    if (with_iface_id) ids["iface-id"] = port_;
+    if (!link_type().empty()) ids[kLinkTypeKey] = link_type();
+    ovsdb::Row interface{{"name", spec().link()}, {"external_ids", ovsdb::Value::string_map(ids)}};
+    if (spec().is_internal()) interface["type"] = spec().type;
+    return {ovsdb::Insert{"Interface", interface, new_uuid("#interface"), {}},
+            ovsdb::Insert{"Port",
+                          {{"name", spec().link()},
+                           {"interfaces", ovsdb::Value(new_uuid("#interface"))},
+                           {"external_ids", marked(mark_, spec().protect)}},
+                          new_uuid("#port"),
+                          {}},
+            // By name: a host has few bridges, and this one may be made earlier in the plan.
+            ovsdb::Mutate{"Bridge",
+                          {{"name", "==", kIntegrationBridge}},
+                          {{"ports", "insert", ovsdb::Value(new_uuid("#port"))}}}};
+  }
+
+  WorkloadUnit unit_;
   std::string port_;  ///< its name in the northbound
-  std::string mac_;   ///< of the port
   std::string mark_;
-  std::string cluster_;
-  bool drained_;  ///< its node is in maintenance
-  bool userspace_;
+  bool drained_;       ///< its node is in maintenance
+  std::string lease_;  ///< expected_lease()
   bool adopts_;
   bool switch_stopped_;
   Elsewhere elsewhere_;
+  PortMove move_;
   std::vector<Need> needs_;
 };
 
-/// A workload of ours on a host where the file no longer has it.
-class UnwantedWorkload : public Resource {
- public:
-  /// `next`: the same workload where it moves, else who gets its port, or "".
-  UnwantedWorkload(const std::string& name, const HostName& node, Uuid port, const std::string& next)
-      : Resource(unwanted_workload_id(name, node), node, {}),
-        name_(name),
-        port_(port),
-        next_(next),
-        moves_(next == name) {}
-  std::vector<Probe> probes() const override { return {{host(), ports_look()}, {host(), bridges_look()}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override {
-    if (next_.empty()) return {};
-    // One that moves stays where it is while it cannot come to its new place.
-    return {{.resource = workload_id(next_),
-             .reason = "the new namespace is prepared before the old one releases the port",
-             .order_only = !moves_,
-             .step = kReleaseStep,
-             .until = kMakeStep,
-             .mutual = true}};
-  }
-  Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
-    const auto* rows = facts.seen<RowsSeen>(host(), ports_look());
-    if (!rows || !rows->rows().contains(port_)) return Absent{};
-    const ovsdb::Row& row = rows->rows().at(port_);
-    if (std::string why = protection(row); !why.empty() && !moves_) return Foreign{std::move(why)};
-    return State{{"port", column(row, "name").as_string().value_or("")}};
-  }
-  Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    // The unit goes first and the row last: while the row is there, a killed run is found and finished. The
-    // unit's end removes the link, and OVN unbinds the port.
-    Step release = make_step(change, kReleaseStep, "stop workload " + name_);
-    release.risk = Risk::data_plane;
-    release.actions = {UnitAction{workload_unit(name_), UnitVerb::disable},
-                       UnitAction{workload_unit(name_), UnitVerb::stop}};
-    Step step = make_step(change, "remove", "delete workload " + name_);
-    step.actions = {RemoveFile{unit_path(workload_unit(name_))}, DaemonReload{}};
-    const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look());
-    for (const auto& [uuid, row] : bridges ? bridges->rows() : ovsdb::Table{}) {
-      const auto ports = column(row, "ports").as_uuids();
-      if (std::ranges::find(ports, port_) != ports.end())
-        step.actions.push_back(Transact{
-            Database::open_vswitch,
-            {ovsdb::Mutate{"Bridge", ovsdb::by_uuid(uuid), {{"ports", "delete", ovsdb::Value(port_)}}}}});
-    }
-    return std::vector<Step>{release, step};
-  }
-
- private:
-  std::string name_;
-  Uuid port_;
-  std::string next_;
-  bool moves_;  ///< the file has it on another node
-};
-
-/// The iface-id of each workload of ours on a host, by the workload's name.
-std::map<std::string, std::string> claims_of(const Context& context, const HostName& host) {
-  std::map<std::string, std::string> claims;
-  if (const auto* rows = context.facts.seen<RowsSeen>(host, interfaces_look()))
-    for (const auto& [name, uuid] : owned_names(*rows, context.desired.cluster.name, kWorkloadKind))
-      if (const auto iface_id = column(rows->rows().at(uuid), "external_ids").at("iface-id"))
-        claims.emplace(name, *iface_id);
-  return claims;
-}
-
-/// The workloads of the file by the iface-id that they are to have.
-std::map<std::string, std::string> workloads_by_port(const Desired& desired) {
-  std::map<std::string, std::string> workloads;
-  for (const auto& [name, workload] : desired.workloads)
-    if (const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port))
-      workloads[port->row_name()] = name;
-  return workloads;
-}
-
-bool has_link(const Facts& facts, const HostName& host, const std::string& workload) {
-  const auto* seen = facts.seen<HostSeen>(host, HostLook{});
-  return seen && seen->find_link(workload_link(workload));
-}
-
-/// Makes those of a node that the file no longer has there, and notes in `elsewhere`, by workload, who comes
-/// after them.
-void make_unwanted_workloads(const Context& context, const HostName& node,
-                             const std::map<std::string, std::string>& by_port, Resources& resources,
-                             std::map<std::string, Elsewhere>& elsewhere) {
-  const auto* ports = context.facts.seen<RowsSeen>(node, ports_look());
-  if (!ports) return;
-  std::map<std::string, std::string> claims = claims_of(context, node);
-  for (const auto& [name, port] : owned_names(*ports, context.desired.cluster.name, kWorkloadKind)) {
-    const auto wanted = context.desired.workloads.find(name);
-    const bool moves = wanted != context.desired.workloads.end();
-    if (moves && wanted->second.node == node) continue;
+/// For each of `left`, the workload that takes over from it, or "". Notes them in `elsewhere`, by workload.
+std::vector<std::string> find_successors(const Desired& desired, const std::vector<LeftWorkload>& left,
+                                         std::map<std::string, Elsewhere>& elsewhere) {
+  std::map<std::string, std::string> by_port;
+  if (!left.empty())
+    for (const auto& [name, spec] : desired.workloads)
+      by_port[iface_id_of(spec, desired.find(catalog::logical_switch_port(), spec.port))] = name;
+  std::vector<std::string> successors;
+  for (const LeftWorkload& one : left) {
     std::vector<std::string> next;
-    if (moves) next.push_back(name);
-    if (const auto heir = by_port.find(claims[name]); heir != by_port.end()) {
-      if (heir->second != name) next.push_back(heir->second);
-      if (has_link(context.facts, node, name)) elsewhere[heir->second].runs = true;
+    if (desired.workloads.contains(one.name)) next.push_back(one.name);
+    if (const auto heir = by_port.find(one.iface_id); heir != by_port.end()) {
+      if (heir->second != one.name) next.push_back(heir->second);
+      if (one.has_link) elsewhere[heir->second].runs = true;
     }
-    auto lost = std::make_unique<UnwantedWorkload>(name, node, port, next.empty() ? "" : next.front());
-    for (const std::string& workload : next)
-      elsewhere[workload].lets_go.push_back(
-          {.resource = lost->id(),
-           .reason = "two hosts with the same iface-id would compete for the port",
-           .step = kPlugStep,
-           .until = kReleaseStep});
-    resources.push_back(std::move(lost));
+    for (const std::string& workload : next) elsewhere[workload].left.push_back(&one);
+    successors.push_back(next.empty() ? "" : next.front());
   }
+  return successors;
+}
+
+std::unique_ptr<Workload> make_workload(const Context& context, const WorkloadSpec& spec,
+                                        const std::vector<Silent>& silent, Elsewhere elsewhere) {
+  const RowSpec* port = context.desired.find(catalog::logical_switch_port(), spec.port);
+  KILN_ASSERT(port != nullptr || !spec.iface_id.empty());  // config/ refuses a reference to nothing
+  elsewhere.silent = silent;
+  if (port) {
+    const OwnedRows& rows = rows_in(context, *port->kind);
+    if (const auto row = rows.wanted.find(port->key()); row != rows.wanted.end())
+      elsewhere.port = row->second;
+  }
+  const std::map<std::string, std::string>& held = ports_in_use(context).out_of_reach;
+  const bool is_here = silent.size() == 1 && silent.front().name == spec.node;
+  if (const auto in_use = held.find(iface_id_of(spec, port)); in_use != held.end() && !is_here)
+    elsewhere.out_of_reach = in_use->second;
+  return std::make_unique<Workload>(context, spec, port, std::move(elsewhere));
 }
 
 }  // namespace
@@ -440,26 +481,23 @@ std::vector<Probe> marks_of_workloads(const HostName& node) {
 }
 
 void make_workloads(const Context& context, Resources& resources) {
-  const std::map<std::string, std::string> by_port = workloads_by_port(context.desired);
+  const std::vector<LeftWorkload> left = left_workloads(context);
   std::map<std::string, Elsewhere> elsewhere;
-  for (const NodeSpec* node : context.desired.nodes_in_file_order())
-    make_unwanted_workloads(context, node->name, by_port, resources, elsewhere);
-  if (!manages_rows(context.desired, context.placement)) return;  // nobody binds their ports
-  const std::vector<Silent> silent = silent_hosts(context);
-  const std::map<std::string, std::string>& held = ports_in_use(context).out_of_reach;
-  for (const auto& [name, spec] : context.desired.workloads) {
-    if (!context.desired.nodes.contains(spec.node)) continue;  // its node waits for its machine
-    const RowSpec* port = context.desired.find(catalog::logical_switch_port(), spec.port);
-    KILN_ASSERT(port != nullptr);  // config/ refuses a reference to nothing
-    Elsewhere& of = elsewhere[name];
-    of.silent = silent;
-    const OwnedRows& rows = rows_in(context, *port->kind);
-    if (const auto row = rows.wanted.find(port->key()); row != rows.wanted.end()) of.port = row->second;
-    const bool is_here = silent.size() == 1 && silent.front().name == spec.node;
-    if (const auto in_use = held.find(port->row_name()); in_use != held.end() && !is_here)
-      of.out_of_reach = in_use->second;
-    resources.push_back(std::make_unique<Workload>(context, spec, *port, std::move(of)));
+  const std::vector<std::string> successors = find_successors(context.desired, left, elsewhere);
+  std::map<std::string, std::unique_ptr<Workload>> wanted;
+  if (manages_rows(context.desired, context.placement)) {  // otherwise nobody binds their ports
+    const std::vector<Silent> silent = silent_hosts(context);
+    for (const auto& [name, spec] : context.desired.workloads)
+      if (context.desired.nodes.contains(spec.node))  // otherwise its node waits for its machine
+        wanted[name] = make_workload(context, spec, silent, std::move(elsewhere[name]));
+    make_abandoned_moves(context, resources);
   }
+  for (std::size_t at = 0; at < left.size(); ++at) {
+    const auto next = wanted.find(successors[at]);
+    make_unwanted_workload(left[at], successors[at],
+                           next == wanted.end() ? kMakeStep : next->second->ready_step(), resources);
+  }
+  for (auto& [name, workload] : wanted) resources.push_back(std::move(workload));
 }
 
 }  // namespace kiln::resources

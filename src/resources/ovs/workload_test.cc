@@ -102,6 +102,44 @@ TEST(Workload, its_unit_makes_the_namespace_again_at_every_boot) {
       "[Install]\nWantedBy=multi-user.target\n");
 }
 
+TEST(Workload, a_released_unit_with_an_ipv6_address_is_not_restarted) {
+  Bench bench = as_wanted();
+  bench.desired.nodes["n1"].datapath = "netdev";
+  bench.desired.workloads["vm1"].ip = "fd00::11/64";
+  bench.desired.workloads["vm1"].gateway = "fd00::1";
+  bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:0b", 1400, {"fd00::11/64"}));
+  bench.see(
+      "n1", kUnitFile,
+      file("# made by kiln for edge:workload/vm1; changes here are undone by the next apply\n"
+      "[Unit]\nDescription=kiln: workload vm1\nAfter=network-pre.target ovs-vswitchd.service\n\n"
+      "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+      "ExecStart=-/usr/sbin/ip link delete w-vm1\n"
+      "ExecStart=-/usr/sbin/ip netns add vm1\n"
+      "ExecStart=/usr/sbin/ip link add w-vm1 type veth peer name eth0 netns vm1 address 02:ac:10:ff:00:0b\n"
+      "ExecStart=/usr/sbin/ip -n vm1 link set dev lo up\n"
+      "ExecStart=/usr/sbin/ip -n vm1 link set dev eth0 mtu 1400 up\n"
+      "ExecStart=/usr/sbin/ip -n vm1 address replace fd00::11/64 dev eth0\n"
+      "ExecStart=/usr/sbin/ip -n vm1 route add default via fd00::1\n"
+      "ExecStart=/usr/sbin/ip netns exec vm1 /usr/sbin/ethtool -K eth0 tx off\n"
+      "ExecStart=/usr/sbin/ip link set dev w-vm1 up\n"
+      "ExecStartPost=-/usr/bin/ovs-vsctl --timeout=10 --if-exists set Interface w-vm1 type=none\n"
+      "ExecStartPost=-/usr/bin/ovs-vsctl --timeout=10 --if-exists set Interface w-vm1 type=system\n"
+      "ExecStop=-/usr/sbin/ip link delete w-vm1\n"
+      "ExecStop=-/usr/sbin/ip netns delete vm1\n\n"
+      "[Install]\nWantedBy=multi-user.target\n"));
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+}
+
+TEST(Workload, a_second_address_that_is_removed_stops_the_unit_first) {
+  Bench bench = as_wanted();
+  bench.desired.workloads["vm1"].other_ips = {"fd00::11/64"};
+  bench.put_files(kId);
+  bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:0b", 1400, {"fd00::11/64", "172.16.255.11/24"}));
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+  bench.desired.workloads["vm1"].other_ips.clear();
+  EXPECT_TRUE(bench.steps(kId).starts_with("workload/vm1:namespace (risk data-plane)\n  stop ")) << bench.steps(kId);
+}
+
 TEST(Workload, checksums_are_filled_in_on_the_userspace_datapath) {
   Bench bench = nothing();
   bench.desired.nodes["n1"].datapath = "netdev";

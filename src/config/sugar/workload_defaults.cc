@@ -1,0 +1,112 @@
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/address.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/checks/network_index.h"
+#include "config/sugar/expand.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// What a workload takes from its port and its switch: addresses, gateways and the MTU.
+
+namespace kiln::config {
+namespace {
+
+/// The networks of one switch.
+struct SwitchNetworks {
+  NetworkIndex subnets;
+  NetworkIndex routers;  ///< the addresses of the router ports on it
+};
+
+std::vector<IpInterface> parse_networks(const std::vector<std::string>& texts) {
+  std::vector<IpInterface> networks;
+  for (const std::string& text : texts)
+    if (const auto network = IpInterface::parse(text)) networks.push_back(*network);
+  return networks;
+}
+
+/// By switch. It goes by the switches' ports, because an imported configuration has those and no `switch`.
+std::map<std::string, std::vector<std::string>> router_addresses(const Desired& desired) {
+  std::map<std::string, const RowSpec*> router_ports;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
+    router_ports[port.row_name()] = &port;
+  std::map<std::string, std::vector<std::string>> addresses;
+  if (router_ports.empty()) return addresses;
+  std::set<std::pair<std::string, std::string>> joined;  // switch and router port
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    const auto& options = std::get<TextMap>(port.at("options"));
+    const auto named = options.find("router-port");
+    if (named == options.end() || !router_ports.contains(named->second)) continue;
+    if (!joined.emplace(port.parent, named->second).second) continue;
+    const std::vector<std::string>& networks = router_ports.at(named->second)->texts("networks");
+    addresses[port.parent].insert(addresses[port.parent].end(), networks.begin(), networks.end());
+  }
+  return addresses;
+}
+
+std::optional<int> find_prefix_length(const IpAddress& address, const SwitchNetworks& networks,
+                                      const RowSpec* dhcp_options) {
+  for (const NetworkIndex* index : {&networks.subnets, &networks.routers})
+    if (const auto found = index->first_containing(address)) return index->at(*found).prefix_length;
+  const auto cidr = dhcp_options == nullptr ? std::nullopt : IpInterface::parse(dhcp_options->text("cidr"));
+  return cidr && cidr->contains(address) ? std::optional(cidr->prefix_length) : std::nullopt;
+}
+
+/// The addresses that the port lists after the workload's MAC, if their prefix length is known.
+std::vector<std::string> default_ips(const Desired& desired, const RowSpec& port, int mtu,
+                                     const SwitchNetworks& networks) {
+  constexpr int kLeastMtuForIpv6 = 1280;
+  const RowSpec* dhcp_options = desired.find(catalog::dhcp_options(), port.text("dhcpv4-options"));
+  const std::string mac = mac_of(port);
+  std::vector<std::string> ips;
+  for (const std::string& entry : port.texts("addresses")) {
+    if (mac.empty() || !entry.starts_with(mac)) continue;
+    for (const std::string& word : split(entry, ' ')) {
+      const auto address = IpAddress::parse(word);
+      if (!address || (address->v6 && mtu < kLeastMtuForIpv6)) continue;
+      if (const auto length = find_prefix_length(*address, networks, dhcp_options))
+        ips.push_back(IpInterface{.address = *address, .prefix_length = *length}.text());
+    }
+  }
+  return ips;
+}
+
+std::string find_gateway(const std::string& ip, NetworkIndex& routers) {
+  const auto own = IpInterface::parse(ip);
+  if (!own) return {};
+  const auto& inside = routers.inside(*own);
+  return inside.empty() ? "" : routers.at(inside.front()).address.text;
+}
+
+}  // namespace
+
+void complete_workloads(Desired& desired) {
+  if (desired.workloads.empty()) return;
+  std::map<std::string, std::vector<std::string>> routers = router_addresses(desired);
+  std::map<std::string, SwitchNetworks> by_switch;
+  for (auto& [name, workload] : desired.workloads) {
+    const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
+    const RowSpec* on = port == nullptr ? nullptr : desired.find(catalog::logical_switch(), port->parent);
+    if (on == nullptr) continue;
+    if (!by_switch.contains(on->name))
+      by_switch.emplace(on->name, SwitchNetworks{.subnets = NetworkIndex(parse_networks(on->texts("subnet"))),
+                                                 .routers = NetworkIndex(parse_networks(routers[on->name]))});
+    SwitchNetworks& networks = by_switch.at(on->name);
+    if (!workload.places.has("mtu"))
+      workload.mtu = std::get<std::optional<int>>(on->at("mtu")).value_or(workload.mtu);
+    if (!workload.places.has("ip") && workload.ip.empty())
+      workload.set_ips(default_ips(desired, *port, workload.mtu, networks));
+    workload.gateway = find_gateway(workload.ip, networks.routers);
+    workload.other_gateways.clear();
+    for (const std::string& ip : workload.other_ips)
+      workload.other_gateways.push_back(find_gateway(ip, networks.routers));
+  }
+}
+
+}  // namespace kiln::config

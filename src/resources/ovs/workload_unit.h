@@ -1,0 +1,41 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "model/spec.h"
+
+/// The systemd unit that creates a workload's namespace and interface, also after a reboot. The unit is the
+/// only record of what kiln configured in the namespace.
+
+namespace kiln::resources {
+
+/// The name of the workload's interface in its namespace. An internal port keeps its name, because the kernel
+/// datapath identifies it by that.
+std::string inner_link(const WorkloadSpec& workload);
+
+/// The MTU of the host's end of a veth, which drops larger frames. It keeps its default where that is enough.
+int outer_mtu(const WorkloadSpec& workload);
+
+struct WorkloadUnit {
+  WorkloadSpec spec;
+  std::string mac;
+  std::string header;      ///< file_header()
+  bool userspace = false;  ///< the integration bridge uses the userspace datapath
+
+  /// Names, MAC and addresses hold nothing that systemd, sh(1) or ip(8) would interpret: config/ checks them.
+  std::string text() const;
+  /// The same, unless `on_host` is an earlier form of that text, which is not worth a restart.
+  std::string accepted_text(const std::string& on_host) const;
+};
+
+/// What the text of such a unit configures.
+struct UnitSettings {
+  std::vector<std::string> ips;
+  std::string mac;
+  int mtu = WorkloadSpec{}.mtu;
+  bool dhcp = false;
+};
+UnitSettings read_workload_unit(const std::string& text);
+
+}  // namespace kiln::resources
