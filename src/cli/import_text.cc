@@ -1,6 +1,7 @@
 #include "cli/import_text.h"
 
 #include <algorithm>
+#include <map>
 #include <vector>
 
 #include "base/text.h"
@@ -162,16 +163,23 @@ std::string key_text(const RowKey& key, const RowValue& value) {
   return name + " = " + list_of(std::get<std::vector<std::string>>(value)) + '\n';
 }
 
-/// The row's block with those in it; `where`: "switches.ls1.".
-std::string row_text(const Desired& desired, const RowSpec& row, const std::string& where) {
-  const std::string path = where + std::string(row.kind->block.name) + '.' + as_key(row.name);
+/// "switches.ls1.ports.vm1"
+std::string table_path(const RowKind& kind, const std::string& key) {
+  const ResourceId id{kind.name, key};
+  return (kind.parent ? table_path(kind.parent(), std::string(id.parent())) + '.' : "") +
+         std::string(kind.block.name) + '.' + as_key(std::string(id.own_name()));
+}
+
+/// The row's block with those in it.
+std::string row_text(const Desired& desired, const RowSpec& row) {
+  const std::string path = table_path(*row.kind, row.key());
   std::string keys;
   for (const auto* all : {&row.kind->keys, &row.kind->sugar})
     for (const RowKey& key : *all) keys += key_text(key, row.at(key.field.name));
   keys += entry("protect", row.protect, false);
   std::string below;
   for (const RowKind* kind : catalog::kinds_in(*row.kind))
-    for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each, path + '.');
+    for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each);
   for (const UplinkSpec& uplink : row.uplinks)
     below += "[[" + path + ".uplink]]\nbgp = " + list_of(uplink.bgp) + '\n' + entry("snat", uplink.snat) +
              entry("address", uplink.address()) + '\n';
@@ -196,9 +204,27 @@ std::string import_text(const survey::Imported& imported, const InitAnswers& ssh
     text += "[global]\noptions = " + table_of(desired.global.options) + "\n\n";
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)
-      for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row, "");
+      for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row);
   for (const auto& [name, workload] : desired.workloads) text += workload_text(workload);
   return text + comments(imported.notes, "");
+}
+
+bool leave_out_invalid_rows(survey::Imported& imported, const std::string& text, const Diags& diags) {
+  std::map<std::string, ResourceId> by_header;
+  for (const ResourceId& id : imported.adopted)
+    by_header.emplace('[' + table_path(*catalog::find_row_kind(id.kind), id.name) + ']', id);
+  const std::vector<std::string> lines = split(text, '\n');
+  bool changed = false;
+  for (const Diag& diag : diags.all()) {
+    if (diag.severity != Severity::error) continue;
+    std::size_t line = std::min(static_cast<std::size_t>(diag.span.line), lines.size());
+    while (line > 0 && !lines[line - 1].starts_with('[')) --line;
+    const auto row = line > 0 ? by_header.find(lines[line - 1]) : by_header.end();
+    if (row == by_header.end() || !imported.adopted.contains(row->second)) continue;
+    survey::leave_unmanaged(imported, row->second, diag.message);
+    changed = true;
+  }
+  return changed;
 }
 
 std::string import_next_steps(const Desired& imported, const std::string& file, const FileIo& files) {

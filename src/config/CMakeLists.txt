@@ -8,6 +8,8 @@ kiln_layer(config RANK 4
     checks/check_chassis_names.cc checks/check_dhcp.cc checks/check_gateways.cc checks/check_ipam.cc
     checks/check_load_balancers.cc checks/check_match_ports.cc checks/check_matches.cc checks/check_port_references.cc
     checks/check_router_addresses.cc checks/check_routing.cc checks/check_switch_ports.cc checks/check_tunnel_keys.cc
+    checks/check_dns.cc checks/check_health_checks.cc checks/check_rate_limits.cc checks/check_row_settings.cc
+    checks/check_table_limits.cc
     checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
     checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
     decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
@@ -16,7 +18,7 @@ kiln_layer(config RANK 4
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
     syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
-  DEPENDS base ovsdb pki model match catalog
+  DEPENDS base ovsdb pki model match catalog rows
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TESTS
     advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc user_text_test.cc

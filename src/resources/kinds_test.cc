@@ -187,6 +187,7 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   Bench bench = deployment();
   bench.desired.logging.nb.levels = {"raft:file:dbg"};
   bench.desired.central.rbac = true;
+  bench.desired.global.options = {{"default_acl_drop", "true"}};
   bench.desired.nodes.at("n2").bgp.interfaces = {"eth2"};
   bench.desired.nodes.at("n2").bgp.vrf = 10;
   bench.desired.firewall.manage = "nftables";

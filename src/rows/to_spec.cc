@@ -96,16 +96,14 @@ Result<RowValue> value_of_key(const RowSpec& spec, const RowKey& key, const ovsd
 
 Result<RowSpec> to_spec(const RowKind& kind, const std::string& key, const ovsdb::Row& row,
                         const SpecRules& rules) {
-  for (const char* const name : kind.emptied) {
-    const std::string value = text_of(column(row, name));
-    const bool has_key = std::ranges::count(kind.keys, std::string_view(name), &RowKey::column) > 0;
-    if (!value.empty() && !has_key) return inexpressible(std::string(name) + ' ' + value);
-  }
   RowSpec spec(kind, key);
   for (const RowKey& each : kind.keys) {
     KILN_TRY_ASSIGN(RowValue value, value_of_key(spec, each, row, rules));
     spec[each.field.name] = std::move(value);
   }
+  for (const char* const name : kind.emptied)
+    if (const std::string value = text_of(column(row, name)); !value.empty() && spec.empties(name))
+      return inexpressible(std::string(name) + ' ' + value);
   for (const RowKey& each : kind.keys)
     if (each.recover) each.recover(column(row, each.column), spec);
   for (const RowKey& each : kind.keys)

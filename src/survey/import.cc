@@ -14,6 +14,7 @@
 #include "resources/central/server.h"
 #include "resources/host/logging.h"
 #include "resources/kinds.h"
+#include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
@@ -23,7 +24,8 @@ namespace {
 
 /// Tables of the northbound that the file has no words for.
 const std::vector<std::string>& other_tables() {
-  static const std::vector<std::string> kTables = {"DHCP_Options", "DNS", "QoS", "Meter"};
+  static const std::vector<std::string> kTables = {"Network_Function", "Network_Function_Group",
+                                                   "Sample_Collector", "Sampling_App"};
   return kTables;
 }
 
@@ -156,6 +158,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
   }
   for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
   probes.push_back({kCluster, resources::connections_look(Database::northbound)});
+  probes.push_back({kCluster, resources::global_settings_look()});
   for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
   return probes;
 }
@@ -205,6 +208,7 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
                                    const engine::Limits& limits) {
   std::vector<Probe> probes;
   for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
+  probes.push_back({kCluster, resources::global_settings_look()});
   for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
   const Facts facts = observe(source, probes, seams, limits);
   if (auto why = facts.cause(kCluster, probes.front().look))

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ using ImportNotes = std::map<std::string, std::vector<std::string>>;
 struct Imported {
   Desired desired;  ///< what is there; a member that holds its default need not be written
   ImportNotes notes;
+  std::set<ResourceId> adopted = {};  ///< the rows in `desired` that have no ownership mark yet
 };
 
 /// Looks at the hosts of `hosts`, whose names are their addresses, and says what they run. `names`: those
@@ -52,6 +54,8 @@ void import_nodes(const ImportSource& source, Imported& to);
 void note_guess(Imported& to);
 /// Rows of the kinds that the file has; what else the northbound holds becomes a note.
 void import_network(const Facts& facts, Imported& to);
+/// Removes a row that is in Imported::adopted, with its children and the references to it, and adds a note.
+void leave_unmanaged(Imported& from, const ResourceId& row, const std::string& why);
 void import_workloads(const ImportSource& source, Imported& to);
 /// [ca], [clients] and each node's `certs`. If `ca.trust` names a file, the caller writes `ca.anchors` to it.
 void import_certificates(const ImportSource& source, Imported& to);

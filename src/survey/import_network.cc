@@ -5,11 +5,14 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "catalog/global_options.h"
 #include "config/checks/check.h"
 #include "config/decoding/format.h"
+#include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "rows/to_spec.h"
 #include "survey/import.h"
+#include "survey/import_names.h"
 
 // Rows of the northbound for `kiln import`: those that the file has words for. The others stay, and are named
 // in a comment.
@@ -22,26 +25,50 @@ class Network {
   Network(const Facts& facts, Imported& to) : facts_(facts), to_(to) {}
 
   void read() {
+    count_holders();
     for (const RowKind* kind : catalog::row_kinds()) {
       const RowsSeen* rows = resources::rows_seen(facts_, *kind);
       if (!rows || kind->parent) continue;
       for (const auto& [name, uuid] : rows->names()) read_row(*kind, *rows, uuid, nullptr);
-      if (kind->name_column[0] == '\0')
-        for (const auto& [uuid, row] : rows->rows()) read_row(*kind, *rows, uuid, nullptr);
+      for (const auto& [uuid, row] : rows->rows()) read_row(*kind, *rows, uuid, nullptr);
     }
-    // ACLs of switches, for one.
+    std::set<std::string_view> tables;
     for (const RowKind* kind : catalog::row_kinds())
-      if (const std::size_t others = count_others(*kind); others > 0)
+      if (const std::size_t others = count_others(*kind); others > 0 && tables.insert(kind->table).second)
         to_.notes[""].push_back("Not imported, stays unmanaged: " + count_of(others, "row", "rows") + " of " +
                                 kind->table + " attached to other objects.");
+    if (const auto* global = facts_.seen<RowsSeen>(kCluster, resources::global_settings_look()))
+      for (const auto& [uuid, row] : global->rows()) read_global_options(row);
   }
 
  private:
+  void count_holders() {
+    for (const RowKind* kind : catalog::row_kinds())
+      if (const RowsSeen* parents = kind->parent ? resources::rows_seen(facts_, kind->parent()) : nullptr)
+        for (const auto& [uuid, row] : parents->rows())
+          for (const Uuid& held : column(row, kind->held_in).as_uuids()) ++holders_[held];
+  }
+
   std::size_t count_others(const RowKind& kind) const {
     const RowsSeen* rows = resources::rows_seen(facts_, kind);
     if (!rows || !kind.parent) return 0;
     return static_cast<std::size_t>(
         std::ranges::count_if(rows->rows(), [&](const auto& row) { return !read_.contains(row.first); }));
+  }
+
+  void read_global_options(const ovsdb::Row& global) {
+    TextMap& options = to_.desired.global.options;
+    if (to_.desired.cluster.adopt) options = column(global, "options").as_string_map();
+    std::erase_if(options, [](const auto& option) {
+      const auto& [name, value] = option;
+      return catalog::is_overwritten_by_northd(name) || catalog::is_generated_by_northd(name) ||
+             name == catalog::kNorthdProbeOption || !config::is_normal(Format::northbound_name, name) ||
+             !config::is_normal(Format::text, value);
+    });
+    for (const auto& [key, names] : column(global, "external_ids").as_string_map())
+      if (key.starts_with(resources::kOptionListPrefix))
+        for (const std::string& name : split(names, ' ')) options.erase(name);
+    options.merge(resources::managed_global_options(global, to_.desired.cluster.name));
   }
 
   /// The name in the row's mark of this kind; "" for a row of nobody's; nothing for a row of others.
@@ -54,12 +81,12 @@ class Network {
 
   /// `in`: the row in whose block it comes.
   void read_row(const RowKind& kind, const RowsSeen& rows, const Uuid& uuid, const RowSpec* in) {
-    read_.insert(uuid);
+    if (!read_.insert(uuid).second) return;
     const ovsdb::Row& row = rows.rows().at(uuid);
-    const std::string nb_name =
-        kind.name_column[0] == '\0' ? uuid.text() : column(row, kind.name_column).as_string().value_or("");
-    const std::string what =
-        std::string(in ? kind.one : kind.called) + " `" + nb_name + '`' + (in ? " of " + in->name : "");
+    const bool has_name = kind.name_column[0] != '\0';
+    const std::string nb_name = column(row, kind.name_column).as_string().value_or("");
+    const std::string what = std::string(in ? kind.one : kind.called) + " `" +
+                             (nb_name.empty() ? uuid.text() : nb_name) + '`' + (in ? " of " + in->name : "");
     const auto mark = marked(kind, row);
     const bool is_kilns = mark && !mark->empty();
     const auto leave = [&](const std::string& why) {
@@ -68,28 +95,42 @@ class Network {
           what + " (" + why + ").");
     };
     if (!mark) return leave("its ownership mark is " + *column(row, "external_ids").at(kOwnerKey));
-    if (mark->empty() && kind.name_column[0] == '\0') return leave("it has no name to identify it by");
-    const std::string name = name_of(*mark, nb_name, in);
-    const std::string key = in ? in->key() + '/' + name : name;
-    if (!config::normal_text(kind.block.format, name) || to_.desired.find(kind, key))
-      return leave("its name is not valid in the configuration");
-    if (!kind.unique_names && !in && rows.names().count(nb_name) > 1) return leave("its name is not unique");
+    // Without adoption, apply would create a copy of the row.
+    if (!is_kilns && !has_name && !to_.desired.cluster.adopt)
+      return leave("it has no name to identify it by");
+    if (!is_kilns && in && holders_.at(uuid) > 1) return leave("several objects share it");
+    const std::string above = in ? in->key() + '/' : "";
+    std::string name = name_of(*mark, nb_name, in);
+    if (!is_kilns && (!has_name || kind.find_key("name")) && !is_free(kind, above, name))
+      name = names_.choose(to_.desired, kind, above, row);
+    if (!is_free(kind, above, name)) return leave("its name is not valid in the configuration");
+    if (has_name && !kind.unique_names && (!in || !is_kilns) && rows.names().count(nb_name) > 1)
+      return leave("its name is not unique");
+    const std::string key = above + name;
     Result<RowSpec> spec = spec_of(kind, key, row);
     if (!spec) return leave(spec.error().text());
     if (std::string why = take_addresses(*spec); !why.empty()) return leave(why);
     keys_[uuid] = key;
-    const RowSpec& added = to_.desired.rows[kind.name].change().emplace(key, std::move(*spec)).first->second;
-    for (const RowKind* below : catalog::kinds_in(kind)) {
+    if (!is_kilns) to_.adopted.insert({kind.name, key});
+    read_children(to_.desired.rows[kind.name].change().emplace(key, std::move(*spec)).first->second, row);
+  }
+
+  void read_children(const RowSpec& parent, const ovsdb::Row& row) {
+    for (const RowKind* below : catalog::kinds_in(*parent.kind)) {
       const RowsSeen* held = resources::rows_seen(facts_, *below);
       for (const Uuid& each : column(row, below->held_in).as_uuids())
-        if (held && held->rows().contains(each)) read_row(*below, *held, each, &added);
+        if (held && held->rows().contains(each)) read_row(*below, *held, each, &parent);
     }
   }
 
-  /// That of its block; of one that nobody has marked "vm1" of "ls1-vm1".
+  bool is_free(const RowKind& kind, const std::string& above, const std::string& name) const {
+    return config::normal_text(kind.block.format, name) && !to_.desired.find(kind, above + name);
+  }
+
+  /// The name of a row's block: the one in its mark, otherwise "vm1" for "ls1-vm1".
   static std::string name_of(const std::string& mark, const std::string& nb_name, const RowSpec* in) {
     if (!mark.empty()) return in ? std::string(ResourceId{in->kind->name, mark}.own_name()) : mark;
-    const std::string start = in ? in->name + '-' : "";
+    const std::string start = in ? in->row_name() + '-' : "";
     return nb_name.starts_with(start) && nb_name.size() > start.size() ? nb_name.substr(start.size())
                                                                        : nb_name;
   }
@@ -133,7 +174,9 @@ class Network {
 
   const Facts& facts_;
   Imported& to_;
+  BlockNames names_;
   std::set<Uuid> read_;
+  std::map<Uuid, std::size_t> holders_;                  ///< how many parents hold each row
   std::map<Uuid, std::string> keys_;                     ///< of the file
   std::set<std::pair<std::string, std::string>> taken_;  ///< addresses, by switch
 };

@@ -27,6 +27,7 @@ const std::map<std::string, Edit>& edits() {
              .name = "br-more", .datapath = "netdev", .port = "eth8", .address = "10.0.8.2/24", .places = {}};
        }},
       {"client", [](RunInput& desired) { desired.nodes.at("n4").client = "admin"; }},
+      {"global-options", [](RunInput& desired) { desired.global.options = {{"default_acl_drop", "true"}}; }},
       {"logging", [](RunInput& desired) { desired.logging.ovn_northd.levels = {"any:file:dbg"}; }},
       {"package-files",
        [](RunInput& desired) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -42,6 +43,12 @@ bool is_newer(const std::string& table, const std::string& column) {
   return false;
 }
 
+bool is_newer(const std::string& table) {
+  return std::ranges::any_of(catalog::row_kinds(), [&](const RowKind* kind) {
+    return kind->table == table && kind->since[0] != '\0';
+  });
+}
+
 struct Shipped {
   Database database;
   const char* package;
@@ -55,6 +62,7 @@ TEST_P(FakeSchema, is_part_of_the_real_one) {
   ASSERT_TRUE(schema.is_object());
   for (const auto& [name, fake] : fake_schema(database)) {
     SCOPED_TRACE(name);
+    if (is_newer(name) && !schema.at("tables").contains(name)) continue;
     ASSERT_TRUE(schema.at("tables").contains(name));
     const nlohmann::json& table = schema.at("tables").at(name);
     EXPECT_EQ(fake.root, table.value("isRoot", false));

@@ -49,6 +49,7 @@ RunInput without_keys() {
   n2(desired).bridges["br-phys"].datapath = "netdev";
   workload(desired).ip.clear();
   desired.checks.clear();
+  port_of(desired, "ls1/idle");
   desired.row(catalog::address_set(), "offices");
   dhcp(desired)["cidr"] = "172.16.255.0/24";
   desired.row(catalog::port_group(), "web");
@@ -68,6 +69,12 @@ const std::map<std::string, Edit>& edits() {
       {"central.tls.ciphers",
        [](RunInput& desired) { desired.central.tls.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384"}; }},
       {"central.tls.min-version", [](RunInput& desired) { desired.central.tls.min_version = "1.3"; }},
+      {"global.options", [](RunInput& desired) { desired.global.options = {{"default_acl_drop", "true"}}; }},
+      {"switches.ports.allowed-addresses",
+       [](RunInput& desired) { port(desired)["allowed-addresses"] = Texts{"172.16.255.100"}; }},
+      {"switches.ports.parent-name",
+       [](RunInput& desired) { port_of(desired, "ls1/idle")["parent-name"] = "ls1-vm1"; }},
+      {"port-groups.acls.log-name", [](RunInput& desired) { rule(desired)["log-name"] = ""; }},
       {"clients.node",
        [](RunInput& desired) {
          desired.clients["cms"].name = "cms";
@@ -239,6 +246,7 @@ const std::map<std::string, std::string>& excused() {
       {"nodes.ssh.become", kHow},
       {"switches.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
       {"port-groups.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
+      {"meters.bands.action", "it has only one value"},
       {"routers.ports.switch", "no column, but a port of that switch: bgp.bats"},
       {"workloads.node", "required"},
       {"workloads.port", "required"},
@@ -332,7 +340,7 @@ TEST_P(TakenAway, LeavesNothingBehind) {
     edits().at(GetParam())(with);
   } else {
     const auto [kind, key] = by_example().at(GetParam());
-    const std::string row = kind->parent ? "test/test" : "test";
+    const std::string row = key_of_example(*kind);
     add_example(*kind, with);
     never = with;
     never.row(*kind, row)[key] = RunInput().row(*kind, row)[key];

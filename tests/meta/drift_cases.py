@@ -21,14 +21,18 @@ MARKS = {
     "external_ids:kiln-owner": "kiln-owner",
     "external_ids:kiln-protect": "protect",
     "external_ids:kiln-keys": "kiln-keys",
+    "external_ids:kiln-owner-UUID": "kiln-owner",
+    "external_ids:kiln-protect-UUID": "protect",
 }
+# Columns for which the schema allows only one value.
+CONSTANT = {("meter-band", "action")}
 
 
 def catalog(page):
     """Returns {kind: (table, attributes)} for the row kinds."""
     kinds = {}
     for section in page.split("\n## ")[1:]:
-        row = re.search(r"^- manages: The row of (\w+): (.*`external_ids:kiln-owner`.*)", section, re.M)
+        row = re.search(r"^- manages: The row of (\w+): (.*`external_ids:kiln-owner.*)", section, re.M)
         if row:
             kinds[section.split()[0]] = (row[1], [MARKS.get(name, name) for name in re.findall(r"`(.+?)`", row[2])])
     return kinds
@@ -42,7 +46,7 @@ def uncovered(kinds, cases, generated=()):
         f"{kind} {attribute}"
         for kind, (_, attributes) in kinds.items()
         for attribute in attributes
-        if attribute not in generated and (kind, attribute) not in covered
+        if attribute not in generated and (kind, attribute) not in covered | CONSTANT
     ]
 
 

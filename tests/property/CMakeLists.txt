@@ -3,9 +3,9 @@ set(page "${PROJECT_SOURCE_DIR}/docs/guides/extending.md")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${page}")
 file(READ "${page}" text)
 string(REGEX MATCH "```cpp\n([^`]*)```" found "${text}")
-file(CONFIGURE OUTPUT mirror_of_how_to.cc CONTENT "${CMAKE_MATCH_1}" @ONLY)
+file(CONFIGURE OUTPUT kind_of_how_to.cc CONTENT "${CMAKE_MATCH_1}" @ONLY)
 
-add_executable(kiln_property_test how_to_test.cc normal_forms_test.cc rows_test.cc "${CMAKE_CURRENT_BINARY_DIR}/mirror_of_how_to.cc"
+add_executable(kiln_property_test how_to_test.cc normal_forms_test.cc rows_test.cc "${CMAKE_CURRENT_BINARY_DIR}/kind_of_how_to.cc"
   "${PROJECT_SOURCE_DIR}/src/render/golden_for_test.cc" "${PROJECT_SOURCE_DIR}/src/pki/workbench_for_test.cc"
   "${PROJECT_SOURCE_DIR}/src/resources/resource_for_test.cc" "${PROJECT_SOURCE_DIR}/src/resources/operation_text_for_test.cc")
 target_include_directories(kiln_property_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")

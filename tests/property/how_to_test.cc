@@ -10,22 +10,22 @@
 // one.
 
 namespace kiln::catalog {
-const RowKind& mirror();
+const RowKind& sample_collector();
 }
 
 namespace kiln::how_to_test {
 namespace {
 
 TEST(HowTo, the_kind_that_it_adds_is_made_and_removed) {
-  const RowKind& kind = catalog::mirror();
+  const RowKind& kind = catalog::sample_collector();
   resources::Bench bench;
   RowSpec row(kind, "tap");
-  row["filter"] = "both";
-  row["sink"] = "192.0.2.9";
-  row["type"] = "gre";
+  row["id"] = 1;
+  row["probability"] = 655;
+  row["set-id"] = std::int64_t{100};
   bench.desired.rows[kind.name].change().emplace("tap", row);
   bench.see(kCluster, resources::look_of(kind), RowsSeen());
-  bench.names[resources::row_uuid("edge:mirror/tap")] = "new";
+  bench.names[resources::row_uuid("edge:sample-collector/tap")] = "new";
 
   const auto steps_of = [&] {
     const resources::Context context(bench.desired, bench.placement, bench.facts);
@@ -45,19 +45,19 @@ TEST(HowTo, the_kind_that_it_adds_is_made_and_removed) {
     return text;
   };
   EXPECT_EQ(steps_of(),
-            "mirror/tap:row (pool rows)\n"
+            "sample-collector/tap:row (pool rows)\n"
             "  in OVN_Northbound\n"
-            "    insert Mirror as #new: external_ids={kiln-owner=edge:mirror/tap} filter=both index={} "
-            "name=tap sink=192.0.2.9 type=gre\n");
-  bench.see(
-      kCluster, resources::look_of(kind),
-      RowsSeen({{resources::row(1),
-                 {{"name", "tap"}, {"external_ids", resources::ids({{kOwnerKey, "edge:mirror/tap"}})}}}}));
+            "    insert Sample_Collector as #new: external_ids={kiln-owner=edge:sample-collector/tap} id=1 "
+            "name=tap probability=655 set_id=100\n");
+  bench.see(kCluster, resources::look_of(kind),
+            RowsSeen({{resources::row(1),
+                       {{"name", "tap"},
+                        {"external_ids", resources::ids({{kOwnerKey, "edge:sample-collector/tap"}})}}}}));
   bench.desired.rows.clear();
   EXPECT_EQ(steps_of(),
-            "mirror/tap:remove (risk data-plane, pool rows)\n"
+            "sample-collector/tap:remove (risk data-plane, pool rows)\n"
             "  in OVN_Northbound\n"
-            "    delete Mirror #1\n");
+            "    delete Sample_Collector #1\n");
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "resources/nb/rows.h"
 #include "resources/resource_for_test.h"
 #include "resources/rows/rows.h"
+#include "rows/columns.h"
 #include "support/example_row.h"
 
 // What kiln writes of every kind of row, whole, in tests/golden/rows: data is readable as behaviour.
@@ -18,7 +19,7 @@ namespace {
 using resources::Bench;
 
 const ResourceId kTest(const RowKind& kind) {
-  return {kind.name, kind.parent ? "test/test" : "test"};
+  return {kind.name, test::key_of_example(kind)};
 }
 
 /// The file has the example, and ports for those that name some; the northbound is there and empty.
@@ -31,16 +32,25 @@ Bench with_example(const RowKind& kind) {
     bench.names[resources::row_uuid("edge:" + kTest(*each).text())] = std::string("the-") + each->name;
   for (const char* port : {"vm1", "vm2"})
     bench.names[resources::row_uuid(std::string("edge:logical-switch-port/ls1/") + port)] = port;
-  bench.names[resources::row_uuid("edge:dhcp-options/office")] = "office";
+  for (const auto& [name, rows] : bench.desired.rows)
+    for (const auto& [key, row] : rows.all())
+      bench.names.emplace(resources::row_uuid("edge:" + resources::row_id(row).text()), row.name);
   return bench;
 }
 
-/// The row that the transaction inserts.
-ovsdb::Insert inserted(Bench& bench, const ResourceId& id) {
+/// The row that creates the example, as kiln reads it back.
+ovsdb::Insert inserted(Bench& bench, const RowKind& kind) {
+  const ResourceId id = kTest(kind.required_by_parent ? kind.parent() : kind);
   for (const Step& step : bench.planned(id))
     for (const Action& action : step.actions)
       for (const ovsdb::Operation& operation : std::get<Transact>(action).transaction)
-        if (const auto* insert = std::get_if<ovsdb::Insert>(&operation)) return *insert;
+        if (const auto* insert = std::get_if<ovsdb::Insert>(&operation);
+            insert && insert->table == kind.table) {
+          ovsdb::Insert read = *insert;
+          if (!kind.has_external_ids)
+            read.row["external_ids"] = resources::marked("edge:" + id.text(), false);
+          return read;
+        }
   ADD_FAILURE() << id.text() << " inserts nothing";
   return {};
 }
@@ -48,12 +58,14 @@ ovsdb::Insert inserted(Bench& bench, const ResourceId& id) {
 /// Another value than the row's, whatever it is: of a map one key has changed, and one is somebody's.
 ovsdb::Value another(const RowKey& key, const ovsdb::Value& value) {
   if (key.is_map()) {
-    TextMap map = value.as_string_map();
+    TextMap map = rows::map_in(value);
     map.begin()->second = "other";
     map.emplace("theirs", "1");
-    return ovsdb::Value::strings(map);
+    return rows::map_column(key, map);
   }
-  if (std::holds_alternative<std::optional<int>>(key.otherwise)) return 7;
+  if (std::holds_alternative<std::optional<int>>(key.otherwise) ||
+      std::holds_alternative<std::optional<std::int64_t>>(key.otherwise))
+    return 7;
   if (std::holds_alternative<bool>(key.otherwise) && !key.derived) return value != ovsdb::Value(true);
   return {};
 }
@@ -66,15 +78,19 @@ TEST_P(EveryRow, is_written_as_its_golden_says) {
   Bench bench = with_example(kind);
   std::string text = test::example_block(kind) + "\n# made\n" + bench.steps(id);
 
-  const ovsdb::Insert insert = inserted(bench, id);
+  const ovsdb::Insert insert = inserted(bench, kind);
   const auto see = [&](const ovsdb::Row& row) {
     bench.see(kCluster, resources::look_of(kind), RowsSeen({{*insert.uuid, row}}));
   };
   if (kind.parent) {
-    const ResourceId parent = kTest(kind.parent());
-    ovsdb::Insert above = inserted(bench, parent);
+    ovsdb::Insert above = inserted(bench, kind.parent());
     above.row[kind.held_in] = ovsdb::Value(*insert.uuid);
     bench.see(kCluster, resources::look_of(kind.parent()), RowsSeen({{*above.uuid, above.row}}));
+  }
+  for (const RowKind* below : catalog::kinds_in(kind)) {
+    if (!below->required_by_parent) continue;
+    const ovsdb::Insert child = inserted(bench, *below);
+    bench.see(kCluster, resources::look_of(*below), RowsSeen({{*child.uuid, child.row}}));
   }
   see(insert.row);
   EXPECT_EQ(bench.verdict(id), "as wanted");
@@ -137,9 +153,9 @@ TEST_P(SecondWriter, keeps_its_keys_and_kiln_those_of_the_file) {
   const auto& [kind, map] = GetParam();
   const ResourceId id = kTest(*kind);
   Bench bench = with_example(*kind);
-  const ovsdb::Insert insert = inserted(bench, id);
+  const ovsdb::Insert insert = inserted(bench, *kind);
   if (kind->parent) {
-    ovsdb::Insert above = inserted(bench, kTest(kind->parent()));
+    ovsdb::Insert above = inserted(bench, kind->parent());
     above.row[kind->held_in] = ovsdb::Value(*insert.uuid);
     bench.see(kCluster, resources::look_of(kind->parent()), RowsSeen({{*above.uuid, above.row}}));
   }
@@ -165,7 +181,9 @@ TEST_P(SecondWriter, keeps_its_keys_and_kiln_those_of_the_file) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Maps, SecondWriter, ::testing::ValuesIn(shared_maps()), [](const auto& param) {
-  return std::string(param.param.kind->table) + '_' + param.param.map->column;
+  std::string name = std::string(param.param.kind->name) + '_' + param.param.map->column;
+  std::ranges::replace(name, '-', '_');
+  return name;
 });
 
 }  // namespace

@@ -6,8 +6,7 @@
 load network
 
 setup() {
-  network_configured
-  cat "$BATS_TEST_DIRNAME/drift_rows.toml" >> "$file"
+  every_kind 26.03
   covered=$BATS_FILE_TMPDIR/covered
   : > expected
 }
@@ -46,9 +45,15 @@ first_of() { row_cases | awk -v kind="$1/" 'index($1, kind) == 1 && !found++ { p
 row_of() {
   local table uuid
   table=$(catalog | awk -v kind="${1%%/*}" '$1 == kind { print $2 }')
-  uuid=$(ovn-nbctl --bare --columns=_uuid find "$table" "external_ids:kiln-owner=\"lab:$1\"")
+  uuid=$(ovn-nbctl get NB_Global . external_ids | sed -nE "s|.*kiln-owner-([0-9a-f-]+)=\"lab:$1\".*|\1|p")
+  [ -n "$uuid" ] || uuid=$(ovn-nbctl --bare --columns=_uuid find "$table" "external_ids:kiln-owner=\"lab:$1\"")
   [ -n "$uuid" ] || { echo "no row of $table has the mark of $1" >&2; return 1; }
   echo "$table $uuid"
+}
+
+# mark_of "TABLE UUID" KEY: prints "TABLE RECORD KEY" for one mark. NB_Global holds those of tables without external_ids.
+mark_of() {
+  if ovn-nbctl get "${1% *}" "${1#* }" external_ids > /dev/null 2>&1; then echo "$1 $2"; else echo "NB_Global . $2-${1#* }"; fi
 }
 
 @test "an edit of any column of any row kind is drift" {
@@ -69,7 +74,8 @@ row_of() {
   for line in "${kinds[@]}"; do
     resource=$(first_of "${line%% *}")
     row=$(row_of "$resource")
-    changed "$resource" protect "ovn-nbctl set $row external_ids:kiln-protect=true"
+    read -r table record key <<< "$(mark_of "$row" kiln-protect)"
+    changed "$resource" protect "ovn-nbctl set $table $record external_ids:$key=true"
     [[ $line != *kiln-keys* ]] || changed "$resource" kiln-keys "ovn-nbctl set $row external_ids:kiln-keys=options:absent"
   done
   revert_all
@@ -81,13 +87,21 @@ row_of() {
   for line in "${kinds[@]}"; do
     resource=$(first_of "${line%% *}")
     row=$(row_of "$resource")
-    ovn-nbctl remove "${row% *}" "${row#* }" external_ids kiln-owner
+    read -r table record key <<< "$(mark_of "$row" kiln-owner)"
+    ovn-nbctl remove "$table" "$record" external_ids "$key"
     fields > seen
-    ovn-nbctl set "${row% *}" "${row#* }" "external_ids:kiln-owner=lab:$resource"
+    ovn-nbctl set "$table" "$record" "external_ids:$key=lab:$resource"
     grep "^$resource"$'\t' seen
     printf '%s\tkiln-owner\n' "$resource" >> "$covered"
   done
   assert_converged
+}
+
+@test "an edit of a global option or of the list of managed options is drift" {
+  apply
+  changed global-options/lab options:mac_binding_removal_limit "ovn-nbctl set NB_Global . options:mac_binding_removal_limit=1"
+  changed global-options/lab kiln-keys "ovn-nbctl remove NB_Global . external_ids kiln-options-lab"
+  revert_all
 }
 
 @test "every column and mark in the catalog has a case" {
@@ -96,8 +110,8 @@ row_of() {
 
 @test "every field of the first plan has a case" {
   by_kind() { sed -E 's#^([a-z-]+)/[^\t]*\t#\1 #' | LC_ALL=C sort -u; }
-  # tests/lab/drift_fields.bats has the cases for the deployment's own record.
-  fields | by_kind | grep -v '^deployment ' > planned
+  # tests/lab/drift_fields.bats has the cases for the deployment's own record. The action of a band has only one value.
+  fields | by_kind | grep -vE '^(deployment |meter-band action$)' > planned
   by_kind < "$covered" > edited
   LC_ALL=C run -0 comm -23 planned edited
   [ -z "$output" ]

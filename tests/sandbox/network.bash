@@ -24,6 +24,13 @@ port-security = true
 TOML
 }
 
+# every_kind RELEASE: starts that release, and writes a configuration with every kind of row and column that it has.
+every_kind() {
+  kiln sandbox fetch --ovn "$1" > /dev/null
+  ovn_release=$1 network_configured
+  awk -v release="$1" '!/# since [0-9.]+$/ || $NF <= release' "$BATS_TEST_DIRNAME/drift_rows.toml" >> "$file"
+}
+
 network_applied() {
   network_configured
   apply

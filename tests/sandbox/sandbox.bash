@@ -23,9 +23,10 @@ end_sandboxes() {
 teardown() { end_sandboxes; }
 
 # A running OVN that kiln did not set up as far as the configuration knows. ovn-nbctl and $OVN_NB_DB lead to it.
+# $ovn_release chooses the release.
 existing_ovn() {
   own_directory
-  kiln sandbox up --ovn 25.03 > /dev/null
+  kiln sandbox up --ovn "${ovn_release:-25.03}" > /dev/null
   eval "$(kiln sandbox env)"
 }
 

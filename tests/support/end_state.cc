@@ -46,7 +46,8 @@ std::string text_of(const ovsdb::Tables& tables) {
     for (const auto& [uuid, row] : rows) {
       std::string line = "    " + labels.at(uuid) + ':';
       for (const auto& [name, value] : row) {
-        if (value.empty() || value == ovsdb::Value(0)) continue;  // as where nobody has written it
+        // A column with its default value is the same as one that nobody has written.
+        if (value.empty() || value == ovsdb::Value(0) || value == ovsdb::Value("")) continue;
         std::set<std::string> parts;
         for (const ovsdb::Atom& atom : value.atoms()) parts.insert(text_of(atom, labels));
         for (const auto& [key, mapped] : value.pairs())

@@ -1,9 +1,11 @@
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "config/decoding/decode.h"
 #include "config/syntax/read.h"
 
@@ -25,15 +27,32 @@ inline std::string example_block(const RowKind& kind, const std::string& name = 
   return text;
 }
 
+/// "test/test"
+inline std::string key_of_example(const RowKind& kind) {
+  return kind.parent ? key_of_example(kind.parent()) + "/test" : "test";
+}
+
+/// Collects a block by its path, with the blocks that it refers to or cannot be without.
+inline void collect_example(const RowKind& kind, const std::string& name,
+                            std::map<std::string, std::string>& blocks) {
+  if (!blocks.emplace(path_of_example(kind, name), example_block(kind, name)).second) return;
+  if (kind.parent) collect_example(kind.parent(), "test", blocks);
+  for (const RowKind* below : catalog::kinds_in(kind))
+    if (below->required_by_parent) collect_example(*below, "test", blocks);
+  for (const RowKey& key : kind.keys) {
+    if (key.refers_to && !key.refers_to().parent)
+      collect_example(key.refers_to(), split(key.field.example, '"')[1], blocks);
+    if (key.refers_to == catalog::logical_router_port)
+      blocks.emplace("r1/outside", "[routers.r1.ports.outside]\n");
+  }
+}
+
 /// Adds it to the file, in the block of a parent of its own, with the one row that a key of it names.
 inline void add_example(const RowKind& kind, Desired& desired) {
+  std::map<std::string, std::string> blocks;
+  collect_example(kind, "test", blocks);
   std::string text;
-  for (const RowKind* each = &kind; each; each = each->parent ? &each->parent() : nullptr)
-    text += example_block(*each);
-  for (const RowKind* each = &kind; each; each = each->parent ? &each->parent() : nullptr)
-    for (const RowKey& key : each->keys)
-      if (key.refers_to && !key.refers_to().parent)
-        text += example_block(key.refers_to(), split(key.field.example, '"')[1]);
+  for (const auto& [path, block] : blocks) text += block;
   Diags diags;
   const auto root = config::read("example", text, diags);
   KILN_ASSERT(root.has_value());

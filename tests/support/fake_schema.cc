@@ -144,19 +144,17 @@ Schema with_catalog(Schema schema) {
     FakeTable& table = schema[kind->table];
     table.root = !kind->parent;
     table.index = kind->unique_names ? kind->name_column : "";
-    table.columns.insert("external_ids");
+    if (kind->unique_identity && kind->identity.size() == 1)
+      table.index = kind->find_key(kind->identity[0])->column;
+    if (kind->has_external_ids) table.columns.insert("external_ids");
+
     if (kind->name_column[0] != '\0') table.columns.insert(kind->name_column);
     for (const RowKey& key : kind->keys) {
       table.columns.insert(key.column);
-      if (key.refers_to)
-        (key.refers_to == catalog::ha_chassis_group ? table.owns : table.knows)[key.column] =
-            key.refers_to().table;
+      if (key.refers_to) (key.strong ? table.owns : table.knows)[key.column] = key.refers_to().table;
     }
-    if (!kind->parent) {
-      for (const UnmanagedChildren& children : kind->unmanaged_children)
-        table.columns.insert(children.column);
-      continue;
-    }
+    if (!kind->parent) continue;
+    if (kind->required_by_parent) schema[kind->parent().table].never_empty.insert(kind->held_in);
     schema[kind->parent().table].columns.insert(kind->held_in);
     schema[kind->parent().table].owns[kind->held_in] = kind->table;
   }

@@ -19,6 +19,7 @@ struct FakeTable {
   std::string index;                         ///< column that is unique, or ""
   std::map<std::string, std::string> owns;   ///< column → table: strong references
   std::map<std::string, std::string> knows;  ///< column → table: weak references
+  std::set<std::string> never_empty = {};
 };
 
 /// Tables by name.

@@ -170,8 +170,15 @@ Result<Value> FakeTransaction::resolve(const Value& value) const {
   return Value::set(std::move(atoms));
 }
 
-/// Garbage first, then what must hold of what is left.
+/// As in ovsdb-server: strong references, also those of garbage; then garbage; then the other constraints.
 Result<> FakeTransaction::commit() {
+  for (const auto& [name, rules] : schema_)
+    for (const auto& [uuid, row] : tables[name])
+      for (const auto& [from, to] : rules.owns)
+        for (const Uuid& referred : references(row, from))
+          if (!tables[to].contains(referred))
+            return fail(ErrorCode::failed, "referential integrity violation: " + name + '.' + from +
+                                               " refers to " + referred.text() + ", which is not there");
   collect();
   for (const auto& [name, rules] : schema_) KILN_TRY(check_table(name, rules));
   return {};
@@ -212,13 +219,9 @@ Result<> FakeTransaction::check_table(const std::string& name, const FakeTable& 
     if (!rules.index.empty() && !seen.insert(key.value_or("")).second)
       return fail(ErrorCode::failed, "constraint violation: two rows of " + name + " with " + rules.index +
                                          ' ' + key.value_or("\"\""));
-    for (const auto& [from, to] : rules.owns)
-      for (const Uuid& referred : references(row, from)) {
-        const auto target = tables.find(to);
-        if (target == tables.end() || !target->second.contains(referred))
-          return fail(ErrorCode::failed, "referential integrity violation: " + name + '.' + from +
-                                             " refers to " + referred.text() + ", which is not there");
-      }
+    for (const std::string& required : rules.never_empty)
+      if (column(row, required).empty())
+        return fail(ErrorCode::failed, "constraint violation: " + name + '.' + required + " is empty");
   }
   return {};
 }

@@ -223,6 +223,15 @@ void Oracle::rows(const HostName& host, Database database, const ovsdb::Tables& 
       const auto same = now == after.end() ? ovsdb::Table::const_iterator{} : now->second.find(uuid);
       const bool there = now != after.end() && same != now->second.end();
       if (there && same->second == row) continue;
+      // NB_Global holds the mark of a row whose table has no external_ids.
+      const auto global = before.find("NB_Global");
+      if (global != before.end() && std::ranges::any_of(global->second, [&, id = uuid](const auto& one) {
+            return column(one.second, "external_ids")
+                .at("kiln-owner-" + id.text())
+                .value_or("")
+                .starts_with(cluster_ + ':');
+          }))
+        continue;
       check_row(where, name, uuid, row, there ? &same->second : nullptr);
     }
 }

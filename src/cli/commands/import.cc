@@ -130,7 +130,7 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   }
   if (!may_replace(file, arguments, world, screen)) return ExitCode::failed;
   std::string ca_certificate;
-  const Result<survey::Imported> imported =
+  Result<survey::Imported> imported =
       of_tree ? survey::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
       : arguments.northbound.remotes.empty() ? from_hosts(arguments, world, screen)
                                              : from_northbound(arguments, world, screen);
@@ -147,8 +147,11 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     }
     text += fmt::format("wrote {}\n", beside(file, name));
   }
-  if (const ExitCode code =
-          write_checked(file, import_text(*imported, arguments.init), "the imported settings", world, screen);
+  // OVN accepts rows that are errors in a configuration.
+  std::string configuration = import_text(*imported, arguments.init);
+  while (leave_out_invalid_rows(*imported, configuration, load_unwritten(file, configuration, world).diags))
+    configuration = import_text(*imported, arguments.init);
+  if (const ExitCode code = write_checked(file, configuration, "the imported settings", world, screen);
       code != ExitCode::done)
     return code;
   const std::string ca = beside(file, imported->desired.ca.dir + "/ca.pem");

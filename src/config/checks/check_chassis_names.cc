@@ -86,8 +86,11 @@ void check_chassis_names(const Desired& desired, Diags& diags) {
   ChassisNameChecker checker{desired, diags};
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router()))
     checker.check(router, "options.chassis", map_entry(router, "options", "chassis"));
-  for (const auto& [key, member] : desired.rows_of(catalog::ha_chassis()))
-    checker.check(member, "chassis-name", member.text("chassis-name"));
+  for (const auto& [name, set] : desired.rows_of(catalog::template_variables()))
+    checker.check(set, "chassis", set.text("chassis"));
+  for (const RowKind* kind : {&catalog::ha_chassis(), &catalog::gateway_chassis()})
+    for (const auto& [key, member] : desired.rows_of(*kind))
+      checker.check(member, "chassis-name", member.text("chassis-name"));
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
     for (const std::string& name : split(map_entry(port, "options", "requested-chassis"), ','))
       checker.check(port, "options.requested-chassis", name);

@@ -143,22 +143,54 @@ void check_required_dhcp_options(const RowSpec& set, bool v6, bool used, Diags& 
       .help = "add to `options`: " + join(examples, ", ");
 }
 
-/// The ports that get `dhcpv4-options` from the same line, through a range or [defaults.port].
+const char* dhcp_key(bool v6) {
+  return v6 ? "dhcpv6-options" : "dhcpv4-options";
+}
+
+/// The ports that get their option set from the same line, through a range or [defaults.port].
 struct DhcpClients {
   const RowSpec* first_outside = nullptr;
   bool some_inside = false;
 };
 
-void report_outside_cidr(const RowSpec& port, const RowSpec& set, bool serves_others, Diags& diags) {
+void report_outside_cidr(const RowSpec& port, const RowSpec& set, bool v6, bool serves_others, Diags& diags) {
   const std::string message = fmt::format(
-      "port `{}` has no IPv4 address in {}, the `cidr` of DHCP option set `{}`, so it gets no DHCP reply",
-      port.key(), set.text("cidr"), set.name);
-  const Span& place = port.places.at("dhcpv4-options");
+      "port `{}` has no IPv{} address in {}, the `cidr` of DHCP option set `{}`, so it gets no DHCP reply",
+      port.key(), v6 ? 6 : 4, set.text("cidr"), set.name);
+  const Span& place = port.places.at(dhcp_key(v6));
   // A default that suits other ports may have reached a port with a static address.
   Diag& diag = serves_others ? diags.warning("ignored-setting", place, message)
                              : diags.error("outside-dhcp-network", place, message);
   diag.notes.push_back({.text = "the network is set here", .span = set.places.at("cidr")});
   diag.help = "give the port an address in that network, or use an option set for the port's network";
+}
+
+/// Adds the names of the option sets that ports use for this IP version to `used`.
+void check_dhcp_clients(const Desired& desired, const std::map<std::string, IpInterface>& networks, bool v6,
+                        std::set<std::string>& used, Diags& diags) {
+  std::map<Span, DhcpClients> clients;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    const std::string& name = port.text(dhcp_key(v6));
+    if (name.empty()) continue;
+    used.insert(name);
+    if (const std::string& hostname = map_entry(port, "options", "hostname"); !v6 && !hostname.empty())
+      check_dhcp_value(port, *catalog::find_dhcp_option("hostname", false), false, hostname, diags);
+    const std::vector<IpAddress> addresses = addresses_of(port);
+    const auto is_dynamic = [](const std::string& entry) { return entry.ends_with("dynamic"); };
+    if (addresses.empty() || std::ranges::any_of(port.texts("addresses"), is_dynamic)) continue;
+    DhcpClients& sharing = clients[port.places.at(dhcp_key(v6))];
+    const IpInterface& network = networks.at(name);
+    if (std::ranges::any_of(addresses, [&](const IpAddress& address) {
+          return address.v6 == v6 && network.contains(address);
+        }))
+      sharing.some_inside = true;
+    else if (!sharing.first_outside)
+      sharing.first_outside = &port;
+  }
+  for (const auto& [place, sharing] : clients)
+    if (const RowSpec* port = sharing.first_outside)
+      report_outside_cidr(*port, *desired.find(catalog::dhcp_options(), port->text(dhcp_key(v6))), v6,
+                          sharing.some_inside, diags);
 }
 
 }  // namespace
@@ -168,27 +200,7 @@ void check_dhcp(const Desired& desired, Diags& diags) {
   std::map<std::string, IpInterface> networks;
   for (const auto& [name, set] : sets) networks.emplace(name, *IpInterface::parse(set.text("cidr")));
   std::set<std::string> used;
-  std::map<Span, DhcpClients> clients;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
-    const std::string& name = port.text("dhcpv4-options");
-    if (name.empty()) continue;
-    used.insert(name);
-    if (const std::string& hostname = map_entry(port, "options", "hostname"); !hostname.empty())
-      check_dhcp_value(port, *catalog::find_dhcp_option("hostname", false), false, hostname, diags);
-    const std::vector<IpAddress> addresses = addresses_of(port);
-    const auto is_dynamic = [](const std::string& entry) { return entry.ends_with("dynamic"); };
-    if (addresses.empty() || std::ranges::any_of(port.texts("addresses"), is_dynamic)) continue;
-    DhcpClients& sharing = clients[port.places.at("dhcpv4-options")];
-    const IpInterface& network = networks.at(name);
-    if (std::ranges::any_of(
-            addresses, [&](const IpAddress& address) { return !address.v6 && network.contains(address); }))
-      sharing.some_inside = true;
-    else if (!sharing.first_outside)
-      sharing.first_outside = &port;
-  }
-  for (const auto& [place, sharing] : clients)
-    if (const RowSpec* port = sharing.first_outside)
-      report_outside_cidr(*port, sets.at(port->text("dhcpv4-options")), sharing.some_inside, diags);
+  for (const bool v6 : {false, true}) check_dhcp_clients(desired, networks, v6, used, diags);
   for (const auto& [name, set] : sets) {
     const bool v6 = networks.at(name).address.v6;
     check_dhcp_options(set, v6, diags);

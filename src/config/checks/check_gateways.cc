@@ -65,6 +65,17 @@ void check_gateway_port(const Desired& desired, const RowSpec& router, const Row
   }
 }
 
+void check_gateway_chassis(const RowSpec& router, const RowSpec& port, const RowSpec& first, Diags& diags) {
+  const bool is_bound = !map_entry(router, "options", "chassis").empty();
+  if (!is_bound && port.text("ha-chassis-group").empty()) return;
+  diags
+      .warning(
+          "ignored-setting", first.places.self,
+          fmt::format("OVN ignores `gateway-chassis` of port `{}`, because {}", port.key(),
+                      is_bound ? "its router is bound to one chassis" : "the port has an `ha-chassis-group`"))
+      .help = "remove one of the two settings";
+}
+
 /// With several gateway ports, OVN picks the one whose network contains the external address.
 void check_gateway_choice(const std::vector<const RowSpec*>& gateways,
                           const std::vector<const RowSpec*>& rules, Diags& diags) {
@@ -73,13 +84,14 @@ void check_gateway_choice(const std::vector<const RowSpec*>& gateways,
     for (const IpInterface& network : networks_of(*port)) networks.push_back(network);
   const NetworkIndex index(std::move(networks));
   for (const RowSpec* rule : rules)
-    if (!index.first_containing(*IpAddress::parse(rule->text("external-ip"))))
+    if (rule->text("gateway-port").empty() &&
+        !index.first_containing(*IpAddress::parse(rule->text("external-ip"))))
       diags
           .warning("ignored-setting", rule->places.at("external-ip"),
                    fmt::format("router `{}` has several gateway ports, and {} is in the network of none; OVN "
                                "ignores NAT rule `{}`",
                                rule->parent, rule->text("external-ip"), rule->name))
-          .help = "use an address in the network of one gateway port";
+          .help = "use an address in the network of one gateway port, or set `gateway-port`";
 }
 
 }  // namespace
@@ -89,7 +101,9 @@ void check_gateways(const Desired& desired, Diags& diags) {
     std::vector<const RowSpec*> gateways;
     for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port())) {
       check_gateway_port(desired, router, *port, diags);
-      if (!port->text("ha-chassis-group").empty()) gateways.push_back(port);
+      const std::vector<const RowSpec*> chassis = desired.rows_in(*port, catalog::gateway_chassis());
+      if (!chassis.empty()) check_gateway_chassis(router, *port, *chassis.front(), diags);
+      if (!port->text("ha-chassis-group").empty() || !chassis.empty()) gateways.push_back(port);
     }
     if (!map_entry(router, "options", "chassis").empty()) continue;
     const std::vector<const RowSpec*> rules = desired.rows_in(router, catalog::nat());

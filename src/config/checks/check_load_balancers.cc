@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/logical_network.h"
+#include "config/checks/topology.h"
 #include "model/row.h"
 #include "model/spec.h"
 
@@ -64,7 +65,7 @@ void check_load_balancers(const Desired& desired, Diags& diags) {
   std::set<std::string> attached;
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
     for (const auto& [name, row] : desired.rows_of(*kind))
-      for (const std::string& balancer : row.texts("load-balancers")) attached.insert(balancer);
+      for (const std::string& balancer : load_balancers_on(desired, row)) attached.insert(balancer);
   for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) {
     if (!attached.contains(name))
       diags

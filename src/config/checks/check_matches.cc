@@ -96,7 +96,7 @@ class MatchChecker {
     if (!is_group && constant.kind != match::Constant::Kind::address_set) return;
     const std::string name = (is_group ? '@' : '$') + constant.name;
     // OVN defines a port group only on the switches of its ports, and never on a router.
-    if (is_group && row.kind == &catalog::router_policy())
+    if (is_group && &row.kind->parent() == &catalog::logical_router())
       return report(row, {.range = constant.range,
                           .message = fmt::format("port group `{}` cannot be used", name),
                           .help = fmt::format("test the addresses of its ports, as in `ip4.src == ${}_ip4`",
@@ -178,6 +178,7 @@ void check_matches(const Desired& desired, const SourceTexts& sources, Diags& di
   MatchChecker checker(desired, sources, diags);
   for (const RowKind* kind : catalog::kinds_with_match())
     for (const RowSpec* row : in_file_order(desired.rows_of(*kind))) checker.check(*row);
+  for (const auto& [key, rule] : desired.rows_of(catalog::nat())) checker.check(rule);
 }
 
 }  // namespace kiln::config

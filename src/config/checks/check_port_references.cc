@@ -107,6 +107,14 @@ void check_port_references(const Desired& desired, Topology& topology, Diags& di
   for (const auto& [key, route] : desired.rows_of(catalog::static_route())) checker.check_output_port(route);
   for (const auto& [key, rule] : desired.rows_of(catalog::nat()))
     checker.resolve(rule, "logical-port", rule.text("logical-port"), catalog::logical_switch_port());
+  for (const RowKind* kind : {&catalog::bfd(), &catalog::static_mac_binding()})
+    for (const auto& [name, row] : desired.rows_of(*kind))
+      checker.resolve(row, "logical-port", row.text("logical-port"), catalog::logical_router_port());
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
+    checker.resolve(port, "parent-name", port.text("parent-name"), catalog::logical_switch_port());
+  for (const auto& [key, group] : desired.rows_of(catalog::forwarding_group()))
+    for (const std::string& name : group.texts("child-ports"))
+      checker.resolve(group, "child-ports", name, catalog::logical_switch_port());
   for (const auto& [router, attachments] : topology.attachments()) checker.check_links(attachments);
 }
 

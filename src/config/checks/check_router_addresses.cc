@@ -98,7 +98,11 @@ class RouterAddressChecker {
 void check_translations(const std::vector<const RowSpec*>& rules, Diags& diags) {
   std::map<std::string, const RowSpec*> inbound;
   for (const RowSpec* rule : rules) {
-    if (rule->text("type") == "snat") continue;
+    // Rules that apply only to some traffic may share an address.
+    if (rule->text("type") == "snat" || !rule->text("match").empty() ||
+        !rule->text("allowed-ext-ips").empty() || !rule->text("exempted-ext-ips").empty() ||
+        !rule->text("gateway-port").empty())
+      continue;
     const RowSpec* first = inbound.emplace(rule->text("external-ip"), rule).first->second;
     if (first->text("logical-ip") == rule->text("logical-ip")) continue;
     report_twice(

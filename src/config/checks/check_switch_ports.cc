@@ -1,10 +1,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "base/diag.h"
 #include "catalog/catalog.h"
@@ -41,7 +39,8 @@ void check_port_security(const RowSpec& port, Diags& diags) {
 void check_type_options(const RowSpec& port, Diags& diags) {
   const std::string& type = port.text("type");
   for (const auto& [owner, option] :
-       {std::pair("router", "router-port"), std::pair("localnet", "network_name")}) {
+       {std::pair("router", "router-port"), std::pair("localnet", "network_name"),
+        std::pair("virtual", "virtual-ip"), std::pair("virtual", "virtual-parents")}) {
     const bool has_option = !map_entry(port, "options", option).empty();
     if (has_option == (type == owner)) continue;
     diags
@@ -52,12 +51,32 @@ void check_type_options(const RowSpec& port, Diags& diags) {
                                           port.key(), owner, option))
         .help = fmt::format("set type = \"{}\" and options.{} together", owner, option);
   }
-  if (type != "localnet" && std::get<std::optional<int>>(port.at("tag-request")))
+  if (type != "localnet" && port.text("parent-name").empty() && number_of(port.at("tag-request")))
     diags
         .warning("ignored-setting", port.places.at("tag-request"),
                  fmt::format("OVN ignores `tag-request` of port `{}`, because its type is not `localnet`",
                              port.key()))
-        .help = "set type = \"localnet\", or remove `tag-request`";
+        .help = "set type = \"localnet\" or `parent-name`, or remove `tag-request`";
+}
+
+void check_required_keys(const RowSpec& port, Diags& diags) {
+  const auto warn = [&](const char* key, const char* problem, const char* help) {
+    diags.warning("ignored-setting", port.places.at(key), fmt::format("port `{}` {}", port.key(), problem))
+        .help = help;
+  };
+  if (!port.texts("allowed-addresses").empty() && !port.flag("port-security"))
+    warn("allowed-addresses", "has no `port-security`, so it may already send from every address",
+         "set port-security = true, or remove `allowed-addresses`");
+  if (!port.text("parent-name").empty() && !number_of(port.at("tag-request")))
+    warn("parent-name", "has no VLAN, so its traffic cannot be told from that of its parent",
+         "set `tag-request`");
+  if (port.text("type") == "localnet" && number_of(port.at("tag-request")) == 0)
+    warn("tag-request", "is not a container, so OVN does not choose a VLAN for it",
+         "write the VLAN, or remove `tag-request`");
+  const bool is_external = port.text("type") == "external";
+  if (is_external == port.text("ha-chassis-group").empty())
+    warn(is_external ? "type" : "ha-chassis-group", "is not served by any HA chassis group",
+         "set type = \"external\" and `ha-chassis-group` together");
 }
 
 /// The bridge mappings of a node are not in the configuration. A node without any bridge is unlikely to have
@@ -77,6 +96,7 @@ void check_switch_ports(const Desired& desired, Diags& diags) {
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
     check_port_security(port, diags);
     check_type_options(port, diags);
+    check_required_keys(port, diags);
     if (may_be_mapped || port.text("type") != "localnet" || !port.places.has("options.network_name"))
       continue;
     const std::string& network = map_entry(port, "options", "network_name");

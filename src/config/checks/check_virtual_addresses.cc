@@ -29,7 +29,7 @@ class VirtualAddressChecker {
   VirtualAddressChecker(const Desired& desired, const Topology& topology, Diags& diags) : diags_(diags) {
     for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
       for (const auto& [name, row] : desired.rows_of(*kind))
-        for (const std::string& balancer : row.texts("load-balancers"))
+        for (const std::string& balancer : load_balancers_on(desired, row))
           holders_[balancer].emplace(kind->one, name);
     for (const auto& [router, attachments] : topology.attachments())
       for (const Topology::Attachment& attachment : attachments)

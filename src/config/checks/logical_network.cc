@@ -11,14 +11,19 @@ void check_logical_network(const Desired& desired, const SourceTexts& sources, D
   Topology topology(desired);
   check_chassis_names(desired, diags);
   check_dhcp(desired, diags);
+  check_dns(desired, diags);
   check_gateways(desired, diags);
+  check_health_checks(desired, topology, diags);
   check_ipam(desired, diags);
   check_load_balancers(desired, diags);
   check_match_ports(desired, topology, sources, diags);
   check_port_references(desired, topology, diags);
+  check_rate_limits(desired, diags);
   check_router_addresses(desired, topology, diags);
   check_routing(desired, diags);
+  check_row_settings(desired, diags);
   check_switch_ports(desired, diags);
+  check_table_limits(desired, diags);
   check_tunnel_keys(desired, diags);
   check_virtual_addresses(desired, topology, diags);
 }

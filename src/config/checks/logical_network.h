@@ -17,14 +17,19 @@ void check_logical_network(const Desired& desired, const SourceTexts& sources, D
 // Each is in the file of its name.
 void check_chassis_names(const Desired& desired, Diags& diags);
 void check_dhcp(const Desired& desired, Diags& diags);
+void check_dns(const Desired& desired, Diags& diags);
 void check_gateways(const Desired& desired, Diags& diags);
+void check_health_checks(const Desired& desired, Topology& topology, Diags& diags);
 void check_ipam(const Desired& desired, Diags& diags);
 void check_load_balancers(const Desired& desired, Diags& diags);
 void check_match_ports(const Desired& desired, Topology& topology, const SourceTexts& sources, Diags& diags);
 void check_port_references(const Desired& desired, Topology& topology, Diags& diags);
+void check_rate_limits(const Desired& desired, Diags& diags);
 void check_router_addresses(const Desired& desired, const Topology& topology, Diags& diags);
 void check_routing(const Desired& desired, Diags& diags);
+void check_row_settings(const Desired& desired, Diags& diags);
 void check_switch_ports(const Desired& desired, Diags& diags);
+void check_table_limits(const Desired& desired, Diags& diags);
 void check_tunnel_keys(const Desired& desired, Diags& diags);
 void check_virtual_addresses(const Desired& desired, const Topology& topology, Diags& diags);
 

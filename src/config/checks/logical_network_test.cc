@@ -422,6 +422,101 @@ TEST(LogicalNetwork, the_host_name_of_a_port_is_quoted_once) {
   }
 }
 
+std::string monitored(const std::string& mapping, const std::string& vip = "10.0.1.80:80",
+                      const std::string& more = "") {
+  return fmt::format(R"([switches.web]
+load-balancer-groups = ["all"]
+[load-balancer-groups.all]
+load-balancers = ["lb"]
+[load-balancers.lb]
+vips = {{ "10.0.1.80:80" = "10.0.1.11:80" }}
+ip-port-mappings = {{ {} }}
+health-checks.h = {{ vip = "{}" }}
+{})",
+                     mapping.empty() ? "" : R"("10.0.1.11" = ")" + mapping + '"', vip, more);
+}
+
+TEST(LogicalNetwork, health_checks_that_cannot_probe) {
+  const std::string good = "web-w1:10.0.1.254";
+  expect_clean({monitored(good), monitored("elsewhere:10.0.1.254:zone2")});
+  expect_findings({
+      {monitored(good, "10.0.1.80"), R"(error bad-health-check at "10.0.1.80")"},
+      {monitored(good, "10.0.1.80:81"), R"(error bad-health-check at "10.0.1.80:81")"},
+      {monitored(good, "10.0.1.80:80", "protocol = \"sctp\""), "error bad-health-check at h", "SCTP"},
+      {monitored(""), "error bad-health-check at {  }", "gets no traffic"},
+      {monitored("web-w1"), R"(error bad-health-check at "web-w1")", "no valid source"},
+      {monitored("web-w1:[fd00::1]"), R"(error bad-health-check at "web-w1:[fd00::1]")"},
+      {monitored("w1:10.0.1.254"), R"(warning unknown-port at "w1:10.0.1.254")", "`web-w1`"},
+      {monitored("web-w1:10.0.1.1"), R"(warning health-check-source at "web-w1:10.0.1.1")",
+       "router's address"},
+      {monitored("web-w1:10.0.9.1"), R"(warning health-check-source at "web-w1:10.0.9.1")", "10.0.1.0/24"},
+  });
+}
+
+TEST(LogicalNetwork, dns_records_that_never_match) {
+  const std::string set = "[switches.web]\ndns-records = [\"d\"]\n[dns.d.records]\n";
+  expect_clean(
+      {set + R"("a.example" = "10.0.1.11, fd00::1")", set + R"("11.1.0.10.in-addr.arpa" = "a.example")"});
+  expect_findings(
+      {{set + R"("A.example" = "10.0.1.11")", R"(error bad-dns-record at "10.0.1.11")", "\"a.example\""},
+       {set + R"("a.example." = "10.0.1.11")", R"(error bad-dns-record at "10.0.1.11")"},
+       {set + R"(a = "b.example")", R"(error bad-dns-record at "b.example")"},
+       {"[dns.d]", "warning ignored-setting at [dns.d]"}});
+}
+
+TEST(LogicalNetwork, rules_of_a_switch_are_checked_like_those_of_a_port_group) {
+  for (const std::string head :
+       {"[switches.web.acls.a]\naction = \"drop\"\n", "[switches.web.qos.a]\naction.dscp = 0\n"}) {
+    const std::string rule = head + "direction = \"from-lport\"\npriority = 1\nmatch = ";
+    expect_clean({rule + "'inport == @web'", rule + "'inport == \"web-w1\"'"});
+    expect_findings({{rule + "'tcp.dport == 1'", "error bad-match at tcp.dport"},
+                     {rule + "'inport == @db'", "warning suspicious-match at @db", "switch `web`"},
+                     {rule + "'outport == @web'", "warning suspicious-match at outport"},
+                     {rule + "'inport == \"db-d1\"'", "warning suspicious-match at \"db-d1\""}});
+  }
+}
+
+TEST(LogicalNetwork, meters_and_rates) {
+  const std::string meter = "[meters.logs]\nunit = \"pktps\"\n";
+  const std::string band = meter + "bands.a.rate = 4294967295\n";
+  const std::string qos = "[switches.web.qos.a]\ndirection = \"to-lport\"\npriority = 1\nmatch = \"ip\"\n";
+  expect_clean({band + acl("ip") + "meter = \"logs\"", qos + "bandwidth.rate = 4294967295"});
+  expect_findings({{meter, "error missing-key at [meters.logs]", "bands"},
+                   {band + "bands.a.moved = \"other/a\"", R"(error bad-value at "other/a")"},
+                   {band + acl("ip") + "meter = \"log\"", R"(warning unknown-meter at "log")", "`logs`"},
+                   {"[copp.c]\nmeters.arp = \"log\"", R"(warning unknown-meter at "log")"},
+                   {qos + "bandwidth = { burst = 1 }", "warning ignored-setting at { burst = 1 }"},
+                   {qos + "bandwidth.speed = 1", "error unknown-key at speed"},
+                   {qos + "bandwidth.rate = \"1\"", R"(error wrong-type at "1")"},
+                   {qos + "action.dscp = 64", "error out-of-range at 64"}});
+}
+
+TEST(LogicalNetwork, settings_that_exclude_or_need_each_other) {
+  const std::string rule = nat("n", "snat", "10.0.2.9", "10.0.1.0/24");
+  const std::string chassis =
+      "[routers.edge.ports.out]\nnetworks = [\"203.0.113.2/24\"]\ngateway-chassis.a = { chassis-name = "
+      "\"n1\" }\n";
+  const std::string session = "logical-port = \"edge-web\"\ndst-ip = \"10.0.1.9\"\n";
+  const std::string port = "[switches.web.ports.p]\n";
+  expect_clean({chassis + rule + "gateway-port = \"edge/out\"\nexternal-port-range = \"1-9\""});
+  expect_findings({
+      {kHaGroup + chassis + "ha-chassis-group = \"gw\"", "warning ignored-setting at a", "`gateway-chassis`"},
+      {kGateway + rule + "allowed-ext-ips = \"v6\"\nexempted-ext-ips = \"v6\"",
+       R"(error conflicting-settings at "v6")"},
+      {kGateway + "[routers.b.ports.p]\n" + rule + "gateway-port = \"b/p\"", R"(error wrong-port at "b/p")"},
+      {kGateway + rule + "external-port-range = \"9-1\"", R"(error bad-value at "9-1")"},
+      {kGateway + rule + "match = 'tcp.dport == 1'", "error bad-match at tcp.dport"},
+      {"[bfd-sessions.a]\n" + session + "[bfd-sessions.b]\n" + session,
+       R"(error duplicate-row at "10.0.1.9")"},
+      {"[global]\noptions.max_tunid = \"1\"", R"(error conflicting-settings at "1")"},
+      {"[mirrors.m]\nfilter = \"both\"\ntype = \"gre\"\nsink = \"tap\"", R"(error bad-address at "tap")"},
+      {port + "type = \"external\"", R"(warning ignored-setting at "external")"},
+      {port + "parent-name = \"web-w1\"", R"(warning ignored-setting at "web-w1")", "tag-request"},
+      {port + "allowed-addresses = [\"10.0.1.0/28\"]", R"(warning ignored-setting at ["10.0.1.0/28"])"},
+      {port + "allowed-addresses = [\"10.0.1.1 10.0.1.2\"]", R"(error bad-address at "10.0.1.1 10.0.1.2")"},
+  });
+}
+
 TEST(LogicalNetwork, generated_rows_have_no_findings) {
   expect_clean({R"([bgp]
 password = { env = "B" }

@@ -35,6 +35,15 @@ std::vector<IpAddress> addresses_of(const RowSpec& switch_port) {
   return addresses;
 }
 
+std::vector<std::string> load_balancers_on(const Desired& desired, const RowSpec& holder) {
+  std::vector<std::string> names = holder.texts("load-balancers");
+  for (const std::string& group : holder.texts("load-balancer-groups"))
+    for (const std::string& name :
+         desired.find(catalog::load_balancer_group(), group)->texts("load-balancers"))
+      names.push_back(name);
+  return names;
+}
+
 Topology::Topology(const Desired& desired) : desired_(desired) {
   index_ports(catalog::logical_router_port());
   if (ports_.empty()) return;

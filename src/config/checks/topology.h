@@ -21,6 +21,9 @@ std::vector<IpInterface> networks_of(const RowSpec& router_port);
 /// The IP addresses that a switch port lists.
 std::vector<IpAddress> addresses_of(const RowSpec& switch_port);
 
+/// The load balancers of a switch or router, including those in its groups.
+std::vector<std::string> load_balancers_on(const Desired& desired, const RowSpec& holder);
+
 /// How the rows of a valid, expanded configuration are connected. It must not outlive the configuration.
 class Topology {
  public:

@@ -9,7 +9,6 @@ constexpr std::string_view kPort =
 constexpr std::string_view kWorkload = "[workloads.vm1]\nnode = \"n1\"\nport = \"ls1/vm1\"";
 constexpr std::string_view kBridge = "[nodes.n1.bridges.br-phys]\nport = \"eth1\"";
 constexpr std::string_view kRelease = "[packages]\novn = \"25.03\"";
-constexpr std::string_view kLeftAlone = "; it keeps the rules that you create with `ovn-nbctl`";
 
 /// Things that are elsewhere, or that kiln does not do yet, wherever they are written.
 void add_what_is_not_there(std::vector<OtherWords>& list) {
@@ -22,10 +21,11 @@ void add_what_is_not_there(std::vector<OtherWords>& list) {
       "switch";
   static const std::string kDhcp =
       "for DHCPv4, define [dhcp-options.office] and set dhcpv4-options = \"office\" on the port";
-  static const std::string kNoDns =
-      "kiln does not manage DNS records; to announce a DNS server, set `dns_server` in the `options` of "
+  static const std::string kDns =
+      "define DNS records as [dns.NAME]; to announce a DNS server, set `dns_server` in the `options` of "
       "[dhcp-options.NAME]";
-  static const std::string kNoQos = "kiln does not manage QoS" + std::string(kLeftAlone);
+  static const std::string kQos =
+      "QoS rules belong to a switch, as [switches.ls1.qos.NAME]; define a meter as [meters.NAME]";
   const std::vector<OtherWords> things = {
       {.table = "*",
        .words =
@@ -38,9 +38,9 @@ void add_what_is_not_there(std::vector<OtherWords>& list) {
        .why = kAcls},
       {.table = "*", .words = "nat snat dnat masquerade floating-ip floating-ips external-ip", .why = kNat},
       {.table = "*", .words = "load-balancer load-balancers lb lbs vip vips", .why = kBalancers},
-      {.table = "*", .words = "dhcp dhcp4 dhcp6 dhcp-options dhcpv6-options", .why = kDhcp},
-      {.table = "*", .words = "dns dns-servers nameservers dns-nameservers", .why = kNoDns},
-      {.table = "*", .words = "qos bandwidth rate-limit meter meters", .why = kNoQos},
+      {.table = "*", .words = "dhcp dhcp4 dhcp6 dhcp-options", .why = kDhcp},
+      {.table = "*", .words = "dns dns-servers nameservers dns-nameservers", .why = kDns},
+      {.table = "*", .words = "qos bandwidth rate-limit meter meters", .why = kQos},
       {.table = "*",
        .words = "bgp ext-connection asn-range asn vrf frr",
        .why = "BGP settings belong in a node's `bgp` table, such as bgp = { interfaces = [\"eth2\"] }, or in "

@@ -1,3 +1,4 @@
+#include "resources/nb/rows.h"
 #include "resources/resource_for_test.h"
 
 namespace kiln::resources::logical_switch_port_test {
@@ -243,7 +244,10 @@ TEST(LogicalSwitchPort, that_is_up_where_nobody_can_be_asked_keeps_its_name_and_
 
 TEST(LogicalSwitchPort, is_unknown_while_the_table_is) {
   Bench bench = with_ports({{row(2), port_row()}});
-  bench.expect_unknown_for_each_probe(kId, {bench.rows_look(Database::northbound, "Logical_Switch")});
+  // A table counts only if the port refers to one of its rows.
+  bench.expect_unknown_for_each_probe(
+      kId, {switches_look(), look_of(catalog::dhcp_options()), look_of(catalog::ha_chassis_group()),
+            look_of(catalog::mirror())});
 }
 
 // The row of the switch to mutate would be guessed.

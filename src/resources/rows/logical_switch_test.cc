@@ -1,3 +1,4 @@
+#include "resources/nb/rows.h"
 #include "resources/resource_for_test.h"
 
 namespace kiln::resources::logical_switch_test {
@@ -100,7 +101,13 @@ TEST(LogicalSwitch, a_copied_mark_is_foreign) {
 
 TEST(LogicalSwitch, is_unknown_while_the_table_is) {
   Bench bench = with_switches({{row(1), named("ls1", kMark)}});
-  bench.expect_unknown_for_each_probe(kId);
+  // A table counts only if the switch refers to one of its rows.
+  bench.expect_unknown_for_each_probe(
+      kId, {look_of(catalog::copp()), look_of(catalog::dns()), look_of(catalog::load_balancer()),
+            look_of(catalog::load_balancer_group())});
+  switch_of(bench.desired, "ls1")["dns-records"] = Texts{"internal"};
+  bench.facts.set({kCluster, look_of(catalog::dns())}, Unknown{"does not answer"});
+  EXPECT_EQ(bench.verdict(kId), "unknown: table DNS of OVN_Northbound: does not answer");
 }
 
 TEST(LogicalSwitch, protection_is_a_key_of_its_row) {

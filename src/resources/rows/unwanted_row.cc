@@ -19,6 +19,14 @@
 namespace kiln::resources {
 namespace {
 
+/// The server checks strong references before it collects garbage. A row without children is deleted in the
+/// same transaction as the rows that refer to it, so it is not enough to take those from their parents.
+bool must_release_references(const RowKind& kind, const ovsdb::Row& row) {
+  return std::ranges::any_of(kind.keys, [&](const RowKey& key) {
+    return key.strong && !column(row, key.column).empty() && catalog::kinds_in(key.refers_to()).empty();
+  });
+}
+
 class UnwantedRow : public Resource {
  public:
   UnwantedRow(const Context& context, const RowKind& kind, const std::string& key, const Uuid& uuid,
@@ -34,6 +42,8 @@ class UnwantedRow : public Resource {
     if (in_use_.empty()) in_use_ = why_referenced(context, kind, uuid);
     if (kind.parent) {
       taken_ = take_from_parents(context, kind, uuid);
+      if (!taken_.empty() && must_release_references(kind, row))
+        taken_.emplace_back(ovsdb::Delete{kind.table, ovsdb::by_uuid(uuid)});
       for (const Uuid& holder : rows_in(context, kind).holders_of(uuid)) {
         keep_with(context, holder);
         if (kind.required_by_parent) follow_parent(context, holder);

@@ -212,10 +212,9 @@ class WantedRow : public Resource {
   bool is_ignored(const RowKey& key) const {
     return ignored_[static_cast<std::size_t>(&key - kind_.keys.data())];
   }
-  /// The name, the label and the emptied columns are handled separately.
+  /// The name and the label are handled separately.
   bool is_compared(const RowKey& key) const {
-    return !is_ignored(key) && !is_name(key) && std::string_view(key.column) != kind_.label_column &&
-           !spec_.empties(key.column);
+    return !is_ignored(key) && !is_name(key) && std::string_view(key.column) != kind_.label_column;
   }
   bool is_name(const RowKey& key) const {
     return has_name() && std::string_view(key.column) == kind_.name_column;
@@ -241,7 +240,8 @@ class WantedRow : public Resource {
       const bool has_no_references =
           key.refers_to && spec_.at(key.field.name) == key.otherwise && column(row, key.column).empty();
       const bool tells = std::ranges::count(kind_.telling, std::string_view(key.column)) > 0;
-      ignored_[at] = (has_no_references && !tells) || !rows::manages(key, spec_, row);
+      ignored_[at] =
+          (has_no_references && !tells) || spec_.empties(key.column) || !rows::manages(key, spec_, row);
     }
   }
 
