@@ -11,10 +11,13 @@ const RowKind& template_variables() {
       .one = "template variable set",
       .what = "The values of template variables on one chassis (ovn-nb(5)).",
       .table = "Chassis_Template_Var",
-      .block = {.name = "template-variables",
-                .doc = "Chassis_Template_Var rows, by name. The name is used only in the configuration.",
-                .format = Format::network_name,
-                .example = "n1"},
+      .block =
+          {.name = "template-variables",
+           .doc =
+               "Chassis_Template_Var rows, by name. The name is used only in the configuration. "
+               "ovn-controller 26.03.1 aborts if the row of its chassis is deleted and later created again.",
+           .format = Format::network_name,
+           .example = "n1"},
       .keys = {{.field = {.name = "chassis",
                           .doc =
                               "Chassis_Template_Var.chassis. The chassis name of a node is the node's name.",

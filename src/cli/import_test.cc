@@ -126,7 +126,7 @@ class ByHand : public ::testing::Test {
            {{"name", "half"},
             {"addresses", addresses},
             {"port_security", ovsdb::Value::strings(std::vector<std::string>{"02:ac:10:ff:00:11"})}}}});
-    rows(kCluster, RowsLook{Database::northbound, "Meter", {"external_ids"}}, {{row(30), {}}});
+    rows(kCluster, RowsLook{Database::northbound, "Sampling_App", {"external_ids"}}, {{row(30), {}}});
     rows(kCluster, resources::look_of(catalog::dhcp_options()),
          {{row(31),
            {{"cidr", "172.16.255.0/24"},
@@ -160,7 +160,7 @@ TEST_F(ByHand, says_which_workloads_of_kilns_it_cannot_read) {
   rows("192.0.2.11", resources::interfaces_look(),
        {{row(50), {{"name", "w-a"}, {"external_ids", ids({{"iface-id", "ls1-vm1"}})}}},
         {row(51), {{"name", "w-b"}}},
-        {row(52), {{"name", "w-c"}, {"external_ids", ids({{"iface-id", "ls1-lr0"}})}}}});
+        {row(52), {{"name", "w-c"}, {"external_ids", ids({{"iface-id", "half"}})}}}});
   for (const char* const name : {"b", "c"})
     facts.set({"192.0.2.11", FileLook{resources::unit_path(resources::workload_unit(name))}},
               Seen{FileSeen{}});
@@ -168,7 +168,7 @@ TEST_F(ByHand, says_which_workloads_of_kilns_it_cannot_read) {
   for (const char* const why :
        {"a was not imported, so apply would delete it: its unit kiln-workload-a.service does not exist.",
         "b was not imported, so apply would delete it: its interface has no iface-id.",
-        "c was not imported, so apply would delete it: its port `ls1-lr0` is not in this configuration."})
+        "c was not imported, so apply would delete it: its port `half` is not in this configuration."})
     EXPECT_NE(written.find("# TODO: workload " + std::string(why)), std::string::npos) << written;
 }
 

@@ -12,7 +12,7 @@ kiln_layer(config RANK 4
     checks/check_table_limits.cc
     checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
     checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
-    decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
+    decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc

@@ -64,12 +64,12 @@ class Painter {
     for (const RowKind* kind : catalog::row_kinds()) {
       if (id.kind != kind->name) continue;
       const RowKind* outer = kind;
-      while (outer->parent) outer = &outer->parent();
+      ResourceId outermost = id;
+      for (; outer->parent; outer = &outer->parent()) outermost.name = std::string(outermost.parent());
       for (const auto& [tier, drawn] : {std::pair(Tier::switches, &catalog::logical_switch()),
                                         std::pair(Tier::routers, &catalog::logical_router()),
                                         std::pair(Tier::load_balancers, &catalog::load_balancer())})
-        if (outer == drawn)
-          mark_box({tier, id.name.substr(0, id.name.find('/'))}, kind->parent ? Verb::update : verb);
+        if (outer == drawn) mark_box({tier, outermost.name}, kind->parent ? Verb::update : verb);
       return;
     }
     const auto workload = desired_.workloads.find(id.name);

@@ -40,7 +40,8 @@ RunInput without_rows() {
 RunInput with_every_kind() {
   std::ifstream file(KILN_SOURCE_DIR "/tests/sandbox/drift_rows.toml");
   const config::Loaded loaded = config::in_memory::load_tables(
-      "[nodes.sandbox]\naddress = \"192.0.2.11\"\n[switches.ls1.ports.vm1]\n[switches.ls1.ports.vm2]\n" +
+      "[nodes.sandbox]\naddress = \"192.0.2.11\"\n[nodes.elsewhere]\naddress = \"192.0.2.12\"\n"
+      "[switches.ls1.ports.vm1]\n[switches.ls1.ports.vm2]\n" +
       std::string(std::istreambuf_iterator<char>(file), {}));
   KILN_ASSERT(loaded.desired.has_value());
   RunInput desired = without_rows();

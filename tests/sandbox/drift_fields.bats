@@ -32,8 +32,10 @@ changed() {
 
 revert_all() {
   cat expected >> "$covered"
-  run -0 apply
-  assert_converged
+  apply || [ $? = 7 ] # a gateway is unhealthy until ovn-controller has claimed it again
+  fields > seen
+  diff /dev/null seen
+  eventually 60 assert_converged
 }
 
 catalog() { "$root/tests/meta/drift_cases.py" --catalog; }

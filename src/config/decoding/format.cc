@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "base/time_span.h"
 #include "base/visible_text.h"
+#include "config/decoding/column_formats.h"
 #include "model/id.h"
 #include "model/logging.h"
 #include "ovsdb/remote.h"
@@ -264,34 +265,6 @@ Normal port_address(std::string_view text) {
   return join(words, " ");
 }
 
-/// ovn-nb(5), Logical_Switch_Port.port_security; or one IP address or network without a MAC.
-Normal allowed_address(std::string_view text) {
-  std::vector<std::string> words = split(text, ' ');
-  std::erase(words, "");
-  if (words.empty() || (words.size() > 1 && !normal_mac(words.front())))
-    return refuse(Format::allowed_address, "bad-address");
-  for (std::string& word : words) {
-    if (const auto mac = normal_mac(word); mac && &word == &words.front())
-      word = *mac;
-    else if (const auto address = IpAddress::parse(word))
-      word = address->text;
-    else if (const auto network = IpInterface::parse(word))
-      word = network->text();
-    else
-      return refuse(Format::allowed_address, "bad-address",
-                    fmt::format("{} is not an IP address or a network", in_backticks(word)));
-  }
-  return join(words, " ");
-}
-
-Normal port_range(std::string_view text) {
-  const std::size_t dash = text.find('-');
-  const int first = number_in<std::uint16_t>(text.substr(0, dash)).value_or(0);
-  const int last = number_in<std::uint16_t>(text.substr(dash + 1)).value_or(0);  // npos + 1 is 0
-  const bool valid = first > 0 && (dash == std::string_view::npos || first < last);
-  return valid ? Normal(std::string(text)) : refuse(Format::port_range, "bad-value");
-}
-
 /// ovn-nb(5), Port_Group and Address_Set: what an ACL's match can name.
 Normal set_name(std::string_view text) {
   const bool fits = !text.empty() && text.size() <= 63 && only(text, {kLower, kUpper, kDigits, "_."}) &&
@@ -478,9 +451,10 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
     case Format::ip_range:
       return ip_range(text);
     case Format::allowed_address:
-      return allowed_address(text);
+      if (auto normal = normal_allowed_address(text)) return std::move(*normal);
+      return refuse(format, "bad-address");
     case Format::port_range:
-      return port_range(text);
+      return is_port_range(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
     case Format::domain_name:
       return domain_name(text);
     case Format::bit_rate:
