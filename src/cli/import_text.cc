@@ -1,6 +1,7 @@
 #include "cli/import_text.h"
 
 #include <algorithm>
+#include <map>
 #include <vector>
 
 #include "base/text.h"
@@ -121,6 +122,12 @@ std::string speaker_text(const NodeSpec& node) {
          entry("graceful-restart", bgp.graceful_restart, false) + '\n';
 }
 
+std::string bond_text(const BridgeSpec& bridge) {
+  if (!bridge.has_bond()) return "";
+  return "bond = { interfaces = " + list_of(bridge.bond.interfaces) + ", mode = " + quoted(bridge.bond.mode) +
+         ", lacp = " + quoted(bridge.bond.lacp) + " }\n";
+}
+
 std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   std::string text = comments(notes, "nodes." + node.name) + "[nodes." + as_key(node.name) + "]\n" +
                      entry("address", node.address);
@@ -128,6 +135,8 @@ std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   if (!node.ssh.host.empty()) text += "ssh = { host = " + quoted(node.ssh.host) + " }\n";
   text += "services = " + list_of(node.services) + '\n' + encap_text(node) + entry("datapath", node.datapath);
   if (node.client) text += entry("client", *node.client);
+  if (!node.controller_options.empty())
+    text += "controller-options = " + table_of(node.controller_options) + '\n';
   text += '\n' + speaker_text(node) + logging_text(node.logging, "nodes." + as_key(node.name) + '.');
   for (const auto& [daemon, own] : node.certs)
     text += "[nodes." + as_key(node.name) + ".certs." + as_key(daemon) + "]\n" + entry("key", own.key) +
@@ -135,7 +144,8 @@ std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   for (const auto& [name, bridge] : node.bridges)
     text += "[nodes." + as_key(node.name) + ".bridges." + as_key(name) + "]\n" +
             (bridge.datapath == "system" ? "" : entry("datapath", bridge.datapath)) +
-            entry("port", bridge.port) + entry("address", bridge.address) + '\n';
+            entry("port", bridge.port) + bond_text(bridge) + entry("address", bridge.address) +
+            entry("physnet", bridge.physnet) + entry("mtu", bridge.mtu.value_or(0), 0) + '\n';
   return text;
 }
 
@@ -162,25 +172,40 @@ std::string key_text(const RowKey& key, const RowValue& value) {
   return name + " = " + list_of(std::get<std::vector<std::string>>(value)) + '\n';
 }
 
-/// The row's block with those in it; `where`: "switches.ls1.".
-std::string row_text(const Desired& desired, const RowSpec& row, const std::string& where) {
-  const std::string path = where + std::string(row.kind->block.name) + '.' + as_key(row.name);
+/// "switches.ls1.ports.vm1"
+std::string table_path(const RowKind& kind, const std::string& key) {
+  const ResourceId id{kind.name, key};
+  return (kind.parent ? table_path(kind.parent(), std::string(id.parent())) + '.' : "") +
+         std::string(kind.block.name) + '.' + as_key(std::string(id.own_name()));
+}
+
+/// The row's block with those in it.
+std::string row_text(const Desired& desired, const RowSpec& row) {
+  const std::string path = table_path(*row.kind, row.key());
   std::string keys;
   for (const auto* all : {&row.kind->keys, &row.kind->sugar})
     for (const RowKey& key : *all) keys += key_text(key, row.at(key.field.name));
   keys += entry("protect", row.protect, false);
   std::string below;
   for (const RowKind* kind : catalog::kinds_in(*row.kind))
-    for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each, path + '.');
+    for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each);
   for (const UplinkSpec& uplink : row.uplinks)
     below += "[[" + path + ".uplink]]\nbgp = " + list_of(uplink.bgp) + '\n' + entry("snat", uplink.snat) +
              entry("address", uplink.address()) + '\n';
   return (keys.empty() && !below.empty() ? "" : '[' + path + "]\n" + keys + '\n') + below;
 }
 
+/// An empty list keeps a workload without addresses from getting those of its port.
+std::string workload_ip_text(const WorkloadSpec& workload) {
+  if (workload.dhcp || !workload.has_namespace()) return "";
+  return workload.ips().size() == 1 ? entry("ip", workload.ip) : "ip = " + list_of(workload.ips()) + '\n';
+}
+
 std::string workload_text(const WorkloadSpec& workload) {
   return "[workloads." + as_key(workload.name) + "]\n" + entry("node", workload.node) +
-         entry("port", workload.port) + entry("ip", workload.ip) +
+         entry("port", workload.port) + entry("iface-id", workload.iface_id) + entry("mac", workload.mac) +
+         (workload.is_internal() ? entry("type", workload.type) : "") + entry("attach", workload.attach) +
+         workload_ip_text(workload) + entry("dhcp", workload.dhcp, false) +
          entry("mtu", workload.mtu, WorkloadSpec{}.mtu) + entry("protect", workload.protect, false) + '\n';
 }
 
@@ -196,9 +221,27 @@ std::string import_text(const survey::Imported& imported, const InitAnswers& ssh
     text += "[global]\noptions = " + table_of(desired.global.options) + "\n\n";
   for (const RowKind* kind : catalog::row_kinds())
     if (!kind->parent)
-      for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row, "");
+      for (const auto& [name, row] : desired.rows_of(*kind)) text += row_text(desired, row);
   for (const auto& [name, workload] : desired.workloads) text += workload_text(workload);
   return text + comments(imported.notes, "");
+}
+
+bool leave_out_invalid_rows(survey::Imported& imported, const std::string& text, const Diags& diags) {
+  std::map<std::string, ResourceId> by_header;
+  for (const ResourceId& id : imported.adopted)
+    by_header.emplace('[' + table_path(*catalog::find_row_kind(id.kind), id.name) + ']', id);
+  const std::vector<std::string> lines = split(text, '\n');
+  bool changed = false;
+  for (const Diag& diag : diags.all()) {
+    if (diag.severity != Severity::error) continue;
+    std::size_t line = std::min(static_cast<std::size_t>(diag.span.line), lines.size());
+    while (line > 0 && !lines[line - 1].starts_with('[')) --line;
+    const auto row = line > 0 ? by_header.find(lines[line - 1]) : by_header.end();
+    if (row == by_header.end() || !imported.adopted.contains(row->second)) continue;
+    survey::leave_unmanaged(imported, row->second, diag.message);
+    changed = true;
+  }
+  return changed;
 }
 
 std::string import_next_steps(const Desired& imported, const std::string& file, const FileIo& files) {

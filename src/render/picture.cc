@@ -65,12 +65,12 @@ class Painter {
     for (const RowKind* kind : catalog::row_kinds()) {
       if (id.kind != kind->name) continue;
       const RowKind* outer = kind;
-      while (outer->parent) outer = &outer->parent();
+      ResourceId outermost = id;
+      for (; outer->parent; outer = &outer->parent()) outermost.name = std::string(outermost.parent());
       for (const auto& [tier, drawn] : {std::pair(Tier::switches, &catalog::logical_switch()),
                                         std::pair(Tier::routers, &catalog::logical_router()),
                                         std::pair(Tier::load_balancers, &catalog::load_balancer())})
-        if (outer == drawn)
-          mark_box({tier, id.name.substr(0, id.name.find('/'))}, kind->parent ? Verb::update : verb);
+        if (outer == drawn) mark_box({tier, outermost.name}, kind->parent ? Verb::update : verb);
       return;
     }
     const auto workload = desired_.workloads.find(id.name);
@@ -153,7 +153,7 @@ class Painter {
       router_ports_[port->row_name()] = port;
     for (const UplinkSpec& uplink : router.uplinks) {
       const std::vector<std::string>& nodes = uplink.uses_bgp() ? uplink.bgp : uplink.nodes;
-      if (!uplink.uses_bgp()) lines.push_back("uplink to " + physnet_text(uplink.physnet, uplink.vlan));
+      if (!uplink.uses_bgp()) lines.push_back(physnet_text(uplink.physnet, uplink.vlan));
       lines.push_back((uplink.uses_bgp() ? "uplink via " : "gateways ") + join(nodes, ", "));
       if (!uplink.uses_bgp()) lines.insert(lines.end(), uplink.addresses.begin(), uplink.addresses.end());
       for (const std::string& node : nodes) link(key, {Tier::nodes, node});
@@ -168,7 +168,7 @@ class Painter {
   }
 
   static std::string physnet_text(const std::string& physnet, std::optional<int> vlan) {
-    return physnet + (vlan ? ", VLAN " + std::to_string(*vlan) : "");
+    return vlan ? physnet + ", VLAN " + std::to_string(*vlan) : "physnet " + physnet;
   }
 
   /// The gateways of a router that has plain tables instead of an uplink.

@@ -49,6 +49,7 @@ RunInput without_keys() {
   n2(desired).bridges["br-phys"].datapath = "netdev";
   workload(desired).ip.clear();
   desired.checks.clear();
+  port_of(desired, "ls1/idle");
   desired.row(catalog::address_set(), "offices");
   dhcp(desired)["cidr"] = "172.16.255.0/24";
   desired.row(catalog::port_group(), "web");
@@ -68,6 +69,12 @@ const std::map<std::string, Edit>& edits() {
       {"central.tls.ciphers",
        [](RunInput& desired) { desired.central.tls.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384"}; }},
       {"central.tls.min-version", [](RunInput& desired) { desired.central.tls.min_version = "1.3"; }},
+      {"global.options", [](RunInput& desired) { desired.global.options = {{"default_acl_drop", "true"}}; }},
+      {"switches.ports.allowed-addresses",
+       [](RunInput& desired) { port(desired)["allowed-addresses"] = Texts{"172.16.255.100"}; }},
+      {"switches.ports.parent-name",
+       [](RunInput& desired) { port_of(desired, "ls1/idle")["parent-name"] = "ls1-vm1"; }},
+      {"port-groups.acls.log-name", [](RunInput& desired) { rule(desired)["log-name"] = ""; }},
       {"clients.node",
        [](RunInput& desired) {
          desired.clients["cms"].name = "cms";
@@ -86,6 +93,15 @@ const std::map<std::string, Edit>& edits() {
              .name = "br-more", .datapath = "netdev", .port = "eth8", .address = "10.0.8.2/24", .places = {}};
        }},
       {"nodes.bridges.address", [](RunInput& desired) { bridge(desired).address = "10.0.9.2/24"; }},
+      {"nodes.bridges.bond.interfaces",
+       [](RunInput& desired) { bridge(desired).bond.interfaces = {"eth8", "eth9"}; }},
+      {"nodes.bridges.mtu", [](RunInput& desired) { bridge(desired).mtu = 9000; }},
+      {"nodes.bridges.physnet", [](RunInput& desired) { bridge(desired).physnet = "public"; }},
+      {"nodes.controller-options",
+       [](RunInput& desired) {
+         n2(desired).controller_options = {{"ovn-monitor-all", "true"},
+                                           {"ovn-cms-options", "enable-chassis-as-gw"}};
+       }},
       {"nodes.bridges.datapath",
        [](RunInput& desired) {
          bridge(desired).datapath = "system";
@@ -145,6 +161,9 @@ const std::map<std::string, Edit>& edits() {
        }},
       {"switches.protect", [](RunInput& desired) { switch_of(desired, "ls1").protect = true; }},
       {"workloads.ip", [](RunInput& desired) { workload(desired).ip = "172.16.255.12/24"; }},
+      {"workloads.attach", [](RunInput& desired) { workload(desired).attach = "eth9"; }},
+      {"workloads.dhcp", [](RunInput& desired) { workload(desired).dhcp = true; }},
+      {"workloads.type", [](RunInput& desired) { workload(desired).type = "internal"; }},
       {"workloads.mtu", [](RunInput& desired) { workload(desired).mtu = 1300; }},
       {"workloads.protect", [](RunInput& desired) { workload(desired).protect = true; }}};
   return kEdits;
@@ -153,6 +172,7 @@ const std::map<std::string, Edit>& edits() {
 /// Keys that leave nothing on hosts, or that are no part of a deployment that goes on, and why.
 const std::map<std::string, std::string>& excused() {
   static const std::string kHow = "says how kiln works";
+  static const std::string kRows = "a shorthand for rows whose keys are tried";
   static const std::string kWhich =
       "another deployment, or members of it: centrals.bats, leaving.bats, adopt.bats";
   static const std::map<std::string, std::string> kExcused = {
@@ -240,9 +260,31 @@ const std::map<std::string, std::string>& excused() {
       {"switches.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
       {"port-groups.exclusive", "no column; the ACLs that it removed stay removed: network_health.bats"},
       {"routers.partly-managed", "no column; it changes only validation: network_health.bats"},
+      {"meters.bands.action", "it has only one value"},
       {"routers.ports.switch", "no column, but a port of that switch: bgp.bats"},
       {"workloads.node", "required"},
       {"workloads.port", "required"},
+      {"workloads.iface-id", "required instead of `port`: host_network_test.cc"},
+      {"workloads.mac", "required with `iface-id`"},
+      {"nodes.bridges.bond.mode", "always written with the bond: host_network_test.cc"},
+      {"nodes.bridges.bond.lacp", "always written with the bond: host_network_test.cc"},
+      {"security-groups.log", kRows},
+      {"security-groups.mode", kRows},
+      {"security-groups.exclusive", kRows},
+      {"security-groups.ingress.from", kRows},
+      {"security-groups.ingress.tcp", kRows},
+      {"security-groups.ingress.udp", kRows},
+      {"security-groups.ingress.sctp", kRows},
+      {"security-groups.ingress.icmp", kRows},
+      {"security-groups.ingress.protocol", kRows},
+      {"security-groups.ingress.log", kRows},
+      {"security-groups.egress.to", kRows},
+      {"security-groups.egress.tcp", kRows},
+      {"security-groups.egress.udp", kRows},
+      {"security-groups.egress.sctp", kRows},
+      {"security-groups.egress.icmp", kRows},
+      {"security-groups.egress.protocol", kRows},
+      {"security-groups.egress.log", kRows},
       {"checks.name", kHow},
       {"checks.from", kHow},
       {"checks.to", kHow},
@@ -333,7 +375,7 @@ TEST_P(TakenAway, LeavesNothingBehind) {
     edits().at(GetParam())(with);
   } else {
     const auto [kind, key] = by_example().at(GetParam());
-    const std::string row = kind->parent ? "test/test" : "test";
+    const std::string row = key_of_example(*kind);
     add_example(*kind, with);
     never = with;
     never.row(*kind, row)[key] = RunInput().row(*kind, row)[key];
@@ -351,6 +393,10 @@ TEST_P(TakenAway, LeavesNothingBehind) {
   // An interface that was brought up stays so: others may use it by now.
   if (GetParam() == "nodes.bridges.address" || GetParam() == "nodes.bridges.port")
     without_it.cluster.host("n2").links.at("br-phys").seen.up = true;
+
+  if (GetParam() == "nodes.bridges.bond.interfaces")
+    for (const char* link : {"br-phys", "eth8", "eth9"})
+      without_it.cluster.host("n2").links.at(link).seen.up = true;
 
   Lab had(with, fresh);
   had.apply();

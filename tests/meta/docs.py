@@ -97,6 +97,7 @@ for path in keys_of(json.loads((root / "schemas/kiln.schema.json").read_text()))
     elsewhere = elsewhere or path[0] == "git"  # wants signed commits
     elsewhere = elsewhere or path[:2] == ("ca", "sign")  # of another mode
     elsewhere = elsewhere or {"bgp", "uplink"} & set(path) and path[-1] in (root / "docs/guides/bgp.md").read_text()
+    elsewhere = elsewhere or "uplink" in path and path[-1] in (root / "docs/guides/uplinks.md").read_text()
     if path[0] != "include" and path[-1] not in ("file", "command") and not elsewhere and not has(everything, path):
         wrong.append(f"examples/everything.toml: {'.'.join(path)} is missing")
 

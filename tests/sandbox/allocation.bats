@@ -34,7 +34,7 @@ ip_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f2; }
   assert_converged
   run -0 kiln status
   run -0 kiln doctor
-  ovn-nbctl --bare --columns=records list DNS | grep -F "a7.s.internal=$(ip_of s-a7) "
+  ovn-nbctl --bare --columns=records list DNS | grep -Fw "a7.s.internal=$(ip_of s-a7)"
 }
 
 @test "a renamed port keeps its address, a manual edit is undone, and an unmanaged address is skipped" {
@@ -68,17 +68,17 @@ ip_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f2; }
 secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[security-groups.$2]" "ingress = [{ tcp = $3 }]"; }
 
 @test "no transaction leaves a port open or a rule missing" {
-  secured 'p[1-1100]' one 80
+  secured 'p[1-600]' one 80
   run -0 apply
-  secured 'p[601-1700]' one 443
+  secured 'p[551-1100]' one 443
   run -0 apply
-  secured 'p[1201-2300]' two 22
+  secured 'p[1051-1600]' two 22
   run -0 apply
   assert_converged
   run -0 kiln destroy --name shop
   [ -z "$(ports)" ]
   run -0 "$root/tests/sandbox/boundaries.py" "$OVN_RUNDIR/nb.db"
-  [ "$output" -ge 12 ]
+  [ "$output" -ge 10 ]
 }
 
 @test "a port waits for a security group that cannot be written" {

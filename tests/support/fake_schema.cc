@@ -99,12 +99,12 @@ Schema southbound() {
             .owns = {},
             .knows = {}}},
           {"Port_Binding",
-           {.columns = {"logical_port", "chassis", "up", "external_ids"},
+           {.columns = {"logical_port", "chassis", "additional_chassis", "options", "up", "external_ids"},
             .root = true,
             .single = false,
             .index = "logical_port",
             .owns = {},
-            .knows = {{"chassis", "Chassis"}}}}};
+            .knows = {{"chassis", "Chassis"}, {"additional_chassis", "Chassis"}}}}};
 }
 
 Schema open_vswitch() {
@@ -123,14 +123,15 @@ Schema open_vswitch() {
             .owns = {{"ports", "Port"}},
             .knows = {}}},
           {"Port",
-           {.columns = {"name", "interfaces", "external_ids", "other_config", "tag", "trunks", "vlan_mode"},
+           {.columns = {"name", "interfaces", "external_ids", "other_config", "tag", "trunks", "vlan_mode",
+                        "bond_mode", "lacp"},
             .root = false,
             .single = false,
             .index = "name",
             .owns = {{"interfaces", "Interface"}},
             .knows = {}}},
           {"Interface",
-           {.columns = {"name", "type", "options", "external_ids", "other_config"},
+           {.columns = {"name", "type", "options", "external_ids", "other_config", "mtu_request"},
             .root = false,
             .single = false,
             .index = "name",
@@ -144,19 +145,17 @@ Schema with_catalog(Schema schema) {
     FakeTable& table = schema[kind->table];
     table.root = !kind->parent;
     table.index = kind->unique_names ? kind->name_column : "";
-    table.columns.insert("external_ids");
+    if (kind->unique_identity && kind->identity.size() == 1)
+      table.index = kind->find_key(kind->identity[0])->column;
+    if (kind->has_external_ids) table.columns.insert("external_ids");
+
     if (kind->name_column[0] != '\0') table.columns.insert(kind->name_column);
     for (const RowKey& key : kind->keys) {
       table.columns.insert(key.column);
-      if (key.refers_to)
-        (key.refers_to == catalog::ha_chassis_group ? table.owns : table.knows)[key.column] =
-            key.refers_to().table;
+      if (key.refers_to) (key.strong ? table.owns : table.knows)[key.column] = key.refers_to().table;
     }
-    if (!kind->parent) {
-      for (const UnmanagedChildren& children : kind->unmanaged_children)
-        table.columns.insert(children.column);
-      continue;
-    }
+    if (!kind->parent) continue;
+    if (kind->required_by_parent) schema[kind->parent().table].never_empty.insert(kind->held_in);
     schema[kind->parent().table].columns.insert(kind->held_in);
     schema[kind->parent().table].owns[kind->held_in] = kind->table;
   }
