@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # Allocated addresses, and the order of transactions, in an existing OVN.
-# shellcheck disable=SC2154 # sandbox.bash sets $file and $root
+# shellcheck disable=SC2016,SC2154 # messages contain backticks; sandbox.bash sets $file and $root
 
 load sandbox
 

@@ -139,12 +139,12 @@ TOML
 
 # received FROM TO: how many of 200 large packets arrive.
 received() {
-  host "$2" count > count 2> listening &
+  host "$2" count > total 2> listening &
   eventually 60 grep -q listening listening
   host "$1" flood "$(word_of "$1" 2)" "$(word_of "$2" 2)" "$(word_of "$2" 1)"
   wait "$!"
   rm listening
-  cat count
+  cat total
 }
 
 @test "a rate limit drops the excess in its direction, and audit mode logs" {

@@ -14,18 +14,20 @@ constexpr std::string_view kRelease = "[packages]\novn = \"25.03\"";
 void add_what_is_not_there(std::vector<OtherWords>& list) {
   static const std::string kRouters =
       "define a router as [routers.r1], with its `ports`, `routes` and `uplink`";
-  static const std::string kAcls = "ACLs belong to a port group: [port-groups.web.acls.http]";
-  static const std::string kNat = "NAT rules belong to a router: [routers.r1.nat.NAME]";
+  static const std::string kAcls =
+      "define a firewall as [security-groups.web] and list it in a port's `security-groups`, or write an ACL "
+      "as [port-groups.web.acls.http]";
+  static const std::string kNat =
+      "NAT belongs to a router: `snat` of its uplink, [routers.r1.floating-ips] or [routers.r1.nat.NAME]";
   static const std::string kBalancers =
       "define a load balancer as [load-balancers.web], and list it in the `load-balancers` of a router or "
       "switch";
   static const std::string kDhcp =
-      "for DHCPv4, define [dhcp-options.office] and set dhcpv4-options = \"office\" on the port";
+      "a switch with a `subnet` answers DHCP requests; its `dhcp-options` add to the replies";
   static const std::string kDns =
-      "define DNS records as [dns.NAME]; to announce a DNS server, set `dns_server` in the `options` of "
-      "[dhcp-options.NAME]";
+      "a switch with a `subnet` has `dns-domain` and `dns-servers`; define other records as [dns.NAME]";
   static const std::string kQos =
-      "QoS rules belong to a switch, as [switches.ls1.qos.NAME]; define a meter as [meters.NAME]";
+      "set `rate-limit` on a port, or define [switches.ls1.qos.NAME] or [meters.NAME]";
   const std::vector<OtherWords> things = {
       {.table = "*",
        .words =
@@ -33,14 +35,14 @@ void add_what_is_not_there(std::vector<OtherWords>& list) {
            "gateway-chassis distributed-gateway",
        .why = kRouters},
       {.table = "*",
-       .words = "acl acls security-group security-groups firewall network-policy policies port-group "
+       .words = "acl acls security-group firewall network-policy policies port-group "
                 "port-groups address-set address-sets",
        .why = kAcls},
       {.table = "*", .words = "nat snat dnat masquerade floating-ip floating-ips external-ip", .why = kNat},
       {.table = "*", .words = "load-balancer load-balancers lb lbs vip vips", .why = kBalancers},
       {.table = "*", .words = "dhcp dhcp4 dhcp6 dhcp-options", .why = kDhcp},
       {.table = "*", .words = "dns dns-servers nameservers dns-nameservers", .why = kDns},
-      {.table = "*", .words = "qos bandwidth rate-limit meter meters", .why = kQos},
+      {.table = "*", .words = "qos bandwidth meter meters", .why = kQos},
       {.table = "*",
        .words = "bgp ext-connection asn-range asn vrf frr",
        .why = "BGP settings belong in a node's `bgp` table, such as bgp = { interfaces = [\"eth2\"] }, or in "
@@ -121,7 +123,7 @@ void add_words_of_the_top(std::vector<OtherWords>& list) {
        .write = "[nodes.n1]\nservices = [\"central\", \"chassis\", \"switch\"]"},
       {.table = "",
        .words = "vlan localnet physical-network provider-network",
-       .why = "a physical network is attached through a switch port with type = \"localnet\""},
+       .why = "set `physnet` and `vlan` on a switch, or on a router's uplink"},
       {.table = "", .words = "user username login ansible-user", .write = "[ssh]\nuser = \"root\""},
       {.table = "", .words = "centrals database databases raft", .write = "[central]\ncount = 3"},
       {.table = "",
@@ -297,22 +299,22 @@ void add_words_of_nodes(std::vector<OtherWords>& list) {
 
 void add_words_of_networks(std::vector<OtherWords>& list) {
   const std::vector<OtherWords> words = {
+      {.table = "switches", .words = "subnets cidr network prefix", .write = "subnet = \"10.0.1.0/24\""},
+      {.table = "switches", .words = "gateway-ip", .write = "gateway = \"10.0.1.1\""},
       {.table = "switches",
-       .words =
-           "subnet subnets cidr network prefix gateway gateway-ip allocation-pool allocation-pools ip-range",
-       .write = kPort,
-       .why = "a switch has no subnet; set the addresses on its ports"},
+       .words = "allocation-pool allocation-pools ip-range",
+       .write = "pool = \"10.0.1.100-10.0.1.199\""},
+      {.table = "switches", .words = "vlan-id tag", .write = "vlan = 100"},
       {.table = "switches",
-       .words = "vlan vlan-id tag localnet physical-network provider-network network-type",
-       .why = "a physical network is attached through a port with type = \"localnet\", whose `tag-request` "
-              "is the VLAN"},
+       .words = "localnet physical-network provider-network network-type",
+       .write = "physnet = \"public\""},
       {.table = "switches",
        .words = "name",
        .why = "remove it: the name is in the table header, such as [switches.ls1]"},
-      {.table = "switches", .words = "mtu", .write = "[workloads.vm1]\nmtu = 1400"},
       {.table = "switches.ports",
-       .words = "ip ips ip-address fixed-ip fixed-ips mac mac-address macs address",
-       .write = "addresses = [\"02:ac:10:ff:00:11 172.16.255.11\"]"},
+       .words = "ips ip-address fixed-ip fixed-ips address",
+       .write = "ip = \"172.16.255.11\""},
+      {.table = "switches.ports", .words = "mac-address macs", .write = "mac = \"02:ac:10:ff:00:11\""},
       {.table = "switches.ports",
        .words = "security port-security-enabled spoof-check anti-spoofing",
        .write = "port-security = true"},

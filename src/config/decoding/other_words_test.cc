@@ -110,8 +110,8 @@ TEST(OtherWords, keep_the_value_that_somebody_wrote) {
   EXPECT_EQ(help("[workloads.vm1]", "host = \"n3\""), "write node = \"n3\"");
   EXPECT_EQ(help("[nodes.n1]", "ip = \"192.0.2.7\""), "write address = \"192.0.2.7\"");
   EXPECT_EQ(help("[nodes.n1.encap]", "type = \"vxlan\""), "write types = [\"vxlan\"]");
-  EXPECT_EQ(help("[switches.ls1.ports.vm1]", "mac = \"02:ac:10:ff:00:12\""),
-            "write addresses = [\"02:ac:10:ff:00:12\"]");
+  EXPECT_EQ(help("[switches.ls1.ports.vm1]", "mac-address = \"02:ac:10:ff:00:12\""),
+            "write mac = \"02:ac:10:ff:00:12\"");
   EXPECT_EQ(help("[ssh]", "ssh-port = 2222"), "write port = 2222");
   EXPECT_EQ(help("[ssh]", "ssh-port = 0"), "write port = 22");
   // What would be no value of it is not repeated, nor is what may be a secret.
