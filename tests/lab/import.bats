@@ -68,7 +68,7 @@ import() { kiln import --force --ssh-known-hosts "$(lab path)/known_hosts" --ssh
   grep -q '^services = \["central", "chassis", "switch"\]$' hand.toml
   grep -q '^\[nodes.box4.bridges.br-ex\]$' hand.toml
   grep -q '^\[switches.web.ports.a\]$' hand.toml
-  grep -q '^# .*port `web-lr` of web (type router)' hand.toml
+  grep -A5 '^\[switches.web.ports.lr\]$' hand.toml | grep -q '^type = "router"$'
   grep -q '^\[routers.lr.ports.web\]$' hand.toml
   run ! grep 'row of Logical_Router' hand.toml
 }
@@ -78,7 +78,9 @@ import() { kiln import --force --ssh-known-hosts "$(lab path)/known_hosts" --ssh
   changes > seen
   [ "$(grep -E '^(logical-switch|logical-switch-port|bridge)/' seen)" = "$(printf '%s\n' 'bridge/box4/br-ex kiln-owner None hand:bridge/box4/br-ex' \
     'bridge/box4/br-int kiln-owner None hand:bridge/box4/br-int' \
-    'logical-switch/web kiln-owner None hand:logical-switch/web' 'logical-switch-port/web/a kiln-owner None hand:logical-switch-port/web/a')" ] ||
+    'logical-switch/web kiln-owner None hand:logical-switch/web' 'logical-switch-port/web/a kiln-owner None hand:logical-switch-port/web/a' \
+    'logical-switch-port/web/lr kiln-keys  options:router-port' \
+    'logical-switch-port/web/lr kiln-owner None hand:logical-switch-port/web/lr')" ] ||
     { cat seen; false; }
   on n4 sh -c 'ovn-nbctl -f csv --columns=_uuid,name,mac,networks list Logical_Router_Port; ovn-nbctl -f csv --columns=_uuid,name,addresses,type list Logical_Switch_Port | sort' > before
   apply
