@@ -24,6 +24,7 @@ kiln_layer(config RANK 4
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
   DEPENDS base ovsdb pki model match catalog rows
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
+  TEST_LINK GTest::gmock
   TESTS
     advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc user_text_test.cc
     checks/check_encap_test.cc checks/logical_network_test.cc

@@ -32,7 +32,7 @@ setup() { the_file; }
 
 # serve NAMESPACE PORT: answers each connection with the namespace's name and the client's address.
 serve() {
-  on n3 systemd-run --quiet --unit "serve-$1" ip netns exec "$1" perl -MIO::Socket::INET -e '$SIG{PIPE} = "IGNORE";
+  on n3 systemd-run --quiet --expand-environment=no --unit "serve-$1" ip netns exec "$1" perl -MIO::Socket::INET -e '$SIG{PIPE} = "IGNORE";
     my @a = @ARGV; my $server = IO::Socket::INET->new(LocalPort => shift @a, Listen => 64, ReuseAddr => 1) or die;
     while (1) { my $client = $server->accept or next; print $client join(" ", @a, $client->peerhost), "\n" }' "$2" "$1"
 }
