@@ -128,9 +128,16 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
 }
 
 @test "an overlap at a host that forwards packets is found" {
-  printf '[routers.edge.routes.vpn]\nip-prefix = "192.168.50.0/24"\nnexthop = "10.0.2.22"\n' >> "$file"
-  printf '[routers.edge.policies.divert]\npriority = 10\nmatch = "ip4.dst == 10.0.1.13"\n' >> "$file"
-  printf 'action = "reroute"\nnexthops = ["10.0.2.22"]\n' >> "$file"
+  cat >> "$file" << 'TOML'
+[routers.edge.routes.vpn]
+ip-prefix = "192.168.50.0/24"
+nexthop = "10.0.2.22"
+[routers.edge.policies.divert]
+priority = 10
+match = "ip4.dst == 10.0.1.13"
+action = "reroute"
+nexthops = ["10.0.2.22"]
+TOML
   acl db ssh to-lport 1000 'outport == @db && tcp.dst == 22' allow-related
   acl db out from-lport 5 'inport == @db && tcp.dst == 23' allow-related
   acl db closed from-lport 5 'inport == @db && ip' drop
