@@ -53,7 +53,7 @@ prints() { "${@:2}" | grep -x "$1"; }
   cp "$root/examples/cloud.toml" "$file"
   run -0 kiln test --down n1
   shows "moved from n1 to n2"
-  run -1 kiln trace web/web1 db/db1 tcp/22
+  run -0 kiln trace web/web1 db/db1 tcp/22
   shows "ingress default of security group db*kiln.toml:$(grep -n 'tcp = 5432 }' "$file" | cut -d: -f1)"
 }
 

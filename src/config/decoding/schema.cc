@@ -53,8 +53,10 @@ class SchemaWriter {
     if (field.of_numbers) {
       Json numbers;
       for (const Field& key : field.keys)
-        numbers[std::string(key.name)] = {
-            {"type", "integer"}, {"minimum", key.minimum}, {"maximum", key.maximum}};
+        numbers[std::string(key.name)] = {{"description", field.doc},
+                                          {"type", "integer"},
+                                          {"minimum", key.minimum},
+                                          {"maximum", key.maximum}};
       add(field, {{"type", "object"}, {"additionalProperties", false}, {"properties", numbers}});
       return;
     }
