@@ -37,28 +37,35 @@ bool names_port(const match::Comparison& comparison, const Port& port) {
   });
 }
 
+/// Evaluates the operators of a match. `test` judges a comparison, and `unknown` is the result of any other
+/// leaf.
+template <typename Test>
+bool evaluate_operators(const match::Expression& expression, bool negated, bool unknown, const Test& test) {
+  using enum match::Expression::Kind;
+  if (expression.kind == boolean) return expression.truth != negated;
+  if (expression.kind == comparison) return test(expression.comparison, negated);
+  if (expression.kind == negation)
+    return evaluate_operators(expression.operands.front(), !negated, unknown, test);
+  if (expression.kind != all && expression.kind != any) return unknown;
+  const auto is_true = [&](const match::Expression& operand) {
+    return evaluate_operators(operand, negated, unknown, test);
+  };
+  return (expression.kind == all) != negated ? std::ranges::all_of(expression.operands, is_true)
+                                             : std::ranges::any_of(expression.operands, is_true);
+}
+
 }  // namespace
 
 bool Matcher::may_match(const match::Expression& expression, const Packet& packet, bool negated) const {
-  using enum match::Expression::Kind;
-  if (expression.kind == boolean) return expression.truth != negated;
-  if (expression.kind == comparison) return may_hold(expression.comparison, packet, negated);
-  if (expression.kind == negation) return may_match(expression.operands.front(), packet, !negated);
-  if (expression.kind != all && expression.kind != any) return true;
-  const auto may = [&](const match::Expression& operand) { return may_match(operand, packet, negated); };
-  return (expression.kind == all) != negated ? std::ranges::all_of(expression.operands, may)
-                                             : std::ranges::any_of(expression.operands, may);
+  return evaluate_operators(expression, negated, true, [&](const match::Comparison& leaf, bool is_negated) {
+    return may_hold(leaf, packet, is_negated);
+  });
 }
 
 bool Matcher::must_match(const match::Expression& expression, const Packet& packet, bool negated) const {
-  using enum match::Expression::Kind;
-  if (expression.kind == boolean) return expression.truth != negated;
-  if (expression.kind == comparison) return must_hold(expression.comparison, packet, negated);
-  if (expression.kind == negation) return must_match(expression.operands.front(), packet, !negated);
-  if (expression.kind != all && expression.kind != any) return false;
-  const auto must = [&](const match::Expression& operand) { return must_match(operand, packet, negated); };
-  return (expression.kind == all) != negated ? std::ranges::all_of(expression.operands, must)
-                                             : std::ranges::any_of(expression.operands, must);
+  return evaluate_operators(expression, negated, false, [&](const match::Comparison& leaf, bool is_negated) {
+    return must_hold(leaf, packet, is_negated);
+  });
 }
 
 bool Matcher::may_match_only(const match::Expression& expression, const Packet& one, const Packet& other,

@@ -251,8 +251,7 @@ Result<> Prober::send_round(const std::vector<Attempt*>& attempts) {
     failed.front()->undecided = true;
     failed.front()->reason =
         "the path has more steps of NAT and connection tracking than the sandbox's datapath can follow on "
-        "one "
-        "chassis; check it between workloads with `kiln verify`";
+        "one chassis; check it between workloads with `kiln verify`";
     return {};
   }
   const auto middle = failed.begin() + (std::ssize(failed) / 2);

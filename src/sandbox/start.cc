@@ -47,9 +47,11 @@ class Startup {
                                   "--ovnsb-db=" + sandbox_.remote(Database::southbound)}));
     KILN_TRY(start_switch());
     // ovn-controller 23.03 crashes if the southbound database has no SB_Global row.
-    KILN_TRY(wait_for_first_nb_cfg("ovn-northd to fill the southbound database", *southbound, "SB_Global"));
+    KILN_TRY(wait_for_row("ovn-northd to fill the southbound database", *southbound,
+                          {"SB_Global", {{"nb_cfg", "==", 1}}, {"nb_cfg"}}));
     KILN_TRY(start("ovn-controller", {sandbox_.remote(Database::open_vswitch)}));
-    return wait_for_first_nb_cfg("the chassis to register", *southbound, "Chassis_Private");
+    return wait_for_row("the chassis to register", *southbound,
+                        {"Chassis_Private", {{"nb_cfg", "==", 1}}, {"nb_cfg"}});
   }
 
   /// Starts only a chassis, which joins the databases of `central`.
@@ -61,11 +63,8 @@ class Startup {
     KILN_TRY(start("ovn-controller", {sandbox_.remote(Database::open_vswitch)}));
     KILN_TRY_ASSIGN(const auto southbound,
                     ovsdb::Client::connect(central.socket(Database::southbound), kStartTimeout));
-    return wait_until("the chassis " + name + " to register", [&] {
-      const auto rows = southbound->transact(
-          "OVN_Southbound", {ovsdb::Select{"Chassis", {{"name", "==", name}}, {"name"}}}, kStartTimeout);
-      return rows && !rows->front().rows.empty();
-    });
+    return wait_for_row("the chassis " + name + " to register", *southbound,
+                        {"Chassis", {{"name", "==", name}}, {"name"}});
   }
 
  private:
@@ -79,11 +78,10 @@ class Startup {
     });
   }
 
-  Result<> wait_for_first_nb_cfg(const std::string& what, ovsdb::Client& southbound,
-                                 const std::string& table) const {
+  Result<> wait_for_row(const std::string& what, ovsdb::Client& southbound,
+                        const ovsdb::Select& select) const {
     return wait_until(what, [&] {
-      const auto rows = southbound.transact(
-          "OVN_Southbound", {ovsdb::Select{table, {{"nb_cfg", "==", 1}}, {"nb_cfg"}}}, kStartTimeout);
+      const auto rows = southbound.transact("OVN_Southbound", {select}, kStartTimeout);
       return rows && !rows->front().rows.empty();
     });
   }
