@@ -401,4 +401,17 @@ Recovery plan_recovery(const Desired& desired, const Facts& facts, Database data
   return RecoveryPlanning(desired, facts, database, forgotten).run();
 }
 
+bool has_same_outcome(const Recovery& approved, const Recovery& now) {
+  if (!now.refusals.empty() || now.apply_only != approved.apply_only ||
+      now.cluster_id != approved.cluster_id || now.lost != approved.lost)
+    return false;
+  if (!std::ranges::is_permutation(now.survivors, approved.survivors, {}, &Survivor::node, &Survivor::node))
+    return false;
+  if (now.survivors.empty()) return true;
+  const Survivor& kept = now.survivors.front();
+  const Survivor& shown = approved.survivors.front();
+  return kept.node == shown.node && kept.refused == shown.refused &&
+         std::tie(kept.term, kept.index) >= std::tie(shown.term, shown.index);
+}
+
 }  // namespace kiln::planner

@@ -49,4 +49,8 @@ std::vector<Probe> recovery_probes(const Desired& desired, Database database);
 Recovery plan_recovery(const Desired& desired, const Facts& facts, Database database,
                        const std::vector<std::string>& forgotten = {});
 
+/// Whether `now` keeps and loses what `approved` said it would. A leader without a majority still appends the
+/// writes of its clients, and daemons start and stop, so the logs may have grown and the steps may differ.
+bool has_same_outcome(const Recovery& approved, const Recovery& now);
+
 }  // namespace kiln::planner

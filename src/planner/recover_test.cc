@@ -475,5 +475,39 @@ TEST_F(RecoverOfFive, what_is_left_to_join_is_an_applys) {
   EXPECT_EQ(refusals(), "OVN_Northbound still has a majority, so there is nothing to recover");
 }
 
+TEST_F(RecoverOfThree, an_approval_holds_while_clients_write_and_daemons_start) {
+  refused(1, "error reading record 101");
+  refused(2, "error reading record 60");
+  const Recovery approved = plan();
+  ASSERT_EQ(approved.survivors.front().node, "n3");
+  holds(3, 5, 122);
+  EXPECT_TRUE(has_same_outcome(approved, plan()));
+  facts_.set({"n1", AppctlLook{"ovn-northd", "status"}}, Seen{TextSeen{"Status: standby"}});
+  EXPECT_NE(plan().plan, approved.plan);
+  EXPECT_TRUE(has_same_outcome(approved, plan()));
+}
+
+TEST_F(RecoverOfFive, an_approval_ends_when_other_data_would_be_kept_or_lost) {
+  const Recovery approved = plan();
+  ASSERT_EQ(approved.survivors.front().node, "n4");
+  const std::set<std::string> five = {address_of(1), address_of(2), address_of(3), address_of(4),
+                                      address_of(5)};
+  const auto holds_after = [&](const auto& change) {
+    const Facts before = facts_;
+    change();
+    const bool same = has_same_outcome(approved, plan());
+    facts_ = before;
+    return same;
+  };
+  EXPECT_TRUE(holds_after([&] { holds(4, 6, 121, kCluster, five); }));
+  EXPECT_FALSE(holds_after([&] { holds(1, 5, 122, kCluster, five); })) << "another survivor is ahead";
+  EXPECT_FALSE(holds_after([&] { empty_disk(1); })) << "one more member is lost";
+  EXPECT_FALSE(holds_after([&] { silent(1); })) << "a member may come back";
+  EXPECT_FALSE(holds_after([&] {
+    holds(1, 5, 100, kCluster, five);
+    holds(4, 5, 110, kCluster, five);
+  })) << "the kept log is shorter";
+}
+
 }  // namespace
 }  // namespace kiln::planner

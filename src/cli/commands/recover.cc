@@ -61,13 +61,14 @@ ExitCode make_anew(const Wanted& wanted, const Arguments& arguments, World& worl
   if (const auto held = engine::take_turn(recovery.plan, desired, policy, session, terminal))
     return terminal.end(*held);
   // While somebody was asked, or another run was at work, the members may have become others.
-  if (const planner::Recovery now = plan(); !(now == recovery)) {
+  const planner::Recovery now = plan();
+  if (!planner::has_same_outcome(recovery, now)) {
     screen.error(now.refusals.empty() ? "the members changed in the meantime: run `kiln recover` again"
                                       : render::refusals_text(now, database),
                  "nothing was changed");
     return now.refusals.empty() ? ExitCode::stale : ExitCode::gate_closed;
   }
-  const Report report = engine::run_steps(recovery.plan, desired, policy.command, session, terminal);
+  const Report report = engine::run_steps(now.plan, desired, policy.command, session, terminal);
   if (all_done(report.steps)) return ExitCode::done;
   const ExitCode code = terminal.end(report);
   return code == ExitCode::done ? ExitCode::partly : code;
