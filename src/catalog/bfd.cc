@@ -19,11 +19,14 @@ const RowKind& bfd() {
                 .example = "upstream"},
       .keys =
           {{.field = {.name = "logical-port",
-                      .doc = "BFD.logical_port: the name in OVN of the router port that runs the session.",
+                      .doc = "BFD.logical_port: the name in OVN of the router port that runs the session. "
+                             "The port must be in the configuration.",
                       .format = Format::northbound_name,
                       .example = R"("r1-outside")",
                       .required = true},
-            .column = "logical_port"},
+            .column = "logical_port",
+            // ovn-northd 26.03 crashes on a session whose port does not exist.
+            .requires_named = logical_router_port},
            {.field = {.name = "dst-ip",
                       .doc = "BFD.dst_ip: the address of the peer.",
                       .format = Format::ip,

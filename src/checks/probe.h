@@ -89,7 +89,7 @@ struct Hop {
   bool drops = false;
   std::string origin = {};  ///< the shorthand that generated the row, or ""
 
-  /// "ACL db/default", or "ACL db/ingress.drop [ingress default of security group db]".
+  /// "ACL db/default", or "ACL db/ingress.drop [security group db]".
   std::string title() const { return kind + ' ' + name + (origin.empty() ? "" : " [" + origin + ']'); }
   bool operator==(const Hop&) const = default;
 };

@@ -63,6 +63,8 @@ struct RowKey {
   bool never_absent = false;
   /// The inverse of `derived`, as far as it has one: sets the other keys that the column depends on.
   void (*recover)(const ovsdb::Value& column, RowSpec& row) = nullptr;
+  /// The key holds the name in OVN of a row of this kind, which must exist for as long as this row does.
+  const RowKind& (*requires_named)() = nullptr;
 
   bool is_map() const { return std::holds_alternative<TextMap>(otherwise); }
   bool refers_to_one() const { return refers_to && std::holds_alternative<std::string>(otherwise); }

@@ -65,6 +65,8 @@ struct Change {
   Span span;
   Reason reason = {};  ///< for defer
   bool waits = false;  ///< for defer: it needs another that is put off, and has that one's reason
+  /// The shorthand that generated the resource, such as "security group web". Not part of the plan's id.
+  std::string shorthand = {};
   bool operator==(const Change&) const = default;
 
   /// The node that it is about: also of what the northbound remembers of a node, though that is a row of the

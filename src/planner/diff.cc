@@ -64,6 +64,7 @@ Change change_of(const resources::Resource& resource, const Facts& facts) {
   change.host = resource.host();
   change.span = resource.span();
   std::visit(Compare{resource, resource.wanted(), change}, resource.observe(facts));
+  if (change.verb != Verb::none) change.shorthand = resource.shorthand();
   return change;
 }
 

@@ -263,6 +263,7 @@ std::string changes_html(const Plan& plan) {
   for (const Change& change : plan.changes) {
     std::vector<std::string> notes;
     if (change.span.known()) notes.push_back(fmt::format("{}:{}", change.span.file.text(), change.span.line));
+    if (!change.shorthand.empty()) notes.push_back(change.shorthand);
     if (std::string origin = origin_text(plan, change); !origin.empty()) notes.push_back(std::move(origin));
     const std::string title =
         change_title_html(change.verb, change.id) + ' ' + element("small", markup_text(join(notes, ", ")));

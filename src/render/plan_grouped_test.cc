@@ -140,6 +140,26 @@ TEST(GroupedPlan, gives_a_reason_for_deferring_once_if_only_the_node_differs) {
               HasSubstr("Deferred:\n  n1..n50  ! chassis\n      deferred: <node> cannot reach cn1\n\n"));
 }
 
+TEST(GroupedPlan, names_the_shorthand_that_generated_the_rows) {
+  Plan plan = first_plan(numbered(50));
+  const auto generate = [&](const ResourceId& id, const std::string& shorthand) {
+    add(plan, kCluster, id, Verb::create, "write 1 row");
+    plan.changes.back().shorthand = shorthand;
+  };
+  generate({"acl", "db/egress.all"}, "security group db");
+  generate({"acl", "db/ingress.drop"}, "security group db");
+  generate({"port-group", "db"}, "security group db");
+  EXPECT_THAT(shown(plan), HasSubstr("+ security group db (2 acl, 1 port-group)\n"));
+  EXPECT_THAT(shown(plan, 50, false, true),
+              HasSubstr("\n  security group db:\n  + cluster  acl/db/egress.all"));
+  EXPECT_EQ(plan_json(plan, {}).at("changes").back().at("shorthand"), "security group db");
+
+  for (int number = 0; number < 100; ++number)
+    generate({"nat", fmt::format("edge/ip{}", number)}, fmt::format("floating IP {}", number));
+  EXPECT_THAT(shown(plan), HasSubstr("+ nat: edge/ip0..edge/ip99\n"));
+  EXPECT_THAT(shown(plan, 50, false, true), HasSubstr("\n  floating IP 99:\n"));
+}
+
 TEST(PlanRisks, name_every_deletion_however_many_there_are) {
   Plan plan = first_plan(numbered(50));
   for (int number = 0; number < 60; number += 2)

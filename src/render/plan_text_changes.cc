@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -120,6 +122,7 @@ struct Run {
   std::string kind;
   Verb verb{};
   std::vector<const Change*> changes;
+  std::string shorthand = {};  ///< set in the first run of a shorthand's changes
 
   bool has_heading(bool verbose) const {
     return !verbose && changes.size() >= kSeveral && (verb == Verb::create || verb == Verb::remove);
@@ -142,6 +145,16 @@ std::vector<Run> runs_of(const std::vector<const Change*>& changes) {
   std::ranges::stable_sort(runs, [&](const Run& left, const Run& right) {
     return rank(left) != rank(right) ? rank(left) < rank(right) : natural_less(left.host, right.host);
   });
+  return runs;
+}
+
+std::vector<Run> runs_by_shorthand(const ChangeList& changes, bool all) {
+  std::vector<Run> runs;
+  for (const auto& [shorthand, generated] : changes_by_shorthand(changes, all)) {
+    std::vector<Run> own = runs_of(generated);
+    if (!own.empty()) own.front().shorthand = shorthand;
+    std::ranges::move(own, std::back_inserter(runs));
+  }
   return runs;
 }
 
@@ -245,6 +258,18 @@ ChangeList change_list(const std::vector<Change>& changes) {
   return list;
 }
 
+std::vector<ChangesOfShorthand> changes_by_shorthand(const ChangeList& changes, bool all) {
+  constexpr std::size_t kMostShorthands = 24;
+  std::map<std::string, ChangeList> by_shorthand{{"", {}}};
+  for (const Change* change : changes) by_shorthand[change->shorthand].push_back(change);
+  if (!all && by_shorthand.size() > kMostShorthands + 1) return {{.shorthand = "", .changes = changes}};
+  std::vector<ChangesOfShorthand> groups;
+  for (auto& [shorthand, generated] : by_shorthand)
+    groups.push_back({.shorthand = shorthand, .changes = std::move(generated)});
+  std::ranges::stable_sort(groups | std::views::drop(1), natural_less, &ChangesOfShorthand::shorthand);
+  return groups;
+}
+
 std::string differences_text(const Change& change, const Style& style, bool verbose) {
   std::string text;
   if (change.verb == Verb::replace && !change.why.empty())
@@ -265,7 +290,7 @@ std::string listed_changes_text(const ChangeList& changes, const Answers& answer
       made.push_back(change);
     else if (verbose || std::ranges::find(answers.silent, change->host) == answers.silent.end())
       deferred.push_back(change);
-  const std::vector<Run> runs = runs_of(made);
+  const std::vector<Run> runs = runs_by_shorthand(made, verbose || full);
   const std::vector<PutOff> groups = put_off(deferred);
   std::size_t host = 0;
   for (const Run& run : runs) host = std::max(host, width_of(host_text(run.host)));
@@ -281,6 +306,7 @@ std::string listed_changes_text(const ChangeList& changes, const Answers& answer
   columns = fit(columns, style);
   std::string text;
   for (const Run& run : runs) {
+    if (!run.shorthand.empty()) text += hanging("  ", one_line(run.shorthand) + ':', style, Tone::strong);
     const std::size_t total = run.changes.size();
     const std::size_t shown = verbose || full ? total : std::min(total, kShownOfAKind);
     if (run.has_heading(verbose))

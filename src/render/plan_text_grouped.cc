@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "base/text.h"
 #include "render/host_rows.h"
 #include "render/line.h"
 #include "render/plan_text_parts.h"
@@ -63,6 +64,22 @@ void add_change_rows(const ChangeList& changes, const std::string& note, const s
     rows.push_back({std::move(one.hosts), one.text + note, changes.front()->verb, below});
 }
 
+/// One row for each shorthand, with the number of resources of each kind that it generates.
+void add_creation_rows(const ChangeList& changes, std::vector<HostRow>& rows) {
+  for (const auto& [shorthand, generated] : changes_by_shorthand(changes, false)) {
+    if (shorthand.empty()) {
+      add_change_rows(generated, "", "", rows);
+      continue;
+    }
+    std::map<std::string, std::size_t> counts;
+    for (const Change* change : generated) ++counts[change->id.kind];
+    std::vector<std::string> kinds;
+    for (const auto& [kind, count] : counts) kinds.push_back(std::to_string(count) + ' ' + kind);
+    rows.push_back(
+        {{generated.front()->host}, one_line(shorthand + " (" + join(kinds, ", ") + ')'), Verb::create});
+  }
+}
+
 void add_diff_rows(const ChangeList& changes, const Style& style, std::vector<HostRow>& rows) {
   std::map<std::string, std::size_t> diffs_of_kind;
   ChangeList others;
@@ -102,7 +119,7 @@ std::string grouped_changes_text(const ChangeList& changes, const Answers& answe
   add_change_rows(by_verb[Verb::remove], "", "", rows);
   add_diff_rows(by_verb[Verb::replace], style, rows);
   add_diff_rows(by_verb[Verb::update], style, rows);
-  add_change_rows(by_verb[Verb::create], "", "", rows);
+  add_creation_rows(by_verb[Verb::create], rows);
   sort_by_hosts(rows);
   return host_rows_text(rows, answers, 2, style);
 }

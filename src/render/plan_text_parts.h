@@ -61,4 +61,13 @@ std::vector<ChangesOfOrigin> changes_by_origin(const Plan& plan, const ChangeLis
 /// "3 changes, 1 deferred"
 std::string verdict_text(const Plan& plan);
 
+/// Changes that one shorthand of the configuration generated.
+struct ChangesOfShorthand {
+  std::string shorthand;
+  ChangeList changes;
+};
+/// The first group has no shorthand and may be empty. It has all changes if there are too many shorthands to
+/// list, unless `all` is set.
+std::vector<ChangesOfShorthand> changes_by_shorthand(const ChangeList& changes, bool all);
+
 }  // namespace kiln::render

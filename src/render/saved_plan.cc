@@ -61,6 +61,7 @@ Change read_change(const Fields& fields) {
     change.waits = fields.at("waits").flag();
   }
   change.span = read_span(fields.at("span"));
+  if (fields.has("shorthand")) change.shorthand = fields.at("shorthand").line();
   for (const Fields& attribute : fields.at("attributes").items())
     change.attributes.push_back({attribute.at("path").text(), read_value(attribute.at("from")),
                                  read_value(attribute.at("to")), read_span(attribute.at("span"))});

@@ -67,6 +67,8 @@ class Resource {
   virtual bool replaces(const AttributeChange& /*attribute*/) const { return false; }
   /// Where an attribute was asked for.
   virtual Span span_of(const std::string& /*attribute*/) const { return span_; }
+  /// The shorthand of the configuration that generated it, or "".
+  virtual std::string shorthand() const { return {}; }
 
  private:
   ResourceId id_;

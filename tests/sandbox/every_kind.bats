@@ -114,6 +114,32 @@ life_cycle() {
   [ "$before" = "$(kept)" ]
 }
 
+@test "no transaction of a large apply leaves a BFD session without its port" {
+  network_configured
+  cp "$file" without.toml
+  cat >> "$file" << 'TOML'
+[routers."z[1-600]".ports.out]
+networks = ["198.51.100.2/24"]
+
+[bfd-sessions."s[1-600]"]
+logical-port = "z{n}-out"
+dst-ip = "198.51.100.1"
+TOML
+  # in_order 1|-1: each session is in the step of its port or a later one (1), or an earlier one (-1).
+  in_order() {
+    kiln plan --json "$file" 2> plan.err | python3 -c '
+import json, sys
+at = {resource: number for number, step in enumerate(json.load(sys.stdin)["steps"]) for resource in step["resources"]}
+gaps = {(at[f"bfd/s{n}"] - at[f"logical-router-port/z{n}/out"]) * int(sys.argv[1]) for n in range(1, 601)}
+sys.exit(min(gaps) < 0 or max(gaps) == 0)' "$1"
+  }
+  in_order 1
+  converges apply
+  cp without.toml "$file"
+  in_order -1
+  converges apply --allow-delete 1800
+}
+
 @test "rows without external_ids are deleted only if they are managed" {
   network_configured
   cp "$file" without.toml

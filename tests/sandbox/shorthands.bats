@@ -54,7 +54,7 @@ prints() { "${@:2}" | grep -x "$1"; }
   run -0 kiln test --down n1
   shows "moved from n1 to n2"
   run -0 kiln trace web/web1 db/db1 tcp/22
-  shows "ingress default of security group db*kiln.toml:$(grep -n 'tcp = 5432 }' "$file" | cut -d: -f1)"
+  shows "db/ingress.drop*security group db*kiln.toml:$(grep -n 'tcp = 5432 }' "$file" | cut -d: -f1)"
 }
 
 @test "security groups hold across routers and through load balancers" {

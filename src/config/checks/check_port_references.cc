@@ -36,12 +36,20 @@ struct PortReferenceChecker {
       return nullptr;
     }
     const std::string intended = topology.intended_port(name, &kind);
-    diags
-        .warning("unknown-port", row.places.at(key),
-                 fmt::format("{} is `{}`, which is not in the configuration; unless that port exists in OVN, "
-                             "the {} does not work",
-                             subject, name, row.kind->one))
-        .help = intended.empty()
+    const RowKey* const described = row.kind->find_key(key);
+    Diag& diag =
+        described != nullptr && described->requires_named != nullptr
+            ? diags.error("wrong-port", row.places.at(key),
+                          fmt::format("{} is `{}`, which is not in the configuration; ovn-northd can crash "
+                                      "if that port does not exist",
+                                      subject, name))
+            : diags.warning(
+                  "unknown-port", row.places.at(key),
+                  fmt::format(
+                      "{} is `{}`, which is not in the configuration; unless that port exists in OVN, "
+                      "the {} does not work",
+                      subject, name, row.kind->one));
+    diag.help = intended.empty()
                     ? fmt::format("use the port's name in OVN, which defaults to `<{}>-<port>`", kind.on)
                     : fmt::format("did you mean `{}`?", intended);
     return nullptr;

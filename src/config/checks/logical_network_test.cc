@@ -520,6 +520,8 @@ TEST(LogicalNetwork, settings_that_exclude_or_need_each_other) {
       {kGateway + rule + "match = 'tcp.dport == 1'", "error bad-match at tcp.dport"},
       {"[bfd-sessions.a]\n" + session + "[bfd-sessions.b]\n" + session,
        R"(error duplicate-row at "10.0.1.9")"},
+      {"[bfd-sessions.a]\nlogical-port = \"edge-wbe\"\ndst-ip = \"10.0.1.9\"",
+       R"(error wrong-port at "edge-wbe")", "did you mean `edge-web`?"},
       {"[global]\noptions.max_tunid = \"1\"", R"(error conflicting-settings at "1")"},
       {"[mirrors.m]\nfilter = \"both\"\ntype = \"gre\"\nsink = \"tap\"", R"(error bad-address at "tap")"},
       {port + "type = \"external\"", R"(warning ignored-setting at "external")"},

@@ -150,13 +150,13 @@ class GroupRules {
         members_(ports_of(to, '@' + name_, group.places.self).value_or(std::vector<const RowSpec*>())) {}
 
   void add() {
-    to_.at(group_.places.at("ingress"), origin("ingress default"));
+    to_.at(group_.places.at("ingress"), origin());
     add_default("ingress");
     if (std::ranges::any_of(members_, [&](const RowSpec* port) { return needs_dhcp_replies(*port); }))
       add_acl("ingress", "ingress.dhcp", kInfrastructurePriority, kDhcpReplies, "allow");
     for (const SecurityRule& rule : group_.ingress) add_rule("ingress", rule);
 
-    to_.at(group_.places.at("egress"), origin("egress default"));
+    to_.at(group_.places.at("egress"), origin());
     if (!group_.filters_egress()) {
       add_acl("egress", "egress.all", kRulePriority, "ip", "allow-related");
       return;
@@ -168,7 +168,7 @@ class GroupRules {
   }
 
  private:
-  std::string origin(const std::string& part) const { return part + " of security group " + group_.name; }
+  std::string origin() const { return "security group " + group_.name; }
 
   /// OVN's own replies pass all ACLs, but those of another DHCP server do not.
   bool needs_dhcp_replies(const RowSpec& port) const {
@@ -234,7 +234,7 @@ class GroupRules {
     if (is_ingress) add_hairpin_sources(rule, peers);
     std::string match = peers.term(is_ingress ? "src" : "dst");
     if (!services.terms.empty()) match += " && " + any_of_terms(services.terms);
-    to_.at(rule.places.self, origin(side + " rule"));
+    to_.at(rule.places.self, origin());
     if (RowSpec* acl = add_acl(side, name, kRulePriority, match, "allow-related"); acl && rule.log)
       log(*acl, "info");
   }

@@ -45,12 +45,30 @@ void add_managed_referrers(const Context& context, const RowKind& kind, const Ro
   for (const auto& [name, uuid] : owned.unwanted) add(name, uuid);
 }
 
+void add_referrers_by_name(const Context& context, const RowKind& kind, const RowKey& key,
+                           const RowsSeen& seen, Referrers& found) {
+  const RowKind& target = key.requires_named();
+  const RowsSeen* targets = rows_seen(context.facts, target);
+  if (targets == nullptr) return;
+  std::map<std::string, Uuid> leaving;  // by name
+  for (const auto& [name, uuid] : rows_in(context, target).unwanted)
+    leaving.emplace(column(targets->rows().at(uuid), target.name_column).as_string().value_or(""), uuid);
+  for (const auto& [name, uuid] : rows_in(context, kind).unwanted) {
+    const auto named = leaving.find(column(seen.rows().at(uuid), key.column).as_string().value_or(""));
+    if (named != leaving.end())
+      found.managed[named->second].push_back({.resource = {.kind = kind.name, .name = name},
+                                              .reason = "a " + std::string(kind.one) + " still names it"});
+  }
+}
+
 const Referrers& referrers_of(const Context& context, const RowKind& target) {
   const auto find = [&] {
     Referrers found;
     for (const RowKind* kind : catalog::row_kinds()) {
       const RowsSeen* seen = rows_seen(context.facts, *kind);
       for (const RowKey& key : kind->keys) {
+        if (seen != nullptr && key.requires_named != nullptr && &key.requires_named() == &target)
+          add_referrers_by_name(context, *kind, key, *seen, found);
         if (seen == nullptr || key.refers_to == nullptr || &key.refers_to() != &target) continue;
         if (key.strong || context.desired.connects_directly())
           add_unmanaged_referrers(context, *kind, key, *seen, found);
@@ -75,6 +93,25 @@ std::vector<Need> strong_referrers(const Context& context, const RowKind& kind, 
   const std::map<Uuid, std::vector<Need>>& managed = referrers_of(context, kind).managed;
   const auto found = managed.find(row);
   return found == managed.end() ? std::vector<Need>() : found->second;
+}
+
+std::vector<Need> named_rows(const Context& context, const RowSpec& spec) {
+  struct KeysByName : std::map<std::string, std::string> {};
+  std::vector<Need> needs;
+  for (const RowKey& key : spec.kind->keys) {
+    if (key.requires_named == nullptr) continue;
+    const RowKind& target = key.requires_named();
+    const auto index = [&] {
+      KeysByName keys;
+      for (const auto& [name, row] : context.desired.rows_of(target)) keys.emplace(row.row_name(), name);
+      return keys;
+    };
+    const KeysByName& keys = *context.cached<KeysByName>(index, target.name);
+    if (const auto found = keys.find(spec.text(key.field.name)); found != keys.end())
+      needs.push_back({.resource = {.kind = target.name, .name = found->second},
+                       .reason = "the " + std::string(target.called) + " that it names must exist first"});
+  }
+  return needs;
 }
 
 }  // namespace kiln::resources

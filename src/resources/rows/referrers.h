@@ -18,7 +18,10 @@ struct Context;
 /// counts only in a database that kiln does not run.
 std::string why_referenced(const Context& context, const RowKind& kind, const Uuid& row);
 
-/// The managed rows that must drop their strong reference first.
+/// The managed rows that must first drop their strong reference, or the name (RowKey::requires_named).
 std::vector<Need> strong_referrers(const Context& context, const RowKind& kind, const Uuid& row);
+
+/// The rows of the configuration that `spec` requires by their name in OVN.
+std::vector<Need> named_rows(const Context& context, const RowSpec& spec);
 
 }  // namespace kiln::resources

@@ -14,6 +14,7 @@
 #include "resources/rows/newer_values.h"
 #include "resources/rows/owned.h"
 #include "resources/rows/references.h"
+#include "resources/rows/referrers.h"
 #include "resources/rows/rows.h"
 #include "resources/steps.h"
 #include "rows/columns.h"
@@ -37,6 +38,7 @@ struct Rare {
   ovsdb::Row required_children;         ///< of a new row: the columns that must not be empty
   ovsdb::Transaction children_inserts;  ///< the rows in those columns
   ovsdb::Transaction joins;             ///< of a new row: adds it to the groups that filter its traffic
+  std::vector<Need> named;
   bool made_with_parent = false;
 };
 
@@ -86,6 +88,8 @@ class WantedRow : public Resource {
       if (row_) find_place(context);
       if (kind_.required_by_parent && on && !row_of(context, *on)) own_rare().made_with_parent = true;
     }
+    if (std::vector<Need> named = named_rows(context, spec); !named.empty())
+      own_rare().named = std::move(named);
     find_refusal(context);
     if (!row_) {
       find_ignored_keys({});
@@ -114,7 +118,7 @@ class WantedRow : public Resource {
   }
 
   std::vector<Need> needs() const override {
-    std::vector<Need> needs;
+    std::vector<Need> needs = rare().named;
     if (kind_.parent)
       needs.push_back({{kind_.parent().name, spec_.parent}, kind_.needs_parent});
     else
@@ -200,6 +204,8 @@ class WantedRow : public Resource {
     if (colon < attribute.size()) written += '.' + attribute.substr(colon + 1);
     return spec_.places.at(written);
   }
+
+  std::string shorthand() const override { return spec_.origin; }
 
  private:
   const Rare& rare() const { return rare_ ? *rare_ : common_->usual; }
