@@ -21,9 +21,13 @@ const Transact* rows_of(const Step& step) {
   return std::get_if<Transact>(&step.actions.front());
 }
 
+/// A wait for a row to exist does not count: it sees the inserts of its own transaction, which keep their
+/// place.
 bool waits(const ovsdb::Transaction& transaction) {
-  return std::ranges::any_of(
-      transaction, [](const auto& operation) { return std::holds_alternative<ovsdb::Wait>(operation); });
+  return std::ranges::any_of(transaction, [](const auto& operation) {
+    const auto* wait = std::get_if<ovsdb::Wait>(&operation);
+    return wait != nullptr && (wait->equal || !wait->rows.empty());
+  });
 }
 
 /// How many transactions at least come before that of each step of rows. One row may refer to another of the

@@ -39,6 +39,13 @@ bool creates_port(const Change& change) {
   return change.verb == Verb::create && change.id.kind == catalog::logical_switch_port().name;
 }
 
+/// ACLs apply to a port by its switch and its name, so neither may change before or after them.
+bool moves_port(const Change& change) {
+  const RowKind& port = catalog::logical_switch_port();
+  return change.verb == Verb::update && change.id.kind == port.name &&
+         (change.touches(port.on) || change.touches("name"));
+}
+
 /// The change that a step of rows makes.
 const Change& change_of_step(const Step& step, const std::vector<Change>& changes) {
   return *std::ranges::lower_bound(changes, step.resources.front(), {}, &Change::id);
@@ -65,13 +72,16 @@ std::optional<SecurityPhases> security_phases(StepGraph& graph, const std::vecto
   std::unordered_map<std::size_t, SecurityPhase> phases;
   std::set<std::size_t> new_ports;
   std::vector<std::size_t> filters;
+  std::vector<std::size_t> moves;
   for (const std::size_t at : steps) {
     const Change& change = change_of_step(graph.steps[at], changes);
     phases[at] = change.verb == Verb::remove ? SecurityPhase::before : SecurityPhase::after;
     if (creates_port(change)) new_ports.insert(at);
     if (is_filter(change.id)) filters.push_back(at);
+    if (moves_port(change)) moves.push_back(at);
   }
   if (filters.empty()) return std::nullopt;
+  filters.insert(filters.end(), moves.begin(), moves.end());
   for (const std::size_t at : filters) {
     phases[at] = SecurityPhase::filters;
     bypass_new_ports(graph, at, new_ports);

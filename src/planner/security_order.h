@@ -19,7 +19,7 @@ namespace kiln::planner {
 /// Steps of rows, each list in an order that respects their needs.
 struct SecurityPhases {
   std::vector<std::size_t> before;   ///< deletions, and what the filters need
-  std::vector<std::size_t> filters;  ///< all changes to filters; they must be one transaction
+  std::vector<std::size_t> filters;  ///< all changes to filters, and moves of ports; one transaction
   std::vector<std::size_t> after;    ///< everything else, such as new ports, NAT and routes
 };
 

@@ -81,6 +81,37 @@ secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[securi
   [ "$output" -ge 10 ]
 }
 
+@test "no transaction leaves a port open while it moves to another switch and group" {
+  local ports
+  for ports in 'p[1-1]' 'p[1-600]'; do
+    secured "$ports" one 80
+    sed -i "s/^ports\.\(\"[^\"]*\"\)\..*/&\nports.\1.name = \"vm{n}\"/" "$file"
+    run -0 apply
+    before=$(ovn-nbctl get Logical_Switch_Port vm1 _uuid)
+    sed -i 's/switches\.s\]/switches.t]/; s/one/two/; s/80/81/' "$file"
+    run -0 apply
+    [ "$(ovn-nbctl get Logical_Switch_Port vm1 _uuid)" = "$before" ]
+    run -0 kiln destroy --name shop
+  done
+  run -0 "$root/tests/sandbox/boundaries.py" "$OVN_RUNDIR/nb.db"
+}
+
+@test "a written address that an unmanaged port has is refused" {
+  network 10.0.1.0/24 'ports.a.ip = "10.0.1.5"'
+  run -0 apply
+  ovn-nbctl lsp-add s theirs -- lsp-set-addresses theirs "02:00:00:00:00:98 10.0.1.6"
+  echo 'ports.b.ip = "10.0.1.6"' >> "$file"
+  run -3 apply
+  shows 'the unmanaged port `theirs` already has 10.0.1.6'
+}
+
+@test "import keeps the record of allocated addresses" {
+  network 10.0.1.0/24 'ports.a = {}'
+  run -0 apply
+  run -0 kiln import --northbound "$OVN_NB_DB" imported.toml
+  run -0 kiln plan --detailed-exitcode imported.toml
+}
+
 @test "a port waits for a security group that cannot be written" {
   ovn-nbctl pg-add one
   secured p1 one 80
