@@ -25,7 +25,7 @@ const RowKind& bfd() {
                       .example = R"("r1-outside")",
                       .required = true},
             .column = "logical_port",
-            // ovn-northd 26.03 crashes on a session whose port does not exist.
+            // ovn-northd 25.03 and 26.03 crash on a session whose port does not exist.
             .requires_named = logical_router_port},
            {.field = {.name = "dst-ip",
                       .doc = "BFD.dst_ip: the address of the peer.",

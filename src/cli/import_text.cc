@@ -231,17 +231,20 @@ bool leave_out_invalid_rows(survey::Imported& imported, const std::string& text,
   for (const ResourceId& id : imported.adopted)
     by_header.emplace('[' + table_path(*catalog::find_row_kind(id.kind), id.name) + ']', id);
   const std::vector<std::string> lines = split(text, '\n');
-  bool changed = false;
+  std::vector<std::pair<ResourceId, std::string>> invalid;
   for (const Diag& diag : diags.all()) {
     if (diag.severity != Severity::error) continue;
     std::size_t line = std::min(static_cast<std::size_t>(diag.span.line), lines.size());
     while (line > 0 && !lines[line - 1].starts_with('[')) --line;
     const auto row = line > 0 ? by_header.find(lines[line - 1]) : by_header.end();
-    if (row == by_header.end() || !imported.adopted.contains(row->second)) continue;
-    survey::leave_unmanaged(imported, row->second, diag.message);
-    changed = true;
+    if (row != by_header.end()) invalid.emplace_back(row->second, diag.message);
   }
-  return changed;
+  // The error of a port may be that of its DHCP option set, so ports go only if nothing else does.
+  const auto is_port = [](const auto& row) { return row.first.kind == catalog::logical_switch_port().name; };
+  if (!std::ranges::all_of(invalid, is_port)) std::erase_if(invalid, is_port);
+  for (const auto& [id, why] : invalid)
+    if (imported.adopted.contains(id)) survey::leave_unmanaged(imported, id, why);
+  return !invalid.empty();
 }
 
 std::string import_next_steps(const Desired& imported, const std::string& file, const FileIo& files) {

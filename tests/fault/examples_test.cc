@@ -100,7 +100,7 @@ TEST(FirstPlan, of_fifty_nodes_has_at_most_60_lines) {
 
 INSTANTIATE_TEST_SUITE_P(All, Example,
                          ::testing::Values("single-node", "three-nodes", "primer", "datapath-only", "bgp",
-                                           "everything"));
+                                           "everything", "cloud"));
 INSTANTIATE_TEST_SUITE_P(All, AppliedExample,
                          ::testing::Values("single-node", "three-nodes", "primer", "everything"));
 

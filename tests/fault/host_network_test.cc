@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/seams.h"
@@ -147,7 +148,14 @@ TEST(AttachedWorkload, waits_for_its_interface_and_never_deletes_it) {
   EXPECT_TRUE(switch_rows(lab, "n2").find("Interface", "name", "tap0"));
   EXPECT_FALSE(lab.cluster.host("n2").namespaces.contains("vm2"));
 
-  lab.desired.workloads.erase("vm2");
+  auto renamed = lab.desired.workloads.extract("vm2");
+  renamed.key() = renamed.mapped().name = "guest";
+  lab.desired.workloads.insert(std::move(renamed));
+  EXPECT_EQ(lab.plan().plan.deferred(), 0U);
+  EXPECT_THAT(run_again(lab), IsEmpty());
+  EXPECT_TRUE(switch_rows(lab, "n2").find("Interface", "name", "tap0"));
+
+  lab.desired.workloads.erase("guest");
   EXPECT_THAT(run_again(lab), IsEmpty());
   EXPECT_FALSE(switch_rows(lab, "n2").find("Interface", "name", "tap0"));
   EXPECT_TRUE(lab.cluster.host("n2").links.contains("tap0"));

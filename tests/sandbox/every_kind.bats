@@ -117,14 +117,15 @@ life_cycle() {
 @test "no transaction of a large apply leaves a BFD session without its port" {
   network_configured
   cp "$file" without.toml
-  cat >> "$file" << 'TOML'
-[routers."z[1-600]".ports.out]
+  for n in $(seq 600); do
+    printf '[routers.z%s.ports.out]
 networks = ["198.51.100.2/24"]
-
-[bfd-sessions."s[1-600]"]
-logical-port = "z{n}-out"
+' "$n"
+    printf '[bfd-sessions.s%s]
+logical-port = "z%s-out"
 dst-ip = "198.51.100.1"
-TOML
+' "$n" "$n"
+  done >> "$file"
   # in_order 1|-1: each session is in the step of its port or a later one (1), or an earlier one (-1).
   in_order() {
     kiln plan --json "$file" 2> plan.err | python3 -c '
@@ -138,6 +139,24 @@ sys.exit(min(gaps) < 0 or max(gaps) == 0)' "$1"
   cp without.toml "$file"
   in_order -1
   converges apply --allow-delete 1800
+}
+
+@test "a row that a manual reference needs is kept, and the rest is applied" {
+  network_configured
+  printf '[routers.z]\noptions.chassis = "gw"\nnat.n = { type = "snat", external-ip = "192.0.2.9", logical-ip = "10.9.0.0/24" }\n' >> "$file"
+  cp "$file" without.toml
+  printf '[routers.z.ports.out]\nnetworks = ["198.51.100.2/24"]\n[address-sets.theirs]\n' >> "$file"
+  converges apply
+  ovn-nbctl create BFD logical_port=z-out dst_ip=198.51.100.1 -- set NAT "$(ovn-nbctl get Logical_Router z nat | tr -d '[]')" \
+    allowed_ext_ips="$(ovn-nbctl get Address_Set theirs _uuid)"
+  edit 's/^networks = \["198.51.100.2.*/&\nname = "renamed"/'
+  run ! apply
+  shows "the unmanaged BFD session * names it"
+  { cat without.toml; echo '[switches.new]'; } > "$file"
+  run ! apply
+  shows "the unmanaged BFD session * names it"
+  shows "the unmanaged column allowed_ext_ips of NAT rule z/n refers to it"
+  ovn-nbctl get Logical_Switch new name -- get Logical_Router_Port z-out name
 }
 
 @test "rows without external_ids are deleted only if they are managed" {

@@ -85,6 +85,17 @@ struct PortReferenceChecker {
           fmt::format("use a port of router `{}`", route.parent));
   }
 
+  /// ovn-northd treats the ports of a disabled router as missing.
+  void check_bfd_session(const Desired& desired, const RowSpec& session) {
+    const RowSpec* port =
+        resolve(session, "logical-port", session.text("logical-port"), catalog::logical_router_port());
+    if (port != nullptr && !desired.find(catalog::logical_router(), port->parent)->flag("enabled"))
+      report_wrong(session, "logical-port", *port,
+                   fmt::format("BFD session `{}` is on the disabled router `{}`, which can crash ovn-northd",
+                               session.name, port->parent),
+                   "remove the session while the router is disabled");
+  }
+
   /// A router port has one link: to one switch, or to its peer.
   void check_links(const std::vector<Topology::Attachment>& attachments) {
     FirstUse links;
@@ -115,9 +126,10 @@ void check_port_references(const Desired& desired, Topology& topology, Diags& di
   for (const auto& [key, route] : desired.rows_of(catalog::static_route())) checker.check_output_port(route);
   for (const auto& [key, rule] : desired.rows_of(catalog::nat()))
     checker.resolve(rule, "logical-port", rule.text("logical-port"), catalog::logical_switch_port());
-  for (const RowKind* kind : {&catalog::bfd(), &catalog::static_mac_binding()})
-    for (const auto& [name, row] : desired.rows_of(*kind))
-      checker.resolve(row, "logical-port", row.text("logical-port"), catalog::logical_router_port());
+  for (const auto& [name, session] : desired.rows_of(catalog::bfd()))
+    checker.check_bfd_session(desired, session);
+  for (const auto& [name, row] : desired.rows_of(catalog::static_mac_binding()))
+    checker.resolve(row, "logical-port", row.text("logical-port"), catalog::logical_router_port());
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
     checker.resolve(port, "parent-name", port.text("parent-name"), catalog::logical_switch_port());
   for (const auto& [key, group] : desired.rows_of(catalog::forwarding_group()))

@@ -7,6 +7,8 @@
 #include "catalog/catalog.h"
 #include "catalog/global_options.h"
 #include "config/checks/logical_network.h"
+#include "config/decoding/format.h"
+#include "model/field.h"
 #include "model/row.h"
 #include "model/spec.h"
 
@@ -67,6 +69,14 @@ void require_ip_address(const RowSpec& row, const char* key, bool may_be_ipv6, D
 
 void check_global_options(const Desired& desired, Diags& diags) {
   for (const auto& [name, value] : desired.global.options) {
+    // ovn-northd replaces any other spelling.
+    const std::string mac = value + (name == "mac_prefix" ? ":00:00:01" : "");
+    if (catalog::is_generated_by_northd(name) && !is_normal(Format::mac, mac))
+      diags
+          .error("bad-value", desired.global.places.at("options." + name),
+                 fmt::format("ovn-northd would replace the value of the global option `{}`", name))
+          .help = fmt::format("write it in lower case, like \"{}\"",
+                              name == "mac_prefix" ? "0a:00:00" : "0a:00:00:00:00:01");
     const bool is_kilns = name == catalog::kNorthdProbeOption && desired.mode() == Mode::hosts;
     if (!is_kilns && !catalog::is_overwritten_by_northd(name)) continue;
     diags

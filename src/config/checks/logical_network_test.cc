@@ -522,6 +522,10 @@ TEST(LogicalNetwork, settings_that_exclude_or_need_each_other) {
        R"(error duplicate-row at "10.0.1.9")"},
       {"[bfd-sessions.a]\nlogical-port = \"edge-wbe\"\ndst-ip = \"10.0.1.9\"",
        R"(error wrong-port at "edge-wbe")", "did you mean `edge-web`?"},
+      {"[routers.off]\nenabled = false\nports.a.networks = ['10.7.0.1/24']\n[bfd-sessions.a]\nlogical-port = "
+       "\"off-a\"\ndst-ip = '10.7.0.2'",
+       R"(error wrong-port at "off-a")"},
+      {"[global]\noptions.mac_prefix = \"0A:00:00\"", R"(error bad-value at "0A:00:00")"},
       {"[global]\noptions.max_tunid = \"1\"", R"(error conflicting-settings at "1")"},
       {"[mirrors.m]\nfilter = \"both\"\ntype = \"gre\"\nsink = \"tap\"", R"(error bad-address at "tap")"},
       {port + "type = \"external\"", R"(warning ignored-setting at "external")"},

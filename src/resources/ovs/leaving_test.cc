@@ -131,7 +131,7 @@ TEST(UnwantedBridge, of_the_file_goes_when_the_file_no_longer_has_it) {
 
 TEST(UnwantedOpenVswitch, stops_after_everything_that_is_in_it) {
   Bench bench = leaving();
-  EXPECT_EQ(bench.needs(kSwitch), "chassis/n2\nbridge/n2/br-int\n");
+  EXPECT_EQ(bench.needs(kSwitch), "chassis/n2\nchassis-options/n2\nbridge/n2/br-int\n");
   EXPECT_EQ(bench.steps(kSwitch),
             "openvswitch/n2:stop (risk data-plane)\n"
             "  disable openvswitch-switch.service\n"

@@ -117,9 +117,9 @@ void add_left_workloads(const Context& context, const HostName& node, std::vecto
       const ovsdb::Row& row = interfaces->rows().at(interface->second);
       left.iface_id = column(row, "external_ids").at("iface-id").value_or("");
       left.link_type = column(row, "external_ids").at(kLinkTypeKey).value_or("");
+      left.link = column(row, "name").as_string().value_or("");
       left.has_link =
-          left.link_type == "internal" ||
-          (host != nullptr && host->find_link(column(row, "name").as_string().value_or("")) != nullptr);
+          left.link_type == "internal" || (host != nullptr && host->find_link(left.link) != nullptr);
     }
     all.push_back(std::move(left));
   }

@@ -22,6 +22,7 @@ struct LeftWorkload {
   Uuid port;              ///< its Port row
   std::string iface_id;   ///< or ""
   std::string link_type;  ///< the value of kLinkTypeKey
+  std::string link = {};  ///< the name of its interface
   bool has_link = false;  ///< its interface exists, so that its port can be bound there
 };
 std::vector<LeftWorkload> left_workloads(const Context& context);

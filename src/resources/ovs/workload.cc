@@ -34,6 +34,7 @@ struct Elsewhere {
   std::vector<Silent> silent;  ///< hosts
   std::vector<Uuid> port;      ///< rows of the port in the northbound
   std::string out_of_reach;    ///< why the port may be bound on a host that kiln cannot change, or ""
+  const LeftWorkload* same_interface = nullptr;  ///< one that has the interface to attach
 };
 
 std::string iface_id_of(const WorkloadSpec& spec, const RowSpec* port) {
@@ -77,6 +78,14 @@ class Workload : public Resource {
         switch_stopped_(is_switch_stopped(context, spec.node)),
         elsewhere_(std::move(elsewhere)) {
     if (port) move_ = PortMove(context, spec, *port, only_holder(spec.name, port_, elsewhere_));
+    if (const LeftWorkload* previous = std::exchange(elsewhere_.same_interface, nullptr)) {
+      inherits_interface_ = true;
+      std::erase(elsewhere_.left, previous);
+      needs_.push_back({.resource = unwanted_workload_id(previous->name, previous->node),
+                        .reason = "an interface can be attached only once",
+                        .step = kPlugStep,
+                        .until = kRemoveStep});
+    }
     for (const LeftWorkload* left : std::exchange(elsewhere_.left, {}))
       needs_.push_back({.resource = unwanted_workload_id(left->name, left->node),
                         .reason = "two hosts with the same iface-id would compete for the port",
@@ -130,7 +139,7 @@ class Workload : public Resource {
     if (!state.empty() || own_row(facts, ports_look()) || adopts_) add_namespace(facts, state);
     if (const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look()))
       if (const auto named = rows->names().find(spec().link());
-          named != rows->names().end() &&
+          named != rows->names().end() && !inherits_interface_ &&
           column(rows->rows().at(named->second), "external_ids").at(kOwnerKey) != mark_)
         return Foreign{"interface " + spec().link() + " on " + host() +
                        " already exists and is not managed by kiln"};
@@ -426,6 +435,7 @@ class Workload : public Resource {
   std::string lease_;  ///< expected_lease()
   bool adopts_;
   bool switch_stopped_;
+  bool inherits_interface_ = false;  ///< from a workload that this plan deletes
   Elsewhere elsewhere_;
   PortMove move_;
   std::vector<Need> needs_;
@@ -438,8 +448,14 @@ std::vector<std::string> find_successors(const Desired& desired, const std::vect
   if (!left.empty())
     for (const auto& [name, spec] : desired.workloads)
       by_port[iface_id_of(spec, desired.find(catalog::logical_switch_port(), spec.port))] = name;
+  std::map<std::pair<HostName, std::string>, std::string> by_interface;
+  if (!left.empty())
+    for (const auto& [name, spec] : desired.workloads)
+      if (!spec.has_namespace()) by_interface[{spec.node, spec.attach}] = name;
   std::vector<std::string> successors;
   for (const LeftWorkload& one : left) {
+    if (const auto heir = by_interface.find({one.node, one.link}); heir != by_interface.end())
+      elsewhere[heir->second].same_interface = &one;
     std::vector<std::string> next;
     if (desired.workloads.contains(one.name)) next.push_back(one.name);
     if (const auto heir = by_port.find(one.iface_id); heir != by_port.end()) {

@@ -13,6 +13,7 @@
 #include "resources/nb/rows.h"
 #include "resources/resource.h"
 #include "resources/rows/owned.h"
+#include "rows/map_keys.h"
 
 namespace kiln::resources {
 namespace {
@@ -20,6 +21,7 @@ namespace {
 /// For the rows of one kind, by the row that is referred to.
 struct Referrers {
   std::map<Uuid, std::string> unmanaged;  ///< "port group web"
+  std::map<Uuid, std::string> named_by_unmanaged;
   std::map<Uuid, std::vector<Need>> managed;
 };
 
@@ -45,20 +47,41 @@ void add_managed_referrers(const Context& context, const RowKind& kind, const Ro
   for (const auto& [name, uuid] : owned.unwanted) add(name, uuid);
 }
 
+/// A managed row does not manage a column that was set by hand before its key was (RowKey::opt_in).
+void add_manual_references(const Context& context, const RowKind& kind, const RowKey& key,
+                           const RowsSeen& seen, Referrers& found) {
+  for (const auto& [name, uuids] : rows_in(context, kind).wanted) {
+    const ovsdb::Row& row = seen.rows().at(uuids.front());
+    const RowSpec* spec = context.desired.find(kind, name);
+    if (spec == nullptr || rows::manages(key, *spec, row)) continue;
+    for (const Uuid& target : column(row, key.column).as_uuids())
+      found.unmanaged.emplace(target,
+                              "column " + std::string(key.column) + " of " + kind.called + ' ' + name);
+  }
+}
+
 void add_referrers_by_name(const Context& context, const RowKind& kind, const RowKey& key,
                            const RowsSeen& seen, Referrers& found) {
-  const RowKind& target = key.requires_named();
-  const RowsSeen* targets = rows_seen(context.facts, target);
+  const RowsSeen* targets = rows_seen(context.facts, key.requires_named());
   if (targets == nullptr) return;
-  std::map<std::string, Uuid> leaving;  // by name
-  for (const auto& [name, uuid] : rows_in(context, target).unwanted)
-    leaving.emplace(column(targets->rows().at(uuid), target.name_column).as_string().value_or(""), uuid);
-  for (const auto& [name, uuid] : rows_in(context, kind).unwanted) {
-    const auto named = leaving.find(column(seen.rows().at(uuid), key.column).as_string().value_or(""));
-    if (named != leaving.end())
+  const auto name_in = [&](const Uuid& uuid) {
+    return column(seen.rows().at(uuid), key.column).as_string().value_or("");
+  };
+  const auto add_managed = [&](const std::string& name, const Uuid& uuid) {
+    if (const auto named = targets->names().find(name_in(uuid)); named != targets->names().end())
       found.managed[named->second].push_back({.resource = {.kind = kind.name, .name = name},
                                               .reason = "a " + std::string(kind.one) + " still names it"});
-  }
+  };
+  const OwnedRows& owned = rows_in(context, kind);
+  for (const auto& [name, uuid] : owned.unwanted) add_managed(name, uuid);
+  for (const auto& [name, uuids] : owned.wanted)
+    if (const RowSpec* spec = context.desired.find(kind, name);
+        spec != nullptr && spec->text(key.field.name) != name_in(uuids.front()))
+      add_managed(name, uuids.front());
+  for (const auto& [uuid, row] : seen.rows())
+    if (const auto named = targets->names().find(name_in(uuid));
+        named != targets->names().end() && !is_of(row, context.desired.cluster.name))
+      found.named_by_unmanaged.emplace(named->second, std::string(kind.called) + ' ' + uuid.text());
 }
 
 const Referrers& referrers_of(const Context& context, const RowKind& target) {
@@ -72,6 +95,7 @@ const Referrers& referrers_of(const Context& context, const RowKind& target) {
         if (seen == nullptr || key.refers_to == nullptr || &key.refers_to() != &target) continue;
         if (key.strong || context.desired.connects_directly())
           add_unmanaged_referrers(context, *kind, key, *seen, found);
+        if (key.strong && key.opt_in) add_manual_references(context, *kind, key, *seen, found);
         if (key.strong) add_managed_referrers(context, *kind, key, *seen, found);
       }
     }
@@ -82,10 +106,18 @@ const Referrers& referrers_of(const Context& context, const RowKind& target) {
 
 }  // namespace
 
+std::string why_named(const Context& context, const RowKind& kind, const Uuid& row) {
+  const std::map<Uuid, std::string>& named = referrers_of(context, kind).named_by_unmanaged;
+  const auto found = named.find(row);
+  if (found == named.end()) return "";
+  return "the unmanaged " + found->second +
+         " names it, and ovn-northd can crash without it; delete that row first";
+}
+
 std::string why_referenced(const Context& context, const RowKind& kind, const Uuid& row) {
   const std::map<Uuid, std::string>& unmanaged = referrers_of(context, kind).unmanaged;
   const auto found = unmanaged.find(row);
-  if (found == unmanaged.end()) return "";
+  if (found == unmanaged.end()) return why_named(context, kind, row);
   return "the unmanaged " + found->second + " refers to it; remove that reference first";
 }
 

@@ -18,6 +18,9 @@ struct Context;
 /// counts only in a database that kiln does not run.
 std::string why_referenced(const Context& context, const RowKind& kind, const Uuid& row);
 
+/// Names an unmanaged row that requires this one under its current name, or returns an empty string.
+std::string why_named(const Context& context, const RowKind& kind, const Uuid& row);
+
 /// The managed rows that must first drop their strong reference, or the name (RowKey::requires_named).
 std::vector<Need> strong_referrers(const Context& context, const RowKind& kind, const Uuid& row);
 

@@ -107,6 +107,7 @@ class WantedRow : public Resource {
     if (!has_name()) return;
     std::string why =
         why_it_keeps_its_name(context, spec, name_in(row), !marked_ && !mark.value_or("").empty());
+    if (why.empty() && name_in(row) != spec.row_name()) why = why_named(context, kind_, *row_);
     if (!why.empty()) own_rare().keeps_name = std::move(why);
   }
 
@@ -233,6 +234,15 @@ class WantedRow : public Resource {
     return column(row, kind_.name_column).as_string().value_or("");
   }
 
+  /// True if the configuration now gives the port the addresses that were allocated, as an import does. Their
+  /// record then stays.
+  bool is_written(const std::string& allocated) const {
+    if (!spec_.allocated.empty() || !kind_.find_key("addresses")) return false;
+    const std::vector<std::string> words = split(join(spec_.texts("addresses"), " "), ' ');
+    return std::ranges::all_of(split(allocated, ' '),
+                               [&](const std::string& ip) { return std::ranges::count(words, ip) > 0; });
+  }
+
   /// What any new row has goes without saying.
   void leave_out_defaults(State& state) const {
     if (!spec_.protect) state.erase("protect");
@@ -337,7 +347,7 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = rows::seen_note(row);
     if (has_label()) state[kind_.label_column] = column(row, kind_.label_column).as_string().value_or("");
     state["protect"] = !protection(row).empty();
-    if (auto allocated = column(row, "external_ids").at(kAllocatedKey))
+    if (auto allocated = column(row, "external_ids").at(kAllocatedKey); allocated && !is_written(*allocated))
       state[kAllocatedKey] = std::move(*allocated);
     if (is_exclusive(spec_)) state[kUnmanagedAcls] = descriptions_of(rare().unmanaged_acls);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
