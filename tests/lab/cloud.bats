@@ -2,6 +2,7 @@
 # examples/cloud.toml on real hosts, with real sockets, a DHCP client and DNS queries.
 # shellcheck disable=SC2016,SC2154 # Perl programs contain `$`; common.bash sets $file and $root
 
+# bats file_tags=timed
 load common
 
 # The physical network is the underlay. The host outside is a namespace on VLAN 100 of n3's bridge. n3 also runs the
@@ -79,18 +80,22 @@ bfd_sessions_are_up() {
   for node in n1 n2 n3; do [ "$(on "$node" ovs-appctl bfd/show | grep -c 'Forwarding: true')" = 2 ] || return; done
 }
 
-# BFD declares a peer down after three intervals of one second. The gap is counted in pings, which a busy machine
-# sends more slowly.
+gateway_is() {
+  [ "$(on n3 ovn-sbctl get Chassis "$(on n3 ovn-sbctl get Port_Binding cr-edge-uplink chassis)" name)" = "$1" ]
+}
+replies_exceed() { [ "$(grep -c ' time=' ping.log)" -gt "$1" ]; }
+
+# BFD declares a peer down after three intervals of one second.
 @test "after the active gateway loses power, traffic is back within the BFD time and one second" {
   eventually 90 bfd_sessions_are_up
+  eventually 60 gateway_is n1
   eventually 60 ping_works n3 db1 203.0.113.1
   on n3 ip netns exec db1 ping -n -i 0.1 203.0.113.1 > ping.log 3>&- &
   pinging=$!
   eventually 30 grep -q ' time=' ping.log
   lab kill n1
+  eventually 60 replies_exceed "$(($(grep -c ' time=' ping.log) + 10))"
   eventually 60 answers "web1 203.0.113.1" outside 203.0.113.11:443
-  eventually 60 ping_works n3 db1 203.0.113.1
-  sleep 1
   on n3 pkill -INT -x ping
   wait "$pinging" || true
   gap=$(awk 'match($0, /icmp_seq=[0-9]+/) && / time=/ { n = substr($0, RSTART + 9, RLENGTH - 9) + 0

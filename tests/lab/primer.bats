@@ -2,6 +2,7 @@
 #
 # The lab of the OVN primer from start to clean-up, and the other ways to connect hosts and workloads.
 
+# bats file_tags=timed
 # shellcheck source=common.bash
 load common
 
@@ -47,6 +48,7 @@ TOML
 move() { sed -i "/^\[workloads\.$1\]/,/^\$/s/^node = .*/node = \"$2\"/" "$file"; }
 bound_on() { on n1 ovn-sbctl get Chassis "$(on n1 ovn-sbctl get Port_Binding "$1" chassis)" name; }
 request() { on n1 ovn-nbctl --if-exists get Logical_Switch_Port "$1" options:requested-chassis; }
+echo_requests() { on "$1" ip netns exec "$2" nstat -asz IcmpInEchos | awk '/IcmpInEchos/ { print $2 }' | grep .; }
 has_address() { on "$1" ip -n "$2" address show scope global | grep -F " $3 "; }
 
 # pings_begin NODE WORKLOAD ADDRESS: one ping each 16 ms.
@@ -56,11 +58,12 @@ pings_begin() {
   pinging=$!
   eventually 30 grep -q ' time=' ping.log
 }
+replies_reach() { [ "$(grep -c ' time=' ping.log)" -ge "$1" ]; }
 # pings_end NODE: after at least 600 pings, at most one is lost. Those at the end may still be on their way.
 pings_end() {
   local sent lost
   sent=$(grep -c ' time=' ping.log)
-  eventually 60 grep -q "icmp_seq=$((sent < 560 ? 600 : sent + 40)) " ping.log
+  eventually 60 replies_reach "$((sent < 560 ? 600 : sent + 40))"
   on "$1" pkill -INT -x ping
   wait "$pinging" || true
   read -r sent lost < <(awk 'match($0, /icmp_seq=[0-9]+/) && / time=/ {
@@ -74,7 +77,9 @@ pings_end() {
   eventually 60 ping_works n2 vm1 172.16.255.22
   [ "$(on n2 ovs-vsctl get Interface w-vm1 type)" = internal ]
   on n2 ip -n vm1 link set dev w-vm1 address 02:ac:10:ff:00:99
+  before=$(echo_requests n3 vm2)
   ping_fails n2 vm1 172.16.255.22
+  [ "$(echo_requests n3 vm2)" = "$before" ]
   vm 3 n2 >> "$file"
   run -0 apply
   eventually 60 ping_works n2 vm1 172.16.255.22
@@ -90,12 +95,15 @@ pings_end() {
   [ "$(bound_on ls1-vm3)" = n3 ]
   [ "$(request ls1-vm3)" = "" ]
   run ! on n2 ip netns exec vm3 true
-  ping_works n3 vm3 172.16.255.11
+  eventually 60 ping_works n3 vm3 172.16.255.11
 }
 
 @test "a migration that is killed twice loses no more, and the next apply finishes it" {
   local at pid
   move vm3 n2
+  # Keeps kiln from ending before the second kill.
+  on n3 sh -ec 'mkdir /run/systemd/system/kiln-workload-vm3.service.d
+    printf "[Service]\nExecStopPost=/bin/sleep 3\n" > /run/systemd/system/kiln-workload-vm3.service.d/slow.conf; systemctl daemon-reload'
   pings_begin n2 vm1 172.16.255.33
   for at in 'start step .*: connect vm3' 'start step .*: stop workload vm3'; do
     "$KILN" apply "$file" --auto-approve > killed.log 2>&1 3>&- &
