@@ -1,4 +1,5 @@
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 #include "model/field.h"
 #include "model/row.h"
 
@@ -33,10 +34,7 @@ const RowKind& health_check() {
                       .doc = "Load_Balancer_Health_Check.options, with OVN's key names. Keys set by other "
                              "tools are kept.",
                       .example = R"({ interval = "2", failure_count = "2" })",
-                      .keys = {{.name = "failure_count", .minimum = 1, .maximum = 86400},
-                               {.name = "interval", .minimum = 1, .maximum = 86400},
-                               {.name = "success_count", .minimum = 1, .maximum = 86400},
-                               {.name = "timeout", .minimum = 1, .maximum = 86400}}},
+                      .keys = health_check_settings()},
             .otherwise = TextMap(),
             .column = "options"}},
       .moved = {.name = "moved",

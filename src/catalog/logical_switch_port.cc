@@ -57,7 +57,8 @@ const RowKind& logical_switch_port() {
             .column = "addresses"},
            {.field = {.name = "port-security",
                       .doc = "If true, the port may send only from its `addresses` "
-                             "(Logical_Switch_Port.port_security).",
+                             "(Logical_Switch_Port.port_security). It is true by default for a port that has "
+                             "`ip` or `mac`, or an allocated address.",
                       .example = "true"},
             .otherwise = false,
             .column = "port_security",

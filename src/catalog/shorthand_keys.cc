@@ -188,8 +188,16 @@ std::vector<RowKey> load_balancer_shorthands() {
       {.field = {.name = "health-check-options",
                  .doc = "Load_Balancer_Health_Check.options: `interval` and `timeout` in seconds, "
                         "`success_count` and `failure_count`. Each defaults to 2.",
-                 .example = "{ interval = \"5\" }"},
+                 .example = "{ interval = \"5\" }",
+                 .keys = health_check_settings()},
        .otherwise = TextMap()}};
+}
+
+std::vector<Field> health_check_settings() {
+  return {{.name = "failure_count", .minimum = 1, .maximum = 86400},
+          {.name = "interval", .minimum = 1, .maximum = 86400},
+          {.name = "success_count", .minimum = 1, .maximum = 86400},
+          {.name = "timeout", .minimum = 1, .maximum = 86400}};
 }
 
 }  // namespace kiln::catalog

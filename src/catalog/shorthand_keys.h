@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "model/field.h"
 #include "model/row.h"
 
 /// Keys that have no column. config/sugar/ expands them to other keys and rows.
@@ -12,5 +13,8 @@ std::vector<RowKey> switch_shorthands();
 std::vector<RowKey> switch_port_shorthands();
 std::vector<RowKey> router_shorthands();
 std::vector<RowKey> load_balancer_shorthands();
+
+/// The keys of `health-check-options`, and of the `options` of a plain health check.
+std::vector<Field> health_check_settings();
 
 }  // namespace kiln::catalog

@@ -263,6 +263,7 @@ Result<> Prober::send_round(const std::vector<Attempt*>& attempts) {
 /// in which no router was learning.
 Result<> Prober::send_until_conclusive(std::vector<Attempt*> attempts) {
   const ovsdb::Deadline deadline(std::chrono::seconds(30));
+  bool retried_hairpins = false;
   for (Duration pause{2};; pause = std::min(pause * 2, Duration{500})) {
     const bool has_fixed_ports = attempts.front()->probe->header.source_port != 0;
     if (std::exchange(had_fixed_ports_, has_fixed_ports) || has_fixed_ports ||
@@ -275,6 +276,14 @@ Result<> Prober::send_until_conclusive(std::vector<Attempt*> attempts) {
                                              : source_ports_[used_ports_++ % source_ports_.size()];
     KILN_TRY(exchange(attempts));
     std::erase_if(attempts, [](const Attempt* attempt) { return attempt->reached == Reached::source_again; });
+    // A backend's first connection to itself adds a flow for the reply, which a cached flow can still hide.
+    const auto is_hairpin = [](const Attempt* attempt) {
+      return !attempt->receiver.empty() && attempt->receiver == attempt->probe->from.port;
+    };
+    if (std::ranges::any_of(attempts, is_hairpin) && !std::exchange(retried_hairpins, true)) {
+      KILN_TRY(testbed_.vswitchd().call("revalidator/purge"));
+      continue;
+    }
     if (attempts.empty() || !router_is_learning_) return {};
     if (deadline.left() == Duration{0}) break;
     std::this_thread::sleep_for(pause);

@@ -73,7 +73,8 @@ void describe_services(Visitor& visit, SecurityRule& rule) {
   visit({.name = "sctp", .doc = "SCTP destination ports to allow.", .example = "3868"}, rule.sctp);
   visit({.name = "icmp", .doc = "If true, allows ICMP and ICMPv6.", .example = "true"}, rule.icmp);
   visit({.name = "protocol",
-         .doc = "Number of another IP protocol to allow. A rule that names no protocol allows all.",
+         .doc = "Number of an IP protocol other than `tcp`, `udp`, `sctp` and `icmp`, which have their own "
+                "keys. A rule that names no protocol allows all.",
          .maximum = 255,
          .example = "47"},
         rule.protocol);

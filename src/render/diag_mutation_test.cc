@@ -171,7 +171,9 @@ class Mutator {
   std::optional<Mutation> wrong_type() {
     const Item& item = any();
     if (!item.has_value) return std::nullopt;
-    return replaced("wrong type", item.value, value_of(item).starts_with('"') ? "7" : "\"seven\"");
+    // Many lists accept a single string, and port ranges accept a number.
+    const bool is_text_or_list = value_of(item).find_first_of("\"[") == 0;
+    return replaced("wrong type", item.value, is_text_or_list ? "true" : "\"seven\"");
   }
 
   std::optional<Mutation> out_of_range() {

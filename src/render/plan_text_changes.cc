@@ -276,6 +276,12 @@ std::string differences_text(const Change& change, const Style& style, bool verb
     text += hanging("      replaced: ", one_line(change.why), style);
   const bool obvious = change.verb == Verb::create || change.verb == Verb::remove;
   if (!verbose && obvious) return text;
+  // Each address of a port has two records, which only repeat the changes of the ports.
+  if (!verbose && !change.shorthand.empty() && change.id.kind == catalog::dns().name)
+    return text + hanging("      ",
+                          count_of(change.attributes.size(), "record changes", "records change") +
+                              " (-v lists them)",
+                          style);
   for (const AttributeChange& attribute : change.attributes) text += attribute_text(attribute, change, style);
   return text;
 }

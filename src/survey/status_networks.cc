@@ -96,10 +96,17 @@ class BackendHealth {
 
 std::vector<VipStatus> vip_statuses(const resources::Context& context) {
   std::map<Uuid, std::set<std::string>> holders;
+  const ovsdb::Table& groups = live_rows(context, catalog::load_balancer_group());
+  const auto add = [&](const ovsdb::Row& list, const ovsdb::Row& holder) {
+    for (const Uuid& balancer : column(list, "load_balancer").as_uuids())
+      holders[balancer].insert(text_in(holder, "name"));
+  };
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
-    for (const auto& [uuid, row] : live_rows(context, *kind))
-      for (const Uuid& balancer : column(row, "load_balancer").as_uuids())
-        holders[balancer].insert(text_in(row, "name"));
+    for (const auto& [uuid, row] : live_rows(context, *kind)) {
+      add(row, row);
+      for (const Uuid& group : column(row, "load_balancer_group").as_uuids())
+        if (const auto found = groups.find(group); found != groups.end()) add(found->second, row);
+    }
   const BackendHealth health(context);
   std::vector<VipStatus> vips;
   for (const auto& [uuid, row] : live_rows(context, catalog::load_balancer())) {

@@ -68,7 +68,7 @@ back = {}
 subnet = ["10.0.1.0/24", "fd00:1::/64"]
 router = "front"
 ports."web[1-2]".security-groups = "web-tier"
-ports.both.security-groups = ["web-tier", "ssh"]
+ports.both.security-groups = ["web-tier", "ssh", "trial"]
 ports.api.security-groups = "api"
 ports.plain = {}
 [switches.db]
@@ -85,6 +85,7 @@ api.ingress = [{ from = "web/*", tcp = 8080 }]
 ssh = { ingress = [{ from = "$admins", tcp = 22 }], egress = [] }
 db = { ingress = [{ from = "@web-tier", tcp = 5432 }], log = true }
 watched = { mode = "audit", egress = [] }
+trial = { mode = "audit", ingress = [{ tcp = 81 }] }
 [load-balancers.inside]
 router = "front"
 vips = { "10.0.9.1:80" = "@api:8080", "10.0.9.2:80" = "@web-tier", "10.0.9.3:80" = "web/plain:8080" }
@@ -98,8 +99,28 @@ TOML
   check web/plain 10.0.9.2 'tcp = 80' deny
   check 10.0.2.7 web/both 'tcp = 22'
   check db/admin 'web/web[1-2]' 'tcp = 22' deny
+  check web/plain web/both 'tcp = 81' deny
+  check web/both web/plain 'tcp = 25' deny
+  check db/admin 10.0.9.3 'tcp = 80'
   check db/watched db/admin 'icmp = true'
   check web/plain db/watched 'udp = 9'
+  on_each_release passes
+}
+
+@test "a port forward admits no other host through SNAT, and the uplink admits a grouped load balancer" {
+  sed '/^\[\[checks/,$d; s/^ingress = \[{ from = "0.0.0.0\/0".*/ingress = [{ from = "@web", tcp = [22, 443] }, { tcp = 80 }]/' \
+    "$root/examples/cloud.toml" > "$file"
+  cat >> "$file" << 'TOML'
+[routers.edge]
+load-balancer-groups = ["more"]
+[load-balancer-groups.more]
+load-balancers = ["plain"]
+[load-balancers.plain]
+vips."203.0.113.81:80" = "web/web3"
+TOML
+  check db/db1 203.0.113.11 'tcp = 22' deny
+  check web/web2 203.0.113.2 'tcp = 8443'
+  check 198.51.100.7 203.0.113.81 'tcp = 80'
   on_each_release passes
 }
 
@@ -177,6 +198,7 @@ subnet = "10.0.1.0/24"
 router = "r"
 ports."web[1-3]" = { ip = "10.0.1.{n+10}", security-groups = "web" }
 [security-groups.web]
+egress = []
 [load-balancers.shop]
 router = "r"
 vips."10.0.9.1:443" = "@web"
@@ -190,4 +212,5 @@ TOML
   eventually 90 prints '{"10.0.1.11:443": "online", "10.0.1.12:443": "offline", "10.0.1.13:443": "[a-z]*"}' backend_health
   run kiln status --sandbox
   shows "10.0.1.12:443 10.0.9.1:443 offline"
+  [ "$(kiln status --sandbox --json | field vips.0.attached_to)" = '["r", "s"]' ]
 }

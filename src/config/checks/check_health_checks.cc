@@ -23,24 +23,6 @@
 namespace kiln::config {
 namespace {
 
-/// A value of `ip-port-mappings`: PORT[:SOURCE[:ZONE]].
-struct BackendMapping {
-  std::string port;
-  std::optional<IpAddress> source;
-  bool is_remote = false;
-};
-
-BackendMapping read_backend_mapping(const std::string& text) {
-  const std::size_t colon = text.find(':');
-  BackendMapping mapping{.port = text.substr(0, colon), .source = {}};
-  if (colon == std::string::npos) return mapping;
-  const std::string rest = text.substr(colon + 1);
-  const std::size_t end = rest.find(':', rest.starts_with('[') ? rest.find(']') : 0);
-  if (const auto source = Endpoint::parse(rest.substr(0, end))) mapping.source = source->address;
-  mapping.is_remote = end != std::string::npos;
-  return mapping;
-}
-
 class HealthCheckChecker {
  public:
   HealthCheckChecker(Topology& topology, Diags& diags) : topology_(topology), diags_(diags) {

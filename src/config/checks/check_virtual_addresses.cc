@@ -77,7 +77,9 @@ class VirtualAddressChecker {
     const auto found = vips_.find(address);
     if (found == vips_.end()) return;
     for (const Vip& vip : found->second) {
-      if ((vip.port != 0 && !in_use_.contains(&row)) || !applies_to(vip, row)) continue;
+      const bool is_used =
+          in_use_.contains(&row) || (row.places.has("ip") && !vip.balancer->text("router").empty());
+      if ((vip.port != 0 && !is_used) || !applies_to(vip, row)) continue;
       Diag& diag =
           diags_.warning("vip-hides-address", vip.place(),
                          fmt::format("VIP {} of load balancer `{}` takes traffic for the address of {} `{}`",

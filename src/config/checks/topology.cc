@@ -81,4 +81,18 @@ std::string Topology::intended_port(const std::string& name, const RowKind* kind
   return with_that_key.size() == 1 ? with_that_key.front() : Suggestions::nearest(name, names);
 }
 
+BackendMapping read_backend_mapping(const std::string& text) {
+  const std::size_t colon = text.find(':');
+  BackendMapping mapping{.port = text.substr(0, colon), .source = {}};
+  if (colon == std::string::npos) return mapping;
+  const std::string rest = text.substr(colon + 1);
+  const bool v6 = rest.starts_with('[');
+  const std::size_t end = rest.find(':', v6 ? rest.find(']') : 0);
+  const std::string source = rest.substr(0, end);
+  mapping.source =
+      IpAddress::parse(v6 && source.ends_with(']') ? source.substr(1, source.size() - 2) : source);
+  mapping.is_remote = end != std::string::npos;
+  return mapping;
+}
+
 }  // namespace kiln::config

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -55,5 +56,13 @@ class Topology {
   std::map<std::string, std::vector<Attachment>> attachments_;
   Suggestions suggestions_;
 };
+
+/// A value of `ip-port-mappings`: PORT[:SOURCE[:ZONE]]. An IPv6 source is in brackets.
+struct BackendMapping {
+  std::string port;
+  std::optional<IpAddress> source;
+  bool is_remote = false;
+};
+BackendMapping read_backend_mapping(const std::string& text);
 
 }  // namespace kiln::config

@@ -432,7 +432,7 @@ bool TableReader::is_array_of_tables(const Entry& entry) {
              fmt::format("`{}` in {} is {}; expected an array of tables", entry.key, where(),
                          entry.value.is(Value::Type::array) ? "an array with an element that is not a table"
                                                             : name_of(entry.value.type)))
-      .help = fmt::format("start each entry with [[{}]]", entry.key);
+      .help = fmt::format("start each entry with [[{}{}]]", path_.empty() ? "" : path_ + '.', entry.key);
   return false;
 }
 

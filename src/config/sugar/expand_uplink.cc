@@ -6,6 +6,7 @@
 
 #include "base/address.h"
 #include "catalog/catalog.h"
+#include "config/checks/topology.h"
 #include "config/sugar/expand.h"
 #include "model/bgp.h"
 
@@ -155,7 +156,7 @@ class Uplink {
       for (const RowSpec* rule : desired_.rows_in(router_, catalog::nat()))
         prefixes.insert(rule->text("external-ip"));
     if (bgp.advertises("lb"))
-      for (const std::string& balancer : router_.texts("load-balancers"))
+      for (const std::string& balancer : load_balancers_on(desired_, router_))
         for (const auto& [vip, backends] :
              std::get<TextMap>(desired_.find(catalog::load_balancer(), balancer)->at("vips")))
           prefixes.insert(Endpoint::parse(vip)->address.text);

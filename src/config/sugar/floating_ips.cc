@@ -10,6 +10,7 @@
 #include "config/checks/first_use.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/range.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/field.h"
@@ -35,6 +36,7 @@ std::optional<Ip> floating_ip_target(Expansion& to, const Ip& external, const st
   };
   if (const std::optional<Ip> ip = Ip::parse(text))
     return ip->v6 == external.v6 ? ip : refuse("their IP versions differ");
+  if (names_in_range(text, kMostRangeNames).size() > 1) return refuse("it is not a single port");
   const auto ports = ports_of(to, text, place);
   if (!ports) return std::nullopt;
   if (Selector::parse(text).kind != Selector::Kind::port) return refuse("it is not a single port");
@@ -59,7 +61,7 @@ void expand_floating_ips(Expansion& to) {
       const Ip external = valid_ip(text);
       const std::optional<Ip> internal = floating_ip_target(to, external, target, place);
       if (!internal) continue;
-      check_behind_router(to, router, *internal, place);
+      check_behind_router(to, router, *internal, place, true);
       if (const auto* first = targets.claim(internal->text(), external.text(), place))
         report_twice(to.diags(), "duplicate-ip", place,
                      fmt::format("{} has two floating IPs, so its outgoing traffic has no definite source",

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -36,10 +37,47 @@ struct Backend {
   std::string text() const { return port == 0 ? ip.text() : host() + ':' + std::to_string(port); }
 };
 
+/// Hosts send replies to these to their gateway. No host has the first (RFC 7600), and peering reserves the
+/// second.
+constexpr const char* kHairpinSources = "192.0.0.8 fd6b:696c:6e02:ffff::1";
+
+/// The load balancers that name a router in `router`. A group keeps the number of references linear.
+std::string balancer_group_of(const std::string& router) {
+  return "router." + router;
+}
+
+struct NamedBackends {
+  std::vector<std::string> names;  ///< for ports_of()
+  std::optional<int> port;
+};
+
+/// Reads "@web:443" or "web/web[1-2]".
+NamedBackends read_named_backends(const std::string& word) {
+  const std::size_t colon = word.rfind(':');
+  const std::optional<int> port =
+      colon == std::string::npos ? std::nullopt : number_in<int>(word.substr(colon + 1));
+  const std::string name = port ? word.substr(0, colon) : word;
+  std::vector<std::string> names = names_in_range(name, kMostRangeNames);
+  if (names.empty()) names.push_back(name);
+  return {.names = std::move(names), .port = port};
+}
+
+void add_checked_backends(Expansion& to, const std::string& word, CheckedBackends& checked) {
+  if (const std::optional<Endpoint> address = Endpoint::parse(word)) {
+    checked.addresses.insert(valid_ip(address->address.text));
+    return;
+  }
+  for (const std::string& name : read_named_backends(word).names) {
+    const auto ports = ports_of(to, name, {});
+    if (!ports) return;
+    for (const RowSpec* port : *ports) checked.switches.insert(port->parent);
+  }
+}
+
 class BalancerExpansion {
  public:
   BalancerExpansion(Expansion& to, const MonitorAddresses& monitors)
-      : to_(to), wiring_(to.desired()), monitors_(monitors) {}
+      : to_(to), wiring_(to.desired()), monitors_(monitors), nat_addresses_(nat_addresses(to.desired())) {}
 
   void expand(RowSpec& balancer) {
     attach(balancer);
@@ -53,32 +91,75 @@ class BalancerExpansion {
     for (auto& [text, targets] : vips) {
       const std::optional<Endpoint> vip = Endpoint::parse(text);
       const bool names_ports = targets.find_first_of("@/") != std::string::npos;
-      // check_routers() reports what is not valid here.
-      if (!vip || (!names_ports && !is_checked)) continue;
+      if (!vip) continue;  // check_routers() reports it
+      keep_hairpin_apart(balancer, *vip);
+      const bool is_rewritten = names_ports || is_forward(balancer);
+      if (!is_rewritten && !is_checked) continue;
       const Span place = balancer.places.at("vips." + text);
-      const std::vector<Backend> backends = read_backends(*vip, targets, place);
+      std::vector<Backend> backends = read_backends(*vip, targets, place);
       std::vector<std::string> texts;
-      for (const Backend& backend : backends) {
+      for (Backend& backend : backends) {
+        if (is_forward(balancer) && backend.port == 0) backend.port = vip->port;
         texts.push_back(backend.text());
-        if (backend.row && !balancer.text("router").empty())
-          check_behind_router(to_, *to_.desired().find(catalog::logical_router(), balancer.text("router")),
-                              backend.ip, place);
+        check_route_to(backend, balancer, *vip, place);
       }
-      if (names_ports) targets = join(texts, ",");
+      if (is_rewritten) targets = join(texts, ",");
       if (is_checked) add_health_check(balancer, text, *vip, backends);
     }
     balancer["vips"] = std::move(vips);
   }
 
- private:
   /// On the router alone, replies to clients inside would not be translated.
+  void attach_groups() {
+    for (const auto& [name, router] : to_.rows(catalog::logical_router())) {
+      attach_group(name, name);
+      for (const std::string& peer : router.texts("peers")) {
+        attach_group(name, peer);
+        attach_group(peer, name);
+      }
+    }
+  }
+
+ private:
+  static bool is_forward(const RowSpec& balancer) { return !balancer.origin.empty(); }
+
   void attach(const RowSpec& balancer) {
     const std::string& router = balancer.text("router");
     if (router.empty()) return;
-    to_.at(balancer.places.at("router"));
+    to_.at(balancer.places.at("router"), "load balancers of router " + router);
     to_.append(to_.desired().row(catalog::logical_router(), router), "load-balancers", balancer.name);
-    for (const std::string& on : wiring_.inner_switches(router))
-      to_.append(to_.desired().row(catalog::logical_switch(), on), "load-balancers", balancer.name);
+    const auto [group, is_new] = groups_.try_emplace(router);
+    if (is_new) group->second = to_.add(catalog::load_balancer_group(), balancer_group_of(router));
+    if (group->second != nullptr) to_.append(*group->second, "load-balancers", balancer.name);
+  }
+
+  void attach_group(const std::string& owner, const std::string& clients_router) {
+    const auto group = groups_.find(owner);
+    if (group == groups_.end() || group->second == nullptr) return;
+    to_.at(group->second->places.self);
+    for (const std::string& on : wiring_.inner_switches(clients_router))
+      to_.append(to_.desired().row(catalog::logical_switch(), on), "load-balancer-groups",
+                 group->second->name);
+  }
+
+  /// A backend that reaches itself has the virtual address as its source. If other hosts get that source from
+  /// NAT, security groups could not tell them from the backend.
+  void keep_hairpin_apart(RowSpec& balancer, const Endpoint& vip) {
+    if (!balancer.text("router").empty() && nat_addresses_.contains(valid_ip(vip.address.text)))
+      std::get<TextMap>(balancer["options"]).emplace("hairpin_snat_ip", kHairpinSources);
+  }
+
+  void check_route_to(const Backend& backend, const RowSpec& balancer, const Endpoint& vip,
+                      const Span& place) {
+    const RowSpec* router = to_.desired().find(catalog::logical_router(), balancer.text("router"));
+    if (router == nullptr || (backend.row == nullptr && !is_forward(balancer))) return;
+    const auto is_in_uplink = [&](const UplinkSpec& uplink) {
+      return std::ranges::any_of(uplink.addresses, [&](const std::string& text) {
+        return valid_prefix(text).contains(valid_ip(vip.address.text));
+      });
+    };
+    check_behind_router(to_, *router, backend.ip, place,
+                        is_forward(balancer) || std::ranges::any_of(router->uplinks, is_in_uplink));
   }
 
   std::vector<Backend> read_backends(const Endpoint& vip, const std::string& targets, const Span& place) {
@@ -89,12 +170,7 @@ class BalancerExpansion {
         continue;
       }
       // Without a port of its own, a backend has that of the virtual address.
-      const std::size_t colon = word.rfind(':');
-      const std::optional<int> port =
-          colon == std::string::npos ? std::nullopt : number_in<int>(word.substr(colon + 1));
-      const std::string name = port ? word.substr(0, colon) : word;
-      std::vector<std::string> names = names_in_range(name, kMostRangeNames);
-      if (names.empty()) names.push_back(name);
+      const auto [names, port] = read_named_backends(word);
       for (const std::string& each : names)
         if (!add_ports(each, {vip.address, port.value_or(vip.port)}, place, backends)) break;
     }
@@ -136,7 +212,7 @@ class BalancerExpansion {
   /// "PORT:SOURCE", or "" if the backend has no known port or its subnet no free address.
   std::string monitor_mapping(const Backend& backend, const RowSpec& balancer) {
     const RowSpec* port = backend.row ? backend.row : port_with(backend.ip, balancer);
-    if (!port || !monitors_.contains(port->parent)) return "";
+    if (!port || !monitors_.contains(port->parent) || port->row_name().contains(':')) return "";
     for (const Prefix& source : monitors_.at(port->parent))
       if (source.contains(backend.ip)) return port->row_name() + ':' + Backend{.ip = source.address}.host();
     return "";
@@ -163,7 +239,8 @@ class BalancerExpansion {
                    fmt::format("OVN cannot check backend {} of load balancer `{}`", backend.text(),
                                balancer.name))
             .help =
-            "a checked backend must be a port on a switch with a `subnet` or a router, and its subnet needs "
+            "a checked backend must be a port without `:` in its name, on a switch with a `subnet` or a "
+            "router, and its subnet needs "
             "one free address for the probes";
     }
     TextMap options = std::get<TextMap>(balancer.at("health-check-options"));
@@ -176,6 +253,8 @@ class BalancerExpansion {
   Expansion& to_;
   Wiring wiring_;
   const MonitorAddresses& monitors_;
+  std::set<Ip> nat_addresses_;
+  std::map<std::string, RowSpec*> groups_;  ///< by router; null if the name is taken
   std::map<Ip, std::vector<const RowSpec*>> ports_;
 };
 
@@ -184,6 +263,18 @@ class BalancerExpansion {
 void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors) {
   BalancerExpansion expansion(to, monitors);
   for (auto& [name, balancer] : to.rows(catalog::load_balancer())) expansion.expand(balancer);
+  expansion.attach_groups();
+}
+
+CheckedBackends checked_backends(Desired& desired) {
+  Diags reported_later;
+  Expansion to(desired, reported_later);
+  CheckedBackends checked;
+  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
+    if (balancer.flag("health-check"))
+      for (const auto& [vip, targets] : std::get<TextMap>(balancer.at("vips")))
+        for (const std::string& word : split(targets, ',')) add_checked_backends(to, word, checked);
+  return checked;
 }
 
 }  // namespace kiln::config

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,9 +11,12 @@
 #include <vector>
 
 #include "base/address.h"
+#include "base/diag.h"
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/checks/first_use.h"
+#include "config/checks/topology.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
@@ -26,8 +30,10 @@ namespace {
 
 class PhysnetUplink {
  public:
-  PhysnetUplink(Expansion& to, const RowSpec& router)
+  /// `claimed`: the addresses that other routers have on physical networks.
+  PhysnetUplink(Expansion& to, const RowSpec& router, FirstUse& claimed)
       : to_(to),
+        claimed_(claimed),
         router_(router),
         spec_(router.uplinks.front()),
         name_("uplink." + router.name),
@@ -35,6 +41,7 @@ class PhysnetUplink {
 
   void add() {
     if (!is_valid()) return;
+    check_external_addresses();
     at("physnet");
     to_.add(catalog::logical_switch(), name_);
     add_localnet(to_, name_, spec_.physnet, spec_.vlan);
@@ -135,23 +142,59 @@ class PhysnetUplink {
                 {{"type", "snat"}, {"external-ip", external->text()}, {"logical-ip", network.text()}});
   }
 
-  /// The destinations that packets from outside may have. A virtual address in an inner network stays
-  /// private.
-  std::set<Prefix> public_addresses() const {
+  /// The addresses that the router answers for, each with the first place that asks for it.
+  std::map<Ip, Span> external_addresses() const {
     const Desired& desired = to_.desired();
-    std::set<Prefix> addresses;
-    const auto add_outer = [&](const Ip& ip) {
-      if (std::ranges::none_of(inner_, [&](const Prefix& network) { return network.contains(ip); }))
-        addresses.insert(Prefix::of(ip));
-    };
-    for (const std::string& text : spec_.inbound) addresses.insert(valid_prefix(text));
-    for (const std::string& text : spec_.addresses) add_outer(valid_prefix(text).address);
+    std::map<Ip, Span> addresses;
+    for (const std::string& text : spec_.addresses)
+      addresses.emplace(valid_prefix(text).address, spec_.places.at("address"));
     for (const RowSpec* rule : desired.rows_in(router_, catalog::nat()))
-      add_outer(valid_ip(rule->text("external-ip")));
-    for (const std::string& name : router_.texts("load-balancers"))
-      for (const auto& [text, backends] :
-           std::get<TextMap>(desired.find(catalog::load_balancer(), name)->at("vips")))
-        if (const std::optional<Endpoint> vip = Endpoint::parse(text)) add_outer(valid_ip(vip->address.text));
+      addresses.emplace(valid_ip(rule->text("external-ip")), rule->places.at("external-ip"));
+    for (const std::string& name : load_balancers_on(desired, router_)) {
+      const RowSpec& balancer = *desired.find(catalog::load_balancer(), name);
+      for (const auto& [text, backends] : std::get<TextMap>(balancer.at("vips")))
+        if (const std::optional<Endpoint> vip = Endpoint::parse(text))
+          addresses.emplace(valid_ip(vip->address.text), balancer.places.at("vips." + text));
+    }
+    return addresses;
+  }
+
+  void check_external_addresses() {
+    for (const auto& [ip, place] : external_addresses()) {
+      if (std::ranges::none_of(spec_.addresses,
+                               [&](const std::string& own) { return valid_prefix(own).contains(ip); }))
+        continue;
+      const std::string key = fmt::format("{} {} {}", spec_.physnet, spec_.vlan.value_or(0), ip.text());
+      if (std::ranges::count(spec_.gateways, ip, valid_ip) > 0)
+        to_.diags()
+            .error("duplicate-ip", place,
+                   fmt::format("{} is the gateway of the uplink of router `{}`", ip.text(), router_.name))
+            .help = "use a free address";
+      else if (const auto* first = claimed_.claim(key, router_.name, place))
+        report_twice(to_.diags(), "duplicate-ip", place,
+                     fmt::format("routers `{}` and `{}` both have {} on physical network `{}`", first->by,
+                                 router_.name, ip.text(), spec_.physnet),
+                     *first)
+            .help = "give each router its own addresses";
+    }
+    for (const auto& [text, target] : std::get<TextMap>(router_.at("floating-ips")))
+      if (const auto ip = Ip::parse(text); ip && spec_.snat == "auto" && own_address(ip->v6) == ip)
+        to_.diags()
+            .error("duplicate-ip", router_.places.at("floating-ips." + text),
+                   fmt::format("floating IP {} is the address that the uplink uses for SNAT", text))
+            .help = "use a free address, or forward single ports of this one with `forwards`";
+  }
+
+  /// The destinations that packets from outside may have. A virtual address in an inner network, or in that
+  /// of a peer, stays private.
+  std::set<Prefix> public_addresses() const {
+    std::set<Prefix> inside = networks_of_peers(to_.desired(), router_);
+    inside.insert(inner_.begin(), inner_.end());
+    std::set<Prefix> addresses;
+    for (const std::string& text : spec_.inbound) addresses.insert(valid_prefix(text));
+    for (const auto& [ip, place] : external_addresses())
+      if (std::ranges::none_of(inside, [&](const Prefix& network) { return network.contains(ip); }))
+        addresses.insert(Prefix::of(ip));
     return addresses;
   }
 
@@ -182,7 +225,7 @@ class PhysnetUplink {
 
   void warn_about_lost_replies() {
     if (!to_.desired().rows_in(router_, catalog::nat()).empty() || !spec_.inbound.empty() ||
-        !router_.texts("load-balancers").empty() || inner_.empty())
+        !load_balancers_on(to_.desired(), router_).empty() || inner_.empty())
       return;
     to_.diags()
         .warning("ignored-setting", spec_.places.at("snat"),
@@ -194,6 +237,7 @@ class PhysnetUplink {
   }
 
   Expansion& to_;
+  FirstUse& claimed_;
   const RowSpec& router_;
   const UplinkSpec& spec_;
   std::string name_;  ///< of its switch and its HA chassis group
@@ -203,8 +247,10 @@ class PhysnetUplink {
 }  // namespace
 
 void expand_physnet_uplinks(Expansion& to) {
+  FirstUse claimed;
   for (const auto& [name, router] : to.rows(catalog::logical_router()))
-    if (router.uplinks.size() == 1 && !router.uplinks.front().uses_bgp()) PhysnetUplink(to, router).add();
+    if (router.uplinks.size() == 1 && !router.uplinks.front().uses_bgp())
+      PhysnetUplink(to, router, claimed).add();
 }
 
 }  // namespace kiln::config

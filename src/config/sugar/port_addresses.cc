@@ -31,23 +31,28 @@ namespace {
 
 /// The addresses of routers, NAT and load balancers. They can lie in the subnet of any switch.
 std::set<Ip> service_addresses(const Desired& desired) {
-  std::set<Ip> addresses;
+  std::set<Ip> addresses = nat_addresses(desired);
   const auto add_keys = [&](const RowSpec& row, const char* map) {
     for (const auto& [text, target] : std::get<TextMap>(row.at(map)))
       if (const auto endpoint = Endpoint::parse(text.substr(0, text.find('/'))))
         addresses.insert(valid_ip(endpoint->address.text));
   };
   for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) add_keys(balancer, "vips");
-  for (const auto& [key, rule] : desired.rows_of(catalog::nat()))
-    addresses.insert(valid_ip(rule.text("external-ip")));
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
-    add_keys(router, "floating-ips");
     add_keys(router, "forwards");
     for (const UplinkSpec& uplink : router.uplinks)
-      for (const auto* texts : {&uplink.addresses, &uplink.gateways})
-        for (const std::string& text : *texts) addresses.insert(valid_prefix(text).address);
+      for (const std::string& text : uplink.gateways) addresses.insert(valid_ip(text));
   }
   return addresses;
+}
+
+std::set<Ip> next_hops(const Desired& desired) {
+  std::set<Ip> hops;
+  for (const auto& [key, route] : desired.rows_of(catalog::static_route()))
+    if (const std::optional<Ip> ip = Ip::parse(route.text("nexthop"))) hops.insert(*ip);
+  for (const auto& [key, policy] : desired.rows_of(catalog::router_policy()))
+    for (const std::string& text : policy.texts("nexthops")) hops.insert(valid_ip(text));
+  return hops;
 }
 
 /// What the switches share.
@@ -55,7 +60,8 @@ struct AddressInputs {
   const Wiring& wiring;
   const LiveAddresses& live;
   std::set<Ip> services;
-  bool has_health_checks = false;
+  std::set<Ip> next_hops;
+  CheckedBackends checked;
 };
 
 /// A port whose `addresses` kiln writes.
@@ -88,6 +94,7 @@ class SwitchAddresses {
     for (RowSpec* port : rows) read_port(*port);
     reserve_routers_and_services();
     for (AddressedPort& port : ports_) keep(port);
+    reserve_mentioned(rows);
     if (const auto used = inputs_.live.on_switch.find(on_.name); used != inputs_.live.on_switch.end())
       for (const Ip& ip : used->second) pool_.reserve(ip);
     std::vector<Prefix> monitors = reserve_monitors();
@@ -101,11 +108,10 @@ class SwitchAddresses {
 
  private:
   const Subnet* subnet_with(const Ip& ip) const {
-    const auto found = std::ranges::find_if(
-        subnets_, [&](const Subnet& subnet) { return IpRange::hosts_of(subnet.network).contains(ip); });
+    const auto found =
+        std::ranges::find_if(subnets_, [&](const Subnet& subnet) { return subnet.has_host(ip); });
     return found == subnets_.end() ? nullptr : &*found;
   }
-  bool uses_slaac() const { return on_.text("ipv6-mode") != "dhcpv6-stateful"; }
 
   void read_pools() {
     for (const std::string& text : on_.texts("pool")) {
@@ -147,11 +153,12 @@ class SwitchAddresses {
     if (port.mac.empty()) port.mac = stable_mac(to_.desired().cluster.name, row.row_name());
     for (const std::string& text : row.texts("ip")) {
       check_written_ip(row, port.ips.emplace_back(valid_ip(text)));
+      check_unmanaged_use(row, port.ips.back());
       claim(port.ips.back(), row, "ip");
     }
     for (const Subnet& subnet : subnets_) {
       const Ip own = eui64_address(subnet.network, parse_mac(port.mac).value_or(0));
-      if (subnet.gateway.v6 && uses_slaac() && std::ranges::count(port.ips, own) == 0)
+      if (subnet.gateway.v6 && uses_slaac(on_) && std::ranges::count(port.ips, own) == 0)
         port.ips.push_back(own);
     }
   }
@@ -176,6 +183,18 @@ class SwitchAddresses {
                 ", or remove `ip` to have one allocated";
   }
 
+  void check_unmanaged_use(const RowSpec& row, const Ip& ip) {
+    const auto own = inputs_.live.unmanaged.find(on_.name);
+    if (own == inputs_.live.unmanaged.end()) return;
+    const auto other = own->second.find(ip);
+    if (other == own->second.end() || other->second == row.row_name()) return;
+    to_.diags()
+        .error("duplicate-ip", row.places.at("ip"),
+               fmt::format("the unmanaged port `{}` already has {} on switch `{}`", other->second, ip.text(),
+                           on_.name))
+        .help = "use another address, or remove `ip` to have one allocated";
+  }
+
   void reserve_routers_and_services() {
     const auto claim_for = [&](const Ip& ip, const Span& place) {
       pool_.reserve(ip);
@@ -185,11 +204,26 @@ class SwitchAddresses {
     for (const RowSpec* port : inputs_.wiring.router_ports_on(on_.name))
       for (const std::string& text : port->texts("networks"))
         claim_for(valid_prefix(text).address, port->places.at("networks"));
-    for (const std::string& text : on_.texts("dns-servers")) pool_.reserve(valid_ip(text));
+    reserve_own(inputs_.services);
+  }
+
+  /// Reserves those of the addresses that are in a subnet of this switch.
+  void reserve_own(const std::set<Ip>& ips) {
     for (const Prefix& network : inputs_.wiring.subnets_of(on_))
-      for (auto ip = inputs_.services.lower_bound(network.address);
-           ip != inputs_.services.end() && network.contains(*ip); ++ip)
+      for (auto ip = ips.lower_bound(network.address); ip != ips.end() && network.contains(*ip); ++ip)
         pool_.reserve(*ip);
+  }
+
+  /// A port that has one of these keeps it, as the configuration may mean that port. No other port gets one.
+  void reserve_mentioned(const std::vector<RowSpec*>& rows) {
+    for (const std::string& text : on_.texts("dns-servers")) pool_.reserve(valid_ip(text));
+    reserve_own(inputs_.next_hops);
+    for (const RowSpec* port : rows)
+      for (const std::string& entry : port->texts("allowed-addresses"))
+        for (const std::string& word : split(entry, ' '))
+          if (const auto allowed = Prefix::parse(word);
+              allowed && allowed->length == allowed->address.width())
+            pool_.reserve(allowed->address);
   }
 
   void keep(AddressedPort& port) {
@@ -197,10 +231,7 @@ class SwitchAddresses {
     if (live == inputs_.live.of_port.end()) return;
     for (const Ip& ip : live->second) {
       if (!subnet_with(ip) || port.has_version(ip.v6)) continue;
-      // A DNS server may well be a port with an allocated address.
-      const bool is_dns_server =
-          std::ranges::count(on_.texts("dns-servers"), ip.text()) > 0 && !written_.contains(ip);
-      if (!pool_.reserve(ip) && !is_dns_server) report_in_use(port, ip);
+      if (!pool_.reserve(ip)) report_in_use(port, ip);
       port.take(ip);
     }
   }
@@ -216,18 +247,34 @@ class SwitchAddresses {
     diag.help = "use another address there, or renumber the port by giving it an `ip`";
   }
 
+  bool has_checked_backends(const Prefix& network) const {
+    const auto first = inputs_.checked.addresses.lower_bound(network.address);
+    return inputs_.checked.switches.contains(on_.name) ||
+           (first != inputs_.checked.addresses.end() && network.contains(*first));
+  }
+
+  /// The highest free address of the network's pools, or of the network if it has none.
+  std::optional<Ip> monitor_address(const Prefix& network) const {
+    IpRange hosts = IpRange::hosts_of(network);
+    std::vector<IpRange> ranges = ranges_;
+    std::erase_if(ranges, [&](const IpRange& range) { return !hosts.contains(range.first); });
+    if (ranges.empty()) ranges.push_back(hosts);
+    // The last 128 addresses of an IPv6 subnet are reserved for anycast (RFC 2526).
+    if (network.address.v6 && network.length <= 120) hosts.last.value -= 128;
+    std::optional<Ip> highest;
+    for (const IpRange& range : ranges)
+      if (range.first <= hosts.last)
+        highest = std::max(highest, pool_.highest_free({range.first, std::min(range.last, hosts.last)}));
+    return highest;
+  }
+
   std::vector<Prefix> reserve_monitors() {
     std::vector<Prefix> monitors;
-    if (!inputs_.has_health_checks) return monitors;
-    for (const Prefix& network : inputs_.wiring.subnets_of(on_)) {
-      IpRange hosts = IpRange::hosts_of(network);
-      // The last 128 addresses of an IPv6 subnet are reserved for anycast (RFC 2526).
-      if (network.address.v6 && network.length <= 120) hosts.last.value -= 128;
-      if (const std::optional<Ip> ip = pool_.highest_free(hosts)) {
+    for (const Prefix& network : inputs_.wiring.subnets_of(on_))
+      if (const auto ip = has_checked_backends(network) ? monitor_address(network) : std::nullopt) {
         pool_.reserve(*ip);
         monitors.push_back({*ip, network.length});
       }
-    }
     return monitors;
   }
 
@@ -296,13 +343,11 @@ class SwitchAddresses {
 
 MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live) {
   const Wiring wiring(to.desired());
-  const AddressInputs inputs{
-      .wiring = wiring,
-      .live = live,
-      .services = service_addresses(to.desired()),
-      .has_health_checks = std::ranges::any_of(to.rows(catalog::load_balancer()), [](const auto& balancer) {
-        return balancer.second.flag("health-check");
-      })};
+  const AddressInputs inputs{.wiring = wiring,
+                             .live = live,
+                             .services = service_addresses(to.desired()),
+                             .next_hops = next_hops(to.desired()),
+                             .checked = checked_backends(to.desired())};
   MonitorAddresses monitors;
   for (const auto& [name, on] : to.rows(catalog::logical_switch())) {
     const auto own = subnets.find(name);

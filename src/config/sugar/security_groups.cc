@@ -18,6 +18,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/first_use.h"
+#include "config/checks/topology.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
@@ -36,8 +37,9 @@
 namespace kiln::config {
 namespace {
 
-// An audit rule is below the drop, so that a port stays filtered by its other groups.
-constexpr int kAuditPriority = 999;
+// The ACLs of a group in audit mode are below all others, so they change no verdict.
+constexpr int kWouldDropPriority = 0;
+constexpr int kAuditedRulePriority = 1;
 constexpr int kDropPriority = 1000;
 constexpr int kInfrastructurePriority = 1001;
 constexpr int kRulePriority = 1002;
@@ -111,6 +113,8 @@ struct PeerAddresses {
 
   void add(bool v6, std::string constant) { by_version.at(v6 ? 1 : 0).insert(std::move(constant)); }
 
+  bool empty() const { return by_version[0].empty() && by_version[1].empty(); }
+
   std::string term(const char* field) const {
     std::vector<std::string> terms;
     for (const bool v6 : {false, true}) {
@@ -126,25 +130,48 @@ struct PeerAddresses {
   }
 };
 
-/// By backend address: the virtual addresses that lead to it.
-using VipsByBackend = std::map<Ip, std::set<Ip>>;
+/// The sources of the packets that OVN itself sends to a backend of a load balancer.
+struct BackendSources {
+  std::set<Ip> hairpin;   ///< of the backend's connections to itself
+  std::set<Ip> monitors;  ///< of health checks
+};
+using Backends = std::map<Ip, BackendSources>;
 
-VipsByBackend vips_by_backend(const Desired& desired) {
-  VipsByBackend vips;
+/// A source that other hosts also get from NAT is left out, because allowing it would allow them.
+std::optional<Ip> hairpin_source(const RowSpec& balancer, const Ip& vip, const std::set<Ip>& nat_sources) {
+  Ip source = vip;
+  for (const std::string& word : split(map_entry(balancer, "options", "hairpin_snat_ip"), ' '))
+    if (const std::optional<Ip> ip = Ip::parse(word); ip && ip->v6 == vip.v6) source = *ip;
+  return nat_sources.contains(source) ? std::nullopt : std::optional(source);
+}
+
+void add_backend(const RowSpec& balancer, const IpAddress& address, const std::optional<Ip>& hairpin,
+                 Backends& backends) {
+  BackendSources& sources = backends[valid_ip(address.text)];
+  if (hairpin) sources.hairpin.insert(*hairpin);
+  const BackendMapping mapping =
+      read_backend_mapping(map_entry(balancer, "ip-port-mappings", address.bracketed()));
+  if (mapping.source) sources.monitors.insert(valid_ip(mapping.source->text));
+}
+
+Backends backends_of(const Desired& desired) {
+  const std::set<Ip> nat_sources = nat_addresses(desired);
+  Backends backends;
   for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
-    for (const auto& [text, backends] : std::get<TextMap>(balancer.at("vips")))
-      for (const std::string& word : split(backends, ','))
+    for (const auto& [text, targets] : std::get<TextMap>(balancer.at("vips")))
+      for (const std::string& word : split(targets, ','))
         if (const auto vip = Endpoint::parse(text), backend = Endpoint::parse(word); vip && backend)
-          vips[valid_ip(backend->address.text)].insert(valid_ip(vip->address.text));
-  return vips;
+          add_backend(balancer, backend->address,
+                      hairpin_source(balancer, valid_ip(vip->address.text), nat_sources), backends);
+  return backends;
 }
 
 class GroupRules {
  public:
-  GroupRules(Expansion& to, const Wiring& wiring, const VipsByBackend& vips, const SecurityGroupSpec& group)
+  GroupRules(Expansion& to, const Wiring& wiring, const Backends& backends, const SecurityGroupSpec& group)
       : to_(to),
         wiring_(wiring),
-        vips_(vips),
+        backends_(backends),
         group_(group),
         name_(port_group_name(group.name)),
         members_(ports_of(to, '@' + name_, group.places.self).value_or(std::vector<const RowSpec*>())) {}
@@ -164,11 +191,25 @@ class GroupRules {
     add_default("egress");
     add_acl("egress", "egress.dhcp", kInfrastructurePriority, kDhcpRequests, "allow");
     add_acl("egress", "egress.dns", kInfrastructurePriority, "udp.dst == 53", "allow-related");
+    allow_health_checks();
     for (const SecurityRule& rule : group_.egress) add_rule("egress", rule);
   }
 
  private:
   std::string origin() const { return "security group " + group_.name; }
+
+  bool is_audit() const { return group_.mode == "audit"; }
+
+  /// OVN lets the replies to its probes pass the ACLs before load balancing, but not those after it.
+  void allow_health_checks() {
+    PeerAddresses monitors;
+    for (const RowSpec* port : members_)
+      for (const Ip& ip : ips_of(*port))
+        if (const auto found = backends_.find(ip); found != backends_.end())
+          for (const Ip& source : found->second.monitors) monitors.add(source.v6, source.text());
+    if (!monitors.empty())
+      add_acl("egress", "egress.health-check", kInfrastructurePriority, monitors.term("dst"), "allow");
+  }
 
   /// OVN's own replies pass all ACLs, but those of another DHCP server do not.
   bool needs_dhcp_replies(const RowSpec& port) const {
@@ -180,6 +221,7 @@ class GroupRules {
   RowSpec* add_acl(const std::string& side, const std::string& name, int priority, const std::string& match,
                    const char* action) {
     const bool is_ingress = side == "ingress";
+    if (is_audit()) priority = std::min(priority, kAuditedRulePriority);
     RowSpec* acl =
         to_.add(catalog::acl(), name_ + '/' + name,
                 {{"direction", is_ingress ? "to-lport" : "from-lport"},
@@ -192,10 +234,9 @@ class GroupRules {
   }
 
   void add_default(const std::string& side) {
-    const bool is_audit = group_.mode == "audit";
-    RowSpec* acl = is_audit ? add_acl(side, side + ".would-drop", kAuditPriority, "ip", "allow-related")
-                            : add_acl(side, side + ".drop", kDropPriority, "ip", "drop");
-    if (acl && (is_audit || group_.log)) log(*acl, "warning");
+    RowSpec* acl = is_audit() ? add_acl(side, side + ".would-drop", kWouldDropPriority, "ip", "allow-related")
+                              : add_acl(side, side + ".drop", kDropPriority, "ip", "drop");
+    if (acl && (is_audit() || group_.log)) log(*acl, "warning");
   }
 
   /// A meter keeps a flood of packets from overloading ovn-controller. Each ACL has the rate for itself.
@@ -295,9 +336,9 @@ class GroupRules {
     return first.has_value();
   }
 
-  /// A backend that reaches itself through a load balancer sees the virtual address as the source.
+  /// A backend that reaches itself through a load balancer sees another address as the source.
   void add_hairpin_sources(const SecurityRule& rule, PeerAddresses& peers) const {
-    if (vips_.empty()) return;
+    if (backends_.empty()) return;
     std::set<std::string> sources;
     std::vector<Prefix> networks;
     for (const std::string& text : rule.peers)
@@ -310,17 +351,17 @@ class GroupRules {
         if (const std::optional<Prefix> network = Prefix::parse(constant)) networks.push_back(*network);
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port)) {
-        const auto vips = vips_.find(ip);
-        if (vips == vips_.end()) continue;
+        const auto backend = backends_.find(ip);
+        if (backend == backends_.end()) continue;
         if (sources.contains(port->key()) ||
             std::ranges::any_of(networks, [&](const Prefix& network) { return network.contains(ip); }))
-          for (const Ip& vip : vips->second) peers.add(vip.v6, vip.text());
+          for (const Ip& source : backend->second.hairpin) peers.add(source.v6, source.text());
       }
   }
 
   Expansion& to_;
   const Wiring& wiring_;
-  const VipsByBackend& vips_;
+  const Backends& backends_;
   const SecurityGroupSpec& group_;
   std::string name_;
   std::vector<const RowSpec*> members_;
@@ -335,7 +376,17 @@ void expand_group_members(Expansion& to) {
   for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
     if (port.text("type") != "router" && port.text("type") != "localnet")
       for (const std::string& group : port.texts("security-groups")) members[group].push_back(key);
+  FirstUse names;
   for (const auto& [name, group] : desired.security_groups) {
+    if (const auto* first = names.claim(port_group_name(name), name, group.places.self)) {
+      report_twice(
+          to.diags(), "bad-name", group.places.self,
+          fmt::format("security groups `{}` and `{}` have the same name in OVN, where `-` becomes `_`",
+                      first->by, name),
+          *first)
+          .help = "rename one of them";
+      continue;
+    }
     if (!is_normal(Format::set_name, port_group_name(name))) {
       to.diags()
           .error("bad-name", group.places.self,
@@ -358,8 +409,9 @@ void expand_group_members(Expansion& to) {
 void expand_security_rules(Expansion& to) {
   if (to.desired().security_groups.empty()) return;
   const Wiring wiring(to.desired());
-  const VipsByBackend vips = vips_by_backend(to.desired());
-  for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, wiring, vips, group).add();
+  const Backends backends = backends_of(to.desired());
+  for (const auto& [name, group] : to.desired().security_groups)
+    GroupRules(to, wiring, backends, group).add();
 }
 
 }  // namespace kiln::config

@@ -61,8 +61,8 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   Expansion to(desired, diags);
   const Subnets subnets = expand_subnets(to);
   if (diags.has_errors()) return;
-  const MonitorAddresses monitors = expand_port_addresses(to, subnets, live);
   expand_group_members(to);
+  const MonitorAddresses monitors = expand_port_addresses(to, subnets, live);
   if (diags.has_errors()) return;
   expand_dns_names(to);
   expand_rate_limits(to);
@@ -72,9 +72,10 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   expand_load_balancers(to, monitors);
   expand_security_rules(to);
   expand_physnet_uplinks(to);
-  const bool allocates = std::ranges::any_of(to.rows(catalog::logical_switch_port()),
-                                             [](const auto& port) { return !port.second.allocated.empty(); });
-  if (allocates || !monitors.empty()) desired.unexpanded = std::move(unexpanded);
+  const bool reads_live_addresses = std::ranges::any_of(
+      to.rows(catalog::logical_switch_port()),
+      [](const auto& port) { return !port.second.allocated.empty() || port.second.places.has("ip"); });
+  if (reads_live_addresses || !monitors.empty()) desired.unexpanded = std::move(unexpanded);
 }
 
 void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags) {

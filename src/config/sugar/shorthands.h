@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/address_pool.h"
 #include "base/diag.h"
 #include "base/ip.h"
 #include "config/sugar/expand.h"
@@ -20,6 +21,8 @@ namespace kiln::config {
 struct LiveAddresses {
   std::map<std::string, std::vector<Ip>> of_port;  ///< those that a port keeps, by its key
   std::map<std::string, std::set<Ip>> on_switch;   ///< those of all its ports, also of unmanaged ones
+  /// By switch: the addresses that only unmanaged ports have, and the names of those ports.
+  std::map<std::string, std::map<Ip, std::string>> unmanaged = {};
 };
 
 bool uses_shorthands(const Desired& desired);
@@ -36,16 +39,28 @@ struct Subnet {
   Prefix network;
   Ip gateway;        ///< also the address of the DHCP server, so it is reserved even without a router
   std::string dhcp;  ///< its DHCP option set, or ""
+
+  bool has_host(const Ip& ip) const { return IpRange::hosts_of(network).contains(ip); }
 };
+inline bool uses_slaac(const RowSpec& on) {
+  return on.text("ipv6-mode") != "dhcpv6-stateful";
+}
 /// By switch.
 using Subnets = std::map<std::string, std::vector<Subnet>>;
 /// The source addresses of health checks, each with the length of its subnet, by switch.
 using MonitorAddresses = std::map<std::string, std::vector<Prefix>>;
 
+/// The backends of load balancers with `health-check`. Port groups must have their members.
+struct CheckedBackends {
+  std::set<std::string> switches;  ///< of those that are written as ports
+  std::set<Ip> addresses;          ///< those that are written as addresses
+};
+CheckedBackends checked_backends(Desired& desired);
+
 // The steps of expand_shorthands(), in its order.
 Subnets expand_subnets(Expansion& to);
-MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live);
 void expand_group_members(Expansion& to);
+MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live);
 void expand_dns_names(Expansion& to);
 void expand_rate_limits(Expansion& to);
 void expand_peers(Expansion& to);

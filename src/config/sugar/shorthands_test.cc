@@ -116,6 +116,31 @@ TEST(Shorthands, a_written_address_does_not_displace_an_allocated_one) {
   EXPECT_THAT(diags.all().front().message, HasSubstr("10.0.1.11 is allocated to port `web/a`"));
 }
 
+TEST(Shorthands, an_address_that_the_configuration_mentions_is_not_allocated) {
+  const Desired desired = expanded(
+      "[routers.r.routes.x]\nip-prefix = '10.7.0.0/16'\nnexthop = '10.0.1.5'\n"
+      "[switches.s]\nsubnet = '10.0.1.0/29'\nrouter = 'r'\nports.b = {}\n"
+      "ports.a = { ip = '10.0.1.2', allowed-addresses = ['10.0.1.3', '10.0.1.4'] }\n");
+  EXPECT_EQ(allocated(desired, "s/b"), "10.0.1.6");
+}
+
+TEST(Shorthands, health_checks_take_an_address_from_the_pool_of_their_backends_only) {
+  const Desired desired = expanded(
+      "[routers.r]\n[switches.full]\nsubnet = '10.0.2.0/29'\nports.'p[1-5]' = {}\n"
+      "[switches.s]\nsubnet = ['10.0.1.0/24', 'fd00::/64']\nrouter = 'r'\npool = '10.0.1.100-10.0.1.199'\n"
+      "ports.a.ip = ['10.0.1.11', 'fd00::11']\n[load-balancers.l]\nrouter = 'r'\nhealth-check = true\n"
+      "vips = { '10.0.9.1:80' = 's/a', '[fd00:9::1]:80' = '[fd00::11]:80' }\n");
+  EXPECT_EQ(map_in(desired, catalog::load_balancer(), "l", "ip-port-mappings"),
+            (TextMap{{"10.0.1.11", "s-a:10.0.1.199"}, {"[fd00::11]", "s-a:[fd00::ffff:ffff:ffff:ff7f]"}}));
+}
+
+TEST(Shorthands, a_workload_on_a_physical_network_uses_its_gateway) {
+  const Loaded loaded = in_memory::load_tables(
+      "[switches.s]\nphysnet = 'p'\nsubnet = '10.0.1.0/24'\ngateway = '10.0.1.254'\nports.a = {}\n"
+      "[workloads.w]\nnode = 'n1'\nport = 's/a'\n");
+  EXPECT_EQ(loaded.desired.value_or(Desired{}).workloads.at("w").gateway, "10.0.1.254");
+}
+
 TEST(Shorthands, a_rule_keeps_its_row_when_another_is_added) {
   const auto acls = [](const std::string& rules) {
     const Desired desired = expanded("[security-groups.my-app]\ningress = [" + rules + "]\n");
@@ -183,6 +208,18 @@ TEST(Shorthands, each_mistake_gives_one_finding) {
        "cannot check the backends"},
       {web + "[load-balancers.l]\nrouter = 'r'\nhealth-check = true\nvips.'10.9.0.1:80' = '10.0.1.9:80'\n",
        "cannot check backend 10.0.1.9:80"},
+      {outside + "[routers.r.floating-ips]\n'203.0.113.9' = 'web/a[1-2]'\n", "not a single port"},
+      {outside + "[routers.r.floating-ips]\n'203.0.113.2' = 'web/a'\n", "uses for SNAT"},
+      {outside + "gateway = '203.0.113.1'\n[routers.r.floating-ips]\n'203.0.113.1' = 'web/a'\n",
+       "is the gateway of the uplink"},
+      {outside + "[[routers.q.uplink]]\nphysnet = 'p'\nnodes = 'n1'\naddress = '203.0.113.2/24'\n",
+       "both have 203.0.113.2"},
+      {outside + "[routers.q]\npeers = 'r'\n[switches.s]\nrouter = 'q'\nsubnet = '10.1.0.0/24'\nports.p = "
+                 "{}\n[routers.r.forwards]\n'203.0.113.2:22' = 's/p'\n",
+       "is behind a peer"},
+      {web + "[load-balancers.l]\nrouter = 'r'\nhealth-check = true\nhealth-check-options.interval = '5s'\n",
+       "interval"},
+      {"[security-groups.a-b]\n[security-groups.a_b]\n", "have the same name in OVN"},
       {web + "[routers.q]\npeers = 'q'\n", "names itself"},
       {web + "[routers.q]\npeers = 'r'\n[switches.s]\nrouter = 'q'\nsubnet = '10.0.0.0/16'\n",
        "cannot peer with"}};

@@ -44,6 +44,7 @@ class SubnetExpansion {
     for (const std::string& text : on_.texts("subnet")) read_subnet(valid_prefix(text));
     read_gateways();
     connect_router();
+    record_gateways();
     to_.at(on_.places.at("subnet"), "subnet of switch " + on_.name);
     if (on_.flag("dhcp"))
       for (Subnet& subnet : subnets_) add_dhcp(subnet);
@@ -75,15 +76,13 @@ class SubnetExpansion {
     add_localnet(to_, on_.name, on_.text("physnet"), vlan);
   }
 
-  bool uses_slaac() const { return on_.text("ipv6-mode") != "dhcpv6-stateful"; }
-
   void read_subnet(const Prefix& network) {
     const int longest = network.address.width() - 2;
     const IpRange hosts = IpRange::hosts_of(network);
     if (network.length > longest || !hosts.first.is_unicast())
       refuse("bad-address", "subnet", "subnet " + network.text() + " has no room for a gateway and a host")
           .help = fmt::format("use a unicast network with a prefix length of at most {}", longest);
-    else if (network.address.v6 && uses_slaac() && network.length != 64)
+    else if (network.address.v6 && uses_slaac(on_) && network.length != 64)
       refuse("bad-address", "subnet",
              "SLAAC needs a subnet of length 64, but the subnet is " + network.text())
           .help = "use a /64, or remove `ipv6-mode`";
@@ -96,8 +95,8 @@ class SubnetExpansion {
   }
 
   Subnet* subnet_with(const Ip& ip) {
-    const auto found = std::ranges::find_if(
-        subnets_, [&](const Subnet& subnet) { return IpRange::hosts_of(subnet.network).contains(ip); });
+    const auto found =
+        std::ranges::find_if(subnets_, [&](const Subnet& subnet) { return subnet.has_host(ip); });
     return found == subnets_.end() ? nullptr : &*found;
   }
 
@@ -134,6 +133,17 @@ class SubnetExpansion {
     if (v6 != subnets_.end()) advertise(*v6);
   }
 
+  bool has_gateway() const { return router_port_ || on_.places.has("gateway") || on_.places.has("physnet"); }
+
+  /// Workloads on a switch without a router read them from `gateway`.
+  void record_gateways() {
+    if (router_port_ || !has_gateway()) return;
+    std::vector<std::string> gateways;
+    gateways.reserve(subnets_.size());
+    for (const Subnet& subnet : subnets_) gateways.push_back(subnet.gateway.text());
+    on_["gateway"] = std::move(gateways);
+  }
+
   void advertise(const Subnet& subnet) {
     constexpr int kLeastMtu = 1280;
     if (mtu().value_or(kLeastMtu) < kLeastMtu)
@@ -142,7 +152,7 @@ class SubnetExpansion {
           fmt::format("switch `{}` has an IPv6 subnet, so `mtu` must be at least {}", on_.name, kLeastMtu));
     std::string mode = on_.flag("dhcp") ? on_.text("ipv6-mode") : "slaac";
     // Without DHCP, only `ipv6-mode` makes hosts configure an address, which their port then has too.
-    if (!on_.flag("dhcp") && !uses_slaac()) mode = "dhcpv6-stateful";
+    if (!on_.flag("dhcp") && !uses_slaac(on_)) mode = "dhcpv6-stateful";
     std::ranges::replace(mode, '-', '_');
     TextMap settings{{"address_mode", mode}, {"send_periodic", "true"}};
     if (const std::optional<int> size = mtu()) settings["mtu"] = std::to_string(*size);
@@ -181,13 +191,12 @@ class SubnetExpansion {
       options[v6 ? "domain_search" : "domain_name"] = match_string(domain);
     options["server_id"] = v6 ? server_mac() : subnet.gateway.text();
     if (v6) {
-      if (uses_slaac()) options["dhcpv6_stateless"] = "true";
+      if (uses_slaac(on_)) options["dhcpv6_stateless"] = "true";
       return options;
     }
     options["server_mac"] = server_mac();
     options["lease_time"] = "3600";
-    if (router_port_ || on_.places.has("gateway") || on_.places.has("physnet"))
-      options["router"] = subnet.gateway.text();
+    if (has_gateway()) options["router"] = subnet.gateway.text();
     if (const std::optional<int> size = mtu()) options["mtu"] = std::to_string(*size);
     return options;
   }
@@ -206,7 +215,7 @@ class SubnetExpansion {
   }
 
   Expansion& to_;
-  const RowSpec& on_;
+  RowSpec& on_;
   RowSpec* router_port_ = nullptr;
   std::vector<Subnet> subnets_;
 };

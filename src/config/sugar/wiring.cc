@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/diag.h"
@@ -26,6 +27,10 @@ namespace {
 
 bool is_gateway_port(const RowSpec& router_port) {
   return !router_port.text("ha-chassis-group").empty();
+}
+
+bool is_route_to_peer(const RowSpec& route) {
+  return !route.origin.empty() && route.name.starts_with("peer.");
 }
 
 void report_undefined_ports(Expansion& to, const std::string& text, const Span& place) {
@@ -93,18 +98,47 @@ std::set<Prefix> networks_behind(const Desired& desired, const RowSpec& router) 
   return networks;
 }
 
-void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place) {
+std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router) {
+  std::set<Prefix> networks;
+  for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
+    if (is_route_to_peer(*route)) networks.insert(valid_prefix(route->text("ip-prefix")));
+  return networks;
+}
+
+std::set<Ip> nat_addresses(const Desired& desired) {
+  std::set<Ip> addresses;
+  for (const auto& [key, rule] : desired.rows_of(catalog::nat()))
+    addresses.insert(valid_ip(rule.text("external-ip")));
+  for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
+    for (const auto& [text, target] : std::get<TextMap>(router.at("floating-ips")))
+      if (const std::optional<Ip> ip = Ip::parse(text)) addresses.insert(*ip);
+    for (const UplinkSpec& uplink : router.uplinks)
+      for (const std::string& text : uplink.addresses) addresses.insert(valid_prefix(text).address);
+  }
+  return addresses;
+}
+
+void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place,
+                         bool from_outside) {
   if (router.flag("partly-managed")) return;
   for (const RowSpec* port : to.desired().rows_in(router, catalog::logical_router_port()))
     for (const std::string& text : port->texts("networks"))
       if (valid_prefix(text).contains(ip)) return;
-  for (const RowSpec* route : to.desired().rows_in(router, catalog::static_route()))
-    if (const Prefix prefix = valid_prefix(route->text("ip-prefix"));
-        prefix.length > 0 && prefix.contains(ip))
-      return;
+  bool is_behind_peer = false;
+  for (const RowSpec* route : to.desired().rows_in(router, catalog::static_route())) {
+    const Prefix prefix = valid_prefix(route->text("ip-prefix"));
+    if (prefix.length == 0 || !prefix.contains(ip)) continue;
+    if (!from_outside || !is_route_to_peer(*route)) return;
+    is_behind_peer = true;
+  }
   to.diags()
-      .error("bad-address", place,
-             fmt::format("router `{}` has no network or route that leads to {}", router.name, ip.text()))
+      .error(
+          "bad-address", place,
+          is_behind_peer
+              ? fmt::format(
+                    "{} is behind a peer of router `{}`, which has no route for replies to the outside",
+                    ip.text(), router.name)
+              : fmt::format("router `{}` has no network or route that leads to {}", router.name, ip.text()))
       .help = fmt::format("set router = \"{}\" on the switch that has this address", router.name);
 }
 

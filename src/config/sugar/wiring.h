@@ -36,9 +36,16 @@ class Wiring {
 /// The networks of a router's ports, except its gateway ports and the links to its peers.
 std::set<Prefix> networks_behind(const Desired& desired, const RowSpec& router);
 
+/// The networks that the router reaches through `peers`.
+std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router);
+
 /// Reports an error at `place` unless a port or a route of the router, other than a default route, leads to
-/// `ip`.
-void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place);
+/// `ip`. A peer does not count for traffic from outside, because it has no route for the replies.
+void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place,
+                         bool from_outside);
+
+/// The external addresses of NAT rules, floating IPs and uplinks.
+std::set<Ip> nat_addresses(const Desired& desired);
 
 /// The IP addresses in `addresses` of a switch port.
 std::vector<Ip> ips_of(const RowSpec& port);

@@ -21,13 +21,16 @@ namespace {
 /// The networks of one switch.
 struct SwitchNetworks {
   NetworkIndex subnets;
-  NetworkIndex routers;  ///< the addresses of the router ports on it
+  NetworkIndex routers;  ///< the addresses of the router ports on it, or else its `gateway`
 };
 
 std::vector<IpInterface> parse_networks(const std::vector<std::string>& texts) {
   std::vector<IpInterface> networks;
   for (const std::string& text : texts)
-    if (const auto network = IpInterface::parse(text)) networks.push_back(*network);
+    if (const auto network = IpInterface::parse(text))
+      networks.push_back(*network);
+    else if (const auto host = IpAddress::parse(text))
+      networks.push_back({.address = *host, .prefix_length = host->v6 ? 128 : 32});
   return networks;
 }
 
@@ -81,22 +84,28 @@ std::string find_gateway(const std::string& ip, NetworkIndex& routers) {
   const auto own = IpInterface::parse(ip);
   if (!own) return {};
   const auto& inside = routers.inside(*own);
-  return inside.empty() ? "" : routers.at(inside.front()).address.text;
+  // The workload may be the gateway itself.
+  return inside.empty() || routers.at(inside.front()).address == own->address
+             ? ""
+             : routers.at(inside.front()).address.text;
 }
 
 }  // namespace
 
 void complete_workloads(Desired& desired) {
   if (desired.workloads.empty()) return;
-  std::map<std::string, std::vector<std::string>> routers = router_addresses(desired);
+  const std::map<std::string, std::vector<std::string>> routers = router_addresses(desired);
   std::map<std::string, SwitchNetworks> by_switch;
   for (auto& [name, workload] : desired.workloads) {
     const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
     const RowSpec* on = port == nullptr ? nullptr : desired.find(catalog::logical_switch(), port->parent);
     if (on == nullptr) continue;
     if (!by_switch.contains(on->name))
-      by_switch.emplace(on->name, SwitchNetworks{.subnets = NetworkIndex(parse_networks(on->texts("subnet"))),
-                                                 .routers = NetworkIndex(parse_networks(routers[on->name]))});
+      by_switch.emplace(
+          on->name,
+          SwitchNetworks{.subnets = NetworkIndex(parse_networks(on->texts("subnet"))),
+                         .routers = NetworkIndex(parse_networks(
+                             routers.contains(on->name) ? routers.at(on->name) : on->texts("gateway")))});
     SwitchNetworks& networks = by_switch.at(on->name);
     if (!workload.places.has("mtu"))
       workload.mtu = std::get<std::optional<int>>(on->at("mtu")).value_or(workload.mtu);

@@ -50,7 +50,8 @@ TEST(WorkloadDefaults, written_keys_win) {
   const std::string routed = std::string(kRouter) + kPort + kWorkload;
   EXPECT_EQ(completed(routed + "ip = \"fd00:1::5/64\"\n"), "fd00:1::5/64; fd00:1::1; 1400");
   EXPECT_EQ(completed(routed + "ip = []\n"), "; ; 1400");
-  EXPECT_EQ(completed("[switches.a]\nmtu = 1442\n" + routed + "mtu = 1000\n"), "10.0.1.5/25; 10.0.1.1; 1000");
+  EXPECT_EQ(completed("[switches.a]\nsubnet = \"10.0.1.0/25\"\nmtu = 1442\n" + routed + "mtu = 1000\n"),
+            "10.0.1.5/25; 10.0.1.1; 1000");
 }
 
 TEST(WorkloadDefaults, a_ping_accepts_a_default_address) {

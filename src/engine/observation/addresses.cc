@@ -1,7 +1,9 @@
 #include "engine/observation/addresses.h"
 
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -38,6 +40,8 @@ std::vector<Ip> kept_ips(const ovsdb::Row& port) {
   std::vector<std::string> entries = ovsdb::column(port, "addresses").as_strings();
   if (const auto record = ovsdb::column(port, "external_ids").at(resources::kAllocatedKey))
     entries.insert(entries.begin(), *record);
+  for (std::string& entry : ovsdb::column(port, "dynamic_addresses").as_strings())
+    entries.push_back(std::move(entry));
   return ips_among(entries);
 }
 
@@ -47,19 +51,25 @@ config::LiveAddresses live_addresses(const resources::Context& context, const Ro
   for (const auto& [name, on] : context.desired.rows_of(catalog::logical_switch())) {
     const std::optional<Uuid> uuid = resources::row_of(context, on);
     if (!uuid) continue;
-    for (const Uuid& member : ovsdb::column(switches.rows().at(*uuid), "ports").as_uuids())
-      if (const auto port = ports.rows().find(member); port != ports.rows().end())
-        for (const std::vector<Ip>& ips :
-             {kept_ips(port->second),
-              ips_among(ovsdb::column(port->second, "dynamic_addresses").as_strings())})
-          live.on_switch[name].insert(ips.begin(), ips.end());
+    std::set<Ip> managed;
+    for (const Uuid& member : ovsdb::column(switches.rows().at(*uuid), "ports").as_uuids()) {
+      const auto port = ports.rows().find(member);
+      if (port == ports.rows().end()) continue;
+      for (const Ip& ip : kept_ips(port->second)) {
+        live.on_switch[name].insert(ip);
+        if (resources::is_of(port->second, context.desired.cluster.name))
+          managed.insert(ip);
+        else
+          live.unmanaged[name].emplace(ip, ovsdb::column(port->second, "name").as_string().value_or(""));
+      }
+    }
+    // A conflict that exists already is a health problem, and must not stop every apply.
+    for (const Ip& ip : managed) live.unmanaged[name].erase(ip);
   }
   for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port())) {
     const std::optional<Uuid> uuid = port.allocated.empty() ? std::nullopt : resources::row_of(context, port);
     if (!uuid) continue;
-    const ovsdb::Row& row = ports.rows().at(*uuid);
-    std::vector<Ip>& ips = live.of_port[key] = kept_ips(row);
-    for (const Ip& ip : ips_among(ovsdb::column(row, "dynamic_addresses").as_strings())) ips.push_back(ip);
+    live.of_port[key] = kept_ips(ports.rows().at(*uuid));
   }
   return live;
 }
