@@ -21,25 +21,25 @@ const Transact* rows_of(const Step& step) {
   return std::get_if<Transact>(&step.actions.front());
 }
 
-/// A wait for a row to exist does not count: it sees the inserts of its own transaction, which keep their
-/// place.
-bool waits(const ovsdb::Transaction& transaction) {
-  return std::ranges::any_of(transaction, [](const auto& operation) {
+/// A wait for a row to exist also works in the transaction that inserts the row. With `only_for_values`, it
+/// therefore does not count.
+bool waits(const ovsdb::Transaction& transaction, bool only_for_values) {
+  return std::ranges::any_of(transaction, [&](const auto& operation) {
     const auto* wait = std::get_if<ovsdb::Wait>(&operation);
-    return wait != nullptr && (wait->equal || !wait->rows.empty());
+    return wait != nullptr && (!only_for_values || wait->equal || !wait->rows.empty());
   });
 }
 
 /// How many transactions at least come before that of each step of rows. One row may refer to another of the
 /// same transaction: they part where a step of another kind is between them, or where the later one asks what
-/// the earlier one has left.
-Indexes transactions_before(const StepGraph& graph, const Indexes& in_order) {
+/// the earlier one has left. A port that moves must not delay some changes to filters, and not the others.
+Indexes transactions_before(const StepGraph& graph, const Indexes& in_order, bool has_filters) {
   Indexes before(graph.steps.size(), 0);  // of a step of another kind: how many come before what needs it
   for (const std::size_t at : in_order) {
     const Transact* transact = rows_of(graph.steps[at]);
     for (const Edge& edge : graph.needs[at]) {
       const bool is_row = rows_of(graph.steps[edge.to]);
-      const bool parts = is_row && (!transact || waits(transact->transaction));
+      const bool parts = is_row && (!transact || waits(transact->transaction, has_filters));
       before[at] = std::max(before[at], before[edge.to] + (parts ? 1 : 0));
     }
   }
@@ -47,12 +47,12 @@ Indexes transactions_before(const StepGraph& graph, const Indexes& in_order) {
 }
 
 /// Steps of rows that may be one, each after what it needs of the others.
-std::vector<Indexes> groups_of(const StepGraph& graph) {
+std::vector<Indexes> groups_of(const StepGraph& graph, bool has_filters) {
   const Indexes depth = depths(graph.needs, Indexes(graph.steps.size(), 1));
   Indexes in_order(graph.steps.size());
   std::iota(in_order.begin(), in_order.end(), std::size_t{0});
   std::ranges::stable_sort(in_order, {}, [&](std::size_t at) { return depth[at]; });
-  const Indexes before = transactions_before(graph, in_order);
+  const Indexes before = transactions_before(graph, in_order, has_filters);
   std::map<std::pair<std::size_t, Database>, Indexes> groups;
   for (const std::size_t at : in_order)
     if (const Transact* transact = rows_of(graph.steps[at]))
@@ -156,7 +156,7 @@ StepGraph batch_rows(StepGraph graph, const std::vector<Change>& changes) {
   constexpr std::size_t kNowhere = SIZE_MAX;
   Indexes place(graph.steps.size(), kNowhere);
   std::size_t number = 0;
-  for (const Indexes& group : groups_of(graph))
+  for (const Indexes& group : groups_of(graph, changes_filters(changes)))
     for (const Indexes& part : secure_parts_of(graph, group, changes)) {
       if (part.size() == 1) continue;
       for (const std::size_t at : part) place[at] = batched.steps.size();

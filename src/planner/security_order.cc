@@ -67,6 +67,11 @@ void bypass_new_ports(StepGraph& graph, std::size_t step, const std::set<std::si
 
 }  // namespace
 
+bool changes_filters(const std::vector<Change>& changes) {
+  return std::ranges::any_of(
+      changes, [](const Change& change) { return change.verb != Verb::none && is_filter(change.id); });
+}
+
 std::optional<SecurityPhases> security_phases(StepGraph& graph, const std::vector<std::size_t>& steps,
                                               const std::vector<Change>& changes) {
   std::unordered_map<std::size_t, SecurityPhase> phases;

@@ -16,6 +16,9 @@
 
 namespace kiln::planner {
 
+/// True if an ACL, a port group or an address set changes.
+bool changes_filters(const std::vector<Change>& changes);
+
 /// Steps of rows, each list in an order that respects their needs.
 struct SecurityPhases {
   std::vector<std::size_t> before;   ///< deletions, and what the filters need

@@ -134,13 +134,6 @@ TEST(Shorthands, health_checks_take_an_address_from_the_pool_of_their_backends_o
             (TextMap{{"10.0.1.11", "s-a:10.0.1.199"}, {"[fd00::11]", "s-a:[fd00::ffff:ffff:ffff:ff7f]"}}));
 }
 
-TEST(Shorthands, a_workload_on_a_physical_network_uses_its_gateway) {
-  const Loaded loaded = in_memory::load_tables(
-      "[switches.s]\nphysnet = 'p'\nsubnet = '10.0.1.0/24'\ngateway = '10.0.1.254'\nports.a = {}\n"
-      "[workloads.w]\nnode = 'n1'\nport = 's/a'\n");
-  EXPECT_EQ(loaded.desired.value_or(Desired{}).workloads.at("w").gateway, "10.0.1.254");
-}
-
 TEST(Shorthands, a_rule_keeps_its_row_when_another_is_added) {
   const auto acls = [](const std::string& rules) {
     const Desired desired = expanded("[security-groups.my-app]\ningress = [" + rules + "]\n");

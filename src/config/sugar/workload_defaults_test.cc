@@ -46,6 +46,12 @@ TEST(WorkloadDefaults, prefix_lengths_come_from_the_subnet_a_router_or_dhcp) {
             "10.0.1.5/16; ; 1400");
 }
 
+TEST(WorkloadDefaults, a_switch_without_a_router_gives_its_gateway) {
+  const std::string on = "[switches.a]\nsubnet = \"10.0.1.0/24\"\ngateway = ";
+  EXPECT_EQ(completed(on + "\"10.0.1.254\"\n" + kPort + kWorkload), "10.0.1.5/24; 10.0.1.254; 1400");
+  EXPECT_EQ(completed(on + "\"10.0.1.5\"\n" + kPort + kWorkload), "10.0.1.5/24; ; 1400");
+}
+
 TEST(WorkloadDefaults, written_keys_win) {
   const std::string routed = std::string(kRouter) + kPort + kWorkload;
   EXPECT_EQ(completed(routed + "ip = \"fd00:1::5/64\"\n"), "fd00:1::5/64; fd00:1::1; 1400");
