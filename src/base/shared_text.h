@@ -1,8 +1,10 @@
 #pragma once
 
+#include <boost/smart_ptr/intrusive_ptr.hpp>
+#include <boost/smart_ptr/intrusive_ref_counter.hpp>
 #include <compare>
-#include <memory>
 #include <string>
+#include <utility>
 
 namespace kiln {
 
@@ -11,13 +13,13 @@ class SharedText {
  public:
   SharedText() = default;
   SharedText(std::string text) {
-    if (!text.empty()) text_ = std::make_shared<const std::string>(std::move(text));
+    if (!text.empty()) text_ = new Counted(std::move(text));
   }
   SharedText(const char* text) : SharedText(std::string(text)) {}
 
   const std::string& text() const {
     static const std::string kNone;
-    return text_ ? *text_ : kNone;
+    return text_ ? text_->text : kNone;
   }
   operator const std::string&() const { return text(); }
   bool empty() const { return !text_; }
@@ -29,7 +31,13 @@ class SharedText {
   }
 
  private:
-  std::shared_ptr<const std::string> text_;  ///< null: ""
+  struct Counted : boost::intrusive_ref_counter<Counted> {
+    explicit Counted(std::string content) : text(std::move(content)) {}
+    std::string text;
+  };
+
+  /// Null stands for "". It is half the size of a shared_ptr, and a large plan has ten for each row.
+  boost::intrusive_ptr<const Counted> text_;
 };
 
 }  // namespace kiln

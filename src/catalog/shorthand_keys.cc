@@ -180,10 +180,9 @@ std::vector<RowKey> load_balancer_shorthands() {
                  .format = Format::network_name,
                  .reference = "routers",
                  .example = "\"edge\""}},
-      {.field =
-           {.name = "health-check",
-            .doc = "If true, OVN probes the backends, and sends no connections to those that do not answer.",
-            .example = "true"},
+      {.field = {.name = "health-check",
+                 .doc = "If true, OVN probes the backends, and sends no connections to those that fail.",
+                 .example = "true"},
        .otherwise = false},
       {.field = {.name = "health-check-options",
                  .doc = "Load_Balancer_Health_Check.options: `interval` and `timeout` in seconds, "

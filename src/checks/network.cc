@@ -277,8 +277,13 @@ Hop Network::name_of(const std::string& table_name, const Uuid& uuid) const {
       read_owner_mark(desired_.cluster.name, column(row, "external_ids").at(kOwnerKey).value_or(""));
   if (const RowKind* const marked = id ? catalog::find_row_kind(id->kind) : nullptr) {
     const RowSpec* const spec = desired_.find(*marked, id->name);
-    return {
-        called, id->name, id->text(), "", spec ? spec->places.self : Span{}, false, spec ? spec->origin : ""};
+    return {called,
+            id->name,
+            id->text(),
+            "",
+            spec ? spec->places.self : Span{},
+            false,
+            spec ? spec->origin.text() : ""};
   }
   const std::string name = text_in(row, "name");
   return {"unmanaged " + called, name.empty() ? uuid.text() : name, table_name + '/' + uuid.text(), "", {}};

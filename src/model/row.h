@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/shared_text.h"
 #include "model/field.h"
 #include "model/places.h"
 #include "ovsdb/value.h"
@@ -174,9 +175,9 @@ struct RowSpec {
   std::string moved;     ///< the key() that it had before, or ""
   Places places;
   /// The shorthand that generated the row, such as "security group web"; "" if the user wrote the row.
-  std::string origin;
+  SharedText origin;
   /// The IP addresses that kiln allocated for a port, separated by spaces. They are recorded in its row.
-  std::string allocated;
+  SharedText allocated;
 
   /// Only while the file is read: what the blocks in its own start as, one of each kind, and those blocks.
   std::vector<RowSpec> fresh;

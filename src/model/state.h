@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "base/shared_text.h"
 #include "model/id.h"
 #include "model/reason.h"
 
@@ -66,7 +67,7 @@ struct Change {
   Reason reason = {};  ///< for defer
   bool waits = false;  ///< for defer: it needs another that is put off, and has that one's reason
   /// The shorthand that generated the resource, such as "security group web". Not part of the plan's id.
-  std::string shorthand = {};
+  SharedText shorthand = {};
   bool operator==(const Change&) const = default;
 
   /// The node that it is about: also of what the northbound remembers of a node, though that is a row of the

@@ -74,7 +74,7 @@ json to_json(const Change& change) {
                           {"span", to_json(attribute.span)}});
   json object{{"resource", change.id.text()},        {"host", change.host}, {"verb", to_string(change.verb)},
               {"attributes", std::move(attributes)}, {"why", change.why},   {"span", to_json(change.span)}};
-  if (!change.shorthand.empty()) object["shorthand"] = change.shorthand;
+  if (!change.shorthand.empty()) object["shorthand"] = change.shorthand.text();
   if (change.verb == Verb::defer)
     object.update({{"reason", to_string(change.reason)}, {"waits", change.waits}});
   return object;

@@ -68,7 +68,7 @@ class Resource {
   /// Where an attribute was asked for.
   virtual Span span_of(const std::string& /*attribute*/) const { return span_; }
   /// The shorthand of the configuration that generated it, or "".
-  virtual std::string shorthand() const { return {}; }
+  virtual SharedText shorthand() const { return {}; }
 
  private:
   ResourceId id_;

@@ -34,7 +34,7 @@ class HealthCheckChecker {
 
   void check(const RowSpec& balancer, const std::vector<const RowSpec*>& checks) {
     if (balancer.text("protocol") == "sctp") {
-      refuse(
+      report_bad_check(
           checks.front()->places.self,
           fmt::format("OVN cannot monitor load balancer `{}`, because its protocol is SCTP", balancer.name),
           "remove the health check");
@@ -48,11 +48,12 @@ class HealthCheckChecker {
       const auto vip = Endpoint::parse(check->text("vip"));
       const auto found = vip && vip->port != 0 ? vips.find({vip->address, vip->port}) : vips.end();
       if (found == vips.end()) {
-        refuse(check->places.at("vip"),
-               fmt::format("`vip` of health check `{}` is `{}`; expected a key of the load balancer's `vips` "
-                           "that has a port",
-                           check->key(), check->text("vip")),
-               "write the address and port as in `vips`; OVN monitors only addresses with a port");
+        report_bad_check(
+            check->places.at("vip"),
+            fmt::format("`vip` of health check `{}` is `{}`; expected a key of the load balancer's `vips` "
+                        "that has a port",
+                        check->key(), check->text("vip")),
+            "write the address and port as in `vips`; OVN monitors only addresses with a port");
         continue;
       }
       for (const std::string& text : split(found->second, ','))
@@ -62,7 +63,7 @@ class HealthCheckChecker {
   }
 
  private:
-  void refuse(const Span& place, std::string message, std::string help) {
+  void report_bad_check(const Span& place, std::string message, std::string help) {
     diags_.error("bad-health-check", place, std::move(message)).help = std::move(help);
   }
 
@@ -71,7 +72,7 @@ class HealthCheckChecker {
     const std::string form =
         fmt::format(R"("{}" = "<port>:{}")", backend.bracketed(), backend.v6 ? "[<source>]" : "<source>");
     if (text.empty()) {
-      refuse(
+      report_bad_check(
           balancer.places.at("ip-port-mappings"),
           fmt::format("backend {} of load balancer `{}` is not in `ip-port-mappings`, so it gets no traffic",
                       backend.text, balancer.name),
@@ -81,10 +82,10 @@ class HealthCheckChecker {
     const Span& place = balancer.places.at("ip-port-mappings." + backend.bracketed());
     const BackendMapping mapping = read_backend_mapping(text);
     if (!mapping.source || mapping.source->v6 != backend.v6) {
-      refuse(place,
-             fmt::format("`{}` has no valid source address, so OVN does not monitor backend {}", text,
-                         backend.text),
-             "write " + form + ", with an unused address of the backend's subnet as the source");
+      report_bad_check(place,
+                       fmt::format("`{}` has no valid source address, so OVN does not monitor backend {}",
+                                   text, backend.text),
+                       "write " + form + ", with an unused address of the backend's subnet as the source");
       return;
     }
     if (mapping.is_remote) return;

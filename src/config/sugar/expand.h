@@ -20,7 +20,7 @@ class Expansion {
   /// The rows of a kind, to change.
   Rows& rows(const RowKind& kind) { return desired_.rows[kind.name].change(); }
   /// The key that asks for what is added from now on, and RowSpec::origin for it.
-  void at(Span span, std::string origin = {}) {
+  void at(Span span, SharedText origin = {}) {
     span_ = std::move(span);
     origin_ = std::move(origin);
   }
@@ -39,7 +39,7 @@ class Expansion {
   Desired& desired_;
   Diags& diags_;
   Span span_;
-  std::string origin_;
+  SharedText origin_;
 };
 
 void expand_bgp(Expansion& to);

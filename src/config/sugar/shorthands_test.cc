@@ -41,7 +41,7 @@ const TextMap& map_in(const Desired& desired, const RowKind& kind, const std::st
 }
 
 std::string allocated(const Desired& desired, const std::string& port) {
-  return row_in(desired, catalog::logical_switch_port(), port).allocated;
+  return row_in(desired, catalog::logical_switch_port(), port).allocated.text();
 }
 
 TEST(Shorthands, a_subnet_gives_a_gateway_dhcp_and_names) {

@@ -148,7 +148,7 @@ class WantedRow : public Resource {
     if (has_label()) state[kind_.label_column] = label();
     state["protect"] = spec_.protect;
     if (row_ && is_exclusive(spec_)) state[kUnmanagedAcls] = std::set<std::string>();
-    if (row_ && !spec_.allocated.empty()) state[kAllocatedKey] = spec_.allocated;
+    if (row_ && !spec_.allocated.empty()) state[kAllocatedKey] = spec_.allocated.text();
     if (!row_) leave_out_defaults(state);
     if (row_ && !marked_) state[kOwnerKey] = own_mark();
     if (!rare().elsewhere.empty()) state[kind_.on] = spec_.parent;
@@ -206,7 +206,7 @@ class WantedRow : public Resource {
     return spec_.places.at(written);
   }
 
-  std::string shorthand() const override { return spec_.origin; }
+  SharedText shorthand() const override { return spec_.origin; }
 
  private:
   const Rare& rare() const { return rare_ ? *rare_ : common_->usual; }
