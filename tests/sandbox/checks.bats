@@ -20,7 +20,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
     run -0 kiln test --ovn "$release"
     shows "nothing else reaches the database (* probes stand for * connections)*4 checks passed"
   done
-  run -0 kiln test "$root/examples/everything.toml"
+  run -0 kiln test --ovn 26.03 "$root/examples/everything.toml" # it has keys that need the newest release
   [ -z "$(ls "$TMPDIR")" ]
 }
 
