@@ -58,11 +58,12 @@ pings_begin() {
   pinging=$!
   eventually 30 grep -q ' time=' ping.log
 }
-replies_reach() { [ "$(grep -c ' time=' ping.log)" -ge "$1" ]; }
+last_reply() { sed -nE 's/.*icmp_seq=([0-9]+) .* time=.*/\1/p' ping.log | tail -n 1; } # both hosts may answer during a move
+replies_reach() { [ "$(last_reply)" -ge "$1" ]; }
 # pings_end NODE: after at least 600 pings, at most one is lost. Those at the end may still be on their way.
 pings_end() {
   local sent lost
-  sent=$(grep -c ' time=' ping.log)
+  sent=$(last_reply)
   eventually 60 replies_reach "$((sent < 560 ? 600 : sent + 40))"
   on "$1" pkill -INT -x ping
   wait "$pinging" || true
