@@ -27,3 +27,6 @@ endif()
 kiln_shell(resources bgp_links)
 # GCC 12 takes the swap of two ovsdb::Values, inlined into Boost's merge, for a read of the other alternative.
 target_compile_options(kiln_resources PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+if(TARGET kiln_resources_test)
+  target_compile_options(kiln_resources_test PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+endif()

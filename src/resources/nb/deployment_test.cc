@@ -137,7 +137,7 @@ TEST(Deployment, an_older_commit_is_not_wanted_unless_it_is_meant) {
 }
 
 TEST(Deployment, a_commit_that_is_none_was_written_by_others) {
-  for (const std::string& text :
+  for (const std::string text :
        {"", "short", "0123456789ab-x", "0123456789AB", "0123456789ab\x1b[2J-dirty"}) {
     Bench bench;
     see_keys(bench, {{"kiln-commit", text}});
