@@ -16,6 +16,15 @@ IpRange IpRange::hosts_of(const Prefix& network) {
   return {{v6, first + 1}, {v6, v6 ? last : last - 1}};
 }
 
+AddressPool::AddressPool(const std::vector<Ip>& used) {
+  auto run = runs_.end();
+  for (const Ip& ip : used)
+    if (run != runs_.end() && run->first.v6 == ip.v6 && ip.value - run->second <= 1)
+      run->second = ip.value;
+    else
+      run = runs_.emplace_hint(runs_.end(), ip, ip.value);
+}
+
 AddressPool::Runs::const_iterator AddressPool::run_with(const Ip& ip) const {
   const auto after = runs_.upper_bound(ip);
   if (after == runs_.begin()) return runs_.end();

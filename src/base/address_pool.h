@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "base/ip.h"
 
@@ -22,6 +23,10 @@ struct IpRange {
 /// give the same results, and each call takes logarithmic time.
 class AddressPool {
  public:
+  AddressPool() = default;
+  /// These addresses are used. They must be sorted, and then this takes linear time.
+  explicit AddressPool(const std::vector<Ip>& used);
+
   /// Marks an address as used. Returns false if it was used already.
   bool reserve(const Ip& ip);
   bool is_free(const Ip& ip) const;

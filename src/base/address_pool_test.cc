@@ -36,6 +36,14 @@ TEST(AddressPool, KeepsTheIpVersionsApart) {
   EXPECT_FALSE(pool.reserve({false, 7}));
 }
 
+TEST(AddressPool, StartsFromSortedAddresses) {
+  AddressPool pool({{false, 1}, {false, 2}, {false, 2}, {false, 4}, {true, 5}});
+  const IpRange range{{false, 1}, {false, 6}};
+  EXPECT_EQ(text_or_none(pool.allocate(range, 0)), "0.0.0.3");
+  EXPECT_EQ(text_or_none(pool.allocate(range, 0)), "0.0.0.5");
+  EXPECT_FALSE(pool.is_free({true, 5}));
+}
+
 TEST(AddressPool, AgreesWithALinearSearch) {
   constexpr unsigned kHosts = 62;
   const IpRange range = hosts_in("10.0.0.0/26");

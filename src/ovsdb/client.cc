@@ -128,6 +128,21 @@ class RpcClient : public Client {
     return run(database, transaction, Deadline(timeout, given_up_));
   }
 
+  Result<std::string> start_transaction(const std::string& database,
+                                        const Transaction& transaction) override {
+    KILN_TRY(check_sendable(transaction));
+    ++transactions_;
+    return rpc_.start("transact", notation(database, transaction));
+  }
+
+  Result<std::vector<OperationResult>> finish_transaction(const std::string& id,
+                                                          const Transaction& transaction,
+                                                          Duration timeout) override {
+    KILN_TRY_ASSIGN(const Message answer, rpc_.finish(id, Deadline(timeout, given_up_)));
+    if (answer.error()) return refused("transact", *answer.error());
+    return answer.read_results(transaction);
+  }
+
   Result<Updates> watch(const Schema& schema, const TableColumns& columns, const std::string& since,
                         Duration timeout) override {
     rpc_.keep_notifications();

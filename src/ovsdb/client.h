@@ -130,6 +130,14 @@ class Client {
   virtual Result<std::vector<OperationResult>> transact(const std::string& database,
                                                         const Transaction& transaction, Duration timeout) = 0;
 
+  /// transact() in two halves, so that several transactions can be under way. start_transaction() returns the
+  /// request's id, and the next finish_transaction() sends it. A cluster may run them in another order.
+  virtual Result<std::string> start_transaction(const std::string& database,
+                                                const Transaction& transaction) = 0;
+  virtual Result<std::vector<OperationResult>> finish_transaction(const std::string& id,
+                                                                  const Transaction& transaction,
+                                                                  Duration timeout) = 0;
+
   /// Starts a monitor that stays open, and returns the changes after the transaction `since`. If `since` is
   /// empty or the server no longer knows it, returns all rows. A connection can have one such monitor, and
   /// must not be used for read() afterwards.

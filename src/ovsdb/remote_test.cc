@@ -148,6 +148,33 @@ TEST(Replica, applies_inserts_changes_and_deletions_in_place) {
   EXPECT_EQ(followed.replica.update(Duration{10}), 0U);
 }
 
+TEST(Replica, tells_of_changes_that_it_has_not_applied) {
+  Followed followed(OvsdbServer::standalone());
+  EXPECT_FALSE(followed.replica.is_current());
+  followed.expect_in_step();
+  EXPECT_TRUE(followed.replica.is_current());
+  followed.write({new_switch("one")});
+  for (const Deadline deadline(kPatience); followed.replica.is_current();)
+    ASSERT_GT(deadline.left(), Duration{0});
+  EXPECT_EQ(followed.store.puts, 0);
+  followed.expect_in_step();
+  EXPECT_TRUE(followed.replica.is_current());
+}
+
+TEST(Replica, keeps_the_replies_to_several_transactions_apart) {
+  Followed followed(OvsdbServer::standalone());
+  followed.expect_in_step();
+  const Transaction good{new_switch("one")};
+  const Transaction bad{Wait{"Switch", {{"name", "==", "none"}}, {"name"}, false, {}}};
+  const std::string first = followed.replica.start_transaction(good).value();
+  const std::string second = followed.replica.start_transaction(bad).value();
+  ASSERT_TRUE(followed.replica.catch_up());
+  EXPECT_EQ(followed.replica.finish_transaction(second, bad, kPatience).error().code(),
+            ErrorCode::precondition);
+  EXPECT_TRUE(followed.replica.finish_transaction(first, good, kPatience));
+  EXPECT_EQ(followed.store.puts, 1);
+}
+
 TEST(Replica, resumes_with_only_the_missed_changes) {
   Followed followed(OvsdbServer::cluster_of_one());
   // The server keeps a history only while it is smaller than the database.

@@ -8,12 +8,24 @@
 namespace kiln::ovsdb {
 namespace {
 
+constexpr Duration kSearchTimeout{5000};
 constexpr Duration kResumeTimeout{60000};
 /// A member that is cut off from its cluster keeps the connection open and sends nothing, so it is probed.
 constexpr Duration kProbeInterval{1000};
 constexpr Duration kProbeTimeout{10000};
 
+std::unexpected<Error> not_connected() {
+  return fail(ErrorCode::unreachable, "there is no connection to the database");
+}
+
 }  // namespace
+
+void ReplicaStore::change(const std::string& table, const Uuid& uuid, const Row& difference,
+                          const std::map<std::string, ColumnSchema>& columns) {
+  Row row = *find(table, uuid);
+  modify(row, difference, columns);
+  put(table, uuid, std::move(row));
+}
 
 Replica::Replica(LeaderFinder& finder, std::string database, TableColumns columns, ReplicaStore& store)
     : finder_(finder), database_(std::move(database)), columns_(std::move(columns)), store_(store) {}
@@ -26,9 +38,69 @@ Result<std::size_t> Replica::update(Duration wait) {
   return changed;
 }
 
+Result<> Replica::read_updates() {
+  KILN_TRY_ASSIGN(const std::size_t changed, update(Duration{0}));
+  return changed == 0 ? Result<>() : drain();
+}
+
+Result<std::size_t> Replica::follow_briefly(Duration wait) {
+  Result<std::size_t> changed = client_ ? follow(wait) : not_connected();
+  if (!changed) {
+    client_.reset();
+    store_.connection_lost();
+  }
+  return changed;
+}
+
+Result<> Replica::drain() {
+  for (;;) {
+    KILN_TRY_ASSIGN(const std::size_t changed, follow_briefly(Duration{0}));
+    if (changed == 0) return {};
+  }
+}
+
+// The server sends the pending updates of a connection's monitors before any reply on that connection.
+Result<> Replica::catch_up() {
+  next_probe_ = {};
+  return drain();
+}
+
+bool Replica::is_current() {
+  if (client_ && arrived_ && !*arrived_) arrived_ = client_->poll(Duration{0});
+  return client_ && arrived_ && !*arrived_;
+}
+
+Error Replica::note(Error error) {
+  const ErrorCode code = error.code();
+  if (code == ErrorCode::unreachable || code == ErrorCode::timed_out || code == ErrorCode::malformed) {
+    client_.reset();
+    store_.connection_lost();
+  }
+  return error;
+}
+
+Result<std::string> Replica::start_transaction(const Transaction& transaction) {
+  if (!client_) return not_connected();
+  Result<std::string> id = client_->start_transaction(database_, transaction);
+  if (!id) return std::unexpected(note(std::move(id).error()));
+  return id;
+}
+
+Result<> Replica::finish_transaction(const std::string& id, const Transaction& transaction,
+                                     Duration timeout) {
+  if (!client_) return not_connected();
+  auto results = client_->finish_transaction(id, transaction, timeout);
+  const Result<> outcome = results ? Result<>() : std::unexpected(note(std::move(results).error()));
+  // A failure here does not undo the transaction, and the next update() reconnects.
+  static_cast<void>(drain());
+  return outcome;
+}
+
 Result<std::size_t> Replica::resume() {
   client_.reset();
-  KILN_TRY_ASSIGN(client_, finder_.connect(kResumeTimeout));
+  arrived_ = std::nullopt;
+  store_.connection_lost();
+  KILN_TRY_ASSIGN(client_, finder_.connect(kSearchTimeout));
   KILN_TRY_ASSIGN(Schema schema, client_->get_schema(database_, kResumeTimeout));
   if (schema != schema_) last_transaction_.clear();
   schema_ = std::move(schema);
@@ -38,6 +110,8 @@ Result<std::size_t> Replica::resume() {
 }
 
 Result<std::size_t> Replica::follow(Duration wait) {
+  KILN_TRY_ASSIGN(std::optional<Updates> arrived, std::exchange(arrived_, std::nullopt));
+  if (arrived) return apply(std::move(*arrived));
   const Deadline deadline(wait);
   do {
     if (std::chrono::steady_clock::now() >= next_probe_) {
@@ -59,18 +133,18 @@ Result<std::size_t> Replica::apply(Updates updates) {
       last_transaction_.clear();
       return fail(ErrorCode::malformed, "the server changed the unknown row " + update.uuid.text());
     }
+  store_.begin_update();
   if (updates.replaces_all) store_.reset(schema_);
   for (RowUpdate& update : updates.rows) {
     if (update.kind == RowUpdate::Kind::erase) {
       store_.erase(update.table, update.uuid);
     } else if (update.kind == RowUpdate::Kind::insert) {
       store_.put(update.table, update.uuid, std::move(update.row));
-    } else if (const Row* const before = store_.find(update.table, update.uuid)) {
-      Row row = *before;
-      modify(row, update.row, schema_.tables.at(update.table));
-      store_.put(update.table, update.uuid, std::move(row));
+    } else if (store_.find(update.table, update.uuid) != nullptr) {
+      store_.change(update.table, update.uuid, update.row, schema_.tables.at(update.table));
     }
   }
+  store_.end_update();
   last_transaction_ = std::move(updates.transaction_id);
   return updates.rows.size();
 }

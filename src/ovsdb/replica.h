@@ -1,7 +1,9 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "ovsdb/client.h"
@@ -17,9 +19,17 @@ class ReplicaStore {
   virtual const Row* find(const std::string& table, const Uuid& uuid) const = 0;
   /// Adds or replaces a row.
   virtual void put(const std::string& table, const Uuid& uuid, Row row) = 0;
+  /// Applies a monitor's difference to a row that exists. By default, it calls put().
+  virtual void change(const std::string& table, const Uuid& uuid, const Row& difference,
+                      const std::map<std::string, ColumnSchema>& columns);
   virtual void erase(const std::string& table, const Uuid& uuid) = 0;
   /// Removes all rows. The rows that follow have this schema.
   virtual void reset(const Schema& schema) = 0;
+  /// Called before and after the changes of whole transactions, also if there are none after a reconnect.
+  virtual void begin_update() {}
+  virtual void end_update() {}
+  /// The rows may be out of date until the next end_update().
+  virtual void connection_lost() {}
 };
 
 /// Keeps a store equal to some tables of a database, through one monitor on the leader.
@@ -35,8 +45,27 @@ class Replica {
   /// them. Returns the number of changed rows. After an error the store keeps its last state, and the
   /// next call tries again.
   Result<std::size_t> update(Duration wait);
+  /// Connects if necessary, and applies all changes that have arrived.
+  Result<> read_updates();
+
+  // These do not connect. After an error of the connection, they need a call of one of the above.
+
+  /// Applies the next changes, waiting up to `wait` for them.
+  Result<std::size_t> follow_briefly(Duration wait);
+  /// Waits until the store has every transaction that the leader had committed before the call.
+  Result<> catch_up();
+  /// False if the server has sent changes that are not applied yet. It does not wait.
+  bool is_current();
+  /// Queues a transaction for the connection of the monitor, and returns the id for finish_transaction().
+  Result<std::string> start_transaction(const Transaction& transaction);
+  /// Unless the connection is lost, the store has the result when this returns, or else the changes that made
+  /// a guard fail.
+  Result<> finish_transaction(const std::string& id, const Transaction& transaction, Duration timeout);
 
  private:
+  Result<> drain();
+  /// Ends the connection if the error has spoilt it.
+  Error note(Error error);
   Result<std::size_t> resume();
   Result<std::size_t> follow(Duration wait);
   Result<std::size_t> apply(Updates updates);
@@ -46,6 +75,7 @@ class Replica {
   const TableColumns columns_;
   ReplicaStore& store_;
   std::unique_ptr<Client> client_;
+  Result<std::optional<Updates>> arrived_;  ///< what is_current() has read
   Schema schema_;
   std::string last_transaction_;
   std::chrono::steady_clock::time_point next_probe_;

@@ -1,26 +1,38 @@
 #include "ovsdb/rpc.h"
 
+#include <utility>
+
 namespace kiln::ovsdb {
 
 Result<Message> Rpc::call(const std::string& method, const std::string& parameters,
                           const Deadline& deadline) {
-  if (broken_) return std::unexpected(*broken_);
-  if (!is_utf8(parameters)) return fail(ErrorCode::failed, "a string for the database is not valid UTF-8");
-  const std::string id = std::to_string(next_id_++);
-  const std::string request =
-      R"({"id":)" + id + R"(,"method":")" + method + R"(","params":)" + parameters + "}";
-  auto answer = converse(request, id, deadline);
-  if (!answer) broken_ = answer.error();
-  return answer;
+  KILN_TRY_ASSIGN(const std::string id, start(method, parameters));
+  return finish(id, deadline);
 }
 
-Result<Message> Rpc::converse(const std::string& request, const std::string& id, const Deadline& deadline) {
-  KILN_TRY(send(request, deadline));
-  for (;;) {
+Result<std::string> Rpc::start(const std::string& method, const std::string& parameters) {
+  if (broken_) return std::unexpected(*broken_);
+  if (!is_utf8(parameters)) return fail(ErrorCode::failed, "a string for the database is not valid UTF-8");
+  std::string id = std::to_string(next_id_++);
+  unsent_ += R"({"id":)" + id + R"(,"method":")" + method + R"(","params":)" + parameters + "}";
+  answers_[id];
+  return id;
+}
+
+Result<Message> Rpc::finish(const std::string& id, const Deadline& deadline) {
+  if (!broken_)
+    if (const Result<> came = await(answers_[id], deadline); !came) broken_ = came.error();
+  if (broken_) return std::unexpected(*broken_);
+  return std::move(*answers_.extract(id).mapped());
+}
+
+Result<> Rpc::await(const std::optional<Message>& answer, const Deadline& deadline) {
+  if (!unsent_.empty()) KILN_TRY(send(std::exchange(unsent_, {}), deadline));
+  while (!answer) {
     KILN_TRY_ASSIGN(Message message, next_message(deadline));
-    if (message.method().empty() && message.id() == id) return message;
     KILN_TRY(handle(std::move(message), deadline));
   }
+  return {};
 }
 
 Result<std::optional<Message>> Rpc::next_notification(Duration wait) {
@@ -51,7 +63,12 @@ Result<> Rpc::listen(const Deadline& deadline) {
 
 Result<> Rpc::handle(Message message, const Deadline& deadline) {
   if (message.method() == "echo") return send(message.echo_answer(), deadline);
-  if (keeps_notifications_ && !message.method().empty()) notifications_.push_back(std::move(message));
+  if (!message.method().empty()) {
+    if (keeps_notifications_) notifications_.push_back(std::move(message));
+  } else if (const auto awaited = answers_.find(message.id());
+             awaited != answers_.end() && !awaited->second) {
+    awaited->second = std::move(message);
+  }
   return {};
 }
 

@@ -23,6 +23,8 @@ class ScriptedServer {
   /// The other end, for Stream::adopt or Client::adopt, which close it.
   int client_end() const { return ends_[1]; }
 
+  int server_end() const { return ends_[0]; }
+
   /// Up to the size of the socket's buffer.
   void say(std::string_view bytes) {
     EXPECT_EQ(::send(ends_[0], bytes.data(), bytes.size(), MSG_DONTWAIT), static_cast<ssize_t>(bytes.size()));

@@ -14,9 +14,10 @@
 #include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
-#include <boost/asio/write.hpp>
 #include <boost/system/system_error.hpp>
+#include <cerrno>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace kiln::ovsdb {
@@ -62,13 +63,21 @@ class AsioStream : public Stream {
   }
 
   Result<> write(std::string_view bytes, const Deadline& deadline) override {
-    Outcome outcome;
-    asio::async_write(socket_, asio::buffer(bytes.data(), bytes.size()),
-                      [&](const auto& error, std::size_t) { outcome = error; });
-    return finish(outcome, deadline, "cannot send to the server");
+    while (!bytes.empty()) {
+      const ssize_t sent =
+          ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+      if (sent >= 0)
+        bytes.remove_prefix(static_cast<std::size_t>(sent));
+      else if (errno == EAGAIN || errno == EINTR)
+        KILN_TRY(await_room(deadline));
+      else
+        return refused({errno, boost::system::system_category()}, "cannot send to the server");
+    }
+    return {};
   }
 
   Result<std::string_view> read_some(const Deadline& deadline) override {
+    if (!read_ahead_.empty()) return returned_ = std::exchange(read_ahead_, {});
     Outcome outcome;
     std::size_t count = 0;
     socket_.async_read_some(asio::buffer(read_), [&](const auto& error, std::size_t got) {
@@ -82,15 +91,34 @@ class AsioStream : public Stream {
   Result<std::string_view> read_available(Duration wait) override {
     if (!socket_.is_open()) return fail(ErrorCode::unreachable, "the connection is closed");
     pollfd readable{.fd = socket_.native_handle(), .events = POLLIN, .revents = 0};
-    if (::poll(&readable, 1, static_cast<int>(Deadline(wait).left().count())) <= 0) return std::string_view();
+    if (read_ahead_.empty() && ::poll(&readable, 1, static_cast<int>(Deadline(wait).left().count())) <= 0)
+      return std::string_view();
     return read_some(Deadline(std::chrono::seconds(10)));
   }
 
  private:
+  /// Who may give up is asked now and then.
+  static constexpr Duration kAsk{100};
+
+  /// ovsdb-server reads nothing from a client while it cannot send to it, so this reads ahead as it waits.
+  Result<> await_room(const Deadline& deadline) {
+    if (deadline.left() == Duration{0}) {
+      boost::system::error_code ignored;
+      socket_.close(ignored);
+      return fail(ErrorCode::timed_out, deadline.why_passed());
+    }
+    pollfd ready{.fd = socket_.native_handle(), .events = POLLIN | POLLOUT, .revents = 0};
+    ::poll(&ready, 1, static_cast<int>(std::min(deadline.left(), kAsk).count()));
+    if ((ready.revents & POLLIN) == 0) return {};
+    std::vector<char> bytes(kReadSize);
+    const ssize_t count = ::recv(ready.fd, bytes.data(), bytes.size(), MSG_DONTWAIT);
+    if (count == 0) return refused(asio::error::eof, "");
+    if (count > 0) read_ahead_.append(bytes.data(), static_cast<std::size_t>(count));
+    return {};
+  }
+
   /// Runs until the one operation under way has its outcome; gives it up when the time has passed.
   Result<> finish(Outcome& outcome, const Deadline& deadline, const std::string& doing) {
-    // Who may give up is asked now and then.
-    constexpr Duration kAsk{100};
     do {
       context_.restart();
       context_.run_for(deadline.may_be_given_up() ? std::min(deadline.left(), kAsk) : deadline.left());
@@ -112,6 +140,8 @@ class AsioStream : public Stream {
   asio::io_context context_{1};
   Protocol::socket socket_;
   std::vector<char> read_;
+  std::string read_ahead_;
+  std::string returned_;  ///< what read_some() last took from read_ahead_
 };
 
 /// Asio would take anything, and then fail in other places.

@@ -70,6 +70,21 @@ TEST(Stream, gives_up_writing_when_nobody_reads) {
             "timed-out: no response within 20 ms");
 }
 
+TEST(Stream, writes_to_a_server_that_reads_only_after_it_has_sent) {
+  ScriptedServer server;
+  const auto stream = Stream::adopt(server.client_end());
+  const std::string much(2'000'000, 'x');
+  const std::jthread other([&] {
+    std::string heard(much.size(), '\0');
+    ::send(server.server_end(), much.data(), much.size(), MSG_NOSIGNAL);
+    ::recv(server.server_end(), heard.data(), heard.size(), MSG_WAITALL);
+  });
+  ASSERT_EQ(problem((*stream)->write(much, Deadline(kLong))), "none");
+  std::string received;
+  while (received.size() < much.size()) received += (*stream)->read_available(kLong).value();
+  EXPECT_TRUE(received == much);
+}
+
 TEST(Stream, closes_what_it_takes_over) {
   ScriptedServer server;
   const int descriptor = server.client_end();

@@ -41,6 +41,17 @@ Value Value::strings(const std::map<std::string, std::string>& pairs) {
   return map;
 }
 
+bool Value::toggle(const Atom& atom) {
+  Set& set = is_map() ? content_.emplace<Set>() : std::get<Set>(content_);
+  const auto place = std::ranges::lower_bound(set, atom);
+  const bool is_new = place == set.end() || *place != atom;
+  if (is_new)
+    set.insert(place, atom);
+  else
+    set.erase(place);
+  return is_new;
+}
+
 bool Value::empty() const {
   return atoms().empty() && pairs().empty();
 }

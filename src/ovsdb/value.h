@@ -70,6 +70,9 @@ class Value {
   /// The same without a copy, or null.
   const std::string* find(const std::string& key) const;
 
+  /// Removes an atom from a set, or adds it if it is missing. Returns true if it was added.
+  bool toggle(const Atom& atom);
+
   bool operator==(const Value& other) const;
 
  private:
