@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <set>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -12,13 +14,15 @@ namespace {
 struct Counts {
   std::map<std::string, std::size_t> rows;     ///< Insert, Update, Delete by table
   std::map<std::string, std::size_t> changed;  ///< Mutate by table
-  bool only_references = true;                 ///< is what those write
+  std::set<Uuid> mutated;
+  bool only_references = true;  ///< is what those write
 
   void operator()(const ovsdb::Insert& act) { ++rows[act.table]; }
   void operator()(const ovsdb::Update& act) { ++rows[act.table]; }
   void operator()(const ovsdb::Delete& act) { ++rows[act.table]; }
   void operator()(const ovsdb::Mutate& act) {
-    ++changed[act.table];
+    const std::optional<Uuid> row = act.where.empty() ? std::nullopt : act.where.front().value.as_uuid();
+    if (!row || mutated.insert(*row).second) ++changed[act.table];
     for (const ovsdb::Mutation& mutation : act.mutations)
       only_references = only_references && !mutation.value.as_uuids().empty();
   }
