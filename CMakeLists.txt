@@ -22,7 +22,7 @@ if(KILN_TESTS)
 endif()
 
 # One library per folder of src/, lowest rank first. docs/architecture.md draws the house.
-foreach(layer base ovsdb pki model match catalog rows resources transport config health planner engine survey sandbox checks render cli)
+foreach(layer base ovsdb pki model match catalog rows resources transport config health planner engine survey sandbox checks serve render cli)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${layer}/CMakeLists.txt")
     add_subdirectory(src/${layer})
   endif()

@@ -86,6 +86,10 @@ struct Arguments {
   bool live = false;                  ///< trace: use the live northbound
   bool reachability = false;          ///< plan: list the traffic that changes
   bool no_reachability = false;       ///< report: leave out the matrix
+  std::vector<std::string> listen;    ///< serve: overrides [provider], as do the next two unless empty
+  std::string auth;
+  std::string compat;
+  bool with_api = false;  ///< import: include the objects of the network provider
   bool help = false;
 };
 

@@ -39,6 +39,11 @@ std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) 
         "# Take over the existing objects that this file lists, with their data.\n# Remove `adopt` after the "
         "first apply.\n"
         "adopt = true\n";
+  if (desired.cluster.adopt_api)
+    text +=
+        "# Take over the objects of `kiln serve`. Traffic is not affected, but clients of the API lose "
+        "them:\n# they leave their projects, and their names, subnets and floating IPs are no longer "
+        "listed.\nadopt-api = true\n";
   if (const RemoteSpec& remote = desired.northbound; desired.connects_directly())
     return text + "\n[northbound]\nremote = " + list_of(remote.remotes) + '\n' +
            entry("private-key", remote.private_key) + entry("certificate", remote.certificate) +

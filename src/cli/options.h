@@ -47,6 +47,7 @@ struct CommandSpec {
   bool may_take_command = false;  ///< an optional one after `--`
   bool needs_nodes = false;       ///< it works only on hosts
   const char* operands = "";      ///< "FROM TO": required arguments before the file
+  bool starts_sandbox = false;    ///< with --sandbox, it needs none to be running
   ExitCode (*run)(const Arguments& arguments, World& world, Screen& screen);
 };
 

@@ -29,9 +29,11 @@ ExitCode run(const std::vector<std::string>& words, World& world) {
   }
   const auto& arguments = std::get<Arguments>(parsed);
   Screen screen(world, arguments);
-  const auto command = find_command(arguments.command)->run;
-  const ExitCode code = screen.end(arguments.sandbox ? run_on_sandbox(command, arguments, world, screen)
-                                                     : command(arguments, world, screen));
+  const CommandSpec& spec = *find_command(arguments.command);
+  const auto command = spec.run;
+  const ExitCode code =
+      screen.end(arguments.sandbox && !spec.starts_sandbox ? run_on_sandbox(command, arguments, world, screen)
+                                                           : command(arguments, world, screen));
   if (world.out.stream.good()) return code;
   screen.error("the result could not be written to stdout", "");  // a full disk, a closed pipe
   return code == ExitCode::done ? ExitCode::failed : code;

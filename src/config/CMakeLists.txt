@@ -19,7 +19,7 @@ kiln_layer(config RANK 4
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
     sugar/dns_names.cc sugar/floating_ips.cc sugar/forwards.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/rate_limits.cc sugar/security_groups.cc sugar/shorthands.cc
-    sugar/subnets.cc sugar/wiring.cc sugar/workload_defaults.cc
+    sugar/subnets.cc sugar/subnet_options.cc sugar/security_acls.cc checks/check_provider.cc sugar/wiring.cc sugar/workload_defaults.cc
     syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
   DEPENDS base ovsdb pki model match catalog rows

@@ -114,7 +114,7 @@ class Neighbours {
     add_ports();
     add_acls();
     for (const auto& [uuid, row] : rows_of(routers_look()))
-      if (!is_of(row, cluster_)) add("logical router", row_name(row), false);
+      if (!is_of(row, cluster_) && !is_of(row, kApiOwner)) add("logical router", row_name(row), false);
     for (const NodeSpec* node : context_.desired.nodes_in_file_order()) add_bridges(*node);
     std::ranges::sort(beside_, [](const Beside& a, const Beside& b) {
       return std::tie(a.kind, a.text) < std::tie(b.kind, b.text);
@@ -199,7 +199,7 @@ class Neighbours {
       if (is_ours(switches_, on))
         for (const Acl& acl : acls) ours.emplace(acl.uuid, logical_switch_id(row_name(switches_.at(on))));
     for (const auto& [uuid, row] : acls_) {
-      if (is_of(row, cluster_)) continue;
+      if (is_of(row, cluster_) || is_of(row, kApiOwner)) continue;
       const auto owner = owner_of_acl_.find(uuid);
       const auto on = ours.find(uuid);
       const Acl acl = acl_of(uuid, row);
@@ -220,6 +220,7 @@ class Neighbours {
 
   void add_switches() {
     for (const auto& [uuid, row] : switches_) {
+      if (is_of(row, kApiOwner)) continue;
       if (!is_of(row, cluster_)) {
         add("logical switch", row_name(row), false);
         continue;
@@ -236,6 +237,7 @@ class Neighbours {
 
   void add_ports() {
     for (const auto& [uuid, row] : ports_) {
+      if (is_of(row, kApiOwner)) continue;
       if (is_of(row, cluster_)) {
         add_columns(row, kOfPorts);
         continue;

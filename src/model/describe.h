@@ -72,6 +72,10 @@ void describe(Visitor& visit, ClusterSpec& cluster) {
                 "port groups, address sets and bridges.",
          .example = "true"},
         cluster.adopt);
+  visit({.name = "adopt-api",
+         .doc = "If true, `adopt` also takes over rows that were created through the API of `kiln serve`.",
+         .example = "true"},
+        cluster.adopt_api);
 }
 
 template <typename Visitor>

@@ -53,6 +53,8 @@ inline constexpr const char* kWorkloadKind = "workload";
 
 /// The key in `external_ids` of rows that are kiln's. It is for ever: do not rename it.
 inline constexpr const char* kOwnerKey = "kiln-owner";
+/// The owner in the marks of the network provider's rows. No deployment can have this name.
+inline constexpr const char* kApiOwner = "@api";
 /// external_ids:kiln-protect = "true": kiln does not delete the row.
 inline constexpr const char* kProtectKey = "kiln-protect";
 /// external_ids:kiln-meant = "true" on an ACL, or on a switch or port whose options somebody has set: what

@@ -33,6 +33,9 @@ struct RowValue : std::variant<std::string, bool, std::optional<int>, std::vecto
   RowValue(std::int64_t number) : variant(std::optional(number)) {}
 };
 
+/// Some keys of a row, with their values.
+using RowValues = std::vector<std::pair<const char*, RowValue>>;
+
 /// One of a key's choices, or a key of its map, that older schemas do not accept.
 struct NewerValue {
   std::string_view value;

@@ -75,6 +75,8 @@ std::vector<SecretReference> Desired::secrets() const {
   add(ca.passphrase);
   add(bgp.password);
   add(notify.secret_url);
+  add(provider.sso.client_secret);
+  for (const auto& [name, user] : provider.users) add(user.password);
   for (const auto& [name, node] : nodes) add(node.bgp.password);
   return all;
 }

@@ -15,7 +15,9 @@
 #include "model/id.h"
 #include "model/key_scope.h"
 #include "model/places.h"
+#include "model/provider.h"
 #include "model/row.h"
+#include "model/secret_reference.h"
 #include "model/security_group.h"
 #include "model/traffic.h"
 
@@ -25,23 +27,11 @@
 
 namespace kiln {
 
-/// A secret by reference: kiln never takes a literal one.
-struct SecretReference {
-  enum class Source { none, environment, file, command };
-  Source source = Source::none;
-  std::string
-      value;  ///< the variable's name, the path (beside the TOML file unless absolute), or the command
-  bool operator==(const SecretReference&) const = default;
-
-  /// "env:NAME", "file:PATH", "command:COMMAND", or "" of none.
-  std::string text() const;
-  static SecretReference parse(const std::string& text);
-};
-
 struct ClusterSpec {
   std::string name;
   std::vector<std::string> central_ips;  ///< of centrals that somebody else runs; empty: the nodes' own
-  bool adopt = false;  ///< what nobody's mark is on, and the file names, becomes kiln's as it is
+  bool adopt = false;      ///< what nobody's mark is on, and the file names, becomes kiln's as it is
+  bool adopt_api = false;  ///< with `adopt`, so do the rows of the network provider
   Places places;
 };
 
@@ -401,6 +391,7 @@ struct Desired {
   GitSpec git;
   WatchSpec watch;
   NotifySpec notify;
+  ProviderSpec provider;
   std::map<std::string, PauseSpec> pauses;
   LoggingSpec logging;
   CaSpec ca;

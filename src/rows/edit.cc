@@ -68,14 +68,16 @@ class TransactionBuilder {
   }
 
   /// Returns the row if it is the owner's, and adds a guard that it still is.
-  Result<const ovsdb::Row*> own_row(const RowKind& kind, const Uuid& uuid) {
+  Result<const ovsdb::Row*> own_row(const RowKind& kind, const Uuid& uuid, bool may_be_shared = false) {
     const Edit subject{.kind = &kind, .uuid = uuid};
     const ovsdb::Row* const row = store_.find(kind.table, uuid);
     if (!row) return fail(ErrorCode::precondition, describe(subject) + " does not exist");
-    if (!owner_.owns(*row)) return fail(ErrorCode::denied, describe(subject) + " belongs to another manager");
+    if (!may_be_shared && !owner_.owns(*row))
+      return fail(ErrorCode::denied, describe(subject) + " belongs to another manager");
     if (!guarded_.insert(uuid).second) return row;
     ovsdb::Where where = ovsdb::by_uuid(uuid);
-    where.push_back({"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, *mark_of(*row)}})});
+    if (const std::string* const mark = mark_of(*row))
+      where.push_back({"external_ids", "includes", ovsdb::Value::string_map({{kOwnerKey, *mark}})});
     guards_.push_back(ovsdb::Wait{kind.table, std::move(where), {"external_ids"}, false, {}});
     return row;
   }
@@ -108,14 +110,15 @@ class TransactionBuilder {
     const Edit* const parent = edit.parent ? edit_of(*edit.parent) : nullptr;
     if (!edit.parent || (parent && parent->verb == Edit::Verb::remove))
       return fail(ErrorCode::precondition, describe(edit) + " has no " + edit.kind->parent().called);
-    if (!parent || parent->verb != Edit::Verb::create) KILN_TRY(own_row(edit.kind->parent(), *edit.parent));
+    if (!parent || parent->verb != Edit::Verb::create)
+      KILN_TRY(own_row(edit.kind->parent(), *edit.parent, edit.shares_parent));
     note_child(added_, edit, *edit.parent);
     return {};
   }
 
   Result<> take_from_parents(const Edit& edit) {
     for (const Uuid& parent : store_.parents_of(*edit.kind, edit.uuid)) {
-      KILN_TRY(own_row(edit.kind->parent(), parent));
+      KILN_TRY(own_row(edit.kind->parent(), parent, edit.shares_parent));
       const Edit* const of_parent = edit_of(parent);
       if (!of_parent || of_parent->verb != Edit::Verb::remove) note_child(taken_, edit, parent);
     }

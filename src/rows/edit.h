@@ -22,6 +22,8 @@ struct Edit {
   ovsdb::Row columns = {};
   /// The parent of a new row, or the parent that an updated row moves to.
   std::optional<Uuid> parent = {};
+  /// The parent may belong to another manager.
+  bool shares_parent = false;
 };
 
 /// One transaction that makes these edits. The time does not depend on the number of other rows in the store.

@@ -4,7 +4,7 @@ namespace kiln::rows {
 
 bool Owner::owns(const ovsdb::Row& row) const {
   const std::string* const mark = mark_of(row);
-  return mark && mark->starts_with(mark_prefix());
+  return mark ? mark->starts_with(mark_prefix()) : adopts_;
 }
 
 const std::string* mark_of(const ovsdb::Row& row) {

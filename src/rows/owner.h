@@ -12,7 +12,8 @@ namespace kiln::rows {
 /// One manager of a shared database. Its rows carry its ownership mark.
 class Owner {
  public:
-  explicit Owner(std::string name) : name_(std::move(name)) {}
+  /// With `adopts`, it also owns the rows that have no mark.
+  explicit Owner(std::string name, bool adopts = false) : name_(std::move(name)), adopts_(adopts) {}
 
   std::string mark(const ResourceId& id) const { return owner_mark(name_, id); }
   /// What all its marks begin with.
@@ -21,6 +22,7 @@ class Owner {
 
  private:
   std::string name_;
+  bool adopts_;
 };
 
 /// The ownership mark of a row, or null if it has none.

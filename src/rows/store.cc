@@ -41,6 +41,27 @@ void RowStore::put(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
   stored = std::move(row);
 }
 
+void RowStore::change(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
+                      const std::map<std::string, ovsdb::ColumnSchema>& columns) {
+  std::vector<const RowKind*> held;
+  for (const RowKind* const kind : kinds_)
+    if (kind->parent && kind->parent().table == table && difference.contains(kind->held_in))
+      held.push_back(kind);
+  if (difference.size() != 1 || held.empty() || !columns.at(held.front()->held_in).is_set)
+    return ReplicaStore::change(table, uuid, difference, columns);
+  const auto& [name, children] = *difference.begin();
+  ovsdb::Row& row = tables_[table].rows[uuid];
+  for (const Uuid& child : children.as_uuids()) {
+    const bool is_added = row[name].toggle(child);
+    for (const RowKind* const kind : held)
+      if (is_added)
+        tables_[kind->table].parents.emplace(child, uuid);
+      else
+        tables_[kind->table].parents.erase({child, uuid});
+  }
+  if (row[name].empty()) row.erase(name);
+}
+
 void RowStore::erase(const std::string& table, const Uuid& uuid) {
   const ovsdb::Row* const stored = find(table, uuid);
   if (!stored) return;

@@ -21,9 +21,13 @@ class RowStore : public ovsdb::ReplicaStore {
 
   const ovsdb::Row* find(const std::string& table, const Uuid& uuid) const override;
   void put(const std::string& table, const Uuid& uuid, ovsdb::Row row) override;
+  /// Children are added and removed in place, because a parent may have very many.
+  void change(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
+              const std::map<std::string, ovsdb::ColumnSchema>& columns) override;
   void erase(const std::string& table, const Uuid& uuid) override;
   void reset(const ovsdb::Schema& schema) override;
 
+  const std::vector<const RowKind*>& kinds() const { return kinds_; }
   /// The rows with this mark: one, unless someone has copied the mark.
   std::vector<Uuid> marked(const RowKind& kind, const std::string& mark) const;
   std::vector<Uuid> owned_by(const RowKind& kind, const Owner& owner) const;

@@ -18,6 +18,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "survey/import_api_rows.h"
 
 namespace kiln::survey {
 namespace {
@@ -204,15 +205,17 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   return imported;
 }
 
-Result<Imported> import_northbound(const Desired& source, const std::string& cluster, engine::Seams& seams,
-                                   const engine::Limits& limits) {
+Result<Imported> import_northbound(const Desired& source, const std::string& cluster, bool with_api,
+                                   engine::Seams& seams, const engine::Limits& limits) {
   std::vector<Probe> probes;
   for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
   probes.push_back({kCluster, resources::global_settings_look()});
   for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
-  const Facts facts = observe(source, probes, seams, limits);
+  Facts facts = observe(source, probes, seams, limits);
   if (auto why = facts.cause(kCluster, probes.front().look))
     return fail(ErrorCode::unreachable, std::move(*why));
+  std::vector<std::string> names = with_api ? api_names(facts) : std::vector<std::string>();
+  const std::size_t api_rows = separate_api_rows(facts, with_api);
   std::set<std::string> owners;
   bool has_unmarked = false;
   for (const RowKind* kind : catalog::row_kinds()) {
@@ -224,6 +227,11 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
   Imported imported;
   imported.desired.cluster.name = !cluster.empty() ? cluster : has_one_owner ? *owners.begin() : "imported";
   imported.desired.cluster.adopt = has_unmarked;
+  imported.desired.cluster.adopt_api = with_api && api_rows > 0;
+  if (!names.empty()) imported.notes[""] = std::move(names);
+  if (!with_api && api_rows > 0)
+    imported.notes[""].push_back("Not imported: " + count_of(api_rows, "row", "rows") +
+                                 " of `kiln serve`. --api imports them.");
   imported.desired.northbound = source.northbound;
   if (cluster.empty() && !has_one_owner) note_guess(imported);
   if (owners.contains(imported.desired.cluster.name))

@@ -27,9 +27,10 @@ Result<Imported> import_hosts(const Desired& hosts, const std::map<std::string, 
                               const std::string& cluster, engine::Seams& seams, const engine::Limits& limits);
 
 /// Reads the logical networks of the database in `source.northbound`. `cluster` is the name for the new
-/// configuration; if it is "", the name is that of kiln's marks if they all agree, or else "imported".
-Result<Imported> import_northbound(const Desired& source, const std::string& cluster, engine::Seams& seams,
-                                   const engine::Limits& limits);
+/// configuration; if it is "", the name is that of kiln's marks if they all agree, or else "imported". The
+/// objects of the network provider are left out unless `with_api` is set.
+Result<Imported> import_northbound(const Desired& source, const std::string& cluster, bool with_api,
+                                   engine::Seams& seams, const engine::Limits& limits);
 
 /// A host tree of MicroOVN, as it was recorded: folders data/env, data/pki and data/central/db, and
 /// microovn-status.txt (what `microovn status` printed) of one host; or a folder of such for each host, named

@@ -208,6 +208,7 @@ const std::map<std::string, std::string>& excused() {
       {"cluster.name", "required"},
       {"cluster.central-ips", kWhich},
       {"cluster.adopt", "what was adopted stays"},
+      {"cluster.adopt-api", "what was adopted stays"},
       {"ssh.user", kHow},
       {"ssh.become", kHow},
       {"ssh.identity-file", kHow},
@@ -362,7 +363,9 @@ TEST(TakenAway, EveryKeyIsTriedOrExcused) {
   std::erase_if(described.keys, [](const std::string& key) { return key.contains("bgp."); });  // bgp.bats
   std::vector<std::string> wrong;
   for (const std::string& key : described.keys)
-    if (!edits().contains(key) && !excused().contains(key)) wrong.push_back(key);
+    // Only `kiln serve` reads [provider].
+    if (!edits().contains(key) && !excused().contains(key) && !key.starts_with("provider."))
+      wrong.push_back(key);
   EXPECT_THAT(wrong, IsEmpty());
 }
 

@@ -17,7 +17,7 @@ import tempfile
 
 RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "match": 2, "catalog": 3, "rows": 3, "resources": 4,
          "transport": 4, "config": 4, "health": 5, "planner": 6, "engine": 7, "survey": 8, "sandbox": 5, "checks": 8,
-         "render": 9, "cli": 10}
+         "serve": 8, "render": 9, "cli": 10}
 PRINTERS = {"render", "cli"}
 # assert.cc prints because kiln is about to abort.
 MAY_PRINT = {"base/assert.cc"}

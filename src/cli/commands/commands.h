@@ -36,6 +36,7 @@ CommandSpec ca_command();
 CommandSpec init_command();
 CommandSpec import_command();
 CommandSpec sandbox_command();
+CommandSpec serve_command();
 CommandSpec fmt_command();
 CommandSpec trust_command();
 CommandSpec sudoers_command();

@@ -76,8 +76,9 @@ Result<survey::Imported> from_northbound(const Arguments& arguments, World& worl
   Desired source;
   source.northbound = arguments.northbound;
   Session session(source, world, arguments, screen);
-  KILN_TRY_ASSIGN(survey::Imported imported, survey::import_northbound(source, arguments.init.cluster,
-                                                                       session.seams(), session.limits()));
+  KILN_TRY_ASSIGN(survey::Imported imported,
+                  survey::import_northbound(source, arguments.init.cluster, arguments.with_api,
+                                            session.seams(), session.limits()));
   RemoteSpec& written = imported.desired.northbound;
   for (std::string* const path : {&written.private_key, &written.certificate, &written.ca_cert})
     *path = relative_to(*path, arguments.file);
@@ -92,6 +93,7 @@ std::string why_no_source(const Arguments& arguments) {
   if (remote.remotes.empty()) {
     if (!(remote.private_key + remote.certificate + remote.ca_cert).empty())
       return "the TLS options need --northbound";
+    if (arguments.with_api) return "--api needs --northbound";
     if (!of_tree) return of_hosts ? "" : "--host is missing; to read only a database, use --northbound";
     const bool is_complete = !arguments.tree.empty() && !arguments.from.empty();
     return is_complete && !of_hosts ? "" : "--from and --tree must be used together, and without --host";
@@ -171,46 +173,48 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec import_command() {
-  return {.name = "import",
-          .group = CommandGroup::set_up,
-          .summary = "write a configuration from an existing deployment",
-          .detail =
-              "Inspects the hosts and writes a configuration with their services, addresses, tunnels, "
-              "bridges, logical switches and ports. The hosts may have been set up by kiln or in another "
-              "way. Changes nothing on them.\n\n"
-              "Comments mark every guess and everything that was left out. Each node is named after its "
-              "chassis (system-id), or else after its hostname.\n\n"
-              "With --northbound, reads only the logical networks, from that database. "
-              "With --from microovn, reads a copy of MicroOVN's files instead of the hosts. An existing "
-              "FILE is overwritten only with --force.",
-          .example = "kiln import --name edge --host 192.0.2.11 --host 192.0.2.12=n2",
-          .takes_file = true,
-          .options =
-              {{"--host", "HOST", "a host to inspect, as ADDRESS[=NAME]; repeatable", nullptr,
-                [](Arguments& to, const std::string& value) { return take_host(to.init, value); }, true},
-               {"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
-               {"--northbound", "REMOTE",
-                "read this database instead of hosts; separate several remotes with commas", nullptr,
-                take_northbound},
-               {"--private-key", "FILE", "the client's private key, for an ssl: remote", nullptr,
-                take_tls_file<&RemoteSpec::private_key>},
-               {"--certificate", "FILE", "the client's certificate, for an ssl: remote", nullptr,
-                take_tls_file<&RemoteSpec::certificate>},
-               {"--ca-cert", "FILE", "the certificate of the servers' CA, for an ssl: remote", nullptr,
-                take_tls_file<&RemoteSpec::ca_cert>},
-               {"--from", "SOURCE", "`microovn` imports a copy of MicroOVN's files, given with --tree",
-                nullptr, take_from},
-               {"--tree", "DIR",
-                "a copy of one host's MicroOVN directory (it contains data/), or a directory of such copies",
-                nullptr, take_text<&Arguments::tree>},
-               {"--ssh-user", "USER", "the SSH user (default: root)", nullptr, take_init<&InitAnswers::user>},
-               {"--ssh-become", "HOW", "`sudo`, if the SSH user is not root", nullptr,
-                take_init<&InitAnswers::become>},
-               {"--ssh-identity", "FILE", "the SSH private key", nullptr, take_init<&InitAnswers::identity>},
-               {"--ssh-known-hosts", "FILE", "the SSH known_hosts file", nullptr,
-                take_init<&InitAnswers::known_hosts>},
-               {"--force", "", "overwrite FILE if it exists", &Arguments::force}},
-          .run = run_import};
+  return {
+      .name = "import",
+      .group = CommandGroup::set_up,
+      .summary = "write a configuration from an existing deployment",
+      .detail =
+          "Inspects the hosts and writes a configuration with their services, addresses, tunnels, "
+          "bridges, logical switches and ports. The hosts may have been set up by kiln or in another "
+          "way. Changes nothing on them.\n\n"
+          "Comments mark every guess and everything that was left out. Each node is named after its "
+          "chassis (system-id), or else after its hostname.\n\n"
+          "With --northbound, reads only the logical networks, from that database. "
+          "With --from microovn, reads a copy of MicroOVN's files instead of the hosts. An existing "
+          "FILE is overwritten only with --force.",
+      .example = "kiln import --name edge --host 192.0.2.11 --host 192.0.2.12=n2",
+      .takes_file = true,
+      .options =
+          {{"--host", "HOST", "a host to inspect, as ADDRESS[=NAME]; repeatable", nullptr,
+            [](Arguments& to, const std::string& value) { return take_host(to.init, value); }, true},
+           {"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
+           {"--northbound", "REMOTE",
+            "read this database instead of hosts; separate several remotes with commas", nullptr,
+            take_northbound},
+           {"--api", "", "with --northbound, also import the objects of `kiln serve`", &Arguments::with_api},
+           {"--private-key", "FILE", "the client's private key, for an ssl: remote", nullptr,
+            take_tls_file<&RemoteSpec::private_key>},
+           {"--certificate", "FILE", "the client's certificate, for an ssl: remote", nullptr,
+            take_tls_file<&RemoteSpec::certificate>},
+           {"--ca-cert", "FILE", "the certificate of the servers' CA, for an ssl: remote", nullptr,
+            take_tls_file<&RemoteSpec::ca_cert>},
+           {"--from", "SOURCE", "`microovn` imports a copy of MicroOVN's files, given with --tree", nullptr,
+            take_from},
+           {"--tree", "DIR",
+            "a copy of one host's MicroOVN directory (it contains data/), or a directory of such copies",
+            nullptr, take_text<&Arguments::tree>},
+           {"--ssh-user", "USER", "the SSH user (default: root)", nullptr, take_init<&InitAnswers::user>},
+           {"--ssh-become", "HOW", "`sudo`, if the SSH user is not root", nullptr,
+            take_init<&InitAnswers::become>},
+           {"--ssh-identity", "FILE", "the SSH private key", nullptr, take_init<&InitAnswers::identity>},
+           {"--ssh-known-hosts", "FILE", "the SSH known_hosts file", nullptr,
+            take_init<&InitAnswers::known_hosts>},
+           {"--force", "", "overwrite FILE if it exists", &Arguments::force}},
+      .run = run_import};
 }
 
 }  // namespace kiln::cli

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/checks/check_provider.h"
 #include "config/checks/remotes.h"
 #include "config/sugar/shorthands.h"
 
@@ -18,6 +19,7 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
     has_rows = !found.has_errors();
   }
   check_remotes(decoded.desired, found);
+  check_provider(decoded.desired.provider, found);
   check_central(decoded.desired, found);
   check_trust(decoded.desired, found);
   check_packages(decoded.desired, found);

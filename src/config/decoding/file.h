@@ -5,6 +5,7 @@
 
 #include "catalog/catalog.h"
 #include "model/describe.h"
+#include "model/describe_provider.h"
 
 /// The top of the file, for the visitors of model/describe.h.
 
@@ -71,6 +72,8 @@ void describe(Visitor& visit, Desired& desired) {
   visit.table({.name = "git", .doc = "Which git commits kiln accepts."}, desired.git);
   visit.table({.name = "watch", .doc = "Which changes `kiln watch` applies automatically."}, desired.watch);
   visit.table({.name = "notify", .doc = "Where `kiln watch` sends notifications."}, desired.notify);
+  visit.table({.name = "provider", .doc = "The network provider: the REST API of `kiln serve`."},
+              desired.provider);
   visit.table({.name = "logging", .doc = "Log settings of the daemons. `kiln logs` shows the logs."},
               desired.logging);
   visit.table({.name = "ca", .doc = "The certificate authority (CA) of the deployment."}, desired.ca);

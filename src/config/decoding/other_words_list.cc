@@ -80,9 +80,9 @@ void add_ways_of_others(std::vector<OtherWords>& list) {
        .why = "kiln manages only its documented keys; set other columns and keys with the OVN tools, and "
               "kiln keeps them"},
       {.table = "",
-       .words = "terraform provider providers resource resources module modules data output backend",
+       .words = "terraform resource resources module modules data output backend",
        .write = kNode,
-       .why = "kiln has no providers, modules or state file; define nodes directly"},
+       .why = "kiln has no modules or state file; define nodes directly"},
       {.table = "", .words = "includes import imports source", .write = "include = [\"nodes/*.toml\"]"},
   };
   list.insert(list.end(), ways.begin(), ways.end());

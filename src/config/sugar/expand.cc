@@ -52,8 +52,7 @@ void expand(Desired& desired, Diags& diags) {
   check_vxlan(desired, diags);
 }
 
-RowSpec* Expansion::add(const RowKind& kind, const std::string& key,
-                        std::vector<std::pair<const char*, RowValue>> values) {
+RowSpec* Expansion::add(const RowKind& kind, const std::string& key, RowValues values) {
   if (const RowSpec* other = desired_.find(kind, key)) {
     report_taken(kind.called + (" `" + key + '`'), other->places.self);
     return nullptr;

@@ -25,8 +25,7 @@ class Expansion {
     origin_ = std::move(origin);
   }
   /// Returns the new row. If the key is taken, it reports that and returns null.
-  RowSpec* add(const RowKind& kind, const std::string& key,
-               std::vector<std::pair<const char*, RowValue>> values = {});
+  RowSpec* add(const RowKind& kind, const std::string& key, RowValues values = {});
   /// Sets a key of a row, unless the user did.
   void set_default(RowSpec& row, const char* key, RowValue value);
   /// Adds a name to a list of a row, unless the list has it.

@@ -12,12 +12,13 @@
 #include "config/sugar/expand.h"
 #include "config/sugar/range.h"
 #include "config/sugar/shorthands.h"
+#include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
 #include "model/field.h"
 #include "model/row.h"
 #include "model/traffic.h"
 
-// `floating-ips` of a router. The gateway translates them, so other chassis need no external connection.
+// `floating-ips` of a router.
 
 namespace kiln::config {
 namespace {
@@ -69,8 +70,7 @@ void expand_floating_ips(Expansion& to) {
                      *first)
             .help = "keep one, and use `forwards` for the other address";
       to.at(place, "floating IP " + external.text());
-      to.add(catalog::nat(), name + "/floating-ip." + external.text(),
-             {{"type", "dnat_and_snat"}, {"external-ip", external.text()}, {"logical-ip", internal->text()}});
+      to.add(catalog::nat(), name + "/floating-ip." + external.text(), floating_ip_rule(external, *internal));
     }
   }
 }

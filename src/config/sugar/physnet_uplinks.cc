@@ -19,6 +19,7 @@
 #include "config/checks/topology.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
+#include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/spec.h"
@@ -99,9 +100,9 @@ class PhysnetUplink {
   void add_gateway_chassis() {
     at("nodes");
     to_.add(catalog::ha_chassis_group(), name_);
-    int priority = 1000;
+    std::size_t position = 0;
     for (const std::string& name : spec_.nodes) {
-      --priority;
+      const int priority = gateway_priority(position++);
       const auto node = to_.desired().nodes.find(name);
       if (node != to_.desired().nodes.end() && !node->second.stays()) continue;
       if (RowSpec* member = to_.add(catalog::ha_chassis(), name_ + '/' + as_key_part(name),
@@ -112,12 +113,9 @@ class PhysnetUplink {
 
   void add_default_routes() {
     at("gateway");
-    for (const std::string& gateway : spec_.gateways) {
-      const bool v6 = gateway.contains(':');
-      RowSpec* route = to_.add(catalog::static_route(), router_.name + (v6 ? "/uplink.ip6" : "/uplink.ip4"),
-                               {{"ip-prefix", v6 ? "::/0" : "0.0.0.0/0"}, {"nexthop", gateway}});
-      if (route && gateway.starts_with("fe80:")) (*route)["output-port"] = router_.name + "-uplink";
-    }
+    for (const std::string& gateway : spec_.gateways)
+      to_.add(catalog::static_route(), router_.name + (gateway.contains(':') ? "/uplink.ip6" : "/uplink.ip4"),
+              default_route(valid_ip(gateway), router_.name + "-uplink"));
   }
 
   std::optional<Ip> own_address(bool v6) const {
@@ -139,7 +137,7 @@ class PhysnetUplink {
     for (const Prefix& network : inner_)
       if (const std::optional<Ip> external = own_address(network.address.v6); external && !is_routed(network))
         to_.add(catalog::nat(), router_.name + "/uplink." + as_key_part(network.text()),
-                {{"type", "snat"}, {"external-ip", external->text()}, {"logical-ip", network.text()}});
+                snat_rule(*external, network));
   }
 
   /// The addresses that the router answers for, each with the first place that asks for it.

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -21,6 +20,7 @@
 #include "config/checks/topology.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/security_acls.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
@@ -30,69 +30,10 @@
 #include "model/spec.h"
 #include "model/traffic.h"
 
-// `[security-groups]`: a port group with its own default drop and one ACL for each rule. Rules are above all
-// drops, so a port in several groups may do what any of them allows. Sources are matched by address, because
-// `inport` is lost at a router.
+// `[security-groups]`: a port group with its own default drop and one ACL for each rule.
 
 namespace kiln::config {
 namespace {
-
-// The ACLs of a group in audit mode are below all others, so they change no verdict.
-constexpr int kWouldDropPriority = 0;
-constexpr int kAuditedRulePriority = 1;
-constexpr int kDropPriority = 1000;
-constexpr int kInfrastructurePriority = 1001;
-constexpr int kRulePriority = 1002;
-
-constexpr const char* kDhcpRequests =
-    "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))";
-constexpr const char* kDhcpReplies =
-    "((ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546))";
-
-/// OVN needs parentheses wherever && and || meet.
-std::string any_of_terms(const std::vector<std::string>& terms) {
-  if (terms.size() == 1) return terms.front();
-  std::vector<std::string> wrapped;
-  wrapped.reserve(terms.size());
-  for (const std::string& term : terms) wrapped.push_back(term.contains("&&") ? '(' + term + ')' : term);
-  return '(' + join(wrapped, " || ") + ')';
-}
-
-/// The protocols of a rule, as terms of a match and as words for its name.
-struct RuleServices {
-  std::vector<std::string> terms;
-  std::vector<std::string> words;
-
-  explicit RuleServices(const SecurityRule& rule) {
-    add_ports("tcp", rule.tcp);
-    add_ports("udp", rule.udp);
-    add_ports("sctp", rule.sctp);
-    if (rule.icmp) {
-      terms.emplace_back("icmp");
-      words.emplace_back("icmp");
-    }
-    if (rule.protocol) {
-      terms.push_back(fmt::format("ip.proto == {}", *rule.protocol));
-      words.push_back(fmt::format("protocol:{}", *rule.protocol));
-    }
-  }
-
-  void add_ports(const char* protocol, const std::vector<PortRange>& ranges) {
-    std::vector<std::string> singles;
-    std::vector<std::string> texts;
-    for (const PortRange& range : ranges) {
-      texts.push_back(range.text());
-      if (range.size() == 1)
-        singles.push_back(range.text());
-      else
-        terms.push_back(range.size() == 65535 ? protocol
-                                              : fmt::format("{0}.dst >= {1} && {0}.dst <= {2}", protocol,
-                                                            range.first, range.last));
-    }
-    if (!singles.empty()) terms.push_back(fmt::format("{}.dst == {}", protocol, match_set(singles)));
-    if (!texts.empty()) words.push_back(fmt::format("{}:{}", protocol, join(texts, ",")));
-  }
-};
 
 /// The name depends on the content, so adding a rule leaves the rows of the others alone.
 std::string security_rule_name(const std::string& side, const SecurityRule& rule,
@@ -105,30 +46,6 @@ std::string security_rule_name(const std::string& side, const SecurityRule& rule
     name = fmt::format("{}.{:08x}", is_ascii ? name.substr(0, kLongest - 9) : side, stable_number(name));
   return as_key_part(name);
 }
-
-/// The constants that the peers of a rule stand for.
-struct PeerAddresses {
-  bool is_everything = false;
-  std::array<std::set<std::string>, 2> by_version;
-
-  void add(bool v6, std::string constant) { by_version.at(v6 ? 1 : 0).insert(std::move(constant)); }
-
-  bool empty() const { return by_version[0].empty() && by_version[1].empty(); }
-
-  std::string term(const char* field) const {
-    std::vector<std::string> terms;
-    for (const bool v6 : {false, true}) {
-      const std::set<std::string>& constants = by_version.at(v6 ? 1 : 0);
-      const char* const version = v6 ? "ip6" : "ip4";
-      if (constants.contains(v6 ? "::/0" : "0.0.0.0/0"))
-        terms.emplace_back(version);
-      else if (!constants.empty())
-        terms.push_back(
-            fmt::format("{}.{} == {}", version, field, match_set({constants.begin(), constants.end()})));
-    }
-    return is_everything || terms.empty() ? "ip" : any_of_terms(terms);
-  }
-};
 
 /// The sources of the packets that OVN itself sends to a backend of a load balancer.
 struct BackendSources {
@@ -222,15 +139,8 @@ class GroupRules {
                    const char* action) {
     const bool is_ingress = side == "ingress";
     if (is_audit()) priority = std::min(priority, kAuditedRulePriority);
-    RowSpec* acl =
-        to_.add(catalog::acl(), name_ + '/' + name,
-                {{"direction", is_ingress ? "to-lport" : "from-lport"},
-                 {"priority", std::optional(priority)},
-                 {"match", fmt::format("{} == @{} && {}", is_ingress ? "outport" : "inport", name_, match)},
-                 {"action", action}});
-    // Egress rules then see the backend of a load balancer, not its virtual address.
-    if (acl && !is_ingress) (*acl)["options"] = TextMap{{"apply-after-lb", "true"}};
-    return acl;
+    return to_.add(catalog::acl(), name_ + '/' + name,
+                   security_acl(name_, is_ingress, priority, match, action));
   }
 
   void add_default(const std::string& side) {
@@ -273,8 +183,7 @@ class GroupRules {
     for (const std::string& text : rule.peers)
       if (!read_peer(text, rule.places.at(is_ingress ? "from" : "to"), peers)) return;
     if (is_ingress) add_hairpin_sources(rule, peers);
-    std::string match = peers.term(is_ingress ? "src" : "dst");
-    if (!services.terms.empty()) match += " && " + any_of_terms(services.terms);
+    const std::string match = rule_match(is_ingress, peers, services);
     to_.at(rule.places.self, origin());
     if (RowSpec* acl = add_acl(side, name, kRulePriority, match, "allow-related"); acl && rule.log)
       log(*acl, "info");
@@ -300,8 +209,7 @@ class GroupRules {
     if (!ports) return false;
     std::set<Prefix> networks;
     if (selector.kind == Selector::Kind::group) {
-      for (const bool v6 : {false, true})
-        peers.add(v6, fmt::format("${}_ip{}", port_group_name(selector.name), v6 ? 6 : 4));
+      for (const bool v6 : {false, true}) peers.add_group(v6, port_group_name(selector.name));
       return true;
     }
     if (selector.kind == Selector::Kind::whole_switch)

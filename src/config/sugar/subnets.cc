@@ -15,6 +15,8 @@
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
+#include "config/sugar/subnet_options.h"
+#include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
 #include "model/row.h"
@@ -23,9 +25,6 @@
 
 namespace kiln::config {
 namespace {
-
-/// Leaves room for Geneve on an underlay with an MTU of 1500, and is the default of workloads.
-constexpr int kOverlayMtu = 1400;
 
 class SubnetExpansion {
  public:
@@ -150,16 +149,10 @@ class SubnetExpansion {
       refuse(
           "out-of-range", "mtu",
           fmt::format("switch `{}` has an IPv6 subnet, so `mtu` must be at least {}", on_.name, kLeastMtu));
-    std::string mode = on_.flag("dhcp") ? on_.text("ipv6-mode") : "slaac";
+    SubnetOptions options = options_of(subnet);
     // Without DHCP, only `ipv6-mode` makes hosts configure an address, which their port then has too.
-    if (!on_.flag("dhcp") && !uses_slaac(on_)) mode = "dhcpv6-stateful";
-    std::ranges::replace(mode, '-', '_');
-    TextMap settings{{"address_mode", mode}, {"send_periodic", "true"}};
-    if (const std::optional<int> size = mtu()) settings["mtu"] = std::to_string(*size);
-    if (const std::vector<std::string> servers = dns_servers(subnet); !servers.empty())
-      settings["rdnss"] = servers.front();
-    if (const std::string domain = dns_domain_of(on_); !domain.empty()) settings["dnssl"] = domain;
-    std::get<TextMap>((*router_port_)["ipv6-ra-configs"]).merge(settings);
+    if (!on_.flag("dhcp") && uses_slaac(on_)) options.ipv6_mode = "slaac";
+    std::get<TextMap>((*router_port_)["ipv6-ra-configs"]).merge(options.router_advertisements());
   }
 
   std::optional<int> mtu() const {
@@ -182,30 +175,21 @@ class SubnetExpansion {
                                              : router_port_->text("mac");
   }
 
-  TextMap generated_dhcp_options(const Subnet& subnet) const {
-    const bool v6 = subnet.gateway.v6;
-    TextMap options;
-    if (const auto servers = dns_servers(subnet); !servers.empty())
-      options["dns_server"] = match_set(servers);
-    if (const std::string domain = dns_domain_of(on_); !domain.empty())
-      options[v6 ? "domain_search" : "domain_name"] = match_string(domain);
-    options["server_id"] = v6 ? server_mac() : subnet.gateway.text();
-    if (v6) {
-      if (uses_slaac(on_)) options["dhcpv6_stateless"] = "true";
-      return options;
-    }
-    options["server_mac"] = server_mac();
-    options["lease_time"] = "3600";
-    if (has_gateway()) options["router"] = subnet.gateway.text();
-    if (const std::optional<int> size = mtu()) options["mtu"] = std::to_string(*size);
-    return options;
+  SubnetOptions options_of(const Subnet& subnet) const {
+    return {.server = subnet.gateway,
+            .server_mac = server_mac(),
+            .gateway = has_gateway() ? std::optional(subnet.gateway) : std::nullopt,
+            .dns_servers = dns_servers(subnet),
+            .domain = dns_domain_of(on_),
+            .mtu = mtu(),
+            .ipv6_mode = on_.text("ipv6-mode")};
   }
 
   void add_dhcp(Subnet& subnet) {
     if (subnet.gateway.v6 && on_.text("ipv6-mode") == "slaac") return;
     const std::string overrides = subnet.gateway.v6 ? "dhcpv6-options" : "dhcp-options";
     TextMap options = std::get<TextMap>(on_.at(overrides));
-    options.merge(generated_dhcp_options(subnet));
+    options.merge(options_of(subnet).dhcp());
     subnet.dhcp = on_.name + '.' + as_key_part(subnet.network.text());
     RowSpec* set = to_.add(catalog::dhcp_options(), subnet.dhcp,
                            {{"cidr", subnet.network.text()}, {"options", std::move(options)}});
@@ -223,11 +207,7 @@ class SubnetExpansion {
 }  // namespace
 
 void add_localnet(Expansion& to, const std::string& on, const std::string& physnet, std::optional<int> vlan) {
-  to.add(catalog::logical_switch_port(), on + "/localnet",
-         {{"type", "localnet"},
-          {"addresses", std::vector<std::string>{"unknown"}},
-          {"options", TextMap{{"network_name", physnet}}},
-          {"tag-request", vlan}});
+  to.add(catalog::logical_switch_port(), on + "/localnet", localnet_port(physnet, vlan));
 }
 
 Subnets expand_subnets(Expansion& to) {

@@ -49,8 +49,8 @@ std::map<std::string, Uuid> owned_names(const RowsSeen& rows, const std::string&
   return names;
 }
 
-bool is_unmarked(const ovsdb::Row& row) {
-  return !rows::mark_of(row);
+bool is_adoptable(const ovsdb::Row& row, bool of_api) {
+  return !rows::mark_of(row) || (of_api && is_of(row, kApiOwner));
 }
 
 bool is_of(const ovsdb::Row& row, const std::string& cluster) {

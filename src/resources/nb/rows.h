@@ -35,8 +35,8 @@ const RowsSeen* rows_seen(const Facts& facts, const RowKind& kind);
 std::map<std::string, Uuid> owned_names(const RowsSeen& rows, const std::string& cluster,
                                         const std::string& kind);
 
-/// Whether the row is nobody's, and may be marked as ours.
-bool is_unmarked(const ovsdb::Row& row);
+/// True if the row has no mark, or one of the network provider and `of_api` is set.
+bool is_adoptable(const ovsdb::Row& row, bool of_api);
 /// Whether it has a mark of this cluster, of whatever resource.
 bool is_of(const ovsdb::Row& row, const std::string& cluster);
 /// What an attribute was before the change; "" if it was not there.

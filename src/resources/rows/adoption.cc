@@ -48,7 +48,7 @@ std::map<std::pair<Uuid, std::string>, AdoptionGroup> adoption_groups(const Cont
   if (groups.empty()) return groups;
   for (const auto& [uuid, row] : seen.rows()) {
     const std::vector<Uuid> holders = kind.parent != nullptr ? owned.holders_of(uuid) : std::vector{Uuid{}};
-    if (!is_unmarked(row) || holders.size() != 1) continue;
+    if (!is_adoptable(row, context.desired.cluster.adopt_api) || holders.size() != 1) continue;
     const auto group = groups.find({holders.front(), rows::identity_of(kind, row)});
     if (group != groups.end()) group->second.rows.push_back(uuid);
   }

@@ -142,7 +142,7 @@ std::optional<Uuid> row_of(const Context& context, const RowSpec& spec) {
   // Of two with one name, where the schema allows that, none is adopted.
   const auto [first, last] = rows->names().equal_range(spec.row_name());
   const bool nobodys = first != last && std::next(first) == last &&
-                       is_unmarked(rows->rows().at(first->second)) &&
+                       is_adoptable(rows->rows().at(first->second), context.desired.cluster.adopt_api) &&
                        is_in_place(context, spec, first->second);
   return nobodys ? std::optional(first->second) : std::nullopt;
 }

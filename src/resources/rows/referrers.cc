@@ -21,6 +21,7 @@ namespace {
 /// For the rows of one kind, by the row that is referred to.
 struct Referrers {
   std::map<Uuid, std::string> unmanaged;  ///< "port group web"
+  std::map<Uuid, std::string> of_api;
   std::map<Uuid, std::string> named_by_unmanaged;
   std::map<Uuid, std::vector<Need>> managed;
 };
@@ -30,8 +31,9 @@ void add_unmanaged_referrers(const Context& context, const RowKind& kind, const 
   for (const auto& [uuid, row] : seen.rows()) {
     if (is_of(row, context.desired.cluster.name)) continue;
     for (const Uuid& target : column(row, key.column).as_uuids())
-      found.unmanaged.emplace(target, std::string(kind.called) + ' ' +
-                                          column(row, kind.name_column).as_string().value_or(uuid.text()));
+      (is_of(row, kApiOwner) ? found.of_api : found.unmanaged)
+          .emplace(target, std::string(kind.called) + ' ' +
+                               column(row, kind.name_column).as_string().value_or(uuid.text()));
   }
 }
 
@@ -115,6 +117,9 @@ std::string why_named(const Context& context, const RowKind& kind, const Uuid& r
 }
 
 std::string why_referenced(const Context& context, const RowKind& kind, const Uuid& row) {
+  const std::map<Uuid, std::string>& of_api = referrers_of(context, kind).of_api;
+  if (const auto user = of_api.find(row); user != of_api.end())
+    return "the " + user->second + " of `kiln serve` refers to it; delete that through the API first";
   const std::map<Uuid, std::string>& unmanaged = referrers_of(context, kind).unmanaged;
   const auto found = unmanaged.find(row);
   if (found == unmanaged.end()) return why_named(context, kind, row);

@@ -1,0 +1,97 @@
+#include "config/checks/check_provider.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "base/ip.h"
+
+namespace kiln::config {
+namespace {
+
+void check_provider_pair(const Places& places, const char* one, const char* other, Diags& diags) {
+  if (places.has(one) == places.has(other)) return;
+  diags
+      .error("missing-key", places.at(places.has(one) ? one : other),
+             fmt::format("[provider] needs both `{}` and `{}`, or neither", one, other))
+      .help = fmt::format("add `{}`", places.has(one) ? other : one);
+}
+
+void check_provider_user(const ProviderUser& user, Diags& diags) {
+  if (!user.places.self.known()) return;  // it could not be decoded, which is an error of its own
+  if (user.places.has("password") == user.places.has("password-hash")) {
+    diags
+        .error("missing-key", user.places.self,
+               fmt::format("user `{}` needs exactly one of `password` and `password-hash`", user.name))
+        .help = R"(add password = { env = "KILN_PROVIDER_PASSWORD" })";
+    return;
+  }
+  const std::string& hash = user.password_hash;
+  const auto is_method = [&](const char* prefix, std::size_t last_field) {
+    return hash.starts_with(prefix) && hash.size() - hash.rfind('$') - 1 == last_field;
+  };
+  if (user.places.has("password-hash") && !is_method("$y$", 43) && !is_method("$6$", 86) &&
+      !is_method("$2b$", 53))
+    diags
+        .error("bad-value", user.places.at("password-hash"),
+               fmt::format("`password-hash` of user `{}` is not a complete yescrypt, SHA-512 or bcrypt hash",
+                           user.name))
+        .help = "create one with `openssl passwd -6`";
+}
+
+void check_provider_sso(const ProviderSpec& provider, Diags& diags) {
+  const OvirtSsoSpec& sso = provider.sso;
+  if (!sso.places.self.known()) {
+    if (provider.auth == "ovirt-sso")
+      diags
+          .error("missing-key", provider.places.at("auth"),
+                 "`auth` is `ovirt-sso`, but there is no [provider.sso]")
+          .help = "add [provider.sso] with the engine's `url`";
+    return;
+  }
+  if (sso.places.has("url") && !sso.url.starts_with("https://"))
+    diags
+        .error("bad-value", sso.places.at("url"),
+               "`url` must start with `https://`, because passwords are sent to it")
+        .help = R"(write "https://engine.example.net/ovirt-engine")";
+  if (int{sso.places.has("user")} + int{sso.places.has("group")} + int{sso.places.has("role-id")} != 1)
+    diags
+        .error("missing-key", sso.places.self,
+               "[provider.sso] needs exactly one of `user`, `group` and `role-id`")
+        .help = R"(add user = "admin@ovirt@internalsso")";
+}
+
+}  // namespace
+
+bool listens_locally(const ProviderSpec& provider) {
+  return std::ranges::all_of(provider.listen, [](const std::string& text) {
+    const std::optional<Ip> ip = Ip::parse(text);
+    return ip && (ip->v6 ? ip->value == 1 : ip->value >> 24U == 127);
+  });
+}
+
+void check_provider(const ProviderSpec& provider, Diags& diags) {
+  const Places& places = provider.places;
+  for (const std::string& text : provider.listen)
+    if (!Ip::parse(text))
+      diags
+          .error("bad-address", places.at("listen"),
+                 fmt::format("`{}` in `listen` is not an IP address", text))
+          .help = "write an address such as `0.0.0.0`, and the ports as `port` and `identity-port`";
+  if (provider.port == provider.identity_port)
+    diags.error("bad-value", places.at("port"), "`port` and `identity-port` are the same").help =
+        "change one of them";
+  check_provider_pair(places, "certificate", "private-key", diags);
+  check_provider_pair(places, "database-certificate", "database-private-key", diags);
+  for (const auto& [name, user] : provider.users) check_provider_user(user, diags);
+  check_provider_sso(provider, diags);
+  if (provider.auth == "none" && !provider.allow_unauthenticated && !listens_locally(provider))
+    diags
+        .error("conflicting-settings", places.at("auth"),
+               "without authentication, everyone who reaches the provider could change all its networks")
+        .help = "listen only on a loopback address, or set allow-unauthenticated = true in [provider]";
+}
+
+}  // namespace kiln::config

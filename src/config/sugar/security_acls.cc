@@ -1,0 +1,87 @@
+#include "config/sugar/security_acls.h"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/text.h"
+#include "config/sugar/wiring.h"
+
+namespace kiln::config {
+namespace {
+
+/// OVN needs parentheses wherever && and || meet.
+std::string any_of_terms(const std::vector<std::string>& terms) {
+  if (terms.size() == 1) return terms.front();
+  std::vector<std::string> wrapped;
+  wrapped.reserve(terms.size());
+  for (const std::string& term : terms) wrapped.push_back(term.contains("&&") ? '(' + term + ')' : term);
+  return '(' + join(wrapped, " || ") + ')';
+}
+
+}  // namespace
+
+RuleServices::RuleServices(const SecurityRule& rule) {
+  add_ports("tcp", rule.tcp);
+  add_ports("udp", rule.udp);
+  add_ports("sctp", rule.sctp);
+  if (rule.icmp) {
+    terms.emplace_back("icmp");
+    words.emplace_back("icmp");
+  }
+  if (rule.protocol) {
+    terms.push_back(fmt::format("ip.proto == {}", *rule.protocol));
+    words.push_back(fmt::format("protocol:{}", *rule.protocol));
+  }
+}
+
+void RuleServices::add_ports(const char* protocol, const std::vector<PortRange>& ranges) {
+  std::vector<std::string> singles;
+  std::vector<std::string> texts;
+  for (const PortRange& range : ranges) {
+    texts.push_back(range.text());
+    if (range.size() == 1)
+      singles.push_back(range.text());
+    else
+      terms.push_back(range.size() == 65535 ? protocol
+                                            : fmt::format("{0}.dst >= {1} && {0}.dst <= {2}", protocol,
+                                                          range.first, range.last));
+  }
+  if (!singles.empty()) terms.push_back(fmt::format("{}.dst == {}", protocol, match_set(singles)));
+  if (!texts.empty()) words.push_back(fmt::format("{}:{}", protocol, join(texts, ",")));
+}
+
+std::string PeerAddresses::term(const char* field) const {
+  std::vector<std::string> terms;
+  for (const bool v6 : {false, true}) {
+    const std::set<std::string>& constants = by_version.at(v6 ? 1 : 0);
+    const char* const version = v6 ? "ip6" : "ip4";
+    if (constants.contains(v6 ? "::/0" : "0.0.0.0/0"))
+      terms.emplace_back(version);
+    else if (!constants.empty())
+      terms.push_back(
+          fmt::format("{}.{} == {}", version, field, match_set({constants.begin(), constants.end()})));
+  }
+  return is_everything || terms.empty() ? "ip" : any_of_terms(terms);
+}
+
+std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleServices& services) {
+  const std::string match = peers.term(is_ingress ? "src" : "dst");
+  return services.terms.empty() ? match : match + " && " + any_of_terms(services.terms);
+}
+
+RowValues security_acl(const std::string& group, bool is_ingress, int priority, const std::string& match,
+                       const char* action) {
+  RowValues values{{"direction", is_ingress ? "to-lport" : "from-lport"},
+                   {"priority", std::optional(priority)},
+                   {"match", fmt::format("{} == @{} && {}", is_ingress ? "outport" : "inport", group, match)},
+                   {"action", action}};
+  // Egress rules then see the backend of a load balancer, not its virtual address.
+  if (!is_ingress) values.emplace_back("options", TextMap{{"apply-after-lb", "true"}});
+  return values;
+}
+
+}  // namespace kiln::config

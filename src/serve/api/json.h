@@ -1,0 +1,60 @@
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+
+#include "base/ip.h"
+
+namespace kiln::serve {
+
+using Json = nlohmann::json;
+
+/// Bytes that are not UTF-8 are replaced.
+inline std::string to_text(const Json& value) {
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+/// A member of an object. It is null if there is none, or if `value` is not an object.
+inline const Json& member(const Json& value, std::string_view key) {
+  static const Json kNull;
+  const auto found = value.find(key);
+  return found == value.end() ? kNull : *found;
+}
+
+/// An element of an array. It is null if there is none, or if `value` is not an array.
+inline const Json& element(const Json& value, std::size_t position) {
+  static const Json kNull;
+  return value.is_array() && position < value.size() ? value[position] : kNull;
+}
+
+/// "" unless the value is a string.
+inline const std::string& text(const Json& value) {
+  static const std::string kEmpty;
+  return value.is_string() ? value.get_ref<const std::string&>() : kEmpty;
+}
+inline const std::string& text(const Json& object, std::string_view key) {
+  return text(member(object, key));
+}
+inline bool flag(const Json& object, std::string_view key) {
+  return member(object, key) == true;
+}
+inline int number(const Json& object, std::string_view key, int otherwise = 0) {
+  const Json& value = member(object, key);
+  return value.is_number_integer() ? value.get<int>() : otherwise;
+}
+
+/// These read text that was validated.
+inline Ip ip_in(const Json& object, std::string_view key) {
+  return Ip::parse(text(object, key)).value_or(Ip{});
+}
+inline Prefix prefix_in(const Json& object, std::string_view key) {
+  return Prefix::parse(text(object, key)).value_or(Prefix{});
+}
+
+/// Unlike Prefix::text(), it always has the length.
+inline std::string cidr_text(const Prefix& prefix) {
+  return prefix.address.text() + '/' + std::to_string(prefix.length);
+}
+
+}  // namespace kiln::serve

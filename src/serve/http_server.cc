@@ -1,0 +1,386 @@
+#include "serve/http_server.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <boost/asio/ssl.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <boost/beast/core.hpp>
+#include <boost/beast/http.hpp>
+#include <boost/beast/ssl.hpp>
+#include <chrono>
+#include <csignal>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "serve/service.h"
+
+// One thread does all socket I/O and the requests that need no waiting. Two pools and the writer do the
+// others.
+
+namespace kiln::serve {
+namespace {
+
+namespace asio = boost::asio;
+namespace beast = boost::beast;
+namespace http = beast::http;
+using SocketError = beast::error_code;
+using Tcp = asio::ip::tcp;
+
+constexpr std::uint32_t kLargestHeader = 16 * 1024;
+constexpr std::chrono::seconds kDrainTimeout{15};
+constexpr std::chrono::seconds kLingerTimeout{2};
+
+/// The TLS settings, which follow the files of the certificate and its key.
+class TlsContexts {
+ public:
+  TlsContexts(const ProviderSpec& provider, const Log& log) : provider_(provider), log_(log) {}
+
+  Result<> load() {
+    KILN_TRY_ASSIGN(const std::string chain, files_.read(provider_.certificate));
+    KILN_TRY_ASSIGN(std::string key_text, files_.read(provider_.private_key));
+    const Secret key(std::move(key_text));
+    if (context_ && chain == chain_) return {};
+    auto context = std::make_shared<asio::ssl::context>(asio::ssl::context::tls_server);
+    SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
+    SSL_CTX_set_options(context->native_handle(), SSL_OP_NO_RENEGOTIATION);
+    SocketError error;
+    // Otherwise OpenSSL would ask for the passphrase of an encrypted key on the terminal.
+    context->set_password_callback(
+        [](std::size_t, asio::ssl::context::password_purpose) { return std::string(); });
+    static_cast<void>(context->use_certificate_chain(asio::buffer(chain), error));
+    if (error)
+      return fail(ErrorCode::malformed,
+                  provider_.certificate + " is not a PEM certificate: " + error.message());
+    static_cast<void>(context->use_private_key(asio::buffer(key.reveal()), asio::ssl::context::pem, error));
+    if (error || SSL_CTX_check_private_key(context->native_handle()) != 1)
+      return fail(ErrorCode::malformed,
+                  provider_.private_key +
+                      (key.reveal().contains("ENCRYPTED") ? " is encrypted: use an unencrypted key for "
+                                                          : " is not the key of ") +
+                      provider_.certificate);
+    if (context_) log_("loaded the new certificate " + provider_.certificate);
+    context_ = std::move(context);
+    chain_ = chain;
+    return {};
+  }
+
+  /// Null without TLS. While the files are not usable, the previous certificate stays in use.
+  std::shared_ptr<asio::ssl::context> current() {
+    const auto now = std::chrono::steady_clock::now();
+    if (!context_ || now < next_check_) return context_;
+    next_check_ = now + std::chrono::seconds(1);
+    const Result<> loaded = load();
+    const std::string error = loaded ? "" : loaded.error().text();
+    if (std::exchange(last_error_, error) != error && !loaded)
+      log_("keeping the previous certificate: " + error);
+    return context_;
+  }
+
+ private:
+  const ProviderSpec& provider_;
+  const Log& log_;
+  SystemFileIo files_;
+  std::shared_ptr<asio::ssl::context> context_;
+  std::string chain_;
+  std::string last_error_;
+  std::chrono::steady_clock::time_point next_check_;
+};
+
+class OpenConnection;
+
+/// What the connections share. Only the I/O thread changes it.
+struct ServerState {
+  const ProviderLimits& limits;
+  Service& service;
+  std::set<OpenConnection*> connections = {};
+  std::map<std::string, int> by_peer = {};
+  bool is_draining = false;
+  asio::io_context io{1};
+  asio::thread_pool workers{16};
+  asio::thread_pool logins{4};
+};
+
+class OpenConnection {
+ public:
+  OpenConnection(ServerState& state, std::string peer) : state_(state), peer_(std::move(peer)) {
+    state_.connections.insert(this);
+    ++state_.by_peer[peer_];
+  }
+  OpenConnection(const OpenConnection&) = delete;
+  OpenConnection& operator=(const OpenConnection&) = delete;
+  virtual ~OpenConnection() {
+    state_.connections.erase(this);
+    if (--state_.by_peer[peer_] == 0) state_.by_peer.erase(peer_);
+    if (state_.is_draining && state_.connections.empty()) state_.io.stop();
+  }
+
+  virtual void close_if_idle() = 0;
+
+ protected:
+  ServerState& state_;
+  const std::string peer_;
+};
+
+template <typename Stream>
+class HttpConnection final : public OpenConnection,
+                             public std::enable_shared_from_this<HttpConnection<Stream>> {
+  static constexpr bool kIsTls = !std::is_same_v<Stream, beast::tcp_stream>;
+
+ public:
+  template <typename... Arguments>
+  HttpConnection(ServerState& state, std::string peer, Api api, std::shared_ptr<asio::ssl::context> tls,
+                 Arguments&&... arguments)
+      : OpenConnection(state, std::move(peer)),
+        api_(api),
+        tls_(std::move(tls)),
+        stream_(std::forward<Arguments>(arguments)...) {}
+
+  void start() {
+    restart_timer();
+    if constexpr (kIsTls)
+      stream_.async_handshake(asio::ssl::stream_base::server,
+                              [self = this->shared_from_this()](SocketError error) {
+                                if (!error) self->read_header();
+                              });
+    else
+      read_header();
+  }
+
+  void close_if_idle() override {
+    SocketError ignored;
+    if ((!parser_ || !parser_->got_some()) && tcp().socket().available(ignored) == 0) tcp().close();
+  }
+
+ private:
+  beast::tcp_stream& tcp() { return beast::get_lowest_layer(stream_); }
+  void restart_timer() { tcp().expires_after(std::chrono::seconds(state_.limits.timeout_s)); }
+
+  /// A completion handler that goes on with `next` if nothing failed.
+  auto then(void (HttpConnection::*next)()) {
+    return [self = this->shared_from_this(), next](SocketError error, std::size_t /*bytes*/) {
+      if (error)
+        self->on_error(error);
+      else
+        ((*self).*next)();
+    };
+  }
+
+  /// The time limit covers the wait for the request, and all of it.
+  void read_header() {
+    parser_.emplace();
+    parser_->header_limit(kLargestHeader);
+    parser_->body_limit(static_cast<std::uint64_t>(state_.limits.body_bytes));
+    restart_timer();
+    http::async_read_header(stream_, buffer_, *parser_, then(&HttpConnection::on_header));
+  }
+
+  void on_header() {
+    if (parser_->is_done()) return on_request();
+    if (!beast::iequals(parser_->get()[http::field::expect], "100-continue")) return read_body();
+    out_ = "HTTP/1.1 100 Continue\r\n\r\n";
+    asio::async_write(stream_, asio::buffer(out_), then(&HttpConnection::read_body));
+  }
+
+  void read_body() { http::async_read(stream_, buffer_, *parser_, then(&HttpConnection::on_request)); }
+
+  void on_error(SocketError error) {
+    const bool is_protocol_error =
+        error.category() == http::make_error_code(http::error::bad_method).category();
+    if (!is_protocol_error || error == http::error::end_of_stream || error == http::error::partial_message)
+      return;
+    Fault fault{
+        .status = 400, .type = "BadRequest", .message = "The request is not valid HTTP: " + error.message()};
+    if (error == http::error::body_limit)
+      fault = {413, "BodyTooLarge", fmt::format("The body exceeds {} bytes.", state_.limits.body_bytes)};
+    if (error == http::error::header_limit || error == http::error::buffer_overflow)
+      fault = {431, "HeaderTooLarge", fmt::format("The header exceeds {} bytes.", kLargestHeader)};
+    keeps_alive_ = is_head_ = false;
+    write(state_.service.reject(api_, fault));
+  }
+
+  void on_request() {
+    http::request<http::string_body>& message = parser_->get();
+    keeps_alive_ = message.keep_alive() && message.version() == 11;
+    is_head_ = message.method() == http::verb::head;
+    Request request{.api = api_,
+                    .method = message.method_string(),
+                    .target = message.target(),
+                    .body = std::move(message.body()),
+                    .token = message["X-Auth-Token"],
+                    .subject_token = message["X-Subject-Token"],
+                    .host = message[http::field::host],
+                    .peer = peer_};
+    if (std::optional<Response> response = state_.service.try_respond(request))
+      return write(std::move(*response));
+    tcp().expires_never();
+    // The last reference to a connection must end on the I/O thread.
+    auto reply = [self = this->shared_from_this(), &io = state_.io](Response response) mutable {
+      asio::post(io, [self = std::move(self), response = std::move(response)]() mutable {
+        self->write(std::move(response));
+      });
+    };
+    Service& service = state_.service;
+    if (service.is_known_write(request)) return service.start_write(std::move(request), std::move(reply));
+    asio::thread_pool& pool = service.authenticates_slowly(request) ? state_.logins : state_.workers;
+    asio::post(pool, [&service, request = std::move(request), reply = std::move(reply)]() mutable {
+      reply(service.respond(request));
+    });
+  }
+
+  void write(Response response) {
+    keeps_alive_ = keeps_alive_ && !state_.is_draining;
+    const std::string reason =
+        http::obsolete_reason(http::int_to_status(static_cast<unsigned>(response.status)));
+    out_ = fmt::format("HTTP/1.1 {} {}\r\nCache-Control: no-store\r\n", response.status, reason);
+    if (response.status != 204)
+      out_ += fmt::format("Content-Type: {}\r\nContent-Length: {}\r\n", response.content_type,
+                          response.body.size());
+    for (const auto& [name, value] : response.headers) out_ += fmt::format("{}: {}\r\n", name, value);
+    out_ += keeps_alive_ ? "\r\n" : "Connection: close\r\n\r\n";
+    body_ = is_head_ ? std::string() : std::move(response.body);
+    restart_timer();
+    asio::async_write(
+        stream_, std::array{asio::const_buffer(asio::buffer(out_)), asio::const_buffer(asio::buffer(body_))},
+        then(&HttpConnection::on_written));
+  }
+
+  void on_written() {
+    std::string().swap(body_);
+    if (keeps_alive_ && !state_.is_draining) return read_header();
+    tcp().expires_after(kLingerTimeout);
+    if constexpr (kIsTls)
+      stream_.async_shutdown([self = this->shared_from_this()](SocketError) { self->linger(); });
+    else
+      linger();
+  }
+
+  /// Closing with unread data would reset the connection, and the client could lose the response.
+  void linger() {
+    SocketError ignored;
+    static_cast<void>(tcp().socket().shutdown(Tcp::socket::shutdown_send, ignored));
+    buffer_.clear();
+    tcp().async_read_some(buffer_.prepare(kLargestHeader), then(&HttpConnection::linger));
+  }
+
+  const Api api_;
+  const std::shared_ptr<asio::ssl::context> tls_;
+  Stream stream_;
+  beast::flat_buffer buffer_{std::size_t{4} * kLargestHeader};
+  std::optional<http::request_parser<http::string_body>> parser_;
+  std::string out_;
+  std::string body_;
+  bool keeps_alive_ = false;
+  bool is_head_ = false;
+};
+
+class Listener {
+ public:
+  Listener(ServerState& state, TlsContexts& tls, Api api)
+      : state_(state), tls_(tls), api_(api), acceptor_(state.io), pause_(state.io) {}
+
+  Result<> listen(const std::string& address, int port) {
+    try {
+      const Tcp::endpoint endpoint(asio::ip::make_address(address), static_cast<std::uint16_t>(port));
+      acceptor_.open(endpoint.protocol());
+      acceptor_.set_option(Tcp::acceptor::reuse_address(true));
+      if (endpoint.address().is_v6()) acceptor_.set_option(asio::ip::v6_only(true));
+      acceptor_.bind(endpoint);
+      acceptor_.listen();
+    } catch (const boost::system::system_error& error) {
+      return fail(ErrorCode::failed,
+                  fmt::format("cannot listen on {} port {} for the {}: {}", address, port,
+                              api_ == Api::identity ? "Identity API (`identity-port` in [provider])"
+                                                    : "Networking API",
+                              error.code().message()));
+    }
+    accept();
+    return {};
+  }
+
+  void close() {
+    SocketError ignored;
+    static_cast<void>(acceptor_.close(ignored));
+  }
+
+ private:
+  void accept() {
+    acceptor_.async_accept([this](SocketError error, Tcp::socket socket) {
+      if (state_.is_draining) return;
+      if (!error) {
+        admit(std::move(socket));
+        return accept();
+      }
+      // Without a free file descriptor, the next attempt would fail at once.
+      pause_.expires_after(std::chrono::milliseconds(100));
+      pause_.async_wait([this](SocketError) { accept(); });
+    });
+  }
+
+  void admit(Tcp::socket socket) {
+    SocketError error;
+    std::string peer = socket.remote_endpoint(error).address().to_string();
+    const auto known = state_.by_peer.find(peer);
+    if (error || std::cmp_greater_equal(state_.connections.size(), state_.limits.connections) ||
+        (known != state_.by_peer.end() && known->second >= state_.limits.connections_per_address))
+      return;
+    static_cast<void>(socket.set_option(Tcp::no_delay(true), error));
+    if (const std::shared_ptr<asio::ssl::context> tls = tls_.current())
+      std::make_shared<HttpConnection<beast::ssl_stream<beast::tcp_stream>>>(state_, std::move(peer), api_,
+                                                                             tls, std::move(socket), *tls)
+          ->start();
+    else
+      std::make_shared<HttpConnection<beast::tcp_stream>>(state_, std::move(peer), api_, nullptr,
+                                                          std::move(socket))
+          ->start();
+  }
+
+  ServerState& state_;
+  TlsContexts& tls_;
+  const Api api_;
+  Tcp::acceptor acceptor_;
+  asio::steady_timer pause_;
+};
+
+}  // namespace
+
+Result<> run_http_server(const ProviderSpec& provider, Service& service, const Log& log,
+                         const std::function<void()>& on_ready) {
+  TlsContexts tls(provider, log);
+  if (!provider.certificate.empty()) KILN_TRY(tls.load());
+  ServerState state{.limits = provider.limits, .service = service};
+  std::list<Listener> listeners;
+  for (const std::string& address : provider.listen) {
+    KILN_TRY(listeners.emplace_back(state, tls, Api::networking).listen(address, provider.port));
+    KILN_TRY(listeners.emplace_back(state, tls, Api::identity).listen(address, provider.identity_port));
+  }
+  asio::signal_set signals(state.io, SIGTERM, SIGINT);
+  asio::steady_timer drain(state.io);
+  signals.async_wait([&](SocketError, int) {
+    state.is_draining = true;
+    for (Listener& listener : listeners) listener.close();
+    for (OpenConnection* connection : state.connections) connection->close_if_idle();
+    drain.expires_after(state.connections.empty() ? std::chrono::seconds(0) : kDrainTimeout);
+    drain.async_wait([&](SocketError) { state.io.stop(); });
+  });
+  on_ready();
+  state.io.run();
+  state.workers.join();
+  state.logins.join();
+  service.stop_writing();
+  // The connections that are left end with the io_context, which they must not stop any more.
+  state.is_draining = false;
+  return {};
+}
+
+}  // namespace kiln::serve

@@ -1,0 +1,162 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "catalog/catalog.h"
+#include "serve/networking/addresses.h"
+#include "serve/networking/handlers.h"
+#include "serve/networking/port_rows.h"
+#include "serve/networking/routers.h"
+#include "serve/networking/security_groups.h"
+#include "serve/store/port_text.h"
+
+// A port is a logical switch port that is named after its id. port_rows.cc has its rows.
+
+namespace kiln::serve {
+namespace {
+
+/// On the network of another project, these would let a port take the traffic of others.
+Outcome<> check_guest(const Call& call, const Object& network, const Revision& port) {
+  if (call.caller.owns(network)) return {};
+  if (port.is_new() && !flag(network.doc, "shared"))
+    return forbidden("Network " + network.id() + " is not shared.");
+  const auto sets = [&](const char* attribute) {
+    return port.given.contains(attribute) && port.changes(attribute);
+  };
+  const auto is_new_address = [&](const Json& wish) {
+    return wish.contains("ip_address") &&
+           (port.is_new() || std::ranges::count(port.before->at("fixed_ips"), wish) == 0);
+  };
+  const char* attribute = nullptr;
+  if (sets("mac_address")) attribute = "mac_address";
+  if (sets("allowed_address_pairs") && !port.doc.at("allowed_address_pairs").empty())
+    attribute = "allowed_address_pairs";
+  if (sets("port_security_enabled") && !flag(port.doc, "port_security_enabled"))
+    attribute = "port_security_enabled";
+  if (std::ranges::any_of(member(port.given, "fixed_ips"), is_new_address)) attribute = "ip_address";
+  if (attribute == nullptr) return {};
+  return forbidden(fmt::format("Only the owner of network {} can set {}.", network.id(), attribute));
+}
+
+Outcome<> check_device(const Revision& port) {
+  if (!is_router_port(port.doc) && (port.is_new() || !is_router_port(*port.before))) return {};
+  for (const char* attribute : {"device_owner", "device_id"})
+    if (port.changes(attribute))
+      return bad_input(attribute, "only the router API attaches and detaches the ports of routers");
+  return {};
+}
+
+Outcome<> check_port_groups(Call& call, Revision& port) {
+  const Json groups = port.doc.at("security_groups");
+  for (const Json& group : groups) {
+    if (!port.is_new() && std::ranges::count(port.before->at("security_groups"), group) > 0) continue;
+    // Clients of oVirt's provider expect this status.
+    if (call.settings.is_ovirt && call.draft.get(Type::security_group, text(group)) == nullptr)
+      return refuse(500, "SecurityGroupNotFound", "Port group " + text(group) + " does not exist");
+    KILN_TRY(call.writable(Type::security_group, text(group)));
+  }
+  return {};
+}
+
+Outcome<> check_port_security(Call& call, const Object& network, Revision& port) {
+  Json& doc = port.doc;
+  const bool has_groups = port.given.contains("security_groups");
+  if (port.is_new() && !port.given.contains("port_security_enabled"))
+    doc["port_security_enabled"] = flag(network.doc, "port_security_enabled") ||
+                                   (call.settings.is_ovirt && !doc["security_groups"].empty());
+  const bool is_secured = flag(doc, "port_security_enabled");
+  // oVirt's provider changes the groups together with port security.
+  if (!has_groups && port.changes("port_security_enabled") && (port.is_new() || call.settings.is_ovirt))
+    doc["security_groups"] =
+        is_secured ? Json::array({ensure_default_group(call, port.project())}) : Json::array();
+  if (is_secured) return {};
+  if (!doc["security_groups"].empty() && !call.settings.is_ovirt)
+    return refuse(has_groups ? 400 : 409, "PortSecurityPortHasSecurityGroup",
+                  "security_groups need port_security_enabled.");
+  if (!doc["allowed_address_pairs"].empty())
+    return conflict("AddressPairAndPortSecurityRequired",
+                    "allowed_address_pairs need port_security_enabled.");
+  return {};
+}
+
+/// An update changes only the options that it names, and null removes one.
+Outcome<> merge_dhcp_options(Revision& port) {
+  if (!port.given.contains("extra_dhcp_opts")) return {};
+  Json::array_t merged =
+      port.is_new() ? Json::array_t() : port.before->at("extra_dhcp_opts").get<Json::array_t>();
+  for (Json option : port.given.at("extra_dhcp_opts")) {
+    option.emplace("ip_version", 4);
+    if (option["ip_version"] == 5) return bad_input("extra_dhcp_opts", "ip_version must be 4 or 6");
+    std::erase_if(merged, [&](const Json& old) {
+      return old.at("opt_name") == option["opt_name"] && member(old, "ip_version") == option["ip_version"];
+    });
+    if (!option["opt_value"].is_null()) merged.push_back(std::move(option));
+  }
+  port.doc["extra_dhcp_opts"] = std::move(merged);
+  return {};
+}
+
+void complete_address_pairs(Json& port) {
+  Json pairs = Json::array();
+  for (Json pair : port["allowed_address_pairs"]) {
+    pair.emplace("mac_address", port["mac_address"]);
+    if (std::ranges::count(pairs, pair) == 0) pairs.push_back(std::move(pair));
+  }
+  port["allowed_address_pairs"] = std::move(pairs);
+}
+
+/// Disassociates the floating IPs that lead to the port, unless it still has their address.
+void drop_floating_ips(Call& call, const std::string& port, const Json& fixed_ips) {
+  for (const Object* floating : call.draft.find(Type::floating_ip, "port_id", port)) {
+    const auto is_target = [&](const Json& fixed) {
+      return member(fixed, "ip_address") == floating->doc.at("fixed_ip_address");
+    };
+    if (std::ranges::any_of(fixed_ips, is_target)) continue;
+    Json doc = floating->doc;
+    doc["port_id"] = doc["fixed_ip_address"] = doc["router_id"] = nullptr;
+    call.revise(Type::floating_ip, std::move(doc));
+  }
+}
+
+Outcome<> check_port(Call& call, Revision& port) {
+  const std::string network_id = text(port.doc, "network_id");
+  const Object* network = call.draft.get(Type::network, network_id);
+  if (network == nullptr || port.is_new()) KILN_TRY(call.visible(Type::network, network_id));
+  KILN_TRY(check_guest(call, *network, port));
+  KILN_TRY(check_device(port));
+  KILN_TRY(check_port_groups(call, port));
+  KILN_TRY(check_port_security(call, *network, port));
+  KILN_TRY(merge_dhcp_options(port));
+  if (text(port.doc, "binding:host_id").contains(','))
+    return bad_input("binding:host_id", "it must name one host");
+  KILN_TRY(assign_addresses(call, *network, port));
+  complete_address_pairs(port.doc);
+  if (port.is_new() || !port.changes("fixed_ips")) return {};
+  drop_floating_ips(call, port.id(), port.doc["fixed_ips"]);
+  if (!is_router_port(port.doc)) return {};
+  call.draft.put(Type::port, port.doc);
+  return check_router_links(call, text(port.doc, "device_id"));
+}
+
+Outcome<> release_port(Call& call, const Json& port) {
+  if (is_router_port(port) && call.draft.get(Type::router, text(port, "device_id")) != nullptr)
+    return conflict("ServicePortInUse",
+                    fmt::format("Port {} cannot be deleted directly via the port API: has device owner {}",
+                                text(port, "id"), text(port, "device_owner")));
+  drop_floating_ips(call, text(port, "id"), Json::array());
+  return {};
+}
+
+void present_port(Call& call, const Object& port, Json& shown) {
+  add_port_state(call.draft.store().row(catalog::logical_switch_port(), port.row), shown);
+}
+
+}  // namespace
+
+Handlers port_handlers() {
+  return {.check = check_port, .release = release_port, .present = present_port, .add_rows = add_port_rows};
+}
+
+}  // namespace kiln::serve

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "serve/networking/handlers.h"
+
+namespace kiln::serve {
+
+/// The ports of a router that have this `device_owner`.
+std::vector<const Object*> ports_of_router(Call& call, const std::string& router, std::string_view owner);
+
+/// Checks that the router's subnets, routes and floating IPs still fit its ports, and has its rows written
+/// again.
+Outcome<> check_router_links(Call& call, const std::string& router);
+
+/// Attaches a new port to a router. `given` has the attributes that differ from the defaults.
+Outcome<const Object*> create_router_port(Call& call, const Json& router, const Object& network, Json given);
+
+/// These return the body of the response.
+Outcome<Json> add_router_interface(Call& call, const std::string& router, const Json& body);
+Outcome<Json> remove_router_interface(Call& call, const std::string& router, const Json& body);
+
+}  // namespace kiln::serve

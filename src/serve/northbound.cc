@@ -1,0 +1,145 @@
+#include "serve/northbound.h"
+
+#include <chrono>
+#include <future>
+#include <utility>
+
+#include "model/database.h"
+
+namespace kiln::serve {
+namespace {
+
+constexpr Duration kFollowInterval{20};
+
+}  // namespace
+
+void Northbound::LockedStore::begin_update() {
+  const std::lock_guard closed(gate);
+  mutex.lock();
+}
+
+void Northbound::LockedStore::end_update() {
+  Store::end_update();
+  const bool is_back = !is_current.exchange(true) && lost_at.load() != Instant();
+  mutex.unlock();
+  if (is_back) log("the northbound database is back");
+}
+
+void Northbound::LockedStore::connection_lost() {
+  if (!is_current) return;
+  lost_at = std::chrono::steady_clock::now();
+  is_current = false;
+  log("lost the connection to the northbound database");
+}
+
+bool Northbound::LockedStore::is_long_gone() const {
+  return !is_current && std::chrono::steady_clock::now() > lost_at.load() + kDatabaseTimeout;
+}
+
+Northbound::Northbound(const Settings& settings, std::vector<ovsdb::Remote> remotes, ovsdb::TlsFiles tls,
+                       Log log)
+    : finder_(std::move(remotes), std::move(tls), std::string(schema_name(Database::northbound))),
+      store_(settings, std::move(log)),
+      replica_(finder_, std::string(schema_name(Database::northbound)), Store::monitored(), store_),
+      writer_(replica_, store_, store_.is_current) {}
+
+Result<> Northbound::start() {
+  KILN_TRY(replica_.update(Duration{0}));
+  follower_ = std::jthread([this](const std::stop_token& stop) { follow(stop); });
+  writing_ = std::jthread([this](const std::stop_token& stop) { run_writes(stop); });
+  return {};
+}
+
+void Northbound::follow(const std::stop_token& stop) {
+  std::string last_error;
+  while (!stop.stop_requested()) {
+    std::this_thread::sleep_for(last_error.empty() ? kFollowInterval : 10 * kFollowInterval);
+    const std::unique_lock turn(turn_, std::try_to_lock);
+    if (!turn) continue;  // the writer reads the updates
+    const Result<> read = replica_.read_updates();
+    const std::string error = read ? "" : read.error().text();
+    if (!read && error != last_error) store_.log(error);
+    last_error = error;
+  }
+}
+
+std::optional<Outcome<Answer>> Northbound::try_read(const Work& work) {
+  const std::unique_lock turn(turn_, std::try_to_lock);
+  if (!turn || !replica_.is_current() || writer_.another_server_is_busy()) return std::nullopt;
+  return work(Draft(store_));
+}
+
+std::optional<Outcome<Answer>> Northbound::read_possibly_stale(const Work& work) {
+  std::unique_lock gate(store_.gate);
+  const std::shared_lock reading(store_.mutex);
+  gate.unlock();
+  if (!store_.is_current) return std::nullopt;
+  return work(Draft(store_));
+}
+
+Outcome<Answer> Northbound::read(const Work& work) {
+  const ovsdb::Deadline deadline(kDatabaseTimeout);
+  for (;;) {
+    if (store_.is_long_gone()) return database_unavailable();
+    std::unique_lock lock(queue_);
+    const Instant now = wanted_ = std::chrono::steady_clock::now();
+    has_work_.notify_one();
+    if (!has_caught_up_.wait_for(lock, deadline.left(), [&] { return confirmed_ >= now; }))
+      return database_unavailable();
+    lock.unlock();
+    if (std::optional<Outcome<Answer>> answer = read_possibly_stale(work)) return std::move(*answer);
+  }
+}
+
+void Northbound::start_write(Write write) {
+  if (store_.is_long_gone()) return write.done(database_unavailable());
+  const std::lock_guard lock(queue_);
+  incoming_.push_back(std::move(write));
+  has_work_.notify_one();
+}
+
+Outcome<Response> Northbound::write(const Work& work) {
+  std::promise<Outcome<Response>> promise;
+  std::future<Outcome<Response>> future = promise.get_future();
+  start_write({.work = work, .done = [promise = std::move(promise)](Outcome<Response> outcome) mutable {
+                 promise.set_value(std::move(outcome));
+               }});
+  return future.get();
+}
+
+void Northbound::stop_writing() {
+  writing_ = {};
+}
+
+/// Only the follower reconnects, because that may take longer than a request may wait.
+bool Northbound::take_turn(std::unique_lock<std::timed_mutex>& turn) {
+  if (!turn.try_lock_for(kFollowInterval)) return false;
+  if (store_.is_current) return true;
+  turn.unlock();
+  std::this_thread::sleep_for(kFollowInterval);
+  return false;
+}
+
+void Northbound::run_writes(const std::stop_token& stop) {
+  std::unique_lock turn(turn_, std::defer_lock);
+  for (;;) {
+    if (turn && !writer_.awaits_reply()) turn.unlock();
+    std::unique_lock lock(queue_);
+    confirmed_ = writer_.confirmed();
+    has_caught_up_.notify_all();
+    has_work_.wait(lock, stop,
+                   [&] { return !incoming_.empty() || !writer_.is_idle() || wanted_ > confirmed_; });
+    for (Write& write : incoming_) writer_.add(std::move(write));
+    incoming_.clear();
+    lock.unlock();
+    if (writer_.is_idle() && stop.stop_requested()) return;
+    if (!turn && !take_turn(turn))
+      writer_.expire();
+    else if (writer_.is_idle())
+      writer_.catch_up();
+    else
+      writer_.step();
+  }
+}
+
+}  // namespace kiln::serve

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+
+#include "base/error.h"
+#include "base/secret.h"
+#include "model/spec.h"
+
+/// The network provider, as the command line starts it.
+
+namespace kiln::serve {
+
+struct Secrets {
+  std::map<std::string, Secret> passwords;  ///< by user; one with `password-hash` has none
+  Secret sso_client;
+};
+
+/// They may be called from any thread.
+struct Observers {
+  std::function<void(const std::string& message)> log;
+  std::function<void(const std::string& json)> audit;
+  std::function<void()> on_ready;
+};
+
+/// Serves `desired.provider` from this northbound database until SIGTERM or SIGINT.
+Result<> run_provider(const Desired& desired, const RemoteSpec& northbound, Secrets secrets,
+                      const Observers& observers);
+
+}  // namespace kiln::serve

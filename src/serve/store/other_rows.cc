@@ -1,0 +1,235 @@
+#include "serve/store/other_rows.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "serve/networking/pools.h"
+
+namespace kiln::serve {
+namespace {
+
+using ovsdb::column;
+
+std::string string_in(const ovsdb::Row& row, const char* name) {
+  return column(row, name).as_string().value_or("");
+}
+
+class OtherRow {
+ public:
+  OtherRow(const Store& store, const Uuid& uuid, const ovsdb::Row& row)
+      : store_(store), uuid_(uuid), row_(row) {}
+
+  std::optional<Object> decode(Type type) {
+    doc_ = {{"id", uuid_.text()}, {"project_id", kDefaultProject}};
+    if (!read(type)) return std::nullopt;
+    add_fallbacks(resource_of(type).attributes, doc_);
+    const Origin origin = is_declared() ? Origin::declared : is_ovirts_ ? Origin::ovirt : Origin::foreign;
+    return Object{.doc = std::move(doc_), .row = uuid_, .origin = origin};
+  }
+
+ private:
+  bool is_declared() const { return rows::mark_of(row_) != nullptr; }
+  std::optional<std::string> id(const char* key) const { return column(row_, "external_ids").at(key); }
+  void copy(const char* attribute, const char* key) {
+    if (const std::optional<std::string> value = id(key)) doc_[attribute] = *value;
+  }
+  std::string parent_id(const RowKind& kind, const Uuid& uuid) const {
+    const std::vector<Uuid> parents = store_.parents_of(kind, uuid);
+    return parents.empty() ? "" : parents.front().text();
+  }
+  std::string group_id(const std::string& name) const {
+    const std::vector<Uuid> groups = store_.named(catalog::port_group(), name);
+    return groups.empty() ? name : groups.front().text();
+  }
+
+  bool read(Type type) {
+    switch (type) {
+      case Type::network:
+        return read_network();
+      case Type::subnet:
+        return read_subnet();
+      case Type::port:
+        return read_port();
+      case Type::router:
+        return read_router();
+      case Type::security_group:
+        return read_group();
+      case Type::security_group_rule:
+        return read_rule();
+      default:
+        return false;
+    }
+  }
+
+  bool read_network() {
+    is_ovirts_ = id("ovirt_network_name").has_value();
+    doc_["name"] = id("ovirt_network_name").value_or(string_in(row_, "name"));
+    doc_["port_security_enabled"] = is_declared() || id("ovirt_port_security") == "True";
+    const int mtu = number_in<int>(id("mtu").value_or("")).value_or(0);
+    doc_["mtu"] = mtu >= 68 && mtu <= 65535 ? mtu : store_.settings().default_mtu(false);
+    if (const DeclaredNetwork* declared = store_.declared(uuid_))
+      doc_.update(
+          {{"mtu", declared->mtu}, {"shared", declared->shared}, {"router:external", declared->external}});
+    if (const std::optional<Uuid> uuid = localnet_of(store_, row_)) {
+      const ovsdb::Row& localnet = *store_.row(catalog::logical_switch_port(), *uuid);
+      const auto tag = column(localnet, "tag_request")
+                           .as_integer()
+                           .value_or(column(localnet, "tag").as_integer().value_or(0));
+      doc_["provider:physical_network"] = column(localnet, "options").at("network_name").value_or("");
+      doc_["provider:network_type"] = tag == 0 ? "flat" : "vlan";
+      if (tag != 0) doc_["provider:segmentation_id"] = tag;
+    }
+    return true;
+  }
+
+  bool read_subnet() {
+    const std::optional<Prefix> cidr = Prefix::parse(string_in(row_, "cidr"));
+    is_ovirts_ = id("ovirt_network_id").has_value();
+    if (!is_ovirts_ || !cidr) return false;
+    const ovsdb::Value& options = column(row_, "options");
+    const std::optional<Ip> gateway = Ip::parse(options.at("router").value_or(id("router").value_or("")));
+    copy("network_id", "ovirt_network_id");
+    copy("name", "ovirt_name");
+    doc_.update({{"cidr", cidr_text(cidr->network())},
+                 {"ip_version", cidr->address.v6 ? 6 : 4},
+                 {"allocation_pools", default_pools(cidr->network(), gateway)}});
+    if (gateway) doc_["gateway_ip"] = gateway->text();
+    if (const auto server = Ip::parse(options.at("dns_server").value_or("")))
+      doc_["dns_nameservers"] = Json::array({server->text()});
+    if (const auto mode = id("ovirt_ipv6_address_mode")) doc_["ipv6_address_mode"] = with_hyphens(*mode);
+    return true;
+  }
+
+  void read_fixed_ips() {
+    const PortAddresses own = store_.addresses().of_port(uuid_);
+    if (!own.macs.empty()) doc_["mac_address"] = mac_text(own.macs.front());
+    doc_["fixed_ips"] = Json::array();
+    for (const Uuid& uuid : store_.rows_with(Type::subnet, "network_id", text(doc_, "network_id"))) {
+      const std::optional<Object> subnet = store_.load(Type::subnet, uuid);
+      for (const Ip& ip : std::set(own.ips.begin(), own.ips.end()))
+        if (subnet && prefix_in(subnet->doc, "cidr").contains(ip))
+          doc_["fixed_ips"].push_back({{"subnet_id", subnet->id()}, {"ip_address", ip.text()}});
+    }
+  }
+
+  bool read_port() {
+    is_ovirts_ = id("ovirt_nic_name").has_value();
+    if ((!is_ovirts_ && !is_declared()) || string_in(row_, "type") == "localnet") return false;
+    if (!is_declared()) doc_["id"] = string_in(row_, "name");
+    doc_["name"] = id("ovirt_nic_name").value_or(string_in(row_, "name"));
+    doc_["network_id"] = parent_id(catalog::logical_switch_port(), uuid_);
+    doc_["admin_state_up"] = column(row_, "enabled").as_bool().value_or(true);
+    doc_["port_security_enabled"] = !column(row_, "port_security").empty();
+    doc_["binding:host_id"] = column(row_, "options").at("requested-chassis").value_or("");
+    copy("device_id", "ovirt_device_id");
+    copy("device_owner", "ovirt_device_owner");
+    for (const Uuid& peer : store_.named(catalog::logical_router_port(),
+                                         column(row_, "options").at("router-port").value_or(""))) {
+      doc_["device_id"] = parent_id(catalog::logical_router_port(), peer);
+      if (!is_router_port(doc_)) doc_["device_owner"] = kInterfaceOwner;
+    }
+    std::set<std::string> groups;
+    for (const std::string& group : split(id("ovirt_security_groups").value_or(""), ' '))
+      if (const std::string found = group_id(group); Uuid::parse(found)) groups.insert(found);
+    doc_["security_groups"] = groups;
+    read_fixed_ips();
+    return true;
+  }
+
+  bool read_router() {
+    // oVirt's provider does not mark its routers, but it names their ports after the switch ports.
+    is_ovirts_ = store_.settings().is_ovirt && column(row_, "ports").empty();
+    for (const Uuid& uuid : column(row_, "ports").as_uuids())
+      if (const ovsdb::Row* port = store_.row(catalog::logical_router_port(), uuid))
+        is_ovirts_ = is_ovirts_ || (string_in(*port, "name").starts_with("lrp") &&
+                                    Uuid::parse(string_in(*port, "name").substr(3)));
+    doc_["name"] = string_in(row_, "name");
+    doc_["admin_state_up"] = column(row_, "enabled").as_bool().value_or(true);
+    const std::optional<Object> gateway = store_.load(Type::port, id("ovirt_gateway_port").value_or(""));
+    if (gateway)
+      doc_["external_gateway_info"] = {{"network_id", gateway->doc.at("network_id")}, {"enable_snat", false}};
+    std::set<Json> routes;
+    for (const auto& [uuid, route] : plain_routes_of(store_, row_))
+      if (!gateway || prefix_in(route, "destination").length > 0) routes.insert(route);
+    doc_["routes"] = routes;
+    return true;
+  }
+
+  bool read_group() {
+    const std::string name = string_in(row_, "name");
+    is_ovirts_ = name != "DropAll" && id("ovirt_sec_group_name");
+    doc_["name"] = id("ovirt_sec_group_name").value_or(name);
+    copy("description", "ovirt_description");
+    copy("created_at", "ovirt_created_at");
+    copy("updated_at", "ovirt_updated_at");
+    doc_["revision_number"] =
+        std::max(1, number_in<int>(id("ovirt_revision_number").value_or("")).value_or(1));
+    return is_ovirts_ || is_declared();
+  }
+
+  bool read_rule() {
+    is_ovirts_ = id("ovirt_port_group_id") && string_in(row_, "action") != "drop";
+    if (!is_ovirts_) return false;
+    doc_["security_group_id"] = parent_id(catalog::acl(), uuid_);
+    doc_["direction"] = string_in(row_, "direction") == "to-lport" ? "ingress" : "egress";
+    if (id("ovirt_ethertype") == "IPv6") doc_["ethertype"] = "IPv6";
+    copy("protocol", "ovirt_protocol");
+    copy("description", "description");
+    copy("description", "ovirt_rule_description");
+    if (const auto prefix = Prefix::parse(id("ovirt_ip_prefix").value_or("")))
+      doc_["remote_ip_prefix"] = cidr_text(prefix->network());
+    if (const std::string remote = group_id(id("ovirt_remote_group_id").value_or("")); Uuid::parse(remote))
+      doc_["remote_group_id"] = remote;
+    for (const auto& [attribute, key] :
+         {std::pair("port_range_min", "ovirt_min_port"), std::pair("port_range_max", "ovirt_max_port")})
+      if (const std::optional<int> port = number_in<int>(id(key).value_or(""))) doc_[attribute] = *port;
+    return true;
+  }
+
+  const Store& store_;
+  const Uuid& uuid_;
+  const ovsdb::Row& row_;
+  Json doc_;
+  bool is_ovirts_ = false;
+};
+
+}  // namespace
+
+std::optional<Object> decode_other_row(const Store& store, Type type, const Uuid& uuid,
+                                       const ovsdb::Row& row) {
+  return OtherRow(store, uuid, row).decode(type);
+}
+
+std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network) {
+  for (const Uuid& uuid : column(network, "ports").as_uuids())
+    if (const ovsdb::Row* port = store.row(catalog::logical_switch_port(), uuid);
+        port != nullptr && string_in(*port, "type") == "localnet")
+      return uuid;
+  return std::nullopt;
+}
+
+std::map<Uuid, Json> plain_routes_of(const Store& store, const ovsdb::Row& router) {
+  constexpr std::size_t kMostRoutes = 100;
+  std::map<Uuid, Json> routes;
+  for (const Uuid& uuid : column(router, "static_routes").as_uuids()) {
+    const ovsdb::Row* route = store.row(catalog::static_route(), uuid);
+    if (route == nullptr || rows::mark_of(*route) != nullptr || string_in(*route, "policy") == "src-ip")
+      continue;
+    const auto is_set = [&](const char* name) { return !column(*route, name).empty(); };
+    const std::optional<Prefix> to = Prefix::parse(string_in(*route, "ip_prefix"));
+    const std::optional<Ip> hop = Ip::parse(string_in(*route, "nexthop"));
+    if (to && hop && routes.size() < kMostRoutes &&
+        std::ranges::none_of(std::array{"output_port", "route_table", "bfd", "options"}, is_set))
+      routes[uuid] = {{"destination", cidr_text(to->network())}, {"nexthop", hop->text()}};
+  }
+  return routes;
+}
+
+}  // namespace kiln::serve

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "serve/store/object.h"
+#include "serve/store/store.h"
+
+namespace kiln::serve {
+
+/// The object in a row that the provider did not write: one of oVirt's provider, of a kiln configuration, or
+/// of anyone else. Returns nothing for a row that the API does not show.
+std::optional<Object> decode_other_row(const Store& store, Type type, const Uuid& uuid,
+                                       const ovsdb::Row& row);
+
+/// The switch's port of type `localnet`, if it has one.
+std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network);
+
+/// The static routes of a router that `routes` can express, each as an element of it. The API leaves the
+/// others alone.
+std::map<Uuid, Json> plain_routes_of(const Store& store, const ovsdb::Row& router);
+
+}  // namespace kiln::serve

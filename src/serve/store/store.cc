@@ -1,0 +1,227 @@
+#include "serve/store/store.h"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+
+#include "catalog/catalog.h"
+#include "serve/store/other_rows.h"
+
+namespace kiln::serve {
+namespace {
+
+bool is_read_often(Type type) {
+  return type == Type::network || type == Type::subnet || type == Type::security_group ||
+         type == Type::signing_key;
+}
+
+}  // namespace
+Store::Store(const Settings& settings)
+    : RowStore({&catalog::logical_switch(), &catalog::logical_switch_port(), &catalog::logical_router(),
+                &catalog::logical_router_port(), &catalog::static_route(), &catalog::nat(),
+                &catalog::port_group(), &catalog::acl(), &catalog::dhcp_options(), &catalog::dns(),
+                &catalog::ha_chassis_group(), &catalog::ha_chassis()}),
+      settings_(settings) {}
+
+ovsdb::TableColumns Store::monitored() {
+  // The members of a port group are left out: there may be very many, and each port's record has its groups.
+  return {{"Logical_Switch",
+           {"name", "external_ids", "ports", "acls", "qos_rules", "forwarding_groups", "other_config"}},
+          {"Logical_Switch_Port", {}},
+          {"Logical_Router", {}},
+          {"Logical_Router_Port", {}},
+          {"Logical_Router_Static_Route", {}},
+          {"NAT", {}},
+          {"Port_Group", {"name", "external_ids", "acls"}},
+          {"ACL", {}},
+          {"DHCP_Options", {}},
+          {"DNS", {"external_ids"}},
+          {"HA_Chassis_Group", {}},
+          {"HA_Chassis", {}}};
+}
+
+void Store::put(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
+  changed_[table].insert(uuid);
+  // The row of a port that moves to another switch does not change.
+  if (table == catalog::logical_switch().table) {
+    static const ovsdb::Row kNone;
+    const ovsdb::Row* const before = find(table, uuid);
+    ovsdb::Set moved;
+    std::ranges::set_symmetric_difference(ovsdb::column(row, "ports").atoms(),
+                                          ovsdb::column(before == nullptr ? kNone : *before, "ports").atoms(),
+                                          std::back_inserter(moved));
+    note_ports(moved);
+  }
+  RowStore::put(table, uuid, std::move(row));
+}
+
+void Store::change(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
+                   const std::map<std::string, ovsdb::ColumnSchema>& columns) {
+  if (table == catalog::logical_switch().table) note_ports(ovsdb::column(difference, "ports").atoms());
+  // An object that is kept depends only on its record, and a new record comes through put().
+  if (const auto entry = entries_.find(uuid); entry == entries_.end() || !entry->second.object)
+    changed_[table].insert(uuid);
+  RowStore::change(table, uuid, difference, columns);
+}
+
+void Store::note_ports(const ovsdb::Set& ports) {
+  for (const ovsdb::Atom& port : ports)
+    changed_[catalog::logical_switch_port().table].insert(std::get<Uuid>(port));
+}
+
+void Store::erase(const std::string& table, const Uuid& uuid) {
+  if (const ovsdb::Row* const network =
+          table == catalog::logical_switch().table ? find(table, uuid) : nullptr)
+    note_ports(ovsdb::column(*network, "ports").atoms());
+  changed_[table].insert(uuid);
+  RowStore::erase(table, uuid);
+}
+
+void Store::reset(const ovsdb::Schema& schema) {
+  RowStore::reset(schema);
+  changed_.clear();
+  entries_.clear();
+  index_.clear();
+  counts_.clear();
+  addresses_.clear();
+  declared_subnets_.clear();
+}
+
+void Store::end_update() {
+  for (const auto& [table, uuids] : changed_)
+    for (const Uuid& uuid : uuids) forget(uuid);
+  for (const Uuid& uuid : changed_[catalog::logical_switch_port().table]) addresses_.update(uuid);
+  for (const Uuid& uuid : changed_[catalog::logical_switch().table]) index_declared_subnets(uuid);
+  // In this order, each object follows those that its decoding looks for.
+  for (const Resource& resource : all_resources())
+    for (const Uuid& uuid : changed_[resource.kind.table]) index(resource.type, uuid);
+  changed_.clear();
+}
+
+Store::Key Store::key_of(Type type, std::string_view attribute, const std::string& value) {
+  const std::vector<Attribute>& attributes = resource_of(type).attributes;
+  const auto position = std::ranges::find(attributes, attribute, &Attribute::name) - attributes.begin();
+  return {type, static_cast<std::uint8_t>(position),
+          static_cast<std::uint32_t>(std::hash<std::string>{}(value))};
+}
+
+std::optional<Object> Store::decode_and_check(Type type, const Uuid& uuid) {
+  const ovsdb::Row* const found = row(resource_of(type).kind, uuid);
+  if (auto expected =
+          type == Type::port && found != nullptr ? expected_.extract(uuid) : decltype(expected_)::node_type())
+    if (const std::string* const record = ovsdb::column(*found, "external_ids").find(kRecordKey);
+        record != nullptr && *record == expected.mapped().first)
+      return Object{.doc = std::move(expected.mapped().second), .row = uuid};
+  std::optional<Object> object = decode(type, uuid);
+  if (object && !is_well_formed(type, object->doc)) object.reset();
+  return object;
+}
+
+void Store::index(Type type, const Uuid& uuid) {
+  std::optional<Object> object = entries_.contains(uuid) ? std::nullopt : decode_and_check(type, uuid);
+  if (!object) return;
+  Entry entry{.type = type,
+              .keys = {key_of(type, "", "")},
+              .count = &counts_[{type, text(object->doc, "project_id")}]};
+  for (const Attribute& attribute : resource_of(type).attributes)
+    if (attribute.has(kIndexed))
+      for (const Json& value : member(object->doc, attribute.name))
+        if (!text(value).empty()) entry.keys.push_back(key_of(type, attribute.name, text(value)));
+  for (const Key& key : entry.keys) index_.emplace(key, uuid);
+  ++*entry.count;
+  if (object->origin == Origin::api && is_read_often(type))
+    entry.object = std::make_unique<const Object>(std::move(*object));
+  else if (object->origin == Origin::api && type == Type::port && object->id() == uuid.text())
+    entry.text = std::make_unique<const PortText>(std::move(object->doc), *row(resource_of(type).kind, uuid));
+  entries_.emplace(uuid, std::move(entry));
+}
+
+void Store::forget(const Uuid& uuid) {
+  const auto entry = entries_.extract(uuid);
+  if (entry.empty()) return;
+  for (const Key& key : entry.mapped().keys) index_.erase({key, uuid});
+  --*entry.mapped().count;
+}
+
+void Store::index_declared_subnets(const Uuid& network) {
+  for (const Uuid& subnet : rows_with(Type::subnet, "network_id", network.text()))
+    if (const auto old = declared_subnets_.find(subnet);
+        old != declared_subnets_.end() && old->second.at("network_id") == network.text()) {
+      declared_subnets_.erase(old);
+      forget(subnet);
+    }
+  const DeclaredNetwork* const known = declared(network);
+  if (known == nullptr) return;
+  for (Json subnet : known->subnets) {
+    const Uuid id = derived_uuid(network.text() + text(subnet, "cidr"));
+    subnet.update({{"id", id.text()}, {"network_id", network.text()}, {"project_id", kDefaultProject}});
+    add_fallbacks(resource_of(Type::subnet).attributes, subnet);
+    declared_subnets_[id] = std::move(subnet);
+    index(Type::subnet, id);
+  }
+}
+
+const DeclaredNetwork* Store::declared(const Uuid& network) const {
+  const ovsdb::Row* const found = row(catalog::logical_switch(), network);
+  const std::string* const mark = found == nullptr ? nullptr : rows::mark_of(*found);
+  const auto known = mark == nullptr ? settings_.declared.end() : settings_.declared.find(*mark);
+  return known == settings_.declared.end() ? nullptr : &known->second;
+}
+
+std::optional<Object> Store::decode(Type type, const Uuid& uuid) const {
+  if (const auto subnet = declared_subnets_.find(uuid); subnet != declared_subnets_.end())
+    return Object{.doc = subnet->second, .row = uuid, .origin = Origin::declared};
+  const ovsdb::Row* const found = row(resource_of(type).kind, uuid);
+  if (found == nullptr) return std::nullopt;
+  const std::string* const mark = rows::mark_of(*found);
+  if (mark == nullptr || !mark->starts_with(kApiOwner)) return decode_other_row(*this, type, uuid, *found);
+  std::optional<Json> doc = read_record(type, *found);
+  // A port of oVirt's provider has its id as its name, and another UUID.
+  const std::string id =
+      type == Type::port ? ovsdb::column(*found, "name").as_string().value_or("") : uuid.text();
+  if (!doc || text(*doc, "id") != id) return std::nullopt;
+  return Object{.doc = std::move(*doc), .row = uuid};
+}
+
+std::optional<Object> Store::load(Type type, const Uuid& uuid) const {
+  const auto entry = entries_.find(uuid);
+  if (entry == entries_.end() || entry->second.type != type) return std::nullopt;
+  return entry->second.object ? *entry->second.object : decode(type, uuid);
+}
+
+const Object* Store::kept(Type type, const std::string& id) const {
+  const auto entry = is_read_often(type) ? entries_.find(Uuid::parse(id).value_or(Uuid{})) : entries_.end();
+  const Object* const object =
+      entry == entries_.end() || entry->second.type != type ? nullptr : entry->second.object.get();
+  return object != nullptr && object->id() == id ? object : nullptr;
+}
+
+const PortText* Store::port_text(const Uuid& uuid) const {
+  const auto entry = entries_.find(uuid);
+  return entry == entries_.end() ? nullptr : entry->second.text.get();
+}
+
+std::optional<Object> Store::load(Type type, const std::string& id) const {
+  const std::optional<Uuid> uuid = Uuid::parse(id);
+  if (!uuid) return std::nullopt;
+  std::optional<Object> object = load(type, *uuid);
+  if (!object && type == Type::port)
+    for (const Uuid& port : named(catalog::logical_switch_port(), id)) object = load(type, port);
+  if (object && object->id() != id) object.reset();
+  return object;
+}
+
+std::vector<Uuid> Store::rows_with(Type type, std::string_view attribute, const std::string& value) const {
+  const Key key = key_of(type, attribute, value);
+  std::vector<Uuid> found;
+  for (auto at = index_.lower_bound({key, Uuid{}}); at != index_.end() && at->first == key; ++at)
+    found.push_back(at->second);
+  return found;
+}
+
+std::size_t Store::count(Type type, const std::string& project) const {
+  const auto found = counts_.find({type, project});
+  return found == counts_.end() ? 0 : found->second;
+}
+
+}  // namespace kiln::serve

@@ -1,0 +1,96 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "ovsdb/client.h"
+#include "rows/store.h"
+#include "serve/settings.h"
+#include "serve/store/address_index.h"
+#include "serve/store/object.h"
+#include "serve/store/port_text.h"
+
+namespace kiln::serve {
+
+/// The rows of the northbound database, with indexes of the objects in them. Rows that are not valid objects
+/// are left out of the indexes.
+class Store : public rows::RowStore {
+ public:
+  /// `settings` must outlive it.
+  explicit Store(const Settings& settings);
+  /// What a replica must monitor.
+  static ovsdb::TableColumns monitored();
+
+  void put(const std::string& table, const Uuid& uuid, ovsdb::Row row) override;
+  void change(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
+              const std::map<std::string, ovsdb::ColumnSchema>& columns) override;
+  void erase(const std::string& table, const Uuid& uuid) override;
+  void reset(const ovsdb::Schema& schema) override;
+  void end_update() override;
+
+  const Settings& settings() const { return settings_; }
+  const ovsdb::Row* row(const RowKind& kind, const Uuid& uuid) const { return find(kind.table, uuid); }
+  std::optional<Object> load(Type type, const std::string& id) const;
+  std::optional<Object> load(Type type, const Uuid& uuid) const;
+  /// In ascending order. Without an attribute, all rows of the type. Otherwise the attribute must be indexed;
+  /// the index holds hashes, so the caller compares the values.
+  std::vector<Uuid> rows_with(Type type, std::string_view attribute = {},
+                              const std::string& value = {}) const;
+  std::size_t count(Type type, const std::string& project) const;
+
+  /// The object without a copy. Null unless it is one of those that are kept decoded.
+  const Object* kept(Type type, const std::string& id) const;
+  /// A port with this record is about to arrive, and need not be decoded then. It counts until
+  /// forget_expected().
+  void expect_port(const Uuid& uuid, std::string record, Json doc) {
+    expected_[uuid] = {std::move(record), std::move(doc)};
+  }
+  void forget_expected() { expected_.clear(); }
+  /// Null unless the row is a port of the API whose id is this UUID.
+  const PortText* port_text(const Uuid& uuid) const;
+
+  const AddressIndex& addresses() const { return addresses_; }
+  /// Null unless the switch is in the configuration.
+  const DeclaredNetwork* declared(const Uuid& network) const;
+
+ private:
+  /// A type, the position of an attribute, and the hash of a value.
+  using Key = std::tuple<Type, std::uint8_t, std::uint32_t>;
+  struct Entry {
+    Type type = Type::network;
+    std::vector<Key> keys;
+    std::size_t* count = nullptr;  ///< that of its type and project
+    std::unique_ptr<const Object> object =
+        {};  ///< if it is one that many requests read; others are decoded each time
+    std::unique_ptr<const PortText> text = {};
+  };
+
+  static Key key_of(Type type, std::string_view attribute, const std::string& value);
+  std::optional<Object> decode(Type type, const Uuid& uuid) const;
+  std::optional<Object> decode_and_check(Type type, const Uuid& uuid);
+  void index(Type type, const Uuid& uuid);
+  void note_ports(const ovsdb::Set& ports);
+  void forget(const Uuid& uuid);
+  void index_declared_subnets(const Uuid& network);
+
+  const Settings& settings_;
+  std::map<std::string, std::set<Uuid>> changed_;  ///< by table, since the last end_update()
+  std::unordered_map<Uuid, Entry> entries_;
+  std::set<std::pair<Key, Uuid>> index_;
+  std::map<std::pair<Type, std::string>, std::size_t> counts_;
+  std::map<Uuid, std::pair<std::string, Json>> expected_;
+  AddressIndex addresses_{*this};
+  std::map<Uuid, Json> declared_subnets_;  ///< these have no row
+};
+
+}  // namespace kiln::serve

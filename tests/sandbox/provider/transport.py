@@ -1,0 +1,56 @@
+"""HTTP itself. For Connections, the limits are 3 s, a body of 2,000 bytes, and 20 connections from an address."""
+
+import contextlib
+import os
+import signal
+import socket
+
+from client import Case
+
+
+class RawCase(Case):
+    def connect(self, source="127.0.0.1"):
+        connection = socket.create_connection((self.api.address, 9696), 30, (source, 0))
+        self.addCleanup(connection.close)
+        return connection
+
+    def head(self, more):
+        return f"POST /v2.0/networks HTTP/1.1\r\nX-Auth-Token: {self.api.token}\r\n{more}\r\n\r\n".encode()
+
+    def exchange(self, data):
+        connection = self.connect()
+        connection.sendall(data)
+        return connection.makefile("rb").read()
+
+
+class Connections(RawCase):
+    def test_chunked_and_pipelined_requests_share_a_connection(self):
+        chunked = self.head("Transfer-Encoding: chunked") + b'5\r\n{"net\r\n9\r\nwork":{}}\r\n0\r\n\r\n'
+        answer = self.exchange(chunked + b"HEAD /healthz HTTP/1.1\r\n\r\nGET /metrics HTTP/1.1\r\nConnection: close\r\n\r\n")
+        self.assertRegex(answer, rb'(?s)^HTTP/1.1 201 .*HTTP/1.1 200 [^{]*\r\n\r\nHTTP/1.1 200 .*responses_total\{code="201"\}')
+
+    def test_limits_are_refused_with_their_status(self):
+        for data, status in ((self.head("Content-Length: 2001"), b"413"), (self.head("Transfer-Encoding: chunked") + b"fff\r\n" + b"x" * 4095, b"413"),
+                             (self.head("Long: " + "x" * 17000), b"431"), (b"\x16\x03\x01 nonsense\r\n\r\n", b"400")):
+            self.assertEqual(self.exchange(data)[9:12], status)
+
+    def test_a_slow_client_is_disconnected(self):
+        self.assertEqual(self.exchange(self.head("Content-Length: 9") + b"{"), b"")
+
+    def test_one_address_cannot_take_all_connections(self):
+        connections = [self.connect("127.0.0.9") for _ in range(21)]
+        self.api.expect(200, "GET", "/healthz")
+        with contextlib.suppress(ConnectionError):
+            connections[-1].sendall(b"GET /healthz HTTP/1.1\r\n\r\n")
+            self.assertEqual(connections[-1].recv(100), b"")
+
+
+class Drain(RawCase):
+    def test_sigterm_lets_a_request_finish(self):
+        busy, idle = self.connect(), self.connect()
+        busy.sendall(self.head("Content-Length: 14\r\nExpect: 100-continue"))
+        self.assertIn(b"100 Continue", busy.recv(100))
+        os.kill(int(os.environ["PROVIDER_PID"]), signal.SIGTERM)
+        self.assertEqual(idle.recv(100), b"")
+        busy.sendall(b'{"network":{}}')
+        self.assertRegex(busy.makefile("rb").read(), rb"(?s)^HTTP/1.1 201 .*Connection: close")

@@ -1,0 +1,124 @@
+#!/usr/bin/env bats
+# OpenStack's own clients and conformance tests, against `kiln serve`.
+# shellcheck disable=SC2154 # provider.bash sets its own
+
+load provider
+
+public_network() {
+  as_user admin
+  public=$(openstack network create public --external --provider-network-type flat --provider-physical-network public -f value -c id)
+  openstack subnet create public --network public --subnet-range 203.0.113.0/24 --no-dhcp > /dev/null
+}
+
+@test "tempest passes 235 of 235" {
+  provider
+  public_network
+  # Debian's copy sleeps for ten seconds before it deletes a subnet.
+  mkdir python
+  cp -r /usr/lib/python3/dist-packages/tempest python/
+  sed -i '/time\.sleep(10)/d' python/tempest/lib/services/network/subnets_client.py
+  cat > accounts.yaml << YAML
+- {username: alice, project_name: alice, password: $MEMBER_PASSWORD}
+- {username: bob, project_name: bob, password: $MEMBER_PASSWORD}
+- {username: admin, project_name: admin, password: $ADMIN_PASSWORD, types: [admin]}
+YAML
+  cat > tempest.conf << INI
+[auth]
+use_dynamic_credentials = false
+test_accounts_file = accounts.yaml
+[identity]
+uri_v3 = $OS_AUTH_URL
+[service_available]
+neutron = true
+nova = false
+[network]
+public_network_id = $public
+[network-feature-enabled]
+ipv6_subnet_attributes = true
+api_extensions = router,external-net,ext-gw-mode,extraroute,security-group,allowed-address-pairs,extra_dhcp_opt,binding,provider,net-mtu,standard-attr-description,ip-substring-filtering,quotas,quota_details,tag,filter-validation
+[oslo_concurrency]
+lock_path = locks
+INI
+  PYTHONPATH=$PWD/python tempest run --config-file tempest.conf --regex '^tempest\.api\.network\.' --serial > tempest.out 2>&1 ||
+    { sed -n '/^Failed [0-9]* tests/,$p' tempest.out | grep -E '^tempest\.|Error|Details|exceptions\.|in test_|^ - '; false; }
+  grep -x ' - Passed: 235' tempest.out
+}
+
+@test "the sandbox needs no configuration, and what the CLI makes carries the right traffic" {
+  own_directory
+  serve --sandbox --ovn 25.03
+  eventually 30 grep -q OS_PASSWORD variables
+  eval "$(cat variables)"
+  openstack > made << 'COMMANDS'
+network create public --external --provider-network-type flat --provider-physical-network public
+subnet create public --network public --subnet-range 203.0.113.0/24 --no-dhcp
+network create web
+subnet create web --network web --subnet-range 10.0.1.0/24
+network create db --mtu 1350
+subnet create db --network db --subnet-range 10.0.2.0/24 --dns-nameserver 192.0.2.53
+router create edge
+router set edge --external-gateway public
+router add subnet edge web
+router add subnet edge db
+security group create web
+security group create db
+security group rule create web --protocol tcp --dst-port 443
+security group rule create db --protocol tcp --dst-port 5432 --remote-group web
+port create web1 --network web --security-group web --fixed-ip ip-address=10.0.1.11
+port create db1 --network db --security-group db --fixed-ip ip-address=10.0.2.11 --tag primary
+port create closed --network db --no-security-group --fixed-ip ip-address=10.0.2.12
+floating ip create public --port web1 --floating-ip-address 203.0.113.11
+COMMANDS
+  [ "$(openstack port list --tags primary -f value -c Name)" = db1 ]
+  eval "$(kiln sandbox env)"
+  printf '[cluster]\nname = "cloud"\n%s\n' "$(northbound "$OVN_NB_DB")" > "$file"
+  verdict allow 10.0.1.11 10.0.2.11 tcp/5432
+  verdict deny 10.0.1.11 10.0.2.11 tcp/22
+  verdict deny 10.0.2.12 10.0.1.11 tcp/443
+  verdict allow 198.51.100.7 203.0.113.11 tcp/443
+  verdict deny 198.51.100.7 203.0.113.11 tcp/22
+  verdict allow 10.0.2.11 198.51.100.7 tcp/80
+  kill "$server"
+  wait "$server"
+  [ ! -e "$KILN_SANDBOX" ]
+}
+
+@test "openstacksdk pages, sorts and finds, with both versions of Identity" {
+  provider
+  as_user alice
+  /usr/bin/python3 - << 'PYTHON'
+import os
+import openstack
+
+network = openstack.connect().network
+for name in "cab":
+    network.create_network(name=name)
+    network.create_security_group(name=name)
+assert [one.name for one in network.security_groups(limit=1, sort_key="name", sort_dir="desc")] == ["default", "c", "b", "a"]
+assert len(list(network.networks(limit=2))) == 3
+old = openstack.connection.Connection(auth_type="v2password", auth={
+    "auth_url": os.environ["OS_AUTH_URL"].replace("v3", "v2.0"), "username": "alice", "password": os.environ["OS_PASSWORD"]})
+assert old.delete_network("b")
+assert network.find_network("b") is None
+PYTHON
+}
+
+@test "OpenTofu applies, has an empty second plan, and destroys" {
+  provider
+  public_network
+  plugin=mirror/example.test/local/openstack/1.31.0/linux_amd64
+  mkdir -p "$plugin"
+  cp "$(find "$(dirname "$(command -v tofu)")/.." -type f -name 'terraform-provider-openstack*' -perm -u+x | head -n 1)" "$plugin/"
+  printf 'disable_checkpoint = true\nprovider_installation {\n  filesystem_mirror { path = "%s" }\n}\n' "$PWD/mirror" > tofurc
+  export TF_CLI_CONFIG_FILE=$PWD/tofurc CHECKPOINT_DISABLE=1 TF_VAR_public=$public
+  cp "$root/tests/sandbox/provider/cloud.tf" .
+  as_user alice
+  before=$(ports)
+  tofu init
+  tofu apply -auto-approve
+  tofu plan -detailed-exitcode
+  verdict allow 198.51.100.7 "$(tofu output -raw floating_ip)" tcp/443
+  verdict deny 198.51.100.7 "$(tofu output -raw floating_ip)" tcp/22
+  tofu destroy -auto-approve
+  [ "$(ports)" = "$before" ]
+}

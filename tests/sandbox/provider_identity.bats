@@ -1,0 +1,84 @@
+#!/usr/bin/env bats
+# Logins, TLS and the limits of HTTP in `kiln serve`.
+# shellcheck disable=SC2154 # provider.bash sets its own
+
+load provider
+
+# self_signed NAME ADDRESS: NAME.pem and NAME.key.
+self_signed() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -addext "subjectAltName=IP:$2" \
+    -keyout "$1.key" -out "$1.pem" 2> /dev/null
+}
+status_of() { curl --silent --output body --write-out '%{http_code}' "$@"; }
+has_status() { [ "$(status_of "${@:2}")" = "$1" ]; }
+
+@test "tokens expire, are revoked, and hold on every server; no secret is logged" {
+  provider 'token-lifetime = "2s"'
+  export OTHER_PROVIDER=$address
+  provider_configuration > "$file"
+  serve
+  cases identity Tokens
+  cases identity Guessing
+  grep '"method":"POST","path":"/v2.0/networks".*"status":201.*"user":"alice"' "$log"
+  grep '"status":429.*"user":"rita"' "$log"
+  run -1 grep -E 'secret-|guess|kiln1\.' serve-*.log
+}
+
+sso_login() {
+  status_of "http://$address:35357/v2.0/tokens" --json "{\"auth\": {\"passwordCredentials\": {\"username\": \"$1\", \"password\": \"$2\"}}}"
+}
+
+@test "the SSO of an oVirt engine authorises by user, by group and by role" {
+  existing_ovn
+  engine=127.$((SRANDOM % 250 + 1)).0.1
+  self_signed server "$engine"
+  "$root/tests/sandbox/provider/sso_stub.py" "$engine" > stub.log 2>&1 3>&- &
+  stub=$!
+  servers+=("$stub")
+  eventually 30 grep -q listening stub.log
+  for rule in 'user = "ann@ovirt@internalsso"' 'group = "NetAdmin"' 'role-id = "manager"'; do
+    provider_configuration 'auth = "ovirt-sso"' '[provider.sso]' "url = \"https://$engine:8443/engine\"" 'ca-cert = "server.pem"' \
+      'client-id = "provider"' 'client-secret = { env = "ADMIN_PASSWORD" }' "$rule" > "$file"
+    serve
+    [ "$(sso_login ann@ovirt@internalsso wrong)" = 401 ]
+    [ "$(sso_login ben@ovirt@internalsso 'a&\"b')" = 403 ]
+    [ "$(sso_login ann@ovirt@internalsso 'a&\"b')" = 200 ]
+    has_status 201 -H "X-Auth-Token: $(field access.token.id < body)" "$api/v2.0/networks" --json '{"network": {}}'
+    has_status 403 -H "X-Auth-Token: ben@ovirt@internalsso" "$api/v2.0/networks"
+    has_status 401 -H "X-Auth-Token: expired" "$api/v2.0/networks"
+    has_status 401 "$api/v2.0/networks"
+  done
+  kill "$stub"
+  wait "$stub" || true
+  has_status 502 -H "X-Auth-Token: other" "$api/v2.0/networks"
+}
+
+@test "TLS needs version 1.2, and a new certificate needs no restart" {
+  existing_ovn
+  at=127.$((SRANDOM % 250 + 1)).0.2
+  self_signed server "$at"
+  self_signed next "$at"
+  provider_configuration 'certificate = "server.pem"' 'private-key = "server.key"' > "$file"
+  serve
+  cp server.pem first.pem
+  has_status 200 --cacert first.pem "https://$at:9696/"
+  grep "https://$at:9696/v2.0/" body
+  run ! openssl s_client -connect "$at:9696" -tls1_1 -cipher DEFAULT@SECLEVEL=0 < /dev/null
+  shows "alert protocol version"
+  mv next.pem server.pem
+  is_kept() { has_status 200 --cacert first.pem "https://$at:9696/healthz" && grep "keeping the previous certificate" "$log"; }
+  eventually 30 is_kept
+  mv next.key server.key
+  eventually 30 has_status 200 --cacert server.pem "https://$at:35357/v3"
+}
+
+@test "HTTP has limits" {
+  provider '[provider.limits]' 'timeout-s = 3' 'body-bytes = 2000' 'connections-per-address = 20'
+  cases transport Connections
+}
+
+@test "SIGTERM drains" {
+  provider
+  PROVIDER_PID=$server cases transport Drain
+  wait "$server"
+}
