@@ -14,7 +14,7 @@ import subprocess
 import sys
 import urllib.parse
 
-BROUGHT = ("libgit2.", "libsimdjson.", "libfmt.", "libmbed", "libhttp_parser.", "libssh2.")
+BROUGHT = ("libgit2.", "libsimdjson.", "libfmt.", "libmbed", "libhttp_parser.", "libssh2.", "libpugixml.")
 COMPILED_IN = ("CLI/CLI.hpp", "boost/version.hpp", "nlohmann/json.hpp", "toml++/toml.h")
 COMPLETIONS = {"bash": "bash-completion/completions/kiln", "zsh": "zsh/vendor-completions/_kiln",
                "fish": "fish/vendor_completions.d/kiln.fish"}

@@ -131,6 +131,15 @@ class Adaptation {
 
 }  // namespace
 
+namespace {
+
+/// A chassis may also be named by a fully qualified host name that begins with the name of its node.
+std::string node_called(const auto& nodes, const std::string& name) {
+  return nodes.contains(name) ? name : name.substr(0, name.find('.'));
+}
+
+}  // namespace
+
 Chassis::Chassis(const Desired& desired, std::set<std::string> down)
     : down_(std::move(down)), knows_all_(desired.mode() == Mode::hosts) {
   for (const auto& [name, node] : desired.nodes)
@@ -139,13 +148,13 @@ Chassis::Chassis(const Desired& desired, std::set<std::string> down)
 }
 
 bool Chassis::is_up(const std::string& name) const {
-  const std::string node = name.substr(0, name.find('.'));
+  const std::string node = node_called(nodes_, name);
   return !is_stopped(name) && !is_stopped(node) &&
          (!knows_all_ || (nodes_.contains(node) && nodes_.at(node)));
 }
 
 bool Chassis::fails(const std::string& name) const {
-  const std::string node = name.substr(0, name.find('.'));
+  const std::string node = node_called(nodes_, name);
   return (is_stopped(name) || is_stopped(node)) && (!knows_all_ || !nodes_.contains(node) || nodes_.at(node));
 }
 
@@ -155,7 +164,7 @@ bool Chassis::several_may_be_up() const {
 }
 
 bool Chassis::is_unknown(const std::string& name) const {
-  return knows_all_ && !is_stopped(name) && !nodes_.contains(name.substr(0, name.find('.')));
+  return knows_all_ && !is_stopped(name) && !nodes_.contains(node_called(nodes_, name));
 }
 
 bool Chassis::any_is_up(const std::string& names) const {

@@ -97,7 +97,7 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
     return unknown_word(unknown.front(), command);
   if (arguments.help) return Answer{command == nullptr ? help_text() : help_text(*command)};
   if (command == nullptr) return Answer{help_text(), true, ExitCode::usage};
-  if (*command->words != '\0')
+  if (*command->words != '\0' && command->takes_file)
     if (const std::string more = take_file(arguments); !more.empty()) return unknown_word(more, command);
   if (command->takes_step && arguments.step.empty())
     return usage_error("expected a resource id, a step id or a slug", "see `kiln explain --help`");

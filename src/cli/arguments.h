@@ -16,6 +16,20 @@
 
 namespace kiln::cli {
 
+struct ProviderArguments {
+  std::string user;
+  std::string name = "kiln";  ///< in the engine
+  std::string engine;
+  std::string engine_user;
+  std::string engine_ca;
+  SecretReference engine_password;
+};
+
+struct VifArguments {
+  std::string mac;
+  std::string vm_id;
+};
+
 /// The command line, understood.
 struct Arguments {
   std::string command;  ///< its name
@@ -89,6 +103,12 @@ struct Arguments {
   std::vector<std::string> listen;    ///< serve: overrides [provider], as do the next two unless empty
   std::string auth;
   std::string compat;
+  std::string networks;  ///< serve: a file that replaces what the configuration says about its networks
+  ProviderArguments provider;
+  bool clouds_yaml = false;  ///< provider env
+  bool show_password = false;
+  VifArguments vif;
+  bool vdsm = false;      ///< vif: run as a hook of vdsm
   bool with_api = false;  ///< import: include the objects of the network provider
   bool help = false;
 };

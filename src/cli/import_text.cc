@@ -9,6 +9,7 @@
 #include "catalog/catalog.h"
 #include "cli/toml_text.h"
 #include "config/paths.h"
+#include "config/provider_files.h"
 #include "model/logging.h"
 
 namespace kiln::cli {
@@ -145,7 +146,7 @@ std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   text += '\n' + speaker_text(node) + logging_text(node.logging, "nodes." + as_key(node.name) + '.');
   for (const auto& [daemon, own] : node.certs)
     text += "[nodes." + as_key(node.name) + ".certs." + as_key(daemon) + "]\n" + entry("key", own.key) +
-            entry("certificate", own.certificate) + '\n';
+            entry("certificate", own.certificate) + entry("ca-cert", own.ca_cert) + '\n';
   for (const auto& [name, bridge] : node.bridges)
     text += "[nodes." + as_key(node.name) + ".bridges." + as_key(name) + "]\n" +
             (bridge.datapath == "system" ? "" : entry("datapath", bridge.datapath)) +
@@ -222,6 +223,8 @@ std::string import_text(const survey::Imported& imported, const InitAnswers& ssh
                      (desired.connects_directly() ? "" : ca_text(imported)) + logging_text(desired.logging);
   for (const NodeSpec* node : desired.nodes_in_file_order()) text += node_text(*node, imported.notes);
   for (const auto& [name, client] : desired.clients) text += client_text(client);
+  if (const std::string keys = config::provider_toml(desired.provider); !keys.empty())
+    text += comments(imported.notes, "provider") + "[provider]\n" + keys + '\n';
   if (!desired.global.options.empty())
     text += "[global]\noptions = " + table_of(desired.global.options) + "\n\n";
   for (const RowKind* kind : catalog::row_kinds())
@@ -258,6 +261,8 @@ std::string import_next_steps(const Desired& imported, const std::string& file, 
   for (const char* const name : {"ca.pem", "ca.key"})
     if (!files.is_there(directory + name)) missing.emplace_back(name);
   std::string text = "Next:\n  read the comments in " + file + '\n';
+  if (imported.connects_directly() && imported.provider.compat == "ovirt")
+    return text + "  kiln serve " + file + '\n';
   if (imported.connects_directly()) return text + "  kiln plan " + file + '\n';
   if (!missing.empty()) {
     const std::string copy = "copy " + join(missing, " and ") + " of the existing CA to " + directory;

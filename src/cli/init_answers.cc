@@ -81,6 +81,13 @@ std::string take_passphrase(InitAnswers& answers, const std::string& text) {
   return "";
 }
 
+std::string take_provider_password(InitAnswers& answers, const std::string& text) {
+  InitAnswers scratch;
+  if (!take_passphrase(scratch, text).empty()) return kGiveReference;
+  answers.provider_password = scratch.passphrase;
+  return "";
+}
+
 std::string take_ca(InitAnswers& answers, const std::string& text) {
   if (text != "self-signed" && text != "provided")
     return fmt::format("`{}` is not one of self-signed, provided", text);

@@ -36,6 +36,8 @@ struct InitAnswers {
   std::string become;
   std::string identity;
   std::string known_hosts;
+  std::string provider_user = {};                              ///< its admin
+  std::pair<std::string, std::string> provider_password = {};  ///< as `passphrase`
 };
 
 // Each takes what was typed, or says what is wrong with it and takes nothing.
@@ -48,6 +50,9 @@ std::string take_host(InitAnswers& answers, const std::string& text);
 std::string take_bridge(InitAnswers& answers, const std::string& text);
 /// "env:NAME", "file:PATH", "command:COMMAND"
 std::string take_passphrase(InitAnswers& answers, const std::string& text);
+inline constexpr const char* kGiveReference =
+    "give a reference to the password, not the password itself: env:NAME, file:PATH or command:COMMAND";
+std::string take_provider_password(InitAnswers& answers, const std::string& text);
 /// "self-signed" or "provided"
 std::string take_ca(InitAnswers& answers, const std::string& text);
 

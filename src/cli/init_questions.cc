@@ -49,7 +49,7 @@ class Questions {
       return false;
     const bool asks_nodes = answers_.nodes.empty();
     if (asks_nodes && !ask_nodes()) return false;
-    return ask_authority() && ask_ssh() && (!asks_nodes || ask_bgp());
+    return ask_authority() && ask_ssh() && (!asks_nodes || ask_bgp()) && ask_provider();
   }
 
  private:
@@ -83,7 +83,7 @@ class Questions {
       const std::string question = fmt::format("name of node {}", answers_.nodes.size() + 1);
       const auto check = [this](const std::string& text) {
         const bool known = std::ranges::find(answers_.nodes, text, &InitNode::name) != answers_.nodes.end();
-        return known ? "`" + text + "` is already a node" : form(Format::label)(text);
+        return known ? "`" + text + "` is already a node" : form(Format::node_name)(text);
       };
       if (!(answers_.nodes.empty() ? ask(question, "", name, check) : ask_optional(question, name, check)))
         return false;
@@ -159,6 +159,24 @@ class Questions {
       if (node.services.empty() || std::ranges::count(node.services, "chassis") > 0)
         node.bgp = split(interfaces, '+');
     return true;
+  }
+
+  bool ask_provider() {
+    std::string wanted = "yes";
+    const auto yes_or_no = [](const std::string& text) {
+      return text == "yes" || text == "no" || text == "y" || text == "n" ? "" : "answer yes or no";
+    };
+    if (answers_.provider_user.empty() && answers_.provider_password.first.empty() &&
+        !ask("run the network provider, a REST API for oVirt and OpenStack clients", "no", wanted, yes_or_no))
+      return false;
+    if (wanted.starts_with('n')) return true;
+    if (answers_.provider_user.empty() &&
+        !ask("  its admin user", "admin", answers_.provider_user, form(Format::network_name)))
+      return false;
+    std::string reference;
+    return !answers_.provider_password.first.empty() ||
+           ask("  source of that user's password", "env:KILN_PROVIDER_PASSWORD", reference,
+               [this](const std::string& text) { return take_provider_password(answers_, text); });
   }
 
   bool ask_authority() {

@@ -66,7 +66,8 @@ TEST(Init, asks_on_a_terminal_and_again_where_an_answer_cannot_be) {
       "n1\nn2\n192.0.2.12\nchassis+switch\n\nrack2\nnone\n"
       "\n"                                     // no more nodes
       "own\n\n\nhunter2\nfile:~/.kiln-edge\n"  // authority
-      "admin\n\n\n\n";
+      "admin\n\n\n\n"
+      "perhaps\nyes\n\nhunter2\n\n";
   expect_case("init-asked", controller, {});
 }
 
@@ -76,7 +77,7 @@ TEST(Init, takes_no_default_that_cannot_be) {
   controller.files.files = {{"/k/ca.pem", ""}};
   controller.typed =
       "n1\n192.0.2.11\n\n\n\n\n\n"
-      "\n/k\n\n\n\n\n\n";
+      "\n/k\n\n\n\n\n\n\n";
   const Ran ran = controller.run({"init", "--name=edge", "--ca=provided"});
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
   EXPECT_NE(ran.err.find("/pki/ca.pem`: No such file or directory\n"), std::string::npos) << ran.err;
@@ -90,7 +91,7 @@ TEST(Init, accepts_a_known_hosts_file_that_does_not_exist_yet) {
   controller.typed =
       "edge\nn1\n192.0.2.11\n\n\n\n\n\n"
       "\n\n\n"  // CA
-      "\n\n/keys/unreadable\n/keys/known_hosts\n\n";
+      "\n\n/keys/unreadable\n/keys/known_hosts\n\n\n";
   const Ran ran = controller.run({"init"});
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
   EXPECT_TRUE(ran.err.contains("cannot read `/keys/unreadable`: Permission denied")) << ran.err;
@@ -175,7 +176,7 @@ TEST(Init, answers_are_kept_when_the_input_ends_early_or_somebody_stops_it) {
 TEST(Init, answers_are_kept_where_the_file_cannot_be_written) {
   Controller controller;
   controller.terminal = true;
-  controller.typed = "edge\nn1\n192.0.2.11\n\n\n\n\n\n\n\n\n\n\n\n\n";
+  controller.typed = "edge\nn1\n192.0.2.11\n\n\n\n\n\n\n\n\n\n\n\n\n\n";
   controller.files.readonly = "kiln.toml";
   const Ran ran = controller.run({"init", "--color=never"});
   EXPECT_EQ(ran.code, ExitCode::failed);
@@ -201,7 +202,7 @@ TEST(Init, a_node_that_does_not_fit_is_asked_for_again_at_once) {
       "edge\nn1\n192.0.2.11\n\n\n\n\n"
       "n2\n192.0.2.11\nchassis\n\nrack2\n\n"  // the address of n1, and no switch
       "192.0.2.12\nchassis+switch\n\n\n\n"    // the zone is its default now
-      "\n\n\n\n\n/keys/none\n/keys/id\n\neth2+eth3\n";
+      "\n\n\n\n\n/keys/none\n/keys/id\n\neth2+eth3\n\n";
   const Ran ran = controller.run({"init"});
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
   for (const char* said :

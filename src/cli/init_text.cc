@@ -57,6 +57,17 @@ std::string ca_text(const InitAnswers& answers) {
   return text + (provided ? "# " : "") + "passphrase = { env = \"KILN_CA_PASSPHRASE\" }\n\n";
 }
 
+std::string provider_text(const InitAnswers& answers) {
+  const auto& [source, which] = answers.provider_password;
+  if (answers.provider_user.empty() && source.empty()) return "";
+  return fmt::format(
+      "# The network provider. `kiln provider env` prints the settings for its clients.\n[provider]\nnodes = "
+      "\"centrals\"\n# compat = \"ovirt\"\n\n"
+      "[provider.users.{}]\nrole = \"admin\"\npassword = {{ {} = {} }}\n\n",
+      as_key(answers.provider_user.empty() ? "admin" : answers.provider_user),
+      source.empty() ? "env" : source, cli::quoted(source.empty() ? "KILN_PROVIDER_PASSWORD" : which));
+}
+
 std::string node_text(const InitNode& node, const std::vector<InitBridge>& bridges) {
   std::string text = fmt::format("[nodes.{}]\n", as_key(node.name)) + entry("address", node.address);
   if (node.services.empty()) {
@@ -79,7 +90,7 @@ std::string node_text(const InitNode& node, const std::vector<InitBridge>& bridg
 
 std::string init_text(const InitAnswers& answers) {
   std::string text =
-      head_text(answers) + ca_text(answers) +
+      head_text(answers) + ca_text(answers) + provider_text(answers) +
       "# The nodes. With services = \"auto\", a node runs Open vSwitch and ovn-controller, and kiln picks\n"
       "# the central nodes from among them. The tunnel endpoint is `encap.ip`, or `address` by default.\n";
   for (const InitNode& node : answers.nodes) text += node_text(node, answers.bridges);

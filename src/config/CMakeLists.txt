@@ -1,6 +1,6 @@
 kiln_layer(config RANK 4
   SOURCES
-    include.cc leaving.cc limits.cc load.cc merge.cc paths.cc
+    include.cc leaving.cc limits.cc load.cc merge.cc paths.cc provider_files.cc provider_networks.cc
     checks/anchors.cc checks/check.cc checks/check_bgp.cc checks/check_central.cc checks/check_encap.cc
     checks/check_filters.cc checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc
     checks/check_nodes.cc checks/check_packages.cc checks/check_references.cc checks/check_routers.cc

@@ -12,6 +12,7 @@
 #include "config/decoding/decode.h"
 #include "config/include.h"
 #include "config/paths.h"
+#include "config/provider_files.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/range.h"
 #include "config/syntax/invisible.h"
@@ -54,6 +55,8 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
     if (!loaded.diags.has_errors()) expand(desired, loaded.diags);
     if (!loaded.diags.has_errors()) check_port_names(desired, loaded.diags);
     if (!loaded.diags.has_errors()) check_logical_network(desired, document.sources, loaded.diags);
+    if (!loaded.diags.has_errors() && !desired.provider.nodes.empty())
+      desired.provider.files = provider_files(desired);
     // What keys stand for is there as rows and bridges.
     desired.files = document.files;
     desired.includes = document.includes;

@@ -442,6 +442,7 @@ std::vector<Trouble> troubles(const Context& context) {
   std::vector<Trouble> found = Judge(context).all();
   add_sequence_troubles(context, found);
   add_network_troubles(context, found);
+  add_provider_troubles(context, found);
   std::ranges::stable_sort(found, {}, &Trouble::resource);
   return found;
 }

@@ -56,4 +56,7 @@ void add_key_troubles(const resources::Context& context, std::vector<Trouble>& t
 /// ovn-northd, and chassis, that are behind what the databases ask of them.
 void add_sequence_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
 
+/// Providers that answer, but have no database.
+void add_provider_troubles(const resources::Context& context, std::vector<Trouble>& found);
+
 }  // namespace kiln::health

@@ -73,6 +73,13 @@ std::string describe(const Action& action) {
       return "link " + act.directory + " to " + act.certificate;
     }
     std::string operator()(const LoadPolicy& act) const { return "reload " + act.path + " in firewalld"; }
+    std::string operator()(const SetSystemUser& act) const {
+      return (act.exists ? "create user " : "delete user ") + act.name;
+    }
+    std::string operator()(const WriteSecret& act) const { return "write " + act.path; }
+    std::string operator()(const RemoveProviderFiles&) const {
+      return "delete the files of the network provider";
+    }
     std::string operator()(const ConfigureBgp& act) const { return "configure " + act.daemon; }
     std::string operator()(const ReleaseBgp& act) const {
       return "restore the previous configuration of " + act.daemon;

@@ -423,12 +423,48 @@ struct ReleaseBgp {
   bool operator==(const ReleaseBgp&) const = default;
 };
 
-using Action = std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
-                            WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl,
-                            LeaveDatabase, RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase,
-                            HandOver, Reboot, AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase,
-                            CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority, SetMode,
-                            LinkCertificate, LoadPolicy, ConfigureBgp, ReleaseBgp>;
+/// Creates or deletes a system user, with a group of the same name.
+struct SetSystemUser {
+  static constexpr const char* kType = "set-system-user";
+  std::string name;
+  bool exists = true;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"name"}, it.name);
+    visit({"exists"}, it.exists);
+  }
+  bool operator==(const SetSystemUser&) const = default;
+};
+
+/// Writes the secret that `reference` refers to. Only root and `group` can read the file.
+struct WriteSecret {
+  static constexpr const char* kType = "write-secret";
+  std::string path;
+  std::string reference;
+  std::string group;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"path"}, it.path);
+    visit({"reference", "where the local machine reads the secret"}, it.reference);
+    visit({"group"}, it.group);
+  }
+  bool operator==(const WriteSecret&) const = default;
+};
+
+/// Deletes the program, the secrets and at last the configuration of the network provider.
+struct RemoveProviderFiles {
+  static constexpr const char* kType = "remove-provider-files";
+  static void fields(auto& /*visit*/, auto& /*it*/) {}
+  bool operator==(const RemoveProviderFiles&) const = default;
+};
+
+using Action =
+    std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
+                 WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
+                 RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
+                 AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
+                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate, LoadPolicy, ConfigureBgp,
+                 ReleaseBgp, SetSystemUser, WriteSecret, RemoveProviderFiles>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

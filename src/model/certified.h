@@ -11,10 +11,11 @@ inline constexpr const char* kSouthboundName = "ovn-southbound";
 inline constexpr const char* kNorthdName = "ovn-northd";
 inline constexpr const char* kControllerName = "ovn-controller";
 inline constexpr const char* kClientName = "ovn-client";
+inline constexpr const char* kProviderName = "kiln-provider";  ///< also the name of its user
 
 /// Every daemon of kiln's that has a certificate.
 inline std::vector<std::string> daemons_with_certificate() {
-  return {kNorthboundName, kSouthboundName, kNorthdName, kControllerName, kClientName};
+  return {kNorthboundName, kSouthboundName, kNorthdName, kControllerName, kClientName, kProviderName};
 }
 
 /// Before the name of one of [clients], in the same places.

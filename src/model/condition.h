@@ -301,12 +301,24 @@ struct AddressLeased {
   bool operator==(const AddressLeased&) const = default;
 };
 
+/// The network provider on the host answers, and has its database.
+struct ProviderAnswers {
+  static constexpr const char* kType = "provider-answers";
+  std::string address;
+  int port = 0;
+  static void fields(auto& visit, auto& it) {
+    visit({"address"}, it.address);
+    visit({"port"}, it.port);
+  }
+  bool operator==(const ProviderAnswers&) const = default;
+};
+
 using Condition =
     std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
                  CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone, ElectionTimer,
                  LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted, QuorumKept, NoDatabase,
                  PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed, BgpEstablished,
-                 HandshakeSucceeds, PortRequested, PortBound, AddressLeased>;
+                 HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

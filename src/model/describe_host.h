@@ -76,7 +76,7 @@ template <typename Visitor>
 void describe(Visitor& visit, WorkloadSpec& workload) {
   visit({.name = "node",
          .doc = "Node that runs the workload. Changing it moves the workload.",
-         .format = Format::label,
+         .format = Format::node_name,
          .reference = "nodes",
          .example = "\"n1\"",
          .required = true},

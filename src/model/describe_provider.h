@@ -189,9 +189,28 @@ void describe(Visitor& visit, ProviderLimits& limits) {
 
 template <typename Visitor>
 void describe(Visitor& visit, ProviderSpec& provider) {
+  visit({.name = "nodes",
+         .doc = "Nodes on which `kiln apply` runs the provider, or `centrals` for the central nodes. The "
+                "paths in `certificate`, `private-key` and `sso.ca-cert` are then paths on those nodes.",
+         .format = Format::node_name,
+         .example = R"("centrals")",
+         .or_one = true},
+        provider.nodes);
+  visit({.name = "program",
+         .doc = "Absolute path of a kiln that is installed on the `nodes`. By default, `kiln apply` copies "
+                "itself there.",
+         .example = R"("/usr/bin/kiln")"},
+        provider.program);
+  visit({.name = "clients",
+         .doc = "Networks that the firewall of [firewall] admits to the provider.",
+         .format = Format::network,
+         .minimum = 1,
+         .example = R"(["198.51.100.0/24"])",
+         .or_one = true},
+        provider.clients);
   visit({.name = "listen",
          .doc = "IP addresses to listen on. `::` stands for all IPv6 addresses, and `0.0.0.0` for all IPv4 "
-                "addresses.",
+                "addresses. With `nodes`, it defaults to all addresses of the node's IP version.",
          .minimum = 1,
          .example = R"(["0.0.0.0", "::"])",
          .or_one = true},

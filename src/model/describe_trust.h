@@ -125,7 +125,7 @@ void describe(Visitor& visit, ClientSpec& client) {
   visit({.name = "node",
          .doc = "Node on which the client's key is created, in /etc/kiln/pki/client-NAME. Set `services = "
                 "[]` on a node that runs nothing else.",
-         .format = Format::label,
+         .format = Format::node_name,
          .reference = "nodes",
          .example = "\"n1\"",
          .required = true},
@@ -161,6 +161,12 @@ void describe(Visitor& visit, OwnCertificateSpec& own) {
          .example = "\"/etc/ssl/ovn.pem\"",
          .required = true},
         own.certificate);
+  visit(
+      {.name = "ca-cert",
+       .doc = "For ovn-controller: the CA file on the node with which it already runs. kiln does not restart "
+              "it to switch to the managed paths while this file has the CAs that the deployment trusts.",
+       .example = "\"/etc/ssl/ovn-ca.pem\""},
+      own.ca_cert);
 }
 
 }  // namespace kiln

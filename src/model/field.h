@@ -13,7 +13,8 @@ namespace kiln {
 /// form.
 enum class Format {
   text,             ///< printable
-  label,            ///< RFC 1123, lower case: clusters and nodes
+  label,            ///< RFC 1123, lower case: clusters
+  node_name,        ///< a label, or several joined by dots
   network_name,     ///< of a switch or port in the file: printable, no white space, no `/`
   northbound_name,  ///< a name in OVN_Northbound: printable, no white space
   workload_name,    ///< network namespace, and the end of a link's name

@@ -209,7 +209,8 @@ struct BgpLook {
 
 /// At kController: SHA-256 of a secret, as a text. It is compared, and never shown.
 struct SecretLook {
-  std::string reference;  ///< SecretReference::text()
+  std::string reference;   ///< SecretReference::text()
+  bool is_for_bgp = true;  ///< it must then be a password that BGP daemons take
   auto operator<=>(const SecretLook&) const = default;
 };
 
@@ -223,12 +224,25 @@ struct HandshakeLook {
   auto operator<=>(const HandshakeLook&) const = default;
 };
 
-using Look =
-    std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
-                 RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
-                 DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
-                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook,
-                 RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook, HandshakeLook>;
+/// The files of the network provider and its answer at this address, as the text of shell/provider.sh.
+struct ProviderLook {
+  std::string address;
+  int port = 0;
+  std::string program;  ///< `program` of [provider]
+  auto operator<=>(const ProviderLook&) const = default;
+};
+
+/// At kController: a line "SHA-256 NAME PATH" for this program, its dynamic linker and each of its libraries.
+struct ProgramLook {
+  auto operator<=>(const ProgramLook&) const = default;
+};
+
+using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
+                          RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
+                          DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
+                          PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
+                          ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook,
+                          SecretLook, HandshakeLook, ProviderLook, ProgramLook>;
 
 /// Where and how to look.
 struct Probe {

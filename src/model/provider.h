@@ -62,7 +62,23 @@ struct ProviderLimits {
   int failed_logins = 10;
 };
 
+/// In `nodes`, this stands for the central nodes.
+inline constexpr const char* kCentralNodes = "centrals";
+/// Where the provider's files are on a node.
+inline constexpr const char* kProviderDirectory = "/etc/kiln/provider";
+inline constexpr const char* kProviderProgramDirectory = "/usr/local/lib/kiln-provider";
+
+/// What `kiln apply` writes to the provider's nodes. The loader makes it if there are such nodes.
+struct ProviderFiles {
+  std::string settings;  ///< the keys of [provider], as TOML
+  std::string networks;  ///< what the provider must know about the configuration's networks, as JSON
+  std::map<std::string, SecretReference> secrets;  ///< by their path on the node
+};
+
 struct ProviderSpec {
+  std::vector<std::string> nodes;
+  std::string program;
+  std::vector<std::string> clients = {"0.0.0.0/0", "::/0"};
   std::vector<std::string> listen = {"127.0.0.1"};
   int port = 9696;
   int identity_port = 35357;
@@ -85,6 +101,7 @@ struct ProviderSpec {
   ProviderDefaults defaults;
   ProviderQuotas quotas;
   ProviderLimits limits;
+  ProviderFiles files;
   Places places;
 };
 

@@ -195,6 +195,7 @@ struct OwnCertificateSpec {
   std::string key;  ///< path there
   std::string certificate;
   Places places;
+  std::string ca_cert = {};
 };
 
 struct EncapSpec {

@@ -25,6 +25,7 @@ json node_json(const survey::NodeStatus& node) {
           {"problem", node.problem},
           {"ovn_version", node.ovn_version},
           {"ovs_version", node.ovs_version},
+          {"binding_host_id", node.binding_host_id},
           {"services", std::move(services)}};
 }
 

@@ -7,6 +7,7 @@ kiln_layer(resources RANK 4
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc
     ovs/bridge_ports.cc ovs/chassis_options.cc ovs/shared_list.cc ovs/port_move.cc ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
+    provider/files.cc provider/provider.cc provider/seen.cc provider/user.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
     rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc

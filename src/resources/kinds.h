@@ -39,6 +39,8 @@ void make_asns(const Context& context, Resources& resources);
 void make_vrfs(const Context& context, Resources& resources);
 void make_bgp_ports(const Context& context, Resources& resources);
 void make_bgp_daemons(const Context& context, Resources& resources);
+void make_provider_users(const Context& context, Resources& resources);
+void make_providers(const Context& context, Resources& resources);
 void make_nodes(const Context& context, Resources& resources);
 void make_deployment(const Context& context, Resources& resources);
 
@@ -53,6 +55,8 @@ std::vector<Probe> marks_of_northd(const HostName& node);
 std::vector<Probe> marks_of_client(const HostName& node);
 std::vector<Probe> marks_of_openvswitch(const HostName& node);
 std::vector<Probe> marks_of_chassis(const HostName& node);
+std::vector<Probe> marks_of_provider_user(const HostName& node);
+std::vector<Probe> marks_of_provider(const HostName& node);
 std::vector<Probe> marks_of_logging(const HostName& node);
 std::vector<Probe> marks_of_workloads(const HostName& node);
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/database.h"
+#include "serve/networking/migration.h"
 
 namespace kiln::serve {
 namespace {
@@ -50,10 +51,23 @@ Result<> Northbound::start() {
   return {};
 }
 
+void Northbound::start_finishing_migrations() {
+  if (std::chrono::steady_clock::now() < next_finish_.load()) return;
+  if (const std::shared_lock reading(store_.mutex); store_.released_ports().empty()) return;
+  next_finish_ = Instant::max();
+  start_write({.work = finish_migrations, .done = [this](const Outcome<Response>& outcome) {
+                 if (!outcome)
+                   store_.log("cannot finish the migration of a port: " + outcome.error().message);
+                 next_finish_ =
+                     std::chrono::steady_clock::now() + (outcome ? kFollowInterval : kDatabaseTimeout);
+               }});
+}
+
 void Northbound::follow(const std::stop_token& stop) {
   std::string last_error;
   while (!stop.stop_requested()) {
     std::this_thread::sleep_for(last_error.empty() ? kFollowInterval : 10 * kFollowInterval);
+    start_finishing_migrations();
     const std::unique_lock turn(turn_, std::try_to_lock);
     if (!turn) continue;  // the writer reads the updates
     const Result<> read = replica_.read_updates();

@@ -62,6 +62,7 @@ class Northbound {
   };
 
   void follow(const std::stop_token& stop);
+  void start_finishing_migrations();
   void run_writes(const std::stop_token& stop);
   bool take_turn(std::unique_lock<std::timed_mutex>& turn);
 
@@ -78,6 +79,7 @@ class Northbound {
   std::condition_variable_any has_work_;
   std::condition_variable has_caught_up_;
 
+  std::atomic<Instant> next_finish_ = Instant();  ///< of migrations; the end of time while one is under way
   std::jthread follower_;
   std::jthread writing_;
 };

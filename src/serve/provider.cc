@@ -9,9 +9,9 @@
 
 namespace kiln::serve {
 
-Result<> run_provider(const Desired& desired, const RemoteSpec& northbound, Secrets secrets,
-                      const Observers& observers) {
-  const Settings settings = Settings::from(desired);
+Result<> run_provider(const ProviderSpec& provider, const std::string& networks, const RemoteSpec& northbound,
+                      Secrets secrets, const Observers& observers) {
+  KILN_TRY_ASSIGN(const Settings settings, Settings::from(provider, networks));
   std::vector<ovsdb::Remote> remotes;
   for (const std::string& remote : northbound.remotes) {
     KILN_TRY_ASSIGN(remotes.emplace_back(), ovsdb::Remote::parse(remote));

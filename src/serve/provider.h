@@ -24,8 +24,9 @@ struct Observers {
   std::function<void()> on_ready;
 };
 
-/// Serves `desired.provider` from this northbound database until SIGTERM or SIGINT.
-Result<> run_provider(const Desired& desired, const RemoteSpec& northbound, Secrets secrets,
-                      const Observers& observers);
+/// Serves from this northbound database until SIGTERM or SIGINT. `networks` is from
+/// config::provider_networks().
+Result<> run_provider(const ProviderSpec& provider, const std::string& networks, const RemoteSpec& northbound,
+                      Secrets secrets, const Observers& observers);
 
 }  // namespace kiln::serve

@@ -5,13 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "base/error.h"
 #include "base/ip.h"
 #include "model/provider.h"
 #include "serve/api/json.h"
-
-namespace kiln {
-struct Desired;
-}
 
 namespace kiln::serve {
 
@@ -35,7 +32,8 @@ struct Settings {
   std::map<std::string, DeclaredNetwork> declared;  ///< by the ownership mark of the switch
   std::map<std::string, std::vector<std::string>> physnet_chassis;
 
-  static Settings from(const Desired& desired);
+  /// `networks` is the text of config::provider_networks().
+  static Result<Settings> from(const ProviderSpec& provider, const std::string& networks);
   /// The chassis that may be the gateway to a physical network, or to an overlay if `physnet` is "".
   std::vector<std::string> gateways_for(const std::string& physnet) const;
   int default_mtu(bool is_physical) const;

@@ -9,6 +9,7 @@
 #include "resources/bgp/bgp.h"
 #include "resources/central/rbac.h"
 #include "resources/host/certificate.h"
+#include "resources/provider/provider.h"
 #include "survey/doctor_parts.h"
 
 // Check `ports` of `kiln doctor`: TCP ports of the databases, as those reach them who will need them. Who is
@@ -41,7 +42,8 @@ std::vector<Probe> around_the_role(const Desired& desired, const resources::Plac
   std::vector<Probe> probes;
   for (const auto& [name, node] : desired.nodes) {
     if (!desired.central.rbac || !placement.has(name, "chassis") || placement.has(name, "central") ||
-        node.client || !resources::clients_on(desired, name).empty())
+        resources::runs_provider(desired, placement, name) || node.client ||
+        !resources::clients_on(desired, name).empty())
       continue;
     for (const HostName& central : placement.centrals)
       probes.push_back({name, PortsLook{desired.nodes.at(central).address,

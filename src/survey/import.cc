@@ -1,6 +1,7 @@
 #include "survey/import.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -19,6 +20,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "survey/import_api_rows.h"
+#include "survey/import_ovirt.h"
 
 namespace kiln::survey {
 namespace {
@@ -58,7 +60,7 @@ Result<std::map<std::string, std::string>> names_of(const Desired& hosts, const 
   for (const NodeSpec* host : hosts.nodes_in_file_order()) {
     const auto said = given.find(host->name);
     const std::string name = said != given.end() ? said->second : name_of_node(facts, host->name);
-    if (!config::is_normal(Format::label, name))
+    if (!config::is_normal(Format::node_name, name))
       return fail(ErrorCode::failed, host->name + " has the name `" + name +
                                          "`, which is not a valid node name: choose one with --host " +
                                          host->name + "=NAME");
@@ -175,18 +177,22 @@ std::string marked_cluster(const ImportSource& source) {
 }
 
 Result<Imported> import_hosts(const Desired& hosts, const std::map<std::string, std::string>& names,
-                              const std::string& cluster, engine::Seams& seams,
-                              const engine::Limits& limits) {
-  const std::vector<Probe> probes = import_probes(hosts);
+                              const std::string& cluster, engine::Seams& seams, const engine::Limits& limits,
+                              bool of_ovirt) {
+  std::vector<Probe> probes = import_probes(hosts);
+  if (of_ovirt) std::ranges::move(ovirt_directory_probes(hosts), std::back_inserter(probes));
   Facts facts = observe(hosts, probes, seams, limits);
   KILN_TRY(all_seen(probes, facts));
   KILN_TRY_ASSIGN(auto found, names_of(hosts, facts, names));
-  ImportSource source{hosts, facts, std::move(found)};
+  ImportSource source{hosts, facts, std::move(found), of_ovirt};
   std::vector<Probe> units = import_unit_probes(source);
   for (Probe& probe : import_certificate_probes(source)) units.push_back(std::move(probe));
+  if (of_ovirt) std::ranges::move(ovirt_file_probes(source), std::back_inserter(units));
   facts.merge(observe(hosts, units, seams, limits));
   KILN_TRY(all_seen(units, facts));
-  return imported_from(source, cluster);
+  Imported imported = imported_from(source, cluster);
+  if (of_ovirt) KILN_TRY(import_ovirt_hosts(source, imported));
+  return imported;
 }
 
 Imported imported_from(const ImportSource& source, const std::string& cluster) {
@@ -198,6 +204,7 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
   import_nodes(source, imported);
   for (const auto& [host, name] : source.names) import_confinement(source.facts, host, imported.desired);
   if (!imported.desired.cluster.adopt) import_certificates(source, imported);
+  if (source.of_ovirt) return imported;  // the rows stay those of the API
   import_network(source.facts, imported);
   import_workloads(source, imported);
   import_bgp(source, imported);

@@ -18,13 +18,16 @@ struct Imported {
   Desired desired;  ///< what is there; a member that holds its default need not be written
   ImportNotes notes;
   std::set<ResourceId> adopted = {};  ///< the rows in `desired` that have no ownership mark yet
+  std::string ca_certificate = {};    ///< of a CA that the hosts trust and that kiln should keep, or ""
 };
 
 /// Looks at the hosts of `hosts`, whose names are their addresses, and says what they run. `names`: those
 /// that are given, by address; the others are the chassis' own. `cluster`: its name, "" = that of kiln's
-/// marks, else "imported". A host that does not answer is an error: what it has would be missing.
+/// marks, else "imported". A host that does not answer is an error: what it has would be missing. With
+/// `of_ovirt`, it reads the settings of oVirt's provider and vdsm instead of the logical networks.
 Result<Imported> import_hosts(const Desired& hosts, const std::map<std::string, std::string>& names,
-                              const std::string& cluster, engine::Seams& seams, const engine::Limits& limits);
+                              const std::string& cluster, engine::Seams& seams, const engine::Limits& limits,
+                              bool of_ovirt = false);
 
 /// Reads the logical networks of the database in `source.northbound`. `cluster` is the name for the new
 /// configuration; if it is "", the name is that of kiln's marks if they all agree, or else "imported". The
@@ -47,6 +50,7 @@ struct ImportSource {
   const Desired& hosts;
   const Facts& facts;
   std::map<std::string, std::string> names;  ///< of nodes, by address
+  bool of_ovirt = false;
 };
 /// The deployment whose marks the hosts hold, or "".
 std::string marked_cluster(const ImportSource& source);

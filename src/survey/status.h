@@ -31,7 +31,8 @@ struct NodeStatus {
   std::string ovn_version;  ///< of the installed package, upstream part: "25.03.0"
   std::string ovs_version;
   std::vector<ServiceStatus> services;
-  bool former = false;  ///< the file no longer has it, and it has not left
+  bool former = false;               ///< the file no longer has it, and it has not left
+  std::string binding_host_id = {};  ///< its system-id, if it is a chassis
 };
 struct MemberStatus {
   std::string node;

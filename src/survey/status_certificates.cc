@@ -4,6 +4,7 @@
 #include "resources/host/authority.h"
 #include "resources/host/certificate.h"
 #include "resources/paths.h"
+#include "resources/provider/provider.h"
 #include "survey/status_parts.h"
 
 // Certificates on the nodes, and the authority's own on the controller.
@@ -68,6 +69,7 @@ std::vector<std::string> certified_daemons(const Desired& desired, const resourc
   if (placement.has(node, "chassis")) daemons.emplace_back(kControllerName);
   // Where a client has been set up its certificate is one more to watch.
   if (facts.seen<FileSeen>(node, certificate_look(kClientName))) daemons.emplace_back(kClientName);
+  if (resources::runs_provider(desired, placement, node)) daemons.emplace_back(kProviderName);
   for (std::string& client : resources::clients_on(desired, node)) daemons.push_back(std::move(client));
   return daemons;
 }

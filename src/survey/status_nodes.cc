@@ -5,6 +5,7 @@
 #include "resources/central/central.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/provider/provider.h"
 #include "survey/status_parts.h"
 
 // Nodes and their services; chassis as the southbound has them.
@@ -51,7 +52,16 @@ std::string state_of(const Service& service, const NodeSpec& node, const Facts& 
   return "degraded (" + join(troubles, ", ") + ')';
 }
 
-NodeStatus node_of(const NodeSpec& node, const resources::Placement& placement, const Facts& facts) {
+std::string provider_state(const Desired& desired, const NodeSpec& node, const Facts& facts) {
+  const auto seen =
+      resources::provider_on(facts, node.name, resources::provider_look(desired.provider, node));
+  const std::string of_unit = state_of({"provider", {resources::kProviderUnit}}, node, facts);
+  if (of_unit != "running" || !seen) return seen ? of_unit : "unknown";
+  return seen->is_healthy() ? of_unit : seen->answers() ? "degraded (no database)" : "degraded (no answer)";
+}
+
+NodeStatus node_of(const Desired& desired, const NodeSpec& node, const resources::Placement& placement,
+                   const Facts& facts) {
   NodeStatus status;
   status.name = node.name;
   status.address = node.address;
@@ -66,6 +76,12 @@ NodeStatus node_of(const NodeSpec& node, const resources::Placement& placement, 
     status.services.push_back({.name = service.name,
                                .wanted = placement.has(node.name, service.name),
                                .state = state_of(service, node, facts)});
+  if (resources::runs_provider(desired, placement, node.name))
+    status.services.push_back(
+        {.name = "provider", .wanted = true, .state = provider_state(desired, node, facts)});
+  if (const ovsdb::Value* ids = resources::switch_external_ids(facts, node.name);
+      ids && placement.has(node.name, "chassis"))
+    status.binding_host_id = ids->at("system-id").value_or("");
   return status;
 }
 
@@ -123,7 +139,7 @@ std::vector<NodeStatus> nodes_of(const Desired& desired, const resources::Placem
                                  const Facts& facts) {
   std::vector<NodeStatus> nodes;
   for (const NodeSpec* node : desired.nodes_in_file_order())
-    nodes.push_back(node_of(*node, placement, facts));
+    nodes.push_back(node_of(desired, *node, placement, facts));
   return nodes;
 }
 

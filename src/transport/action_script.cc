@@ -130,6 +130,14 @@ struct Body {
     return std::string(shell::write_file) + shell::firewalld + "load_policy" +
            quote_words({act.path, escape_for_printf(act.content)});
   }
+  std::string operator()(const SetSystemUser& act) const {
+    return std::string(shell::provider) + "set_system_user" +
+           quote_words({act.name, act.exists ? "yes" : "no"});
+  }
+  std::string operator()(const RemoveProviderFiles&) const {
+    return std::string(shell::provider) + "remove_provider_files";
+  }
+  std::string operator()(const WriteSecret&) const { return {}; }
   std::string operator()(const ConfigureBgp&) const { return {}; }
   std::string operator()(const ReleaseBgp& act) const {
     return std::string(shell::bgp_daemon) + "release_bgp" + quote_words({act.daemon});
@@ -201,6 +209,11 @@ std::string install_script(const IssueCertificate& action, const std::string& su
 std::string bgp_script(const ConfigureBgp& action, std::string_view password) {
   return script(std::string(shell::bgp_daemon) + "configure_bgp" +
                 quote_words({action.daemon, action.content, password}));
+}
+
+std::string secret_script(const WriteSecret& action, std::string_view secret) {
+  return script(std::string(shell::provider) + "write_secret" +
+                quote_words({action.path, action.group, escape_for_printf(std::string(secret))}));
 }
 
 }  // namespace kiln::transport

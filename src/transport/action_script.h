@@ -30,5 +30,6 @@ std::string copy_file_script(Database database);
 
 /// The password is in no process's arguments.
 std::string bgp_script(const ConfigureBgp& action, std::string_view password);
+std::string secret_script(const WriteSecret& action, std::string_view secret);
 
 }  // namespace kiln::transport

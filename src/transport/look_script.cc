@@ -267,6 +267,12 @@ void add_look(Builder& builder, const Look& look) {
   if (const auto* at = std::get_if<BgpLook>(&look))
     builder.add_look(look, {{shell::bgp_daemon, shell::look_bgp}, "look_at_bgp", quote_words({at->daemon})},
                      read_text);
+  if (const auto* at = std::get_if<ProviderLook>(&look))
+    builder.add_look(look,
+                     {{shell::provider},
+                      "look_at_provider",
+                      quote_words({at->address, std::to_string(at->port), at->program})},
+                     read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

@@ -24,6 +24,7 @@
 #include "transport/login_throttle.h"
 #include "transport/look_script.h"
 #include "transport/no_link.h"
+#include "transport/own_program.h"
 #include "transport/parse.h"
 #include "transport/private_directory.h"
 #include "transport/process.h"
@@ -221,8 +222,13 @@ class RealTransport : public Transport {
       Fact fact = Unknown{"this query is not supported on the local machine"};
       if (const auto* file = std::get_if<FileLook>(&look)) fact = read_here(*file);
       if (const auto* secret = std::get_if<SecretLook>(&look)) {
-        const auto text = signer_.password(secret->reference);
+        const auto text =
+            secret->is_for_bgp ? signer_.password(secret->reference) : signer_.secret(secret->reference);
         fact = text ? Fact(TextSeen{pki::sha256(*text)}) : Fact(Unknown{text.error().text()});
+      }
+      if (std::holds_alternative<ProgramLook>(look)) {
+        const Result<std::string>& files = own_program_files();
+        fact = files ? Fact(TextSeen{*files}) : Fact(Unknown{files.error().text()});
       }
       if (std::holds_alternative<HostLook>(look)) {
         HostSeen seen;
@@ -372,6 +378,10 @@ class RealTransport : public Transport {
       KILN_TRY_ASSIGN(const std::string_view password,
                       bgp->password.empty() ? std::string_view() : signer_.password(bgp->password));
       return run_script(host, bgp_script(*bgp, password), timeout);
+    }
+    if (const auto* write = std::get_if<WriteSecret>(&action)) {
+      KILN_TRY_ASSIGN(const std::string_view secret, signer_.secret(write->reference));
+      return run_script(host, secret_script(*write, secret), timeout);
     }
     if (const auto* copy = std::get_if<CopyFile>(&action)) {
       KILN_TRY_ASSIGN(const std::string content, files_.read(copy->from));

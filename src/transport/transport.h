@@ -119,7 +119,11 @@ class Signer {
   virtual Result<std::string> trust() = 0;
   /// Makes the authority unless it is there; false if it was.
   virtual Result<bool> create(const CreateAuthority& action) = 0;
-  /// That of BGP which this refers to (SecretReference::text()); it lives as long as this does.
+  /// The secret that this refers to (SecretReference::text()); it lives as long as this does.
+  virtual Result<std::string_view> secret(const std::string& /*reference*/) {
+    return fail(ErrorCode::failed, "this signer cannot read secrets");
+  }
+  /// The same, if BGP daemons take it as a password.
   virtual Result<std::string_view> password(const std::string& /*reference*/) {
     return fail(ErrorCode::failed, "this signer cannot read secrets");
   }

@@ -18,6 +18,11 @@ using ::testing::IsEmpty;
 
 using Edit = std::function<void(RunInput&)>;
 
+void add_provider(RunInput& desired) {
+  desired.provider.nodes = {"n2", "n4"};
+  desired.provider.files.networks = "{}";
+}
+
 /// What brings one of the kinds that are written by hand.
 const std::map<std::string, Edit>& edits() {
   static const std::map<std::string, Edit> kEdits = {
@@ -36,6 +41,8 @@ const std::map<std::string, Edit>& edits() {
          desired.packages.source = "files";
          desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};
        }},
+      {"provider", add_provider},
+      {"provider-user", add_provider},
       {"workload", [](RunInput& desired) { add_workload(desired, "more", "n2"); }}};
   return kEdits;
 }

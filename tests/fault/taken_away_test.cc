@@ -204,6 +204,7 @@ const std::map<std::string, std::string>& excused() {
       {"clients.lifetime-days", "clients.bats"},
       {"nodes.certs.key", "clients.bats"},
       {"nodes.certs.certificate", "clients.bats"},
+      {"nodes.certs.ca-cert", "ovirt.bats"},
 
       {"cluster.name", "required"},
       {"cluster.central-ips", kWhich},

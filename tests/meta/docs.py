@@ -95,6 +95,8 @@ for path in keys_of(json.loads((root / "schemas/kiln.schema.json").read_text()))
     elsewhere = elsewhere or path == ("packages", "files")  # wants a folder with packages
     elsewhere = elsewhere or path[0] in ("northbound", "southbound")  # of another mode: existing-ovn.toml
     elsewhere = elsewhere or path[:2] == ("provider", "sso") and path[2:] in (("group",), ("group-attribute",), ("role-id",))  # exclude `user`
+    elsewhere = elsewhere or path in (("provider", "nodes"), ("provider", "program"))  # change what its paths mean
+    elsewhere = elsewhere or path[2:] == ("certs", "*", "ca-cert")  # only for an adopted ovn-controller
     elsewhere = elsewhere or path[0] == "git"  # wants signed commits
     elsewhere = elsewhere or path[:2] == ("ca", "sign")  # of another mode
     elsewhere = elsewhere or {"bgp", "uplink"} & set(path) and path[-1] in (root / "docs/guides/bgp.md").read_text()

@@ -69,3 +69,9 @@ verdict() {
   kiln trace --live --ovn "${ovn_release:-25.03}" --json "${@:2}" > trace.json || true
   grep -q "\"verdict\": \"$1\"" trace.json || { cat trace.json; return 1; }
 }
+
+# self_signed NAME ADDRESS: NAME.pem and NAME.key.
+self_signed() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -addext "subjectAltName=IP:$2" \
+    -keyout "$1.key" -out "$1.pem" 2> /dev/null
+}

@@ -4,11 +4,6 @@
 
 load provider
 
-# self_signed NAME ADDRESS: NAME.pem and NAME.key.
-self_signed() {
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -addext "subjectAltName=IP:$2" \
-    -keyout "$1.key" -out "$1.pem" 2> /dev/null
-}
 status_of() { curl --silent --output body --write-out '%{http_code}' "$@"; }
 has_status() { [ "$(status_of "${@:2}")" = "$1" ]; }
 

@@ -2,6 +2,7 @@
 #include "support/fake_authority.h"
 #include "support/fake_cluster.h"
 #include "support/fake_daemon.h"
+#include "support/fake_provider.h"
 #include "support/fake_systemd.h"
 
 // How the fake cluster carries out each action.
@@ -153,6 +154,19 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     }
     Result<Outcome> operator()(const LoadPolicy& act) const {
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));
+    }
+    Result<Outcome> operator()(const SetSystemUser& act) const {
+      return act.exists ? write(host, "/etc/passwd", act.name + ":x\n", 0644)
+                        : (*this)(RemoveFile{"/etc/passwd"});
+    }
+    Result<Outcome> operator()(const WriteSecret& act) const {
+      return fail(ErrorCode::failed, "the fake knows no " + describe(act));
+    }
+    Result<Outcome> operator()(const RemoveProviderFiles&) const {
+      return Outcome{
+          .changed =
+              std::erase_if(host.files, [](const auto& file) { return is_provider_file(file.first); }) > 0,
+          .detail = {}};
     }
     Result<Outcome> operator()(const ConfigureBgp& act) const {
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "resources/paths.h"
+#include "support/fake_provider.h"
 
 namespace kiln::test {
 namespace {
@@ -151,6 +152,10 @@ Result<> launch_daemon(FakeHost& host, const std::string& name, FakeUnit& unit, 
   if (name == "ovs-vswitchd.service") {
     unit.active = "active";  // its bridges' links are there before it says that it is ready
     sync_bridge_links(host);
+  }
+  if (name == "kiln-provider.service") {
+    unit.command_line = provider_digests(host);
+    return {};
   }
   if (name.starts_with("kiln-") && name != resources::kReachUnit) {
     KILN_TRY(execute_lines(host, unit.loaded, "ExecStartPre="));

@@ -5,6 +5,7 @@
 #include "support/fake_authority.h"
 #include "support/fake_cluster.h"
 #include "support/fake_daemon.h"
+#include "support/fake_provider.h"
 #include "support/fake_systemd.h"
 
 // How the fake cluster answers each look.
@@ -189,6 +190,10 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     Fact operator()(const VrfLook&) const { return TextSeen{}; }
     Fact operator()(const BgpLook&) const { return TextSeen{}; }
     Fact operator()(const SecretLook&) const { return Unknown{"the fake has none"}; }
+    Fact operator()(const ProgramLook&) const {
+      return TextSeen{std::string(64, 'a') + " kiln /usr/bin/kiln\n"};
+    }
+    Fact operator()(const ProviderLook&) const { return see_provider(host); }
     Fact operator()(const FirewallLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const UnattendedLook&) const { return Absent{}; }
     Fact operator()(const ReleaseLook&) const { return see_release(host); }

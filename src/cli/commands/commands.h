@@ -37,6 +37,8 @@ CommandSpec init_command();
 CommandSpec import_command();
 CommandSpec sandbox_command();
 CommandSpec serve_command();
+CommandSpec provider_command();
+CommandSpec vif_command();
 CommandSpec fmt_command();
 CommandSpec trust_command();
 CommandSpec sudoers_command();

@@ -14,13 +14,16 @@
 #include "config/paths.h"
 #include "engine/observation/pending.h"
 #include "ovsdb/remote.h"
+#include "survey/import_ovirt.h"
 
 namespace kiln::cli {
 namespace {
 
+constexpr const char* kOvirtSource = "ovirt-provider";
+
 std::string take_from(Arguments& arguments, const std::string& value) {
   arguments.from = value;
-  return value == "microovn" ? "" : "`" + value + "` is not supported; the only value is `microovn`";
+  return one_of(value, {"microovn", kOvirtSource});
 }
 
 std::string beside(const std::string& file, const std::string& name) {
@@ -48,7 +51,8 @@ Result<survey::Imported> from_hosts(const Arguments& arguments, World& world, Sc
   std::map<std::string, std::string> names;
   const Desired hosts = hosts_of(arguments, names);
   Session session(hosts, world, arguments, screen);
-  return survey::import_hosts(hosts, names, arguments.init.cluster, session.seams(), session.limits());
+  return survey::import_hosts(hosts, names, arguments.init.cluster, session.seams(), session.limits(),
+                              arguments.from == kOvirtSource);
 }
 
 std::string take_northbound(Arguments& arguments, const std::string& value) {
@@ -94,9 +98,13 @@ std::string why_no_source(const Arguments& arguments) {
     if (!(remote.private_key + remote.certificate + remote.ca_cert).empty())
       return "the TLS options need --northbound";
     if (arguments.with_api) return "--api needs --northbound";
+    if (arguments.from == kOvirtSource)
+      return of_hosts == arguments.tree.empty() ? "" : "--from ovirt-provider needs either --host or --tree";
     if (!of_tree) return of_hosts ? "" : "--host is missing; to read only a database, use --northbound";
     const bool is_complete = !arguments.tree.empty() && !arguments.from.empty();
-    return is_complete && !of_hosts ? "" : "--from and --tree must be used together, and without --host";
+    return is_complete && !of_hosts ? ""
+           : arguments.from.empty() ? "--tree needs --from microovn or --from ovirt-provider"
+                                    : "--from microovn needs --tree, and no --host";
   }
   if (of_tree || of_hosts) return "--northbound cannot be used with --host, --from or --tree";
   const bool uses_tls =
@@ -133,13 +141,16 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   if (!may_replace(file, arguments, world, screen)) return ExitCode::failed;
   std::string ca_certificate;
   Result<survey::Imported> imported =
-      of_tree ? survey::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
+      of_tree && arguments.from == kOvirtSource
+          ? survey::import_ovirt_tree(arguments.tree, arguments.init.cluster, world.files)
+      : of_tree ? survey::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
       : arguments.northbound.remotes.empty() ? from_hosts(arguments, world, screen)
                                              : from_northbound(arguments, world, screen);
   if (!imported) {
     screen.error(imported.error().text(), "nothing was written");
     return ExitCode::failed;
   }
+  if (!imported->ca_certificate.empty()) ca_certificate = imported->ca_certificate;
   std::string text;
   for (const std::string& name : imported->desired.ca.trust) {
     if (const Result<> written = world.files.write(beside(file, name), imported->desired.ca.anchors, 0644);
@@ -184,7 +195,9 @@ CommandSpec import_command() {
           "Comments mark every guess and everything that was left out. Each node is named after its "
           "chassis (system-id), or else after its hostname.\n\n"
           "With --northbound, reads only the logical networks, from that database. "
-          "With --from microovn, reads a copy of MicroOVN's files instead of the hosts. An existing "
+          "With --from microovn, reads a copy of MicroOVN's files instead of the hosts. With --from "
+          "ovirt-provider, reads the settings of oVirt's provider and its hosts, and leaves the logical "
+          "networks to the API. An existing "
           "FILE is overwritten only with --force.",
       .example = "kiln import --name edge --host 192.0.2.11 --host 192.0.2.12=n2",
       .takes_file = true,
@@ -202,10 +215,11 @@ CommandSpec import_command() {
             take_tls_file<&RemoteSpec::certificate>},
            {"--ca-cert", "FILE", "the certificate of the servers' CA, for an ssl: remote", nullptr,
             take_tls_file<&RemoteSpec::ca_cert>},
-           {"--from", "SOURCE", "`microovn` imports a copy of MicroOVN's files, given with --tree", nullptr,
+           {"--from", "SOURCE", "`microovn` with --tree, or `ovirt-provider` with --host or --tree", nullptr,
             take_from},
            {"--tree", "DIR",
-            "a copy of one host's MicroOVN directory (it contains data/), or a directory of such copies",
+            "a copy of one host's MicroOVN directory (it contains data/), a directory of such copies, or a "
+            "copy of /etc/ovirt-provider-ovn",
             nullptr, take_text<&Arguments::tree>},
            {"--ssh-user", "USER", "the SSH user (default: root)", nullptr, take_init<&InitAnswers::user>},
            {"--ssh-become", "HOW", "`sudo`, if the SSH user is not root", nullptr,

@@ -16,6 +16,10 @@ void show_next(const InitAnswers& answers, const std::string& file, const FileIo
   if (answers.passphrase.first == "env" || (answers.passphrase.first.empty() && answers.ca != "provided"))
     text += fmt::format("  export {}=…   # the passphrase of the CA key; keep it safe\n",
                         answers.passphrase.second.empty() ? "KILN_CA_PASSPHRASE" : answers.passphrase.second);
+  if (const auto& [source, which] = answers.provider_password;
+      source == "env" || (source.empty() && !answers.provider_user.empty()))
+    text += fmt::format("  export {}=…   # the password of the provider's admin\n",
+                        source.empty() ? "KILN_PROVIDER_PASSWORD" : which);
   text += "  kiln schema > kiln.schema.json   # for editors\n";
   if (const std::string& keys = answers.known_hosts;
       !keys.empty() && !files.is_there(config::absolute_path(keys, file)))
@@ -98,6 +102,11 @@ CommandSpec init_command() {
            {"--ca-passphrase", "REF",
             "where to read the CA key passphrase: env:NAME, file:PATH or command:COMMAND", nullptr,
             [](Arguments& to, const std::string& value) { return take_passphrase(to.init, value); }},
+           {"--provider-user", "USER", "run the network provider on the central nodes, with this admin",
+            nullptr, take_init<&InitAnswers::provider_user>},
+           {"--provider-password", "REF",
+            "where to read that admin's password (default: env:KILN_PROVIDER_PASSWORD)", nullptr,
+            [](Arguments& to, const std::string& value) { return take_provider_password(to.init, value); }},
            {"--ssh-user", "USER", "the SSH user (default: root)", nullptr, take_init<&InitAnswers::user>},
            {"--ssh-become", "HOW", "`sudo`, if the SSH user is not root", nullptr,
             take_init<&InitAnswers::become>},

@@ -16,6 +16,7 @@
 #include "cli/testbeds.h"
 #include "config/checks/check_provider.h"
 #include "config/load.h"
+#include "config/provider_files.h"
 #include "engine/credentials/secret_source.h"
 #include "sandbox/start.h"
 #include "serve/provider.h"
@@ -170,6 +171,9 @@ Result<> serve_until_stopped(Desired& desired, const Arguments& arguments, World
   }
   if (provider.auth == "password" && provider.users.empty())
     return fail(ErrorCode::precondition, "nobody could log in: add [provider.users.NAME] with a `password`");
+  KILN_TRY_ASSIGN(const std::string networks, arguments.networks.empty()
+                                                  ? config::provider_networks(desired)
+                                                  : world.files.read(arguments.networks));
   std::mutex talking;
   const auto say = [&](const std::string& line) {
     const std::lock_guard lock(talking);
@@ -189,7 +193,7 @@ Result<> serve_until_stopped(Desired& desired, const Arguments& arguments, World
   const auto audit = [&](const std::string& json) {
     if (!arguments.quiet) say(json);
   };
-  return serve::run_provider(desired, northbound, std::move(secrets),
+  return serve::run_provider(provider, networks, northbound, std::move(secrets),
                              {.log = say, .audit = audit, .on_ready = on_ready});
 }
 
@@ -230,6 +234,9 @@ CommandSpec serve_command() {
            {"--auth", "METHOD", "password, ovirt-sso, or none (only on loopback)", nullptr, take_auth},
            {"--compat", "NAME", "`neutron` (default), or `ovirt` to behave as oVirt's provider", nullptr,
             take_compat},
+           {"--networks", "FILE",
+            "read the configured networks from this file, which `kiln apply` writes to a node", nullptr,
+            take_text<&Arguments::networks>},
            kSandbox,
            kOvn},
       .starts_sandbox = true,

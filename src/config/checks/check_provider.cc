@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "base/ip.h"
 
@@ -80,6 +83,9 @@ void check_provider(const ProviderSpec& provider, Diags& diags) {
           .error("bad-address", places.at("listen"),
                  fmt::format("`{}` in `listen` is not an IP address", text))
           .help = "write an address such as `0.0.0.0`, and the ports as `port` and `identity-port`";
+  if (provider.host.contains(':') && !Ip::parse(provider.host))
+    diags.error("bad-value", places.at("host"), "`host` must not have a port").help =
+        "write the ports as `port` and `identity-port`";
   if (provider.port == provider.identity_port)
     diags.error("bad-value", places.at("port"), "`port` and `identity-port` are the same").help =
         "change one of them";
@@ -87,11 +93,55 @@ void check_provider(const ProviderSpec& provider, Diags& diags) {
   check_provider_pair(places, "database-certificate", "database-private-key", diags);
   for (const auto& [name, user] : provider.users) check_provider_user(user, diags);
   check_provider_sso(provider, diags);
-  if (provider.auth == "none" && !provider.allow_unauthenticated && !listens_locally(provider))
+  if (provider.auth == "none" && !provider.allow_unauthenticated &&
+      (!listens_locally(provider) || (!provider.nodes.empty() && !places.has("listen"))))
     diags
         .error("conflicting-settings", places.at("auth"),
                "without authentication, everyone who reaches the provider could change all its networks")
         .help = "listen only on a loopback address, or set allow-unauthenticated = true in [provider]";
+}
+
+void check_provider_nodes(const Desired& desired, Diags& diags) {
+  const ProviderSpec& provider = desired.provider;
+  if (provider.nodes.empty()) return;
+  const Span& place = provider.places.at("nodes");
+  for (const std::string& name : provider.nodes)
+    if (name != kCentralNodes && !desired.nodes.contains(name))
+      diags.error("unknown-reference", place, fmt::format("there is no node `{}`", name)).help =
+          R"(list nodes of the configuration, or write nodes = "centrals")";
+  if (desired.has_external_databases())
+    diags
+        .error("conflicting-settings", place,
+               "kiln deploys the provider only beside databases that it runs itself")
+        .help = "remove `nodes`, and run `kiln serve` yourself";
+  else if (desired.nodes.empty())
+    diags.error("no-nodes", place, "the configuration has no nodes for the provider").help =
+        "add [nodes.NAME], or remove `nodes` and run `kiln serve` yourself";
+  if (provider.auth == "password" && provider.users.empty())
+    diags.error("missing-key", place, "the provider has no users, so nobody could log in").help =
+        R"(add [provider.users.admin] with role = "admin" and a `password`)";
+  for (const auto& [name, user] : provider.users)
+    if (user.places.has("password-hash"))
+      diags
+          .error("conflicting-settings", user.places.at("password-hash"),
+                 "with `nodes`, a `password-hash` would appear in plans")
+          .help = R"(use password = { env = "NAME" } instead)";
+  for (const auto& [key, path] :
+       {std::pair("certificate", provider.certificate), std::pair("private-key", provider.private_key)})
+    if (path.starts_with("/etc/kiln/provider/"))
+      diags
+          .error("bad-value", provider.places.at(key),
+                 "kiln deletes /etc/kiln/provider when it removes the provider")
+          .help = "keep the file in another directory of the nodes, such as /etc/ssl";
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("/._+-").contains(static_cast<char>(c));
+  };
+  if (!provider.program.empty() &&
+      (!provider.program.starts_with('/') || !std::ranges::all_of(provider.program, is_plain)))
+    diags
+        .error("bad-value", provider.places.at("program"),
+               "`program` must be an absolute path of letters, digits and `/._+-`")
+        .help = R"(write "/usr/bin/kiln")";
 }
 
 }  // namespace kiln::config

@@ -2,6 +2,7 @@
 
 #include "base/diag.h"
 #include "model/provider.h"
+#include "model/spec.h"
 
 namespace kiln::config {
 
@@ -11,5 +12,8 @@ void check_provider(const ProviderSpec& provider, Diags& diags);
 
 /// True if the provider listens only on loopback addresses.
 bool listens_locally(const ProviderSpec& provider);
+
+/// The keys with which `kiln apply` deploys it.
+void check_provider_nodes(const Desired& desired, Diags& diags);
 
 }  // namespace kiln::config

@@ -90,7 +90,7 @@ void describe(Visitor& visit, Desired& desired) {
              .doc = "The nodes, by name. A name can be a range: `n[1-3]` defines three nodes. In the strings "
                     "of a range, `{n}` is the number, `{x}` is the number as two hexadecimal digits and "
                     "`{name}` is the name. `{n+10}` and `{x-1}` add an offset.",
-             .format = Format::label,
+             .format = Format::node_name,
              .example = "n1"},
             desired.nodes, node);
   visit.map({.name = "clients",

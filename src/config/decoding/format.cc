@@ -15,6 +15,7 @@
 #include "base/time_span.h"
 #include "base/visible_text.h"
 #include "config/decoding/column_formats.h"
+#include "model/certified.h"
 #include "model/id.h"
 #include "model/logging.h"
 #include "ovsdb/remote.h"
@@ -97,6 +98,18 @@ Normal label(std::string_view text) {
     return refuse(Format::label, "reserved-name",
                   fmt::format("`{}` is reserved: plans use this name for {}", text,
                               text == kController ? "the local machine" : "the leader of the databases"));
+  return std::string(text);
+}
+
+/// The common names of other certificates than those of chassis are "DAEMON.NODE" and "NAME.client".
+Normal node_name(std::string_view text) {
+  const std::vector<std::string> labels = split(text, '.');
+  if (labels.size() >= 2 && (text.size() > 63 || !std::ranges::all_of(labels, is_label)))
+    return refuse(Format::node_name, "bad-name");
+  if (labels.size() < 2 || text.ends_with('.') || IpAddress::parse(text)) return label(text);
+  if (labels.back() == "client" || std::ranges::count(daemons_with_certificate(), labels.front()) > 0)
+    return refuse(Format::node_name, "reserved-name",
+                  fmt::format("`{}` is reserved for the certificates of daemons and clients", text));
   return std::string(text);
 }
 
@@ -400,6 +413,8 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
       return printable_prose(text) ? Normal(std::string(text)) : refuse(format, "bad-value");
     case Format::label:
       return label(text);
+    case Format::node_name:
+      return node_name(text);
     case Format::network_name:
       return name(format, text, 63, false);
     case Format::northbound_name:
@@ -496,6 +511,8 @@ std::string wanted(Format format) {
       return "a non-empty string of printable characters";
     case Format::label:
       return "a name of at most 63 lower-case letters, digits and hyphens, with no hyphen at either end";
+    case Format::node_name:
+      return "a host name of at most 63 lower-case letters, digits, hyphens and dots";
     case Format::network_name:
       return "a printable name of at most 63 bytes, with no spaces, no `/` and no leading hyphen";
     case Format::northbound_name:

@@ -537,7 +537,7 @@ std::string TableReader::help_for_key(const Entry& entry) const {
     const std::string_view name = std::string_view(path_).substr(dot + 1);
     const bool is_address = name.find_first_not_of("0123456789") == std::string_view::npos;
     return is_address ? "give the node a name, such as [nodes.n1], and put its IP address in `address`"
-                      : "a node name cannot contain dots; use the short host name";
+                      : R"(put a node name with dots in quotes: [nodes."n1.example.net"])";
   }
   if (kind_ == "switches")
     return fmt::format(

@@ -4,6 +4,7 @@
 #include "engine/observation/cluster.h"
 #include "health/works.h"
 #include "planner/draft.h"
+#include "planner/restore_api.h"
 #include "planner/restore_owned.h"
 #include "resources/daemon_status.h"
 
@@ -59,6 +60,21 @@ Result<ovsdb::Tables> rows_now(Database database, const ovsdb::Standalone& backu
   return tables;
 }
 
+/// The provider's rows go first, because a configuration's rows are restored by mutations that keep them.
+Result<planner::Restore> restore_shared(const Desired& desired, const ovsdb::Standalone& then,
+                                        const ovsdb::Tables& now) {
+  KILN_TRY_ASSIGN(planner::Restore own, planner::restore_owned_rows(desired.cluster.name, then, now));
+  if (!desired.provider.places.self.known()) return own;
+  const planner::Restore api = planner::restore_api_rows(then, now);
+  own.transaction.insert(own.transaction.begin(), api.transaction.begin(), api.transaction.end());
+  for (const auto& [table, rows] : api.tables) {
+    own.tables[table].inserted += rows.inserted;
+    own.tables[table].updated += rows.updated;
+    own.tables[table].deleted += rows.deleted;
+  }
+  return own;
+}
+
 Step rows_step(Database database, ovsdb::Transaction transaction) {
   Step step = planner::draft_step("restore/" + std::string(short_name(database)) + ":rows", kCluster,
                                   "restore the rows of " + std::string(schema_name(database)),
@@ -111,9 +127,9 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
     if (const std::string why = why_not_convertible(then.version, version); !why.empty())
       return fail(ErrorCode::precondition, std::string(schema_name(database)) + ": " + why);
     KILN_TRY_ASSIGN(const ovsdb::Tables now, rows_now(database, then, cluster));
-    KILN_TRY_ASSIGN(planner::Restore differs,
-                    desired.connects_directly() ? planner::restore_owned_rows(desired.cluster.name, then, now)
-                                                : planner::restore_rows(database, then, now));
+    KILN_TRY_ASSIGN(planner::Restore differs, desired.connects_directly()
+                                                  ? restore_shared(desired, then, now)
+                                                  : planner::restore_rows(database, then, now));
     if (differs.transaction.empty()) continue;
     restore.tables[database] = std::move(differs.tables);
     Step step = rows_step(database, std::move(differs.transaction));

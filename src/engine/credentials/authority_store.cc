@@ -196,6 +196,16 @@ Result<const pki::Authority*> AuthorityStore::open() {
   return authority_.get();
 }
 
+Result<std::string_view> AuthorityStore::secret(const std::string& reference) {
+  const std::lock_guard lock(mutex_);
+  if (!passwords_.contains(reference)) {
+    KILN_TRY_ASSIGN(Secret read,
+                    read_secret(SecretReference::parse(reference), "a secret of [provider]", files_));
+    passwords_.emplace(reference, std::move(read));
+  }
+  return passwords_.at(reference).reveal();
+}
+
 Result<std::string_view> AuthorityStore::password(const std::string& reference) {
   const std::lock_guard lock(mutex_);
   if (!passwords_.contains(reference)) {

@@ -24,6 +24,7 @@ class AuthorityStore : public transport::Signer {
   Result<std::string> trust() override;
   Result<bool> create(const CreateAuthority& action) override;
   Result<bool> renew(const RenewAuthority& action) override;
+  Result<std::string_view> secret(const std::string& reference) override;
   Result<std::string_view> password(const std::string& reference) override;
 
   /// An authority of the user's, as pki::Authority::take() reads it, in the place of the one that is there,

@@ -13,6 +13,7 @@
 #include "resources/daemon_status.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/provider/provider.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
@@ -116,6 +117,9 @@ struct ProbesOf {
     return {{host, NamespaceLook{wait.network_namespace}}};
   }
   std::vector<Probe> operator()(const BgpEstablished& wait) const { return {{host, BgpLook{wait.daemon}}}; }
+  std::vector<Probe> operator()(const ProviderAnswers& wait) const {
+    return {{host, ProviderLook{wait.address, wait.port, ""}}};
+  }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
   std::vector<Probe> operator()(const PortsReached& wait) const {
     return {{host, PortsLook{wait.address, wait.ports}}};
@@ -379,6 +383,16 @@ struct GateJudge {
       states.push_back(session.state + (session.error.empty() ? "" : " (" + session.error + ')'));
     }
     return not_yet(states.empty() ? "no BGP session" : join(states, ", "));
+  }
+
+  Verdict operator()(const ProviderAnswers& wait) const {
+    const ProviderLook look{wait.address, wait.port, ""};
+    const auto seen = resources::provider_on(facts, host, look);
+    if (!seen) return not_seen(host, look, facts, "");
+    if (seen->is_healthy()) return holds("healthy");
+    return not_yet(
+        std::string(seen->answers() ? "it has no connection to the database" : "it does not answer") +
+        "; see `journalctl -u kiln-provider` on " + host);
   }
 
   Verdict operator()(const PackagesFree&) const {

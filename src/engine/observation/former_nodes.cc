@@ -51,7 +51,7 @@ std::optional<NodeSpec> former_node(const std::string& name, const RosterEntry& 
   node.state = "absent";
   node.former = true;
   config::take_out(node);
-  if (!is_normal(Format::label, name) || !is_normal(Format::ip, entry.address)) return std::nullopt;
+  if (!is_normal(Format::node_name, name) || !is_normal(Format::ip, entry.address)) return std::nullopt;
   const std::optional<SshSpec> ssh = way(name, entry.address);
   node.out_of_reach = !ssh;
   node.ssh = ssh.value_or(desired.ssh);

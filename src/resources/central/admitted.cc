@@ -12,6 +12,8 @@
 #include "resources/host/certificate.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/provider/files.h"
+#include "resources/provider/provider.h"
 
 namespace kiln::resources {
 namespace {
@@ -60,6 +62,29 @@ void admit(Admitted& to, const std::string& address, Rank rank) {
     for (const Database database : kClustered) to[raft_port(database)].insert(address);
 }
 
+/// Any other port in the rules is one of the network provider.
+bool is_ovn_port(int port) {
+  return port == kGenevePort || port == kVxlanPort || port == kUnrestrictedPort ||
+         std::ranges::any_of(kClustered, [&](Database database) {
+           return port == client_port(database) || port == raft_port(database);
+         });
+}
+
+bool has_provider_files(const Context& context, const HostName& node) {
+  return context.facts.seen(node, FileLook{provider_configuration_path()});
+}
+
+/// A provider that is to go keeps its rules until it has stopped.
+void admit_leaving_providers(const Context& context, Admitted& all) {
+  for (const auto& [name, node] : context.desired.nodes) {
+    if (!has_provider_files(context, name) || runs_provider(context.desired, context.placement, name))
+      continue;
+    admit(all, node.address, Rank::client);
+    for (const auto& [port, peers] : admitted_on(context.facts, name))
+      if (!is_ovn_port(port)) all.emplace(port, peers);
+  }
+}
+
 Admitted admitted_by_file(const Context& context) {
   Admitted all;
   admit_tunnels(context, all);
@@ -70,6 +95,11 @@ Admitted admitted_by_file(const Context& context) {
     if (node.stays() && (node.client || !clients_on(context.desired, name).empty()))
       admit(all, node.address, Rank::client);
     if (context.placement.has(name, "central")) admit(all, node.address, Rank::member);
+    if (!runs_provider(context.desired, context.placement, name)) continue;
+    admit(all, node.address, Rank::client);
+    const ProviderSpec& provider = context.desired.provider;
+    for (const int port : {provider.port, provider.identity_port})
+      all[port].insert(provider.clients.begin(), provider.clients.end());
   }
   return all;
 }
@@ -89,6 +119,7 @@ const char* protocol_of(int port) {
 
 Admitted admitted(const Context& context) {
   Admitted all = admitted_by_file(context);
+  admit_leaving_providers(context, all);
   for (const TunnelEnd& end : registered_ends(context.facts)) {
     if (!context.desired.nodes.contains(end.chassis) ||
         is_among({end.ip, end.ip.contains(':')}, all[end.port]))
@@ -125,6 +156,8 @@ bool admits_for_now(const Context& context) {
 
 Admitted admitted_to(const Context& context, const HostName& node, Admitted all) {
   std::erase_if(all, [&](const auto& of) {
+    if (context.desired.firewall.manage != "none" && !is_ovn_port(of.first))
+      return !runs_provider(context.desired, context.placement, node) && !has_provider_files(context, node);
     return context.desired.firewall.manage == "none" ||
            !context.placement.has(node,
                                   protocol_of(of.first) == std::string_view("udp") ? "chassis" : "central");

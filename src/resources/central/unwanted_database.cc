@@ -2,6 +2,7 @@
 
 #include "model/step_role.h"
 #include "resources/central/central.h"
+#include "resources/provider/provider.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
 
@@ -39,6 +40,7 @@ class UnwantedDatabase : public Resource {
       if (!survivors_.empty() || !context.placement.has(other->name, "chassis"))
         needs_.push_back(last(chassis_id(other->name), told));
       needs_.push_back(last(client_id(other->name), told));
+      if (database == Database::northbound) needs_.push_back(last(provider_id(other->name), told));
     }
     if (before) needs_.push_back(last(*before, "RAFT allows one membership change at a time"));
     for (const std::string& address : members.strangers)

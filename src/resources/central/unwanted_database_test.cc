@@ -150,7 +150,8 @@ TEST(UnwantedDatabase, the_southbound_goes_after_the_northbound_and_stops_the_wh
 TEST(UnwantedDatabase, those_that_stay_are_there_and_known_to_everybody_first) {
   EXPECT_EQ(three().needs(kNb),
             "database/n1/nb\nnorthd/n1\ndatabase/n2/nb\nnorthd/n2\nlistener/nb\nelection-timer/nb\nnorthd/"
-            "n3\nchassis/n1\nclient/n1\nchassis/n2\nclient/n2\nchassis/n3\nclient/n3\n");
+            "n3\nchassis/n1\nclient/n1\nprovider/n1\nchassis/n2\nclient/n2\nprovider/n2\nchassis/n3\nclient/"
+            "n3\nprovider/n3\n");
 }
 
 TEST(UnwantedDatabase, one_member_leaves_after_the_other) {

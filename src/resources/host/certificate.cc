@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/address.h"
 #include "base/text.h"
 #include "base/time_span.h"
 #include "model/silence.h"
@@ -15,6 +16,7 @@
 #include "resources/host/certificate.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/provider/provider.h"
 #include "resources/steps.h"
 
 // Kind `certificate/<node>/<daemon>`: one leaf for each daemon, its key made on the node.
@@ -46,7 +48,14 @@ pki::CertificateShape shape_of(const Desired& desired, const NodeSpec& node, con
   std::ranges::sort(shape.dns_names);
   shape.ip_addresses = {node.address};
   shape.usages = {pki::Usage::client};
-  if (daemon == kNorthboundName || daemon == kSouthboundName)
+  if (const std::string& host = desired.provider.host; daemon == kProviderName && !host.empty()) {
+    const std::optional<IpAddress> address = IpAddress::parse(host);
+    std::vector<std::string>& names = address ? shape.ip_addresses : shape.dns_names;
+    if (const std::string name = address ? address->text : host; std::ranges::count(names, name) == 0)
+      names.push_back(name);
+    std::ranges::sort(names);
+  }
+  if (daemon == kNorthboundName || daemon == kSouthboundName || daemon == kProviderName)
     shape.usages = {pki::Usage::server, pki::Usage::client};
   shape.lifetime_days = desired.ca.leaf_lifetime_days;
   if (const ClientSpec* client = find_client(desired, daemon)) {
@@ -99,6 +108,8 @@ class CertificateResource : public Resource {
         {packages_id(host()), "generating the key needs openssl"},
         {authority_id(cluster_), "the CA signs the certificate"},
         {trust_id(host()), "a daemon loads the trusted CA together with its certificate"}};
+    if (daemon_ == kProviderName)
+      needs.push_back({provider_user_id(host()), "the provider's user owns the key"});
     // Whoever it is shown to has to know its authority.
     if (authority_->is_new_to_some())
       needs.push_back({trust_id(kCluster), "every node must trust the new CA first"});
@@ -205,7 +216,8 @@ class UnwantedCertificate : public Resource {
             {database_id(host(), Database::southbound), reason},
             {northd_id(host()), reason},
             {chassis_id(host()), reason},
-            {client_id(host()), reason}};
+            {client_id(host()), reason},
+            {provider_id(host()), reason}};
   }
   Observation observe(const Facts& facts) const override {
     if (daemon_.starts_with(kClientPrefix)) return State{{"certificate", daemon_}};  // found by its folder
@@ -232,6 +244,7 @@ std::map<std::string, std::string> daemons_of(const Context& context, const Node
   if (context.placement.has(node.name, "chassis")) owners[kControllerName] = "root";
   if (context.placement.has(node.name, "central") || node.client)
     owners[kClientName] = node.client.value_or("root");
+  if (runs_provider(context.desired, context.placement, node.name)) owners[kProviderName] = kProviderName;
   for (const std::string& client : clients_on(context.desired, node.name))
     owners[client] = find_client(context.desired, client)->user;
   return owners;
@@ -248,6 +261,9 @@ std::vector<pki::CertificateShape> possible_certificates(const Desired& desired)
     if (central) holders.insert(holders.end(), {kNorthboundName, kSouthboundName, kNorthdName});
     if (central || node->client) holders.emplace_back(kClientName);
     if (node->auto_services || node->has("chassis")) holders.emplace_back(kControllerName);
+    if (std::ranges::count(desired.provider.nodes, node->name) > 0 ||
+        (central && std::ranges::count(desired.provider.nodes, kCentralNodes) > 0))
+      holders.emplace_back(kProviderName);
     for (const std::string& holder : holders)
       if (!node->certs.contains(holder)) shapes.push_back(shape_of(desired, *node, holder));
   }

@@ -12,6 +12,7 @@
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
+#include "resources/provider/provider.h"
 #include "resources/steps.h"
 
 // Kind `mark/<node>`: the file that says of which deployment a host is.
@@ -99,6 +100,7 @@ class UnwantedMark : public Resource {
     return {{trust_id(host()), reason},
             {packages_id(host()), reason},
             {openvswitch_id(host()), reason},
+            {provider_user_id(host()), reason},
             {vrf_id(host()), reason}};
   }
   Observation observe(const Facts& facts) const override {

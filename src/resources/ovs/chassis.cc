@@ -1,5 +1,6 @@
 #include "base/address.h"
 #include "base/text.h"
+#include "pki/certificate.h"
 #include "resources/central/firewall.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
@@ -71,6 +72,12 @@ class Chassis : public Resource {
     const bool of_others = !foreign_centrals_.empty();
     if (of_others || !external_id(context.facts, kCentralsKey).empty())
       keys_[kCentralsKey] = of_others ? kOfOthers : "";
+    if (const auto own = node.certs.find(kControllerName);
+        own != node.certs.end() && !own->second.ca_cert.empty()) {
+      own_ = own->second;
+      if (!authority_in(context)->rotates())
+        trusted_ = pki::bundle(authority_in(context)->pem, context.desired.ca.anchors);
+    }
     card_ = wanted_card(context.facts);
     const std::string before = external_id(context.facts, "ovn-remote");
     moves_ = !before.empty() && context.is_at_a_node(before) != foreign_centrals_.empty();
@@ -94,6 +101,7 @@ class Chassis : public Resource {
     probes.push_back({host(), UnitLook{kHostUnit}});
     probes.push_back({host(), open_vswitch_look()});
     probes.push_back({host(), CardLook{}});
+    if (!own_.ca_cert.empty()) probes.push_back({host(), FileLook{own_.ca_cert}});
     foreign_centrals_.add_probes(host(), probes);
     if (foreign_centrals_.empty())
       probes.insert(probes.end(), {{kCluster, chassis_look()}, {kCluster, chassis_private_look()}});
@@ -121,6 +129,9 @@ class Chassis : public Resource {
     if (auto why = facts.unknown(host(), CardLook{})) return Unknown{*why};
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kHostUnit}))
       state[kHostUnit] = unit->active_state;
+    if (auto why = facts.unknown(host(), FileLook{own_.ca_cert}); why && !own_.ca_cert.empty())
+      return Unknown{*why};
+    if (!daemon_.drained && runs_with_own_files(facts)) state[daemon_.arguments_path()] = daemon_.arguments;
     bool told = false;
     if (const ovsdb::Value* external_ids = switch_external_ids(facts, host())) {
       for (const auto& [key, value] : keys_)
@@ -215,6 +226,18 @@ class Chassis : public Resource {
   }
 
  private:
+  /// The files that it runs with have the same content as those that it gets at its next start.
+  bool runs_with_own_files(const Facts& facts) const {
+    const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kControllerUnit});
+    const auto* ca = own_.ca_cert.empty() ? nullptr : facts.seen<FileSeen>(host(), FileLook{own_.ca_cert});
+    const auto has = [&](const std::string& argument) {
+      return std::ranges::count(unit->command_line, argument) > 0;
+    };
+    return unit && ca && !trusted_.empty() && has("--private-key=" + own_.key) &&
+           has("--certificate=" + own_.certificate) && has("--ca-cert=" + own_.ca_cert) &&
+           pki::has_same_certificates(pki::normalised(ca->content), trusted_);
+  }
+
   /// Its exit takes its rows out of the southbound (ovn-controller(8), exit), by which its peers and the
   /// other chassis of its gateways know. What it was told stays.
   void add_drain(const Change& change, const Facts& facts, std::vector<Step>& steps) const {
@@ -273,6 +296,8 @@ class Chassis : public Resource {
 
   Places places_;
   Daemon daemon_;
+  OwnCertificateSpec own_;
+  std::string trusted_;  ///< with `own_`, the CAs that it must trust; "" during a rotation
   ChassisRegistered registered_;
   CentralsOfOthers foreign_centrals_;
   bool moves_ = false;               ///< from the centrals of others to ours, or the other way

@@ -12,6 +12,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "serve/api/query.h"
+#include "serve/curl.h"
 #include "serve/identity/secrets.h"
 #include "transport/process.h"
 
@@ -19,17 +20,6 @@ namespace kiln::serve {
 namespace {
 
 constexpr std::chrono::seconds kRememberedFor{10};
-
-/// A line of curl's configuration. Secrets go there, because other users can read a command line.
-std::string curl_option(const char* name, const std::string& value) {
-  std::string line = std::string(name) + " = \"";
-  for (const char c : value)
-    if (c == '\n' || c == '\r')
-      line += c == '\n' ? "\\n" : "\\r";
-    else
-      line += c == '"' || c == '\\' ? std::string{'\\', c} : std::string{c};
-  return line + "\"\n";
-}
 
 std::string form_field(const char* name, const std::string& value) {
   return curl_option("data", std::string(name) + '=' + percent_encoded(value));

@@ -13,6 +13,7 @@
 #include "model/bgp.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/dhcp.h"
+#include "serve/networking/migration.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/security_groups.h"
 
@@ -58,7 +59,8 @@ class PortRows {
     }
     TextMap options;
     if (const std::string& host = text(doc_, "binding:host_id"); !host.empty())
-      options["requested-chassis"] = host;
+      options["requested-chassis"] =
+          requested_chassis(store_.row(catalog::logical_switch_port(), port_.row), host);
     // The other MAC addresses are only destinations; alone in `port_security`, they would allow every IP
     // address.
     RowSpec security(catalog::logical_switch_port());

@@ -15,6 +15,11 @@ bool is_read_often(Type type) {
          type == Type::signing_key;
 }
 
+bool is_released(const ovsdb::Row& port) {
+  const std::string* const chassis = ovsdb::column(port, "options").find("requested-chassis");
+  return chassis != nullptr && chassis->contains(',') && ovsdb::column(port, "up").as_bool() != true;
+}
+
 }  // namespace
 Store::Store(const Settings& settings)
     : RowStore({&catalog::logical_switch(), &catalog::logical_switch_port(), &catalog::logical_router(),
@@ -83,6 +88,7 @@ void Store::reset(const ovsdb::Schema& schema) {
   entries_.clear();
   index_.clear();
   counts_.clear();
+  released_.clear();
   addresses_.clear();
   declared_subnets_.clear();
 }
@@ -129,6 +135,9 @@ void Store::index(Type type, const Uuid& uuid) {
         if (!text(value).empty()) entry.keys.push_back(key_of(type, attribute.name, text(value)));
   for (const Key& key : entry.keys) index_.emplace(key, uuid);
   ++*entry.count;
+  if (object->origin == Origin::api && type == Type::port &&
+      is_released(*row(catalog::logical_switch_port(), uuid)))
+    released_.insert(uuid);
   if (object->origin == Origin::api && is_read_often(type))
     entry.object = std::make_unique<const Object>(std::move(*object));
   else if (object->origin == Origin::api && type == Type::port && object->id() == uuid.text())
@@ -141,6 +150,7 @@ void Store::forget(const Uuid& uuid) {
   if (entry.empty()) return;
   for (const Key& key : entry.mapped().keys) index_.erase({key, uuid});
   --*entry.mapped().count;
+  released_.erase(uuid);
 }
 
 void Store::index_declared_subnets(const Uuid& network) {

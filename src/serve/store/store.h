@@ -59,6 +59,8 @@ class Store : public rows::RowStore {
   /// Null unless the row is a port of the API whose id is this UUID.
   const PortText* port_text(const Uuid& uuid) const;
 
+  /// The ports of the API that several chassis may bind, and that the first of those has released.
+  const std::set<Uuid>& released_ports() const { return released_; }
   const AddressIndex& addresses() const { return addresses_; }
   /// Null unless the switch is in the configuration.
   const DeclaredNetwork* declared(const Uuid& network) const;
@@ -89,6 +91,7 @@ class Store : public rows::RowStore {
   std::set<std::pair<Key, Uuid>> index_;
   std::map<std::pair<Type, std::string>, std::size_t> counts_;
   std::map<Uuid, std::pair<std::string, Json>> expected_;
+  std::set<Uuid> released_;
   AddressIndex addresses_{*this};
   std::map<Uuid, Json> declared_subnets_;  ///< these have no row
 };

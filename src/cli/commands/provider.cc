@@ -1,0 +1,258 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/quote.h"
+#include "cli/commands/commands.h"
+#include "cli/option_values.h"
+#include "cli/session.h"
+#include "cli/toml_text.h"
+#include "engine/credentials/secret_source.h"
+#include "resources/provider/provider.h"
+#include "resources/resources.h"
+#include "serve/ovirt_engine.h"
+
+namespace kiln::cli {
+namespace {
+
+template <std::string ProviderArguments::* kMember>
+std::string take_provider_text(Arguments& arguments, const std::string& value) {
+  arguments.provider.*kMember = value;
+  return value.empty() ? "the value is empty" : "";
+}
+
+std::string take_engine_password(Arguments& arguments, const std::string& value) {
+  InitAnswers scratch;
+  if (!take_passphrase(scratch, value).empty()) return kGiveReference;
+  arguments.provider.engine_password = SecretReference::parse(value);
+  return "";
+}
+
+/// What a client needs.
+struct ProviderAccess {
+  std::string host;
+  std::string scheme;
+  std::string ca_cert;  ///< "" if kiln does not know the CA
+  const ProviderUser* user = nullptr;
+
+  std::string url(int port) const {
+    return fmt::format("{}://{}:{}", scheme, host.contains(':') ? '[' + host + ']' : host, port);
+  }
+  std::string project() const { return user->project.empty() ? user->name : user->project; }
+};
+
+/// It asks the hosts only if the configuration leaves open which nodes are central.
+Result<std::string> provider_node_address(const RunInput& desired, const Arguments& arguments, World& world,
+                                          Screen& screen) {
+  resources::Placement placement = resources::widest(desired);
+  if (std::ranges::count(desired.provider.nodes, kCentralNodes) > 0 &&
+      std::cmp_greater(placement.centrals.size(), desired.central.count)) {
+    Session session(desired, world, arguments, screen);
+    std::vector<std::string> problems;
+    placement = resources::place(
+        desired,
+        engine::observe(desired, resources::probes_of(desired, {}), session.seams(), session.limits()),
+        problems);
+    screen.progress().clear_for_result();
+  }
+  for (const NodeSpec* node : desired.nodes_in_file_order())
+    if (resources::runs_provider(desired, placement, node->name))
+      return resources::provider_look(desired.provider, *node).address;
+  return fail(ErrorCode::precondition, "no node runs the provider: check `nodes` in [provider]");
+}
+
+Result<const ProviderUser*> chosen_user(const ProviderSpec& provider, const std::string& name) {
+  if (provider.auth != "password") return nullptr;
+  if (!name.empty() && !provider.users.contains(name))
+    return fail(ErrorCode::precondition, "there is no [provider.users." + as_key(name) + ']');
+  if (provider.users.empty())
+    return fail(ErrorCode::precondition, "the configuration has no [provider.users.NAME]");
+  const auto chosen = std::ranges::find_if(provider.users, [&](const auto& user) {
+    return name.empty() ? user.second.role == "admin" : user.first == name;
+  });
+  return &(chosen == provider.users.end() ? provider.users.begin() : chosen)->second;
+}
+
+Result<ProviderAccess> provider_access(const RunInput& desired, const Arguments& arguments, World& world,
+                                       Screen& screen) {
+  const ProviderSpec& provider = desired.provider;
+  const bool is_deployed = !provider.nodes.empty();
+  ProviderAccess access{
+      .host = provider.host,
+      .scheme = is_deployed || !provider.certificate.empty() ? "https" : "http",
+      .ca_cert = is_deployed && provider.certificate.empty() ? desired.ca.dir + "/ca.pem" : ""};
+  KILN_TRY_ASSIGN(access.user, chosen_user(provider, arguments.provider.user));
+  if (access.host.empty() && is_deployed) {
+    KILN_TRY_ASSIGN(access.host, provider_node_address(desired, arguments, world, screen));
+  }
+  if (access.host.empty()) access.host = provider.listen.front();
+  if (access.host == "0.0.0.0" || access.host == "::") access.host = "localhost";
+  return access;
+}
+
+/// A word of the shell that reads the secret.
+std::string shell_reference(const SecretReference& secret) {
+  if (secret.source == SecretReference::Source::environment)
+    return "\"$(printenv " + quote(secret.value) + ")\"";
+  return (secret.source == SecretReference::Source::file ? "\"$(cat -- " : "\"$(sh -c ") +
+         quote(secret.value) + ")\"";
+}
+
+Result<std::string> client_settings(const Desired& desired, const ProviderAccess& access,
+                                    const Arguments& arguments, const World& world) {
+  const ProviderSpec& provider = desired.provider;
+  std::vector<std::pair<std::string, std::string>> auth;
+  std::vector<std::pair<std::string, std::string>> others{{"region_name", provider.region}};
+  if (!access.ca_cert.empty()) others.emplace_back("cacert", access.ca_cert);
+  if (provider.auth == "none") {
+    auth = {{"endpoint", access.url(provider.port)}};
+    others.emplace_back("auth_type", "none");
+  } else {
+    auth = {{"auth_url", access.url(provider.identity_port) + "/v3"},
+            {"user_domain_name", "Default"},
+            {"project_domain_name", "Default"}};
+    const std::string name = access.user != nullptr            ? access.user->name
+                             : arguments.provider.user.empty() ? provider.sso.user
+                                                               : arguments.provider.user;
+    if (!name.empty()) auth.emplace_back("username", name);
+    auth.emplace_back("project_name", access.user != nullptr ? access.project() : "tenant");
+  }
+  const bool has_reference = access.user != nullptr && !access.user->password.value.empty();
+  if (arguments.show_password && has_reference) {
+    KILN_TRY_ASSIGN(
+        const Secret password,
+        engine::read_secret(access.user->password, "the password of user " + access.user->name, world.files));
+    auth.emplace_back("password", password.reveal());
+  }
+  std::string text;
+  if (arguments.clouds_yaml) {
+    text = "clouds:\n  " + cli::quoted(desired.cluster.name) + ":\n    auth:\n";
+    for (const auto& [key, value] : auth) text += "      " + key + ": " + cli::quoted(value) + '\n';
+    for (const auto& [key, value] : others) text += "    " + key + ": " + cli::quoted(value) + '\n';
+    return text + (provider.auth == "none" || (arguments.show_password && has_reference)
+                       ? ""
+                       : "# The password is not included.\n");
+  }
+  auth.insert(auth.end(), others.begin(), others.end());
+  for (auto& [key, value] : auth) {
+    std::ranges::transform(key, key.begin(),
+                           [](char c) { return c == '_' ? c : static_cast<char>(c - 'a' + 'A'); });
+    text += "export OS_" + key + '=' + quote(value) + '\n';
+  }
+  if (!has_reference && provider.auth != "none")
+    text += "# Also set OS_PASSWORD, and OS_USERNAME if it is missing.\n";
+  if (has_reference && !arguments.show_password)
+    text += "export OS_PASSWORD=" + shell_reference(access.user->password) + '\n';
+  return text;
+}
+
+Result<std::string> register_with_engine(const Desired& desired, const ProviderAccess& access,
+                                         const ProviderArguments& given, const World& world) {
+  const ProviderSpec& provider = desired.provider;
+  if (access.host == "localhost" || access.host.starts_with("127.") || access.host == "::1")
+    if (provider.host.empty())
+      return fail(ErrorCode::precondition,
+                  "set `host` in [provider] to the name by which the engine reaches the provider");
+  serve::OvirtEngine engine{
+      .url = given.engine, .ca_cert = given.engine_ca, .user = given.engine_user, .password = {}};
+  while (engine.url.ends_with('/')) engine.url.pop_back();
+  if (engine.url.ends_with("/api")) engine.url.resize(engine.url.size() - 4);
+  KILN_TRY_ASSIGN(engine.password,
+                  engine::read_secret(given.engine_password, "the password for the engine", world.files));
+  serve::ProviderRegistration registration{
+      .name = given.name,
+      .url = access.url(provider.port),
+      .authentication_url = access.url(provider.identity_port) + "/v2.0/",
+      .user = "",
+      .password = {},
+      .project = ""};
+  if (provider.auth == "ovirt-sso") {
+    registration.user = engine.user;
+    registration.password = Secret(std::string(engine.password.reveal()));
+  } else if (access.user != nullptr) {
+    if (access.user->password.value.empty())
+      return fail(ErrorCode::precondition,
+                  "user " + access.user->name +
+                      " has only a `password-hash`: choose a user with a `password` with --user");
+    registration.user = access.user->name;
+    registration.project = access.project();
+    KILN_TRY_ASSIGN(
+        registration.password,
+        engine::read_secret(access.user->password, "the password of user " + registration.user, world.files));
+  }
+  KILN_TRY_ASSIGN(const bool is_new, serve::register_provider(engine, registration));
+  std::string text = fmt::format("{} the provider `{}` at {}\n", is_new ? "registered" : "updated",
+                                 given.name, registration.url);
+  if (provider.compat != "ovirt") text += "The engine expects compat = \"ovirt\" in [provider].\n";
+  if (access.scheme != "https") return text;
+  return text + fmt::format(
+                    "\nUnless the engine trusts the provider's CA already, copy {} to the engine's host as "
+                    "kiln-ca.pem, and run there:\n"
+                    "  keytool -importcert -noprompt -alias {} -file kiln-ca.pem -keystore "
+                    "/var/lib/ovirt-engine/external_truststore -storepass changeit\n",
+                    access.ca_cert.empty() ? "its certificate" : access.ca_cert, quote(given.name));
+}
+
+ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& screen) {
+  const ProviderArguments& given = arguments.provider;
+  const bool registers = arguments.word == "register";
+  const char* const wrong = !given.engine.starts_with("https://")
+                                ? "--engine must be a URL such as https://HOST/ovirt-engine"
+                            : given.engine_user.empty()           ? "--engine-user is missing"
+                            : given.engine_password.value.empty() ? "--engine-password is missing"
+                                                                  : nullptr;
+  if (registers && wrong != nullptr) {
+    screen.error(wrong, "see `kiln provider --help`");
+    return ExitCode::usage;
+  }
+  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  if (!wanted) return ExitCode::invalid;
+  const Result<ProviderAccess> access = provider_access(wanted->desired, arguments, world, screen);
+  const Result<std::string> text = !access     ? std::unexpected(access.error())
+                                   : registers ? register_with_engine(wanted->desired, *access, given, world)
+                                               : client_settings(wanted->desired, *access, arguments, world);
+  if (!text) {
+    screen.error(text.error().text(), "");
+    return text.error().code() == ErrorCode::precondition ? ExitCode::invalid : ExitCode::failed;
+  }
+  screen.result(*text);
+  return ExitCode::done;
+}
+
+}  // namespace
+
+CommandSpec provider_command() {
+  return {.name = "provider",
+          .group = CommandGroup::set_up,
+          .summary = "connect clients or an oVirt engine to the network provider",
+          .detail =
+              "`env` prints the OS_* variables for OpenStack clients. They read the password from where the "
+              "configuration does.\n\n"
+              "`register` adds the provider to an oVirt engine, or updates the one with that name. It needs "
+              "curl.",
+          .example = "kiln provider env --user admin",
+          .takes_file = true,
+          .options = {{"--user", "NAME", "the user of the provider (default: the first admin)", nullptr,
+                       take_provider_text<&ProviderArguments::user>},
+                      {"--clouds-yaml", "", "env: print a clouds.yaml instead", &Arguments::clouds_yaml},
+                      {"--show-password", "", "env: include the password itself", &Arguments::show_password},
+                      {"--engine", "URL", "register: the engine, such as https://HOST/ovirt-engine", nullptr,
+                       take_provider_text<&ProviderArguments::engine>},
+                      {"--engine-user", "USER", "register: an administrator, such as admin@ovirt@internalsso",
+                       nullptr, take_provider_text<&ProviderArguments::engine_user>},
+                      {"--engine-password", "REF",
+                       "register: where to read that password: env:NAME, file:PATH or command:COMMAND",
+                       nullptr, take_engine_password},
+                      {"--engine-ca", "FILE", "register: the engine's CA (default: the system's CAs)",
+                       nullptr, take_provider_text<&ProviderArguments::engine_ca>},
+                      {"--name", "NAME", "register: the provider's name in the engine (default: kiln)",
+                       nullptr, take_provider_text<&ProviderArguments::name>}},
+          .verbs = "env|register",
+          .run = run_provider_command};
+}
+
+}  // namespace kiln::cli

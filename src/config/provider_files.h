@@ -1,0 +1,21 @@
+#pragma once
+
+#include <string>
+
+#include "model/spec.h"
+
+/// The network provider's part of a configuration, as text.
+
+namespace kiln::config {
+
+/// The keys of [provider] that differ from their defaults, one on each line.
+std::string provider_toml(ProviderSpec provider);
+
+inline constexpr int kProviderNetworksFormat = 1;
+/// JSON with what the provider must know about the configuration's switches and physical networks.
+std::string provider_networks(const Desired& desired);
+
+/// What `kiln apply` writes to the provider's nodes.
+ProviderFiles provider_files(const Desired& desired);
+
+}  // namespace kiln::config

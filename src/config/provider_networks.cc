@@ -1,0 +1,108 @@
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
+#include <variant>
+#include <vector>
+
+#include "base/address.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/checks/topology.h"
+#include "config/provider_files.h"
+#include "config/sugar/subnet_options.h"
+#include "config/sugar/wiring.h"
+
+namespace kiln::config {
+namespace {
+
+std::string cidr_text(const Prefix& network) {
+  return network.address.text() + '/' + std::to_string(network.length);
+}
+
+std::set<Ip> declared_service_addresses(const Desired& desired) {
+  std::set<Ip> addresses = nat_addresses(desired);
+  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) {
+    for (const auto& [vip, backends] : std::get<TextMap>(balancer.at("vips")))
+      if (const auto endpoint = Endpoint::parse(vip)) addresses.insert(valid_ip(endpoint->address.text));
+    for (const auto& [backend, mapping] : std::get<TextMap>(balancer.at("ip-port-mappings")))
+      if (const auto source = read_backend_mapping(mapping).source) addresses.insert(valid_ip(source->text));
+  }
+  return addresses;
+}
+
+std::optional<Ip> declared_gateway(const Wiring& wiring, const RowSpec& on, const Prefix& network) {
+  std::vector<std::string> candidates = on.texts("gateway");
+  for (const RowSpec* port : wiring.router_ports_on(on.name))
+    candidates.insert(candidates.end(), port->texts("networks").begin(), port->texts("networks").end());
+  for (const std::string& candidate : candidates)
+    if (const Ip ip = valid_prefix(candidate).address; network.contains(ip)) return ip;
+  return std::nullopt;
+}
+
+/// The set that `subnet` generates, or else one that a port of the switch uses.
+const RowSpec* declared_dhcp(const Desired& desired, const RowSpec& on, const Prefix& network) {
+  const RowKind& kind = catalog::dhcp_options();
+  if (const RowSpec* set = desired.find(kind, on.name + '.' + as_key_part(network.text()))) return set;
+  for (const RowSpec* port : desired.rows_in(on, catalog::logical_switch_port()))
+    if (const RowSpec* set =
+            desired.find(kind, port->text(network.address.v6 ? "dhcpv6-options" : "dhcpv4-options"));
+        set != nullptr && valid_prefix(set->text("cidr")) == network)
+      return set;
+  return nullptr;
+}
+
+nlohmann::json declared_subnet(const RowSpec& on, const Prefix& network, const std::optional<Ip>& gateway,
+                               bool has_dhcp) {
+  nlohmann::json pools = nlohmann::json::array();
+  for (const std::string& range : on.texts("pool"))
+    if (const std::vector<std::string> ends = split(range, '-'); network.contains(valid_ip(ends.front())))
+      pools.push_back({{"start", ends.front()}, {"end", ends.back()}});
+  const nlohmann::json mode = network.address.v6 && !on.texts("subnet").empty()
+                                  ? nlohmann::json(on.text("ipv6-mode"))
+                                  : nlohmann::json();
+  return {{"name", on.name},
+          {"cidr", cidr_text(network)},
+          {"ip_version", network.address.v6 ? 6 : 4},
+          {"gateway_ip", gateway ? nlohmann::json(gateway->text()) : nlohmann::json()},
+          {"allocation_pools", pools},
+          {"enable_dhcp", has_dhcp},
+          {"ipv6_address_mode", mode},
+          {"ipv6_ra_mode", mode}};
+}
+
+}  // namespace
+
+std::string provider_networks(const Desired& desired) {
+  using Json = nlohmann::json;
+  Json physnets = Json::object();
+  for (const NodeSpec* node : desired.nodes_in_file_order())
+    for (const auto& [name, bridge] : node->bridges)
+      if (!bridge.physnet.empty() && node->stays()) physnets[bridge.physnet].push_back(node->name);
+  const Wiring wiring(desired);
+  const std::set<Ip> services = declared_service_addresses(desired);
+  const auto mark_of = [&](const RowSpec& row) {
+    return owner_mark(desired.cluster.name, {row.kind->name, row.key()});
+  };
+  Json networks = Json::object();
+  for (const auto& [name, on] : desired.rows_of(catalog::logical_switch())) {
+    Json& declared = networks[mark_of(on)];
+    declared["shared"] = std::ranges::count(desired.provider.shared_networks, name) > 0;
+    declared["external"] = std::ranges::count(desired.provider.external_networks, name) > 0;
+    declared["mtu"] =
+        std::get<std::optional<int>>(on.at("mtu")).value_or(on.text("physnet").empty() ? kOverlayMtu : 1500);
+    for (const Prefix& network : wiring.subnets_of(on)) {
+      const RowSpec* dhcp = declared_dhcp(desired, on, network);
+      declared["subnets"].push_back(
+          declared_subnet(on, network, declared_gateway(wiring, on, network), dhcp != nullptr));
+      if (dhcp != nullptr) declared["dhcp_marks"][cidr_text(network)] = mark_of(*dhcp);
+      for (auto ip = services.lower_bound(network.address); ip != services.end() && network.contains(*ip);
+           ++ip)
+        declared["reserved"].push_back(ip->text());
+    }
+  }
+  return Json{{"format", kProviderNetworksFormat}, {"networks", networks}, {"physnets", physnets}}.dump(1) +
+         '\n';
+}
+
+}  // namespace kiln::config

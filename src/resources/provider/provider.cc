@@ -1,0 +1,220 @@
+#include "resources/provider/provider.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "pki/digest.h"
+#include "resources/central/firewall.h"
+#include "resources/context.h"
+#include "resources/daemon.h"
+#include "resources/kinds.h"
+#include "resources/paths.h"
+#include "resources/provider/files.h"
+#include "resources/steps.h"
+
+// Kind `provider/<node>`: `kiln serve` as a unit. The nodes are updated in turn.
+
+namespace kiln::resources {
+namespace {
+
+constexpr const char* kProgramAttribute = "program";
+constexpr const char* kProcessAttribute = "process";
+constexpr const char* kOvirtProviderUnit = "ovirt-provider-ovn.service";
+
+bool is_provider_healthy(const Context& context, const NodeSpec& node) {
+  const auto seen = provider_on(context.facts, node.name, provider_look(context.desired.provider, node));
+  return seen && seen->is_healthy();
+}
+
+class ProviderResource : public Resource {
+ public:
+  /// `earlier` is the node whose provider restarts before this one, or "". `is_last_healthy`: no other
+  /// provider answers.
+  ProviderResource(const Context& context, const NodeSpec& node, const HostName& earlier,
+                   bool is_last_healthy)
+      : Resource(provider_id(node.name), node.name, context.desired.provider.places.at("nodes")),
+        look_(provider_look(context.desired.provider, node)),
+        texts_(provider_texts(context, node)),
+        secrets_(context.desired.provider.files.secrets),
+        needs_(context.needs_of_members(Database::northbound,
+                                        "the provider's configuration lists every member")) {
+    for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
+    for (const char* firewall : {"firewall", "firewalld"})
+      needs_.push_back({{firewall, node.name}, "the firewall must admit the provider's clients", true});
+    needs_.push_back({listener_id(Database::northbound), "the database must accept TLS connections first"});
+    needs_.push_back({provider_user_id(node.name), "the provider runs as its own user"});
+    needs_.push_back({certificate_id(node.name, kProviderName), "the provider needs its certificate"});
+    // One that works keeps its files until the earlier one has shown that the new ones work.
+    if (!earlier.empty())
+      needs_.push_back({.resource = provider_id(earlier),
+                        .reason = "a provider restarts only while another one answers",
+                        .order_only = !is_last_healthy,
+                        .step = is_provider_healthy(context, node) ? "" : "run"});
+  }
+
+  std::vector<Probe> probes() const override {
+    std::vector<Probe> probes{
+        {host(), look_}, {host(), UnitLook{kProviderUnit}}, {host(), UnitLook{kOvirtProviderUnit}}};
+    if (look_.program.empty()) probes.push_back({kController, ProgramLook{}});
+    for (const auto& [path, secret] : secrets_) probes.push_back({kController, secret_look(secret)});
+    return probes;
+  }
+  std::vector<Need> needs() const override { return needs_; }
+
+  std::optional<State> wanted() const override {
+    State state{{kProviderUnit, std::string("active")}, {kProcessAttribute, std::string("answers")}};
+    add_enabled(state, kProviderUnit);
+    add_file_wanted(state, kProgramAttribute);
+    for (const auto& [path, text] : texts_) add_file_wanted(state, path);
+    for (const auto& [path, secret] : secrets_) add_file_wanted(state, path);
+    return state;
+  }
+
+  Observation observe(const Facts& facts) const override {
+    for (const Probe& probe : probes())
+      if (auto why = facts.unknown(probe.host, probe.look);
+          why && !std::holds_alternative<SecretLook>(probe.look))
+        return Unknown{*why};
+    if (const auto* other = facts.seen<UnitSeen>(host(), UnitLook{kOvirtProviderUnit});
+        other != nullptr && other->active_state == "active")
+      return Foreign{"oVirt's provider runs on " + host() +
+                     ": run `systemctl disable --now ovirt-provider-ovn` there, then `kiln apply`"};
+    const ProviderSeen seen = seen_in(facts);
+    if (!seen.digests.contains(provider_configuration_path())) return Absent{};
+    State state;
+    if (auto why = add_enabled_seen(facts, host(), kProviderUnit, state)) return Unknown{*why};
+    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kProviderUnit}))
+      state[kProviderUnit] = unit->active_state;
+    state[kProcessAttribute] = std::string(!seen.answers()  ? "does not answer"
+                                           : seen.is_loaded ? "answers"
+                                                            : "runs with older files");
+    for (const auto& [path, digest] : seen.digests)
+      if (texts_.contains(path) || path.starts_with(std::string(kProviderDirectory) + "/secret-"))
+        state[path] = std::string(is_current(path, digest, facts) ? "current" : "differs");
+    state[kProgramAttribute] = std::string(program_actions(facts).empty() ? "current" : "differs");
+    return state;
+  }
+
+  Steps steps(const Change& change, const Facts& facts, Random& /*random*/) const override {
+    Step install = make_step(change, "install", "install the network provider");
+    for (const auto& [path, text] : texts_)
+      if (change.touches(path)) install.actions.emplace_back(WriteFile{path, text, 0644});
+    for (const auto& [path, secret] : secrets_) {
+      if (!change.touches(path)) continue;
+      if (auto why = facts.unknown(kController, secret_look(secret))) return hindered(Reason::unknown, *why);
+      install.actions.emplace_back(WriteSecret{path, secret.text(), kProviderName});
+    }
+    for (const AttributeChange& attribute : change.attributes)
+      if (!attribute.to && attribute.path.starts_with(kProviderDirectory))
+        install.actions.emplace_back(RemoveFile{attribute.path});
+    append(install.actions, program_actions(facts));
+    const bool restarts =
+        !install.actions.empty() || change.touches(kProviderUnit) || change.touches(kProcessAttribute);
+    Step run = make_step(change, "run",
+                         !restarts                     ? "enable the network provider"
+                         : change.verb == Verb::create ? "start the network provider"
+                                                       : "restart the network provider");
+    run.actions = {DaemonReload{}, UnitAction{kProviderUnit, UnitVerb::enable}};
+    if (restarts) run.actions.emplace_back(UnitAction{kProviderUnit, UnitVerb::restart});
+    run.gates.push_back({host(), ProviderAnswers{look_.address, look_.port}, kAgreement});
+    run.risk = restarts && change.verb != Verb::create ? Risk::control_plane : Risk::none;
+    std::vector<Step> steps;
+    add_step(steps, std::move(install));
+    add_step(steps, std::move(run));
+    return steps;
+  }
+
+ private:
+  static SecretLook secret_look(const SecretReference& secret) {
+    return {.reference = secret.text(), .is_for_bgp = false};
+  }
+  ProviderSeen seen_in(const Facts& facts) const {
+    return provider_on(facts, host(), look_).value_or(ProviderSeen{});
+  }
+
+  /// Someone who lacks a secret can still plan everything else.
+  bool is_current(const std::string& path, const std::string& digest, const Facts& facts) const {
+    if (texts_.contains(path)) return digest == pki::sha256(texts_.at(path));
+    const auto* secret =
+        secrets_.contains(path) ? facts.seen<TextSeen>(kController, secret_look(secrets_.at(path))) : nullptr;
+    return !digest.empty() && (secret == nullptr || secret->text == digest);
+  }
+
+  std::vector<Action> program_actions(const Facts& facts) const {
+    std::map<std::string, std::string> there = seen_in(facts).digests;
+    std::vector<Action> actions;
+    const auto* own = look_.program.empty() ? facts.seen<TextSeen>(kController, ProgramLook{}) : nullptr;
+    for (const std::string& line : split(own == nullptr ? "" : own->text, '\n')) {
+      const std::vector<std::string> words = split(line, ' ');
+      if (words.size() < 3) continue;
+      const std::string path = provider_program_path(words[1]);
+      if (const auto copy = there.extract(path); copy && copy.mapped() == words[0]) continue;
+      actions.emplace_back(CopyFile{path, line.substr(words[0].size() + words[1].size() + 2), words[0]});
+      if (words[1] == "ld.so") actions.emplace_back(SetMode{path, 0755, "root"});
+    }
+    for (const auto& [path, digest] : there)
+      if (path.starts_with(kProviderProgramDirectory)) actions.emplace_back(RemoveFile{path});
+    return actions;
+  }
+
+  ProviderLook look_;
+  std::map<std::string, std::string> texts_;
+  std::map<std::string, SecretReference> secrets_;
+  std::vector<Need> needs_;
+};
+
+class UnwantedProvider : public Resource {
+ public:
+  UnwantedProvider(const NodeSpec& node, const std::vector<const NodeSpec*>& others, bool one_is_healthy)
+      : Resource(provider_id(node.name), node.name, node.places.self) {
+    for (const NodeSpec* other : others)
+      needs_.push_back(
+          {provider_id(other->name), "the remaining providers must answer first", one_is_healthy});
+  }
+  std::vector<Probe> probes() const override { return marks_of_provider(host()); }
+  std::optional<State> wanted() const override { return std::nullopt; }
+  std::vector<Need> needs() const override { return needs_; }
+  Observation observe(const Facts& /*facts*/) const override {
+    return State{{provider_configuration_path(), std::string("there")}};
+  }
+
+  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
+    Step step = make_step(change, "remove", "stop and remove the network provider");
+    step.actions = {UnitAction{kProviderUnit, UnitVerb::disable}, UnitAction{kProviderUnit, UnitVerb::stop},
+                    RemoveFile{unit_path(kProviderUnit)}, DaemonReload{}, RemoveProviderFiles{}};
+    step.risk = Risk::control_plane;
+    return only(std::move(step));
+  }
+
+ private:
+  std::vector<Need> needs_;
+};
+
+}  // namespace
+
+std::vector<Probe> marks_of_provider(const HostName& node) {
+  return {{node, FileLook{provider_configuration_path()}}};
+}
+
+void make_providers(const Context& context, Resources& resources) {
+  std::vector<const NodeSpec*> nodes = context.desired.nodes_in_file_order();
+  std::erase_if(nodes, [&](const NodeSpec* node) {
+    return !runs_provider(context.desired, context.placement, node->name);
+  });
+  // One that is down goes first, so that the last one that answers is not restarted before it is back.
+  const std::size_t healthy = std::ranges::stable_partition(nodes, [&](const NodeSpec* node) {
+                                return !is_provider_healthy(context, *node);
+                              }).size();
+  for (std::size_t at = 0; at < nodes.size(); ++at)
+    resources.push_back(std::make_unique<ProviderResource>(
+        context, *nodes[at], at == 0 ? "" : nodes[at - 1]->name, healthy == 1 && at + 1 == nodes.size()));
+  for (const NodeSpec* node : context.desired.nodes_in_file_order())
+    if (std::ranges::count(nodes, node) == 0 &&
+        context.facts.seen(node->name, FileLook{provider_configuration_path()}))
+      resources.push_back(std::make_unique<UnwantedProvider>(*node, nodes, healthy > 0));
+}
+
+}  // namespace kiln::resources

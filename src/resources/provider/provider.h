@@ -1,0 +1,40 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "model/fact.h"
+#include "model/spec.h"
+#include "resources/placement.h"
+
+/// The network provider on the nodes.
+
+namespace kiln::resources {
+
+inline constexpr const char* kProviderUnit = "kiln-provider.service";
+
+inline ResourceId provider_id(const HostName& node) {
+  return {"provider", node};
+}
+inline ResourceId provider_user_id(const HostName& node) {
+  return {"provider-user", node};
+}
+
+bool runs_provider(const Desired& desired, const Placement& placement, const HostName& node);
+/// It asks the provider at an address on which it listens.
+ProviderLook provider_look(const ProviderSpec& provider, const NodeSpec& node);
+
+struct ProviderSeen {
+  std::map<std::string, std::string> digests;  ///< by path; "" if the file's mode is wrong
+  bool is_loaded = false;                      ///< the process was started with these files
+  std::string status;                          ///< of /healthz, or ""
+
+  bool answers() const { return !status.empty(); }
+  bool is_healthy() const { return status == "200"; }
+};
+/// Nothing if it is not known.
+std::optional<ProviderSeen> provider_on(const Facts& facts, const HostName& node, const ProviderLook& look);
+
+}  // namespace kiln::resources

@@ -1,0 +1,67 @@
+#include "serve/ovirt_engine.h"
+
+#include <chrono>
+#include <vector>
+
+#include "base/text.h"
+#include "serve/api/json.h"
+#include "serve/api/query.h"
+#include "serve/curl.h"
+#include "transport/process.h"
+
+namespace kiln::serve {
+namespace {
+
+Result<Json> ask_engine(const OvirtEngine& engine, const std::string& method, const std::string& path,
+                        const Json& body) {
+  std::vector<std::string> command{"curl",         "--disable", "--silent",   "--show-error", "--globoff",
+                                   "--proto",      "=https",    "--max-time", "60",           "--write-out",
+                                   "%{http_code}", "--config",  "-"};
+  std::string options = curl_option("url", engine.url + "/api/openstacknetworkproviders" + path) +
+                        curl_option("request", method) +
+                        curl_option("user", engine.user + ':' + engine.password.reveal());
+  for (const char* header : {"Version: 4", "Accept: application/json", "Content-Type: application/json"})
+    options += curl_option("header", header);
+  if (!engine.ca_cert.empty()) options += curl_option("cacert", engine.ca_cert);
+  if (!body.is_null()) options += curl_option("data-raw", to_text(body));
+  KILN_TRY_ASSIGN(const transport::Ended ended,
+                  transport::run_process(command, options, std::chrono::seconds(70)));
+  if (ended.exit_code != 0 || ended.output.size() < 3)
+    return fail(ErrorCode::unreachable,
+                "cannot reach the engine: " + ended.errors.substr(0, ended.errors.find('\n')));
+  const std::string status = ended.output.substr(ended.output.size() - 3);
+  Json answer = Json::parse(ended.output.substr(0, ended.output.size() - 3), nullptr, false);
+  if (status == "401")
+    return fail(ErrorCode::denied, "the engine rejects the user " + engine.user + " or its password");
+  if (status.starts_with('2') && answer.is_object()) return answer;
+  const std::string& detail = text(answer, "detail");
+  return fail(ErrorCode::failed,
+              "the engine answered with status " + status + ": " +
+                  (detail.empty() ? "check that the URL ends with /ovirt-engine" : detail));
+}
+
+}  // namespace
+
+Result<bool> register_provider(const OvirtEngine& engine, const ProviderRegistration& provider) {
+  Json body{{"name", provider.name},
+            {"url", provider.url},
+            {"type", "external"},
+            {"external_plugin_type", "OVIRT_PROVIDER_OVN"},
+            {"requires_authentication", !provider.user.empty()}};
+  if (!provider.user.empty())
+    body.update({{"authentication_url", provider.authentication_url},
+                 {"username", provider.user},
+                 {"password", provider.password.reveal()}});
+  if (!provider.project.empty()) body["tenant_name"] = provider.project;
+  KILN_TRY_ASSIGN(const Json listed, ask_engine(engine, "GET", "", {}));
+  for (const Json& known : member(listed, "openstack_network_provider"))
+    if (text(known, "name") == provider.name) {
+      KILN_TRY(ask_engine(engine, "PUT", '/' + percent_encoded(text(known, "id")), body));
+      return false;
+    }
+  body.update({{"auto_sync", true}, {"read_only", false}});
+  KILN_TRY(ask_engine(engine, "POST", "", body));
+  return true;
+}
+
+}  // namespace kiln::serve
