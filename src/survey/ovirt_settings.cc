@@ -36,7 +36,8 @@ std::string in_lower_case(std::string text) {
 
 Result<> OvirtSettings::read(const std::string& name, std::string text) {
   if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
-  // Python also accepts "KEY: VALUE".
+  // Python also accepts lines that end with CR, and "KEY: VALUE".
+  if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
   for (std::size_t at = 0; at < text.size(); at = std::min(text.find('\n', at), text.size()) + 1)
     if (const std::size_t sign = text.find_first_of("[=:\n", at);
         sign != std::string::npos && text[sign] == ':')

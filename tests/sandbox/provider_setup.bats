@@ -43,7 +43,7 @@ load provider
 @test "import reads the files of oVirt's provider in order, and leaves out its secret" {
   own_directory
   mkdir -p etc/conf.d
-  printf '[PROVIDER]\nneutron-port=9697\nprovider-host=first\n[DHCP]\ndhcp-lease-time=60\n' > etc/ovirt-provider-ovn.conf
+  printf '[PROVIDER]\rneutron-port: 9697\rprovider-host=first\r[DHCP]\rdhcp-lease-time=60\r' > etc/ovirt-provider-ovn.conf
   printf '%s\r\n' '# comment' '[PROVIDER]' 'provider-host = engine.example.net' '[AUTH]' 'auth-plugin=auth.plugins.ovirt:AuthorizationByUserName' \
     '[OVIRT]' 'ovirt-sso-client-secret=hunter2' '[NETWORK]' 'port-security-enabled-default=True' > etc/conf.d/10-setup.conf
   run -0 kiln import --from ovirt-provider --tree etc
