@@ -39,7 +39,20 @@ leader() {
     if on "$node" ovn-appctl -t /run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound | grep -qx 'Role: leader'; then echo "$node"; fi
   done
 }
-leads() { [ "$(leader)" = "$1" ] || { on "$(leader)" ovn-appctl -t /run/ovn/ovnnb_db.ctl cluster/failure-test transfer-leadership; false; }; }
+leads() { [ "$(leader)" = "$1" ]; }
+# A leader hands over to any member that it is connected to, so the third member is stopped meanwhile.
+make_leader() { # NODE
+  local now spare
+  eventually 60 eval '[ -n "$(leader)" ]'
+  now=$(leader)
+  [ "$now" != "$1" ] || return 0
+  spare=$(printf 'n%s\n' 1 2 3 | grep -vx -e "$1" -e "$now")
+  on "$spare" systemctl stop ovn-ovsdb-server-nb
+  on "$now" ovn-appctl -t /run/ovn/ovnnb_db.ctl cluster/failure-test transfer-leadership
+  eventually 60 leads "$1"
+  on "$spare" systemctl start ovn-ovsdb-server-nb
+  eventually 60 on "$spare" ovsdb-client --timeout=10 wait unix:/run/ovn/ovnnb_db.sock OVN_Northbound connected
+}
 value() { openstack "$@" -f value; }
 namespace_of() { # NODE
   local name inode
@@ -229,7 +242,7 @@ COMMANDS
 }
 
 @test "traffic and requests continue when the leader's node loses power" {
-  eventually 120 leads "$lead"
+  make_leader "$lead"
   OS_AUTH_URL=https://$(address "$other"):35357/v3
   ping_begins "$other" web 10.0.2.11
   lab kill "$lead"
