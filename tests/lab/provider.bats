@@ -23,6 +23,7 @@ gateway-nodes = ["$other", "$third"]
 region = "one"
 users.admin = { role = "admin", password = { env = "PROVIDER_PASSWORD" } }
 TOML
+  cp "$file" provider.toml
   PROVIDER_PASSWORD='a "secret" \ $word' deployed
 }
 teardown_file() { lab_teardown; }
@@ -30,7 +31,7 @@ setup() {
   the_file
   read -r lead other third <<< "$(xargs < roles)"
   export PROVIDER_PASSWORD='a "secret" \ $word' no_proxy='*'
-  eval "$(kiln provider env)"
+  eval "$(kiln provider env provider.toml)"
 }
 
 leader() {
@@ -254,11 +255,24 @@ COMMANDS
   eventually 180 mended
 }
 
-@test "without [provider], apply leaves nothing of it" {
-  cp base.toml "$file"
-  run -0 apply
+provider_is_gone() {
+  local node
   for node in "$lead" "$other"; do
     [ -z "$(on "$node" sh -c 'find /etc /usr/local/lib /run -maxdepth 4 -path "*kiln*provider*" 2> /dev/null; grep kiln-provider /etc/passwd /etc/group; true')" ]
   done
+}
+
+@test "without [provider], apply leaves nothing of it" {
+  cp base.toml "$file"
+  run -0 apply
+  provider_is_gone
   assert_converged
+}
+
+@test "destroy removes the provider too" {
+  cp provider.toml "$file"
+  run -0 apply
+  on "$lead" systemctl is-active kiln-provider
+  run -0 kiln destroy "$file" --name lab
+  provider_is_gone
 }
