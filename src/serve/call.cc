@@ -8,7 +8,7 @@
 namespace kiln::serve {
 
 bool Call::can_see(Type type, const Object& object) {
-  // Objects of others have no project, so only the configuration can open them to all.
+  // An object that the API does not manage has no project, so only the configuration can share it.
   const bool has_project = object.is_writable();
   if (caller.is_admin() || (has_project && caller.owns(object))) return true;
   if (type == Type::network) return flag(object.doc, "shared") || flag(object.doc, "router:external");

@@ -10,7 +10,7 @@
 
 namespace kiln::serve {
 
-/// Asks the single sign-on of an oVirt engine, through curl. Whoever it admits is an admin. Thread-safe.
+/// Asks the single sign-on of an oVirt engine, through curl. An accepted user is an admin. Thread-safe.
 class OvirtSso {
  public:
   OvirtSso(OvirtSsoSpec spec, Secret client_secret)

@@ -17,7 +17,7 @@
 namespace kiln::serve {
 namespace {
 
-/// On the network of another project, these would let a port take the traffic of others.
+/// On another project's network, these attributes would let a port take the traffic of other ports.
 Outcome<> check_guest(const Call& call, const Object& network, const Revision& port) {
   if (call.caller.owns(network)) return {};
   if (port.is_new() && !flag(network.doc, "shared"))

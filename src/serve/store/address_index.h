@@ -9,7 +9,7 @@
 
 namespace kiln::serve {
 
-/// The addresses that a switch port has, whoever manages it.
+/// The addresses of a managed or unmanaged switch port.
 struct PortAddresses {
   std::vector<Ip> ips;
   std::vector<Mac> macs;
