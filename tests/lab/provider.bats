@@ -208,7 +208,7 @@ COMMANDS
 
 @test "an update and a repair go one node at a time, and no request fails" {
   requests_begin
-  sed -i 's/^region = "one"/region = "two"/' "$file"
+  sed -i 's/^region = "one"/region = "two"/' "$file" provider.toml
   run -0 apply
   on "$other" sh -c 'echo other > /etc/kiln/provider/secret-user-admin; rm /usr/local/lib/kiln-provider/libz.so.1; systemctl stop kiln-provider'
   run ! kiln status
