@@ -273,6 +273,10 @@ provider_is_gone() {
   cp provider.toml "$file"
   run -0 apply
   on "$lead" systemctl is-active kiln-provider
+  # kiln does not delete a bridge with unmanaged ports.
+  for node in n1 n2 n3; do
+    on "$node" sh -ec 'for port in web db moving pinger outside; do ovs-vsctl --if-exists del-port "$port"; done'
+  done
   run -0 kiln destroy "$file" --name lab
   provider_is_gone
 }
