@@ -9,6 +9,7 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 KILN = os.environ.get("KILN", str(ROOT / "build/release/kiln"))
+PORTS_OF_A_SWITCH = 100
 TICK = os.sysconf("SC_CLK_TCK")
 
 
@@ -35,8 +36,11 @@ def lab(*words):
     return subprocess.run([str(ROOT / "lab/lab"), "--name", "bench", *words], check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
+def port_address(number: int) -> str:
+    mac = f"02:00:00:{number >> 16 & 255:02x}:{number >> 8 & 255:02x}:{number & 255:02x}"
+    return f"{mac} 10.{number >> 16 & 255}.{number >> 8 & 255}.{number & 255}"
+
+
 def port(number, switch="big"):
     """A logical switch port of the file, with an address of its own."""
-    mac = f"02:00:00:{number >> 16 & 255:02x}:{number >> 8 & 255:02x}:{number & 255:02x}"
-    address = f"10.{number >> 16 & 255}.{number >> 8 & 255}.{number & 255}"
-    return f'[switches.{switch}.ports.p{number}]\naddresses = ["{mac} {address}"]\n'
+    return f'[switches.{switch}.ports.p{number}]\naddresses = ["{port_address(number)}"]\n'
