@@ -27,6 +27,7 @@
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
+#include "resources/provider/provider.h"
 #include "resources/resources.h"
 
 namespace kiln::planner {
@@ -106,6 +107,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   for (std::string& warning : resources::warnings_of_certificates(context))
     plan.warnings.push_back(std::move(warning));
   for (const std::string& warning : resources::warnings_of_bgp(context)) plan.warnings.push_back(warning);
+  for (const std::string& warning : resources::warnings_of_provider(desired, facts))
+    plan.warnings.push_back(warning);
   if (desired.central.rbac_where_possible && !uses_rbac(context))
     plan.warnings.push_back("`rbac` is off: " +
                             resources::why_no_rbac(desired, context.placement.centrals, facts));

@@ -112,6 +112,8 @@ requests_end() {
   run ! on "$lead" runuser -u kiln -- cat /etc/kiln/provider/secret-user-admin
   run -1 grep -rF 'a "secret' apply.log state
   on "$lead" nft list table inet kiln | grep 'dport 9696 .* accept'
+  PROVIDER_PASSWORD='' run -0 kiln plan
+  shows "secret-user-admin of the network provider is neither compared nor changed"
   run -0 kiln status
   shows "$lead * provider"
   [ "$(kiln status --json | field nodes.2.binding_host_id)" = n3 ]

@@ -24,6 +24,10 @@ constexpr const char* kProgramAttribute = "program";
 constexpr const char* kProcessAttribute = "process";
 constexpr const char* kOvirtProviderUnit = "ovirt-provider-ovn.service";
 
+SecretLook secret_look(const SecretReference& secret) {
+  return {.reference = secret.text(), .is_for_bgp = false};
+}
+
 bool is_provider_healthy(const Context& context, const NodeSpec& node) {
   const auto seen = provider_on(context.facts, node.name, provider_look(context.desired.provider, node));
   return seen && seen->is_healthy();
@@ -128,9 +132,6 @@ class ProviderResource : public Resource {
   }
 
  private:
-  static SecretLook secret_look(const SecretReference& secret) {
-    return {.reference = secret.text(), .is_for_bgp = false};
-  }
   ProviderSeen seen_in(const Facts& facts) const {
     return provider_on(facts, host(), look_).value_or(ProviderSeen{});
   }
@@ -197,6 +198,16 @@ class UnwantedProvider : public Resource {
 
 std::vector<Probe> marks_of_provider(const HostName& node) {
   return {{node, FileLook{provider_configuration_path()}}};
+}
+
+std::set<std::string> warnings_of_provider(const Desired& desired, const Facts& facts) {
+  std::set<std::string> warnings;
+  for (const auto& [path, secret] : desired.provider.files.secrets) {
+    const Probe probe{.host = kController, .look = secret_look(secret)};
+    if (const auto why = facts.cause(probe.host, probe.look); why && facts.all().contains(probe))
+      warnings.insert(path + " of the network provider is neither compared nor changed: " + *why);
+  }
+  return warnings;
 }
 
 void make_providers(const Context& context, Resources& resources) {

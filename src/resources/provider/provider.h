@@ -37,4 +37,7 @@ struct ProviderSeen {
 /// Nothing if it is not known.
 std::optional<ProviderSeen> provider_on(const Facts& facts, const HostName& node, const ProviderLook& look);
 
+/// A warning for each secret that this machine cannot read, and that the plan therefore does not compare.
+std::set<std::string> warnings_of_provider(const Desired& desired, const Facts& facts);
+
 }  // namespace kiln::resources
