@@ -54,4 +54,9 @@ Number low_bits(int count);
 std::string to_bytes(Number value, int size);
 Number from_bytes(std::string_view bytes);
 
+/// The prefix with its length, also if it is a single address.
+inline std::string cidr_text(const Prefix& prefix) {
+  return prefix.address.text() + '/' + std::to_string(prefix.length);
+}
+
 }  // namespace kiln

@@ -16,10 +16,6 @@
 namespace kiln::config {
 namespace {
 
-std::string cidr_text(const Prefix& network) {
-  return network.address.text() + '/' + std::to_string(network.length);
-}
-
 std::set<Ip> declared_service_addresses(const Desired& desired) {
   std::set<Ip> addresses = nat_addresses(desired);
   for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) {

@@ -52,9 +52,4 @@ inline Prefix prefix_in(const Json& object, std::string_view key) {
   return Prefix::parse(text(object, key)).value_or(Prefix{});
 }
 
-/// Unlike Prefix::text(), it always has the length.
-inline std::string cidr_text(const Prefix& prefix) {
-  return prefix.address.text() + '/' + std::to_string(prefix.length);
-}
-
 }  // namespace kiln::serve
