@@ -20,12 +20,12 @@ constexpr bool dash_before(std::size_t byte) {
 
 std::string Uuid::text() const {
   constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  text.reserve(36);
+  std::string text(36, '-');
+  auto at = text.begin();
   for (std::size_t i = 0; i < bytes.size(); ++i) {
-    if (dash_before(i)) text += '-';
-    text += kDigits[bytes[i] >> 4];
-    text += kDigits[bytes[i] & 15];
+    if (dash_before(i)) ++at;
+    *at++ = kDigits[bytes[i] >> 4];
+    *at++ = kDigits[bytes[i] & 15];
   }
   return text;
 }

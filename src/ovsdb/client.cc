@@ -82,6 +82,18 @@ DatabaseStatus status_of(const Row& row) {
           .schema_version = schema_version_of(column(row, "schema").as_string().value_or(""))};
 }
 
+/// The first reply of a monitor.
+struct Monitored {
+  enum class Method { cond_since, cond, plain };
+  Method method;
+  Message reply;
+
+  Result<Snapshot> read(const Earlier& earlier, const Schema& schema) const {
+    if (method == Method::cond_since) return reply.read_since(earlier, schema);
+    return method == Method::cond ? reply.read_monitor_cond() : reply.read_monitor();
+  }
+};
+
 class RpcClient : public Client {
  public:
   explicit RpcClient(std::unique_ptr<Stream> stream) : rpc_(std::move(stream)) {}
@@ -114,9 +126,15 @@ class RpcClient : public Client {
     KILN_TRY_ASSIGN(const Schema schema, get_schema(database, deadline));
     const json requests = monitor_requests(columns, schema);
     const std::string id = "kiln-" + std::to_string(++monitors_);
-    KILN_TRY_ASSIGN(Snapshot snapshot,
-                    monitor(json::array({database, id, requests}), earlier, schema, deadline));
-    KILN_TRY(call("monitor_cancel", text_of_json(json::array({id})), deadline));
+    KILN_TRY_ASSIGN(const Monitored monitored,
+                    monitor(json::array({database, id, requests}), earlier, deadline));
+    // The server frees a large monitor while the rows are read here.
+    KILN_TRY_ASSIGN(const std::string cancel, rpc_.start("monitor_cancel", text_of_json(json::array({id}))));
+    const Result<> sent = rpc_.flush(deadline);
+    KILN_TRY_ASSIGN(Snapshot snapshot, monitored.read(earlier, schema));
+    KILN_TRY(sent);
+    KILN_TRY_ASSIGN(const Message canceled, rpc_.finish(cancel, deadline));
+    if (canceled.error()) return refused("monitor_cancel", *canceled.error());
     snapshot.lacking = lacking(columns, schema);
     return snapshot;
   }
@@ -188,18 +206,17 @@ class RpcClient : public Client {
   }
 
   /// By the best method that the server knows.
-  Result<Snapshot> monitor(const json& parameters, const Earlier& earlier, const Schema& schema,
-                           const Deadline& deadline) {
+  Result<Monitored> monitor(const json& parameters, const Earlier& earlier, const Deadline& deadline) {
     json since = parameters;
     since.push_back(earlier.transaction_id.empty() ? kNoTransaction : earlier.transaction_id);
-    KILN_TRY_ASSIGN(const Message first, rpc_.call("monitor_cond_since", text_of_json(since), deadline));
-    if (!first.error()) return first.read_since(earlier, schema);
+    KILN_TRY_ASSIGN(Message first, rpc_.call("monitor_cond_since", text_of_json(since), deadline));
+    if (!first.error()) return Monitored{Monitored::Method::cond_since, std::move(first)};
     if (!unknown_method(first)) return refused("monitor_cond_since", *first.error());
-    KILN_TRY_ASSIGN(const Message second, rpc_.call("monitor_cond", text_of_json(parameters), deadline));
-    if (!second.error()) return second.read_monitor_cond();
+    KILN_TRY_ASSIGN(Message second, rpc_.call("monitor_cond", text_of_json(parameters), deadline));
+    if (!second.error()) return Monitored{Monitored::Method::cond, std::move(second)};
     if (!unknown_method(second)) return refused("monitor_cond", *second.error());
-    KILN_TRY_ASSIGN(const Message third, call("monitor", text_of_json(parameters), deadline));
-    return third.read_monitor();
+    KILN_TRY_ASSIGN(Message third, call("monitor", text_of_json(parameters), deadline));
+    return Monitored{Monitored::Method::plain, std::move(third)};
   }
 
   Result<std::vector<OperationResult>> run(const std::string& database, const Transaction& transaction,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ovsdb/modify.h"
+#include "ovsdb/outline.h"
 
 namespace kiln::ovsdb {
 
@@ -14,7 +15,9 @@ namespace dom = simdjson::dom;
 /// It owns what the root refers to.
 struct Message::Document {
   dom::document parsed;
-  dom::element root;
+  dom::element root;  ///< with an outline, that of its envelope
+  std::string text;   ///< kept only for the outline
+  std::optional<Outline> outline;
 };
 
 namespace {
@@ -149,6 +152,33 @@ Result<Tables> read_updates(dom::element updates, std::initializer_list<const ch
   return tables;
 }
 
+/// `part` is part of a text with simdjson's padding. The result is valid until `parser` is used again.
+Result<dom::element> parse_part(dom::parser& parser, std::string_view part) {
+  dom::element element;
+  if (!get(parser.parse(part.data(), part.size(), false), element)) return expected("JSON");
+  return element;
+}
+
+/// Rows are created in the order of the table, so that a pass over them reads memory in order.
+Result<Tables> read_outlined_tables(const Outline& outline) {
+  dom::parser parser;
+  Tables tables;
+  for (auto [name, rows] : outline.tables) {
+    std::ranges::stable_sort(rows, {}, &Outline::Rows::value_type::first);
+    Table table;
+    for (const auto& [uuid, part] : rows) {
+      KILN_TRY_ASSIGN(const dom::element update, parse_part(parser, part));
+      dom::element content;
+      if (!get(update.at_key("initial"), content) && !get(update.at_key("insert"), content))
+        return expected("a row");
+      KILN_TRY_ASSIGN(Row row, read_row(content));
+      table.insert_or_assign(table.end(), uuid, std::move(row));
+    }
+    tables.insert_or_assign(name, std::move(table));
+  }
+  return tables;
+}
+
 /// {uuid: {"insert" | "modify" | "delete": …}}
 Result<Table> read_changed_table(Table table, dom::element updates,
                                  const std::map<std::string, ColumnSchema>& columns) {
@@ -271,11 +301,15 @@ Result<Schema> read_database_schema(dom::element root) {
 
 }  // namespace
 
-Result<Message> Message::parse(const std::string& text) {
+Result<Message> Message::parse(std::string text, std::size_t large) {
   auto document = std::make_unique<Document>();
+  document->text = std::move(text);
+  if (document->text.size() >= large) document->outline = outline_snapshot(document->text);
+  const std::string& whole = document->outline ? document->outline->envelope : document->text;
   dom::parser parser;  // its index and its copy of the text go before rows are made
-  if (parser.parse_into_document(document->parsed, text).get(document->root) != simdjson::SUCCESS)
+  if (parser.parse_into_document(document->parsed, whole).get(document->root) != simdjson::SUCCESS)
     return expected("JSON");
+  if (!document->outline) std::string().swap(document->text);
   if (!document->root.is_object()) return expected("a JSON-RPC message");
   return Message(std::move(document));
 }
@@ -306,7 +340,9 @@ Result<Snapshot> Message::read_since(const Earlier& earlier, const Schema& schem
     return expected("[found, last transaction, table updates]");
   if (bool found = false; !earlier.transaction_id.empty() && get(result.at(0), found) && found)
     return read_changes(result.at(2).value_unsafe(), last, earlier, schema);
-  KILN_TRY_ASSIGN(Tables tables, read_updates(result.at(2).value_unsafe(), {"initial", "insert"}));
+  KILN_TRY_ASSIGN(Tables tables, document_->outline
+                                     ? read_outlined_tables(*document_->outline)
+                                     : read_updates(result.at(2).value_unsafe(), {"initial", "insert"}));
   return Snapshot{std::move(tables), std::string(last)};
 }
 
@@ -316,6 +352,14 @@ Result<Updates> Message::read_first_updates() const {
     return expected("[found, last transaction, table updates]");
   KILN_TRY_ASSIGN(Updates updates, read_row_updates(document_->root.at_key("result")));
   updates.replaces_all = !found;
+  if (!document_->outline) return updates;
+  dom::parser parser;
+  for (const auto& [table, rows] : document_->outline->tables)
+    for (const auto& [uuid, part] : rows) {
+      KILN_TRY_ASSIGN(const dom::element update, parse_part(parser, part));
+      KILN_TRY_ASSIGN(RowUpdate read, read_row_update(table, uuid.text(), update));
+      updates.rows.push_back(std::move(read));
+    }
   return updates;
 }
 

@@ -9,7 +9,7 @@
 #include "ovsdb/client.h"
 #include "ovsdb/server_error.h"
 
-/// What an ovsdb-server sends, read with simdjson (included in reply.cc only). All of it is a pure function
+/// What an ovsdb-server sends, read with simdjson (in reply.cc and outline.cc). All of it is a pure function
 /// of the bytes; malformed says what was expected.
 
 namespace kiln::ovsdb {
@@ -17,8 +17,9 @@ namespace kiln::ovsdb {
 /// One message of the server, parsed once (RFC 7047, 4; JSON-RPC 1.0).
 class Message {
  public:
-  /// malformed unless it is a JSON object in UTF-8.
-  static Result<Message> parse(const std::string& text);
+  /// malformed unless it is a JSON object in UTF-8. The rows of a snapshot of `large` bytes or more are
+  /// parsed only when they are read.
+  static Result<Message> parse(std::string text, std::size_t large = std::size_t{1} << 18);
   Message(Message&& other) noexcept;
   Message& operator=(Message&& other) noexcept;
   ~Message();

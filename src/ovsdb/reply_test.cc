@@ -28,6 +28,28 @@ Message answer(const std::string& result) {
   return std::move(*message);
 }
 
+TEST(Message, reads_a_large_snapshot_row_by_row_with_the_same_result) {
+  const std::string rows =
+      R"({"A":{"00000000-0000-0000-0000-000000000002":{"initial":{"name":"}\"{"}} ,)"
+      R"("00000000-0000-0000-0000-000000000001":{"initial":{"n":["set",[1,2]]}}},"B":{}} )";
+  const std::string text = R"({"result":[false,"t",)" + rows + R"(],"id":7,"error":null})";
+  const auto by_row = Message::parse(text, 0);
+  ASSERT_EQ(problem(by_row), "none");
+  EXPECT_EQ(by_row->id(), "7");
+  const Snapshot snapshot = by_row->read_since().value();
+  EXPECT_EQ(snapshot.tables, Message::parse(text)->read_since().value().tables);
+  EXPECT_EQ(snapshot.tables.at("A").size(), 2U);
+  EXPECT_EQ(snapshot.last_transaction_id, "t");
+  EXPECT_EQ(by_row->read_first_updates().value().rows.size(), 2U);
+
+  std::string broken = text;
+  broken.replace(broken.find("[1,2]"), 5, "[1,x]");
+  EXPECT_EQ(problem(Message::parse(broken)), kPrefix + "JSON");
+  const auto lazy = Message::parse(broken, 0);
+  ASSERT_EQ(problem(lazy), "none");
+  EXPECT_EQ(problem(lazy->read_since()), kPrefix + "JSON");
+}
+
 TEST(Message, tells_answers_requests_and_notifications) {
   const auto request = Message::parse(R"({"method":"echo","params":["a"],"id":"echo"})");
   EXPECT_EQ(request->method(), "echo");

@@ -19,6 +19,13 @@ Result<std::string> Rpc::start(const std::string& method, const std::string& par
   return id;
 }
 
+Result<> Rpc::flush(const Deadline& deadline) {
+  if (!broken_ && !unsent_.empty())
+    if (const Result<> sent = send(std::exchange(unsent_, {}), deadline); !sent) broken_ = sent.error();
+  if (broken_) return std::unexpected(*broken_);
+  return {};
+}
+
 Result<Message> Rpc::finish(const std::string& id, const Deadline& deadline) {
   if (!broken_)
     if (const Result<> came = await(answers_[id], deadline); !came) broken_ = came.error();
@@ -48,9 +55,9 @@ Result<std::optional<Message>> Rpc::next_notification(Duration wait) {
 Result<> Rpc::listen(const Deadline& deadline) {
   constexpr Duration kEchoTimeout{5000};
   while (notifications_.empty()) {
-    KILN_TRY_ASSIGN(const std::optional<std::string> text, framing_.take(unread_));
+    KILN_TRY_ASSIGN(std::optional<std::string> text, framing_.take(unread_));
     if (text) {
-      KILN_TRY_ASSIGN(Message message, Message::parse(*text));
+      KILN_TRY_ASSIGN(Message message, Message::parse(std::move(*text)));
       KILN_TRY(handle(std::move(message), Deadline(kEchoTimeout)));
       continue;
     }
@@ -79,8 +86,8 @@ Result<> Rpc::send(const std::string& text, const Deadline& deadline) {
 
 Result<Message> Rpc::next_message(const Deadline& deadline) {
   for (;;) {
-    KILN_TRY_ASSIGN(const std::optional<std::string> text, framing_.take(unread_));
-    if (text) return Message::parse(*text);
+    KILN_TRY_ASSIGN(std::optional<std::string> text, framing_.take(unread_));
+    if (text) return Message::parse(std::move(*text));
     KILN_TRY_ASSIGN(unread_, stream_->read_some(deadline));
     bytes_read_ += unread_.size();
   }

@@ -30,6 +30,8 @@ class Rpc {
   /// call() in two halves, so that several requests can be under way. start() returns the request's id, and
   /// the next finish() sends it.
   Result<std::string> start(const std::string& method, const std::string& parameters);
+  /// Sends the started requests now, instead of with the next finish().
+  Result<> flush(const Deadline& deadline);
   Result<Message> finish(const std::string& id, const Deadline& deadline);
 
   /// From now on, notifications are kept for next_notification() instead of being dropped.

@@ -37,7 +37,8 @@ Value Value::strings(const std::vector<std::string>& atoms) {
 
 Value Value::strings(const std::map<std::string, std::string>& pairs) {
   Map map;
-  for (const auto& [key, text] : pairs) map.emplace(key, text);
+  map.reserve(pairs.size());
+  for (const auto& [key, text] : pairs) map.emplace_hint(map.end(), key, text);
   return map;
 }
 

@@ -89,7 +89,11 @@ void check_operation(const json& source) {
 
 void check_message(const std::string& text) {
   const auto message = Message::parse(text);
+  // A snapshot that is parsed row by row gives the same rows.
+  const auto by_row = Message::parse(text, 0);
+  const auto rows = by_row ? by_row->read_since() : std::unexpected(by_row.error());
   if (!message) return;
+  if (const auto whole = message->read_since()) KILN_ASSERT(rows && rows->tables == whole->tables);
   check_snapshot(message->read_since());
   check_snapshot(message->read_monitor_cond());
   check_snapshot(message->read_monitor());
