@@ -76,25 +76,30 @@ std::optional<std::string> normal_mac(std::string_view text) {
   if (text.size() != 17) return std::nullopt;
   std::string mac(text);
   for (std::size_t at = 0; at < mac.size(); ++at) {
-    const auto letter = static_cast<unsigned char>(mac[at]);
-    if (at % 3 == 2 ? letter != ':' : std::isxdigit(letter) == 0) return std::nullopt;
-    mac[at] = static_cast<char>(std::tolower(letter));
+    char& letter = mac[at];
+    if (letter >= 'A' && letter <= 'F') letter = static_cast<char>(letter - 'A' + 'a');
+    const bool is_digit = (letter >= '0' && letter <= '9') || (letter >= 'a' && letter <= 'f');
+    if (at % 3 == 2 ? letter != ':' : !is_digit) return std::nullopt;
   }
   return mac;
 }
 
 std::string normal_words(std::string_view text) {
-  std::vector<std::string> words;
-  for (const std::string& word : split(text, ' ')) {
+  std::string words;
+  words.reserve(text.size());
+  for (std::size_t start = 0; start < text.size();) {
+    const std::string_view word = text.substr(start, text.find(' ', start) - start);
+    start += word.size() + 1;
     if (word.empty()) continue;
+    if (!words.empty()) words += ' ';
     if (const auto mac = normal_mac(word))
-      words.push_back(*mac);
+      words += *mac;
     else if (const auto address = IpAddress::parse(word))
-      words.push_back(address->text);
+      words += address->text;
     else
-      words.push_back(word);
+      words += word;
   }
-  return join(words, " ");
+  return words;
 }
 
 std::vector<std::string> addresses_in(std::string_view endpoints) {

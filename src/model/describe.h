@@ -466,9 +466,9 @@ void describe(Visitor& visit, RowSpec& row) {
                 row.uplinks);
   for (const auto* keys : {&row.kind->keys, &row.kind->sugar})
     for (const RowKey& key : *keys) {
-      RowValue value = row.at(key.field.name);
+      RowValue value = row.at(key);
       std::visit([&](auto& member) { visit(key.field, member); }, value);
-      if (value != row.at(key.field.name)) row[key.field.name] = std::move(value);
+      if (value != row.at(key)) row[key.field.name] = std::move(value);
     }
   visit({.name = "protect",
          .doc = "If true, kiln does not delete this row, even if you remove it from the configuration. To "

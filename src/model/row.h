@@ -198,6 +198,12 @@ struct RowSpec {
   /// Good until another key is asked for so.
   RowValue& operator[](std::string_view key);
   const RowValue& at(std::string_view key) const;
+  /// The same without a search by name. `key` must be an element of the kind's `keys` or `sugar`.
+  const RowValue& at(const RowKey& key) const {
+    for (const auto& [of, value] : values)
+      if (of == &key) return value;
+    return key.otherwise;
+  }
 };
 
 /// The rows of a kind. Copies share them until one is changed.

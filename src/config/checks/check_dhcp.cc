@@ -168,6 +168,7 @@ void report_outside_cidr(const RowSpec& port, const RowSpec& set, bool v6, bool 
 /// Adds the names of the option sets that ports use for this IP version to `used`.
 void check_dhcp_clients(const Desired& desired, const std::map<std::string, IpInterface>& networks, bool v6,
                         std::set<std::string>& used, Diags& diags) {
+  if (networks.empty()) return;
   std::map<Span, DhcpClients> clients;
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
     const std::string& name = port.text(dhcp_key(v6));

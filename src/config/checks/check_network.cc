@@ -28,6 +28,28 @@ void check_addresses(const RowSpec& port, FirstUse& used, Diags& diags) {
     }
 }
 
+/// False if no two ports have the same name, and no two ports of a switch the same address. It compares
+/// hashes, which is much cheaper than keeping every address with its place.
+bool may_have_duplicates(const Rows& ports) {
+  const std::hash<std::string_view> hash;
+  std::vector<std::size_t> hashes;
+  for (const auto& [key, port] : ports) {
+    hashes.push_back(hash(port.row_name()));
+    const auto first = std::ssize(hashes);
+    const std::size_t of_switch = hash(port.parent);
+    for (const std::string_view address : port.texts("addresses"))
+      for (std::size_t start = 0; start < address.size();) {
+        const std::string_view word = address.substr(start, address.find(' ', start) - start);
+        start += word.size() + 1;
+        if (word.contains(':') || word.contains('.')) hashes.push_back(hash(word) ^ of_switch);
+      }
+    std::sort(hashes.begin() + first, hashes.end());
+    hashes.erase(std::unique(hashes.begin() + first, hashes.end()), hashes.end());
+  }
+  std::ranges::sort(hashes);
+  return std::ranges::adjacent_find(hashes) != hashes.end();
+}
+
 /// A thing has one name at a time, and one thing had it before.
 void check_moved(const RowSpec& thing, const std::string& name, const Span* still_there, FirstUse& used,
                  Diags& diags) {
@@ -71,6 +93,7 @@ void check_moves(const RowKind& kind, const Desired& desired, Diags& diags) {
 
 void check_network(const Desired& desired, Diags& diags) {
   for (const RowKind* kind : catalog::row_kinds()) check_moves(*kind, desired, diags);
+  if (!may_have_duplicates(desired.rows_of(catalog::logical_switch_port()))) return;
   FirstUse northbound_names;
   std::map<std::string, FirstUse> addresses;  // by switch
   // Inherited addresses repeat in every port, which could give millions of errors.

@@ -83,6 +83,8 @@ void check_required_keys(const RowSpec& port, Diags& diags) {
 
 void check_switch_ports(const Desired& desired, Diags& diags) {
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    // Each of these checks is about a key other than `addresses`.
+    if (port.values.size() == 1 && port.values.front().first->field.name == "addresses") continue;
     check_port_security(port, diags);
     check_type_options(port, diags);
     check_required_keys(port, diags);

@@ -17,11 +17,12 @@ void take_from_blocks(Rows& rows, Desired& desired) {
     for (auto& [kind, below] : row.blocks) {
       for (auto& [name, each] : below) each.parent = row.key();
       take_from_blocks(below, desired);
+      if (below.empty()) continue;
+      Rows& all = desired.rows[below.begin()->second.kind->name].change();
       while (!below.empty()) {
         auto each = below.extract(below.begin());
         each.key() = each.mapped().key();
-        Rows& all = desired.rows[each.mapped().kind->name].change();
-        all.insert(std::move(each));
+        all.insert(all.end(), std::move(each));
       }
     }
     row.blocks.clear();

@@ -159,9 +159,12 @@ Normal remote_address(std::string_view text) {
 /// Of IPv4, as a number.
 std::uint32_t number_of(const IpAddress& address) {
   std::uint32_t number = 0;
-  for (const std::string& octet : split(address.text, '.'))
-    number = number << 8 | static_cast<std::uint32_t>(std::stoul(octet));
-  return number;
+  std::uint32_t octet = 0;
+  for (const char c : address.text) {
+    if (c == '.') number = number << 8 | octet;
+    octet = c == '.' ? 0 : octet * 10 + static_cast<std::uint32_t>(c - '0');
+  }
+  return number << 8 | octet;
 }
 
 /// Not "any", multicast or broadcast.
@@ -250,9 +253,8 @@ std::string with_mac(const std::vector<std::string>& words) {
 
 /// ovn-nb(5): "router", "unknown", "dynamic [IP…]", "MAC dynamic", "MAC [IP…]".
 Normal port_address(std::string_view text) {
-  std::vector<std::string> words;
-  for (const std::string& word : split(text, ' '))
-    if (!word.empty()) words.push_back(word);
+  std::vector<std::string> words = split(text, ' ');
+  std::erase(words, "");
   if (words.empty()) return refuse(Format::port_address, "bad-address");
   if (words.size() == 1 && (words[0] == "router" || words[0] == "unknown")) return words[0];
   if (words[0] != "dynamic") {
@@ -275,7 +277,7 @@ Normal port_address(std::string_view text) {
       return refuse(Format::port_address, "bad-address",
                     fmt::format("{} is not the IP address of a host", in_backticks(words[i])),
                     address.error().help);
-    if (!listed.insert(*address).second)
+    if (words.size() > 2 && !listed.insert(*address).second)
       return refuse(Format::port_address, "bad-address", fmt::format("`{}` is listed twice", *address));
     words[i] = *address;
   }

@@ -293,8 +293,12 @@ bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<
       wrong_type(field, item, "an array of strings");
       continue;
     }
-    const auto text = text_of(field, item);
+    auto text = text_of(field, item);
     if (!text) continue;
+    if (!expanded && entry.value.items.size() == 1) {
+      texts.push_back(std::move(*text));
+      break;
+    }
     const std::string listed = once_in_a_list(field.format, *text);
     const auto [place, is_new] = first.emplace(listed, item.span);
     if (is_new || field.repeats)
@@ -477,7 +481,8 @@ void TableReader::finish() {
     Diag& diag = run_.diags.error("unknown-key", entry.key_span,
                                   fmt::format("unknown key {} in {}", in_backticks(entry.key), where()));
     diag.help = help_for_key(entry);
-    if (diag.help.empty()) diag.notes.push_back({.text = "valid keys: " + join(known_, ", "), .span = {}});
+    if (diag.help.empty())
+      diag.notes.push_back({.text = "valid keys: " + join({known_.begin(), known_.end()}, ", "), .span = {}});
   }
 }
 
@@ -527,7 +532,7 @@ std::string TableReader::help_for_key(const Entry& entry) const {
   };
   const auto is_set = [&](std::string_view path) { return has_dotted_key(table_, path); };
   if (std::string other = help_for(kind_, entry.key, value_of, is_set); !other.empty()) return other;
-  const auto near = near_names(entry.key, known_);
+  const auto near = near_names(entry.key, std::vector<std::string>(known_.begin(), known_.end()));
   if (!near.empty()) return help_for_similar(entry.key, near.front(), table_);
   // [workloads.web.prod]
   const bool of_dots = entry.value.is(Value::Type::table) && !entry.value.in_braces;
@@ -571,8 +576,11 @@ std::string TableReader::where() const {
 }
 
 std::string TableReader::join_path(const std::string& key, const std::string& name) const {
-  std::string path = path_.empty() ? as_key(key) : path_ + '.' + as_key(key);
-  if (!name.empty()) path += '.' + as_key(name);
+  std::string path;
+  path.reserve(path_.size() + key.size() + name.size() + 2);
+  if (!path_.empty()) (path += path_) += '.';
+  path += as_key(key);
+  if (!name.empty()) (path += '.') += as_key(name);
   return path;
 }
 

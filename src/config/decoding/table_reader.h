@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <functional>
 #include <set>
 #include <string>
@@ -181,7 +182,7 @@ class TableReader {
   Places* places_;
   std::string prefix_;
   std::string_view defaults_of_;  ///< "node": the table holds defaults of nodes
-  std::vector<std::string> known_;
+  boost::container::small_vector<std::string_view, 32> known_;
   std::function<std::vector<Field>()> fields_;  ///< of the table: asked only where a key is unknown
   std::vector<Inside> inside_;
 };

@@ -16,9 +16,10 @@ namespace kiln::config {
 namespace {
 
 bool has_shorthand_key(const RowSpec& row) {
-  return std::ranges::any_of(row.kind->sugar, [&](const RowKey& key) {
-    return key.field.name != "exclusive" && key.field.name != "partly-managed" &&
-           row.places.has(std::string(key.field.name));
+  return std::ranges::any_of(row.places.keys, [&](const auto& written) {
+    const std::string_view name = written.first;
+    return name != "exclusive" && name != "partly-managed" &&
+           std::ranges::any_of(row.kind->sugar, [&](const RowKey& key) { return key.field.name == name; });
   });
 }
 

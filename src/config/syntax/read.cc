@@ -18,6 +18,7 @@
 #include <sstream>
 #include <tuple>
 
+#include "config/syntax/chunks.h"
 #include "config/syntax/scan.h"
 #include "config/syntax/syntax_error.h"
 
@@ -26,11 +27,11 @@
 namespace kiln::config {
 namespace {
 
-Span span_of(const SharedText& file, const toml::source_region& region) {
+Span span_of(const SharedText& file, const toml::source_region& region, int lines_before = 0) {
   Span span{.file = file,
-            .line = static_cast<int>(region.begin.line),
+            .line = static_cast<int>(region.begin.line) + lines_before,
             .column = static_cast<int>(region.begin.column),
-            .end_line = static_cast<int>(region.end.line),
+            .end_line = static_cast<int>(region.end.line) + lines_before,
             .end_column = static_cast<int>(region.end.column)};
   if (std::tie(span.end_line, span.end_column) <= std::tie(span.line, span.column)) {
     span.end_line = span.line;
@@ -42,11 +43,11 @@ Span span_of(const SharedText& file, const toml::source_region& region) {
 /// toml++ nodes to values. Tables are emptied on the way, so that a large file is not there twice.
 class Converter {
  public:
-  explicit Converter(const std::string& file) : file_(file) {}
+  Converter(SharedText file, int lines_before) : file_(std::move(file)), lines_before_(lines_before) {}
 
   Value convert(toml::node& node) {
     Value value;
-    value.span = span_of(file_, node.source());
+    value.span = span_of(file_, node.source(), lines_before_);
     if (auto* table = node.as_table())
       add_entries(*table, value);
     else if (auto* array = node.as_array())
@@ -64,14 +65,15 @@ class Converter {
     std::vector<std::pair<const toml::key*, toml::node*>> in_order;
     in_order.reserve(table.size());
     for (auto&& [key, node] : table) in_order.emplace_back(&key, &node);
-    std::ranges::stable_sort(in_order, {}, [](const auto& entry) {
+    const auto position = [](const auto& entry) {
       const toml::source_position& begin = entry.first->source().begin;
       return std::pair(begin.line, begin.column);
-    });
+    };
+    if (!std::ranges::is_sorted(in_order, {}, position)) std::ranges::stable_sort(in_order, {}, position);
     value.entries.reserve(in_order.size());
     for (const auto& [key, node] : in_order)
       value.entries.push_back({.key = std::string(key->str()),
-                               .key_span = span_of(file_, key->source()),
+                               .key_span = span_of(file_, key->source(), lines_before_),
                                .value = convert(*node)});
     table.clear();
   }
@@ -105,6 +107,7 @@ class Converter {
   }
 
   const SharedText file_;
+  const int lines_before_;
 };
 
 /// The first value below `depth` levels, or null.
@@ -117,20 +120,13 @@ const Value* deeper_than(const Value& value, int depth) {
   return nullptr;
 }
 
-Value convert_root(const std::string& file, toml::table& table) {
-  Value root = Converter(file).convert(table);
+Value convert_root(const SharedText& file, toml::table& table, int lines_before = 0) {
+  Value root = Converter(file, lines_before).convert(table);
   root.span = {.file = file, .line = 1, .column = 1, .end_line = 1, .end_column = 1};
   return root;
 }
 
-}  // namespace
-
-std::optional<Value> read(const std::string& file, std::string_view text, Diags& diags) {
-  if (auto problem = scan(file, text)) {
-    point_above_secret(text, *problem);
-    diags.add(std::move(*problem));
-    return std::nullopt;
-  }
+std::optional<Value> parse_whole(const std::string& file, std::string_view text, Diags& diags) {
   toml::parse_result parsed = toml::parse(text);
   if (!parsed) {
     const toml::parse_error& error = parsed.error();
@@ -146,8 +142,35 @@ std::optional<Value> read(const std::string& file, std::string_view text, Diags&
     diags.add(std::move(problem));
     return std::nullopt;
   }
-  Value root = convert_root(file, parsed.table());
-  if (const Value* deep = deeper_than(root, kDeepestNesting)) {
+  return convert_root(file, parsed.table());
+}
+
+}  // namespace
+
+std::optional<Value> read_in_chunks(const std::string& file, std::string_view text, std::size_t size) {
+  const SharedText name = file;
+  std::vector<Value> tables;
+  for (const Chunk& chunk : split_at_headers(text, size)) {
+    toml::parse_result parsed = toml::parse(chunk.text);
+    if (!parsed) return std::nullopt;
+    tables.push_back(convert_root(name, parsed.table(), chunk.lines_before));
+  }
+  return join_chunks(std::move(tables));
+}
+
+std::optional<Value> read(const std::string& file, std::string_view text, Diags& diags) {
+  if (auto problem = scan(file, text)) {
+    point_above_secret(text, *problem);
+    diags.add(std::move(*problem));
+    return std::nullopt;
+  }
+  // The parser's tree of one chunk fits into the processor's cache.
+  constexpr std::size_t kChunkSize = 32 << 10;
+  std::optional<Value> root;
+  if (text.size() > 4 * kChunkSize) root = read_in_chunks(file, text, kChunkSize);
+  if (!root) root = parse_whole(file, text, diags);
+  if (!root) return std::nullopt;
+  if (const Value* deep = deeper_than(*root, kDeepestNesting)) {
     diags.error("nesting-too-deep", deep->span,
                 fmt::format("this value is nested more than {} levels deep", kDeepestNesting));
     return std::nullopt;

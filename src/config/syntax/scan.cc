@@ -43,7 +43,7 @@ class Scanner {
       if (state_ == State::code && code_point() >= 0x80) return not_ascii();
       if (column_ == 1 && state_ != State::string && text_.substr(at_).starts_with("<<<<<<< "))
         return merge_conflict();
-      step();
+      if (!skip_plain_characters()) step();
     }
     return std::nullopt;
   }
@@ -67,6 +67,19 @@ class Scanner {
   enum class State { code, comment, string };
 
   bool outside() const { return depth_ == 0 && state_ != State::string; }
+
+  /// Skips the characters here that cannot change the state. False if there is none.
+  bool skip_plain_characters() {
+    const auto is_plain = [&](char c) {
+      if (state_ != State::code) return c >= ' ' && c <= '~' && c != '"' && c != '\'' && c != '\\';
+      return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == ' ' || c == '-';
+    };
+    const std::string_view rest = text_.substr(at_);
+    const auto count = std::ranges::find_if_not(rest, is_plain) - rest.begin();
+    at_ += static_cast<std::size_t>(count);
+    column_ += static_cast<int>(count);
+    return count > 0;
+  }
 
   void step() {
     const char c = text_[at_];
