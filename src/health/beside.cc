@@ -1,6 +1,7 @@
 #include "health/beside.h"
 
 #include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <functional>
 #include <set>
 #include <span>
@@ -104,8 +105,6 @@ class Neighbours {
         ports_(rows_of(switch_ports_look())),
         acls_(rows_of(acls_look())),
         groups_(rows_of(port_groups_look())) {
-    for (const auto& [uuid, row] : switches_)
-      for (const Uuid& port : column(row, "ports").as_uuids()) switch_of_.emplace(port, uuid);
     find_acls();
   }
 
@@ -145,11 +144,18 @@ class Neighbours {
     return row != rows.end() && is_of(row->second, cluster_);
   }
 
+  std::optional<Uuid> switch_of(const Uuid& port) const {
+    if (switch_of_.empty())
+      for (const auto& [uuid, row] : switches_)
+        for (const Uuid& held : column(row, "ports").as_uuids()) switch_of_.emplace(held, uuid);
+    const auto on = switch_of_.find(port);
+    return on == switch_of_.end() ? std::nullopt : std::optional(on->second);
+  }
+
   /// The switch that the port is on, if that is kiln's.
   std::optional<Uuid> our_switch_of(const Uuid& port) const {
-    const auto on = switch_of_.find(port);
-    if (on == switch_of_.end() || !is_ours(switches_, on->second)) return std::nullopt;
-    return on->second;
+    const std::optional<Uuid> on = switch_of(port);
+    return on && is_ours(switches_, *on) ? on : std::nullopt;
   }
 
   bool holds_exclusively(const RowKind& kind, const ovsdb::Row& row) const {
@@ -167,7 +173,9 @@ class Neighbours {
     for (const auto& [uuid, row] : groups_) {
       std::set<Uuid> on;
       for (const Uuid& port : column(row, "ports").as_uuids())
-        if (const auto of = our_switch_of(port); of && is_ours(ports_, port)) on.insert(*of);
+        if (const auto of = switch_of(port);
+            of && !on.contains(*of) && is_ours(switches_, *of) && is_ours(ports_, port))
+          on.insert(*of);
       const Owner owner{"port group " + row_name(row), "Port_Group " + uuid.text(),
                         holds_exclusively(catalog::port_group(), row)};
       for (const Uuid& acl : column(row, "acls").as_uuids()) {
@@ -237,13 +245,13 @@ class Neighbours {
 
   void add_ports() {
     for (const auto& [uuid, row] : ports_) {
-      if (is_of(row, kApiOwner)) continue;
       if (is_of(row, cluster_)) {
         add_columns(row, kOfPorts);
         continue;
       }
-      const auto on = switch_of_.find(uuid);
-      const std::string where = on == switch_of_.end() ? "" : " on " + row_name(switches_.at(on->second));
+      if (is_of(row, kApiOwner)) continue;
+      const std::optional<Uuid> on = switch_of(uuid);
+      const std::string where = on ? " on " + row_name(switches_.at(*on)) : "";
       add("logical switch port", row_name(row) + where, our_switch_of(uuid).has_value());
     }
   }
@@ -324,8 +332,8 @@ class Neighbours {
   void judge_addresses() {
     Theirs theirs;
     for (const auto& [uuid, row] : ports_) {
-      const auto on = our_switch_of(uuid);
-      if (!on || is_of(row, cluster_)) continue;
+      const auto on = is_of(row, cluster_) ? std::nullopt : our_switch_of(uuid);
+      if (!on) continue;
       for (const std::string& address : words_of(row)) theirs.emplace(std::pair(*on, address), row_name(row));
     }
     judge_ports(theirs, [](const Uuid&, const std::string& port, const std::string& address) {
@@ -391,7 +399,8 @@ class Neighbours {
   const ovsdb::Table& acls_;
   const ovsdb::Table& groups_;
 
-  std::map<Uuid, Uuid> switch_of_;            ///< by port
+  mutable boost::unordered_flat_map<Uuid, Uuid, std::hash<Uuid>>
+      switch_of_;                             ///< by port; filled on first use
   std::map<Uuid, std::vector<Acl>> acls_of_;  ///< by switch
   std::map<Uuid, Owner> owner_of_acl_;
   std::vector<Beside> beside_;

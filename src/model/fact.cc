@@ -1,6 +1,9 @@
 #include "model/fact.h"
 
 #include <algorithm>
+#include <array>
+#include <cstring>
+#include <tuple>
 
 namespace kiln {
 
@@ -47,19 +50,49 @@ std::size_t RaftSeen::heard() const {
 
 RowsSeen::Indexed::Indexed(ovsdb::Table all, ovsdb::Lacking columns)
     : rows(std::move(all)), lacking(std::move(columns)) {
-  std::vector<Marks::value_type> marked;
-  std::vector<Names::value_type> named;
-  for (const auto& [uuid, row] : rows) {
-    if (const std::string* mark = column(row, "external_ids").find(kOwnerKey))
-      marked.emplace_back(*mark, uuid);
-    const ovsdb::Set& name = column(row, "name").atoms();
-    if (const auto* text = name.size() == 1 ? std::get_if<std::string>(&name.front()) : nullptr)
-      named.emplace_back(*text, uuid);
+  struct Marked {
+    std::array<char, 32> end{};  ///< of the mark, after what all marks share; spares most reads of the rows
+    std::string_view mark;
+    const ovsdb::Table::value_type* row = nullptr;
+  };
+  const std::string owner_key = kOwnerKey;
+  std::vector<Marked> marked;
+  marked.reserve(rows.size());
+  std::string_view shared;
+  for (const auto& row : rows)
+    if (const std::string* mark = column(row.second, "external_ids").find(owner_key)) {
+      shared = marked.empty() ? std::string_view(*mark)
+                              : std::string_view(shared.begin(), std::ranges::mismatch(shared, *mark).in1);
+      marked.push_back({.mark = *mark, .row = &row});
+    }
+  for (Marked& each : marked) each.mark.copy(each.end.data(), each.end.size(), shared.size());
+  std::ranges::sort(marked, [](const Marked& left, const Marked& right) {
+    const int order = std::memcmp(left.end.data(), right.end.data(), left.end.size());
+    return order != 0 ? order < 0
+                      : std::tie(left.mark, left.row->first) < std::tie(right.mark, right.row->first);
+  });
+  Marks::sequence_type sorted;
+  sorted.reserve(marked.size());
+  marked_rows.reserve(marked.size());
+  for (const Marked& each : marked) {
+    sorted.emplace_back(each.mark, each.row->first);
+    marked_rows.push_back(&each.row->second);
   }
-  std::ranges::sort(marked);
-  std::ranges::sort(named);
-  marks = Marks(boost::container::ordered_range, marked.begin(), marked.end());
-  names = Names(boost::container::ordered_range, named.begin(), named.end());
+  marks.adopt_sequence(boost::container::ordered_range, std::move(sorted));
+}
+
+const RowsSeen::Names& RowsSeen::names() const {
+  std::call_once(seen_->names_built, [&] {
+    std::vector<Names::value_type> named;
+    for (const auto& [uuid, row] : rows()) {
+      const ovsdb::Set& name = column(row, "name").atoms();
+      if (const auto* text = name.size() == 1 ? std::get_if<std::string>(&name.front()) : nullptr)
+        named.emplace_back(*text, uuid);
+    }
+    std::ranges::sort(named);
+    seen_->names = Names(boost::container::ordered_range, named.begin(), named.end());
+  });
+  return seen_->names;
 }
 
 RowsSeen::RowsSeen() : RowsSeen(ovsdb::Table()) {}

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -120,8 +121,10 @@ class RowsSeen {
   std::vector<Uuid> owned(const std::string& mark) const;
   /// Every mark in the table, with its rows, sorted.
   const Marks& marks() const { return seen_->marks; }
-  /// Rows by the `name` column, sorted.
-  const Names& names() const { return seen_->names; }
+  /// The row of each element of marks().
+  const std::vector<const ovsdb::Row*>& marked_rows() const { return seen_->marked_rows; }
+  /// Rows by the `name` column, sorted. The index is built on first use.
+  const Names& names() const;
   /// What the look asked for and no row can have.
   const ovsdb::Lacking& lacking() const { return seen_->lacking; }
   bool operator==(const RowsSeen& other) const { return seen_ == other.seen_ || rows() == other.rows(); }
@@ -135,7 +138,9 @@ class RowsSeen {
     ovsdb::Table rows;
     ovsdb::Lacking lacking;
     Marks marks;  ///< texts of the rows
-    Names names;
+    std::vector<const ovsdb::Row*> marked_rows;
+    mutable std::once_flag names_built;
+    mutable Names names;
   };
   std::shared_ptr<const Indexed> seen_;
 };

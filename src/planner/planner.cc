@@ -168,7 +168,8 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   std::vector<std::string> problems;
   const resources::Placement placement = resources::place(desired, facts, problems);
   // Every node's services are known; who is central stays central.
-  const resources::Resources resources = resources::make_resources(desired, placement, facts);
+  const resources::Resources resources =
+      resources::make_resources(desired, placement, facts, resources::UnchangedRowsAre::summarised);
   // Every wanted thing is a resource, and so is everything of ours that is no longer wanted.
   const resources::Context context(desired, placement, facts);
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);

@@ -29,6 +29,7 @@ struct Context {
   const Placement& placement;
   const Facts& facts;
   std::map<Database, Membership> memberships;  ///< of both clustered databases
+  UnchangedRowsAre unchanged_rows = UnchangedRowsAre::complete;
 
   std::string mark(const ResourceId& id) const { return owner_mark(desired.cluster.name, id); }
   const NodeSpec& node(const std::string& name) const { return desired.nodes.at(name); }

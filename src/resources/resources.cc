@@ -143,8 +143,10 @@ std::vector<Probe> probes_of_marks_on(const HostName& node) {
   return probes;
 }
 
-Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts) {
-  const Context context(desired, placement, facts);
+Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts,
+                         UnchangedRowsAre unchanged_rows) {
+  Context context(desired, placement, facts);
+  context.unchanged_rows = unchanged_rows;
   Resources resources;
   for (const Kind& kind : kinds()) kind.make(context, resources);
   return resources;
@@ -153,7 +155,7 @@ Resources make_resources(const RunInput& desired, const Placement& placement, co
 std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, const Placement& placement,
                                                        const Facts& facts) {
   std::map<HostName, std::set<std::string>> units;
-  for (const auto& resource : make_resources(desired, placement, facts)) {
+  for (const auto& resource : make_resources(desired, placement, facts, UnchangedRowsAre::summarised)) {
     if (resource->host() == kCluster) continue;
     for (const auto& [path, value] : resource->wanted().value_or(State{}))
       if (attribute_kind(path) == AttributeKind::unit_runs && value == AttributeValue("active"))

@@ -24,7 +24,8 @@ std::vector<Probe> probes_of_resources(const RunInput& desired);
 std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>& ids);
 
 /// Every wanted resource, and every resource of ours in the facts that is no longer wanted. In no order.
-Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts);
+Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts,
+                         UnchangedRowsAre unchanged_rows = UnchangedRowsAre::complete);
 
 /// Units that the file wants to run, by node: those of OVN, and kiln's own.
 std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, const Placement& placement,

@@ -54,7 +54,7 @@ struct FromColumn {
 }  // namespace
 
 ovsdb::Value column_value(const RowKey& key, const RowSpec& row) {
-  return key.derived ? key.derived(row) : std::visit(ToColumn{key}, row.at(key.field.name));
+  return key.derived ? key.derived(row) : std::visit(ToColumn{key}, row.at(key));
 }
 
 std::optional<AttributeValue> column_attribute(const RowKey& key, const ovsdb::Value& value) {
@@ -107,7 +107,7 @@ std::string missing_column(const RowSpec& row, const RowsSeen& rows) {
   if (lacks_table(rows)) return sentence(std::string("the table ") + row.kind->table, row.kind->since);
   for (const RowKey& key : row.kind->keys) {
     const bool is_there = std::ranges::find(lacking.columns, key.column) == lacking.columns.end();
-    if (is_there || row.at(key.field.name) == key.otherwise) continue;
+    if (is_there || row.at(key) == key.otherwise) continue;
     return sentence(std::string(row.kind->table) + '.' + key.column, key.since);
   }
   return "";

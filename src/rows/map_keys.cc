@@ -23,8 +23,7 @@ State wanted_keys(const RowSpec& spec) {
   State keys;
   for (const RowKey& map : spec.kind->keys)
     if (map.is_map())
-      for (const auto& [key, value] : std::get<TextMap>(spec.at(map.field.name)))
-        keys.emplace(path_of(map, key), value);
+      for (const auto& [key, value] : std::get<TextMap>(spec.at(map))) keys.emplace(path_of(map, key), value);
   return keys;
 }
 
@@ -44,7 +43,7 @@ State seen_keys(const RowSpec& spec, const ovsdb::Row& row) {
 }
 
 bool manages(const RowKey& key, const RowSpec& spec, const ovsdb::Row& row) {
-  return !key.opt_in || spec.at(key.field.name) != key.otherwise ||
+  return !key.opt_in || spec.at(key) != key.otherwise ||
          std::ranges::count(split(seen_note(row), ' '), key.column) > 0;
 }
 
@@ -52,10 +51,9 @@ std::string wanted_note(const RowSpec& spec) {
   std::vector<std::string> paths;
   for (const RowKey& map : spec.kind->keys)
     if (map.is_map() && !map.whole)
-      for (const auto& [key, value] : std::get<TextMap>(spec.at(map.field.name)))
-        paths.push_back(path_of(map, key));
+      for (const auto& [key, value] : std::get<TextMap>(spec.at(map))) paths.push_back(path_of(map, key));
   for (const RowKey& key : spec.kind->keys)
-    if (key.opt_in && spec.at(key.field.name) != key.otherwise) paths.emplace_back(key.column);
+    if (key.opt_in && spec.at(key) != key.otherwise) paths.emplace_back(key.column);
   return join(paths, " ");
 }
 

@@ -1,12 +1,15 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/assert.h"
@@ -18,6 +21,11 @@
 #include "model/plan.h"
 #include "model/row.h"
 #include "model/run_input.h"
+#include "planner/planner.h"
+#include "resources/context.h"
+#include "resources/nb/rows.h"
+#include "resources/resources.h"
+#include "resources/rows/rows.h"
 #include "support/lab.h"
 
 // The kill sweep and the seeded faults, over a configuration with every kind of row.
@@ -81,6 +89,78 @@ TEST(EveryRowSweep, AKillAnywhereLeadsToTheSameEnd) {
     EXPECT_GT(killed.kills, 0U) << story.name;
     EXPECT_THAT(killed.wrong, IsEmpty()) << story.name;
   }
+}
+
+/// Values to write into a column by hand. Some are of the wrong type, which must do no harm either.
+std::vector<ovsdb::Value> edits_of(const std::string& column, const ovsdb::Value& now) {
+  std::vector<ovsdb::Value> edits{
+      {}, "other", 7, false, true, Uuid{}, ovsdb::Value::string_map({{"a", "b"}})};
+  for (const auto& [key, value] : now.pairs()) {
+    ovsdb::Map changed = now.pairs();
+    changed[key] = std::string("other");
+    edits.emplace_back(changed);
+    changed.erase(key);
+    edits.emplace_back(changed);
+  }
+  if (column == "external_ids")
+    for (const char* key : {kProtectKey, kKeysKey, resources::kAllocatedKey}) {
+      ovsdb::Map changed = now.pairs();
+      changed[std::string(key)] = std::string("true");
+      edits.emplace_back(changed);
+    }
+  return edits;
+}
+
+/// The resources of one kind of row, and how many of them are summaries.
+std::pair<resources::Resources, std::size_t> rows_of(const RowKind& kind, const RunInput& desired,
+                                                     const Facts& facts,
+                                                     resources::UnchangedRowsAre unchanged) {
+  const resources::Placement placement = resources::widest(desired);
+  resources::Context context(desired, placement, facts);
+  context.unchanged_rows = unchanged;
+  resources::Resources made;
+  resources::make_rows(context, kind, made);
+  const auto summaries = std::ranges::count_if(made, [](const auto& one) { return one->probes().empty(); });
+  return {std::move(made), summaries};
+}
+
+std::multiset<std::string> needs_of(const resources::Resources& all) {
+  std::multiset<std::string> texts;
+  for (const auto& one : all)
+    for (const resources::Need& need : one->needs())
+      texts.insert(one->id().text() + need.resource.text() + need.reason + (need.order_only ? "!" : ""));
+  return texts;
+}
+
+TEST(EveryRowSweep, SummariesOfUnchangedRowsHideNoManualEdit) {
+  using enum resources::UnchangedRowsAre;
+  const RunInput desired = with_every_kind();
+  Lab lab(desired, FakeCluster(desired, 1));
+  lab.apply();
+  const Facts converged = lab.plan().facts;
+  std::size_t summaries = 0;
+  std::size_t drifts = 0;
+  for (const RowKind* kind : catalog::row_kinds()) {
+    const auto [summary, count] = rows_of(*kind, desired, converged, summarised);
+    summaries += count;
+    EXPECT_EQ(needs_of(summary), needs_of(rows_of(*kind, desired, converged, complete).first)) << kind->name;
+    const RowsSeen& seen = *resources::rows_seen(converged, *kind);
+    const RowsLook& look = resources::look_of(*kind);
+    Facts facts = converged;
+    for (const auto& [uuid, row] : seen.rows())
+      for (const std::string& name : look.columns)
+        for (const ovsdb::Value& edit : edits_of(name, column(row, name))) {
+          ovsdb::Table edited = seen.rows();
+          edited[uuid][name] = edit;
+          facts.set({.host = kCluster, .look = look}, Seen(RowsSeen(edited, seen.lacking())));
+          const auto expected = planner::diff(rows_of(*kind, desired, facts, complete).first, facts);
+          ASSERT_TRUE(planner::diff(rows_of(*kind, desired, facts, summarised).first, facts) == expected)
+              << kind->name << ", column " << name;
+          drifts += std::ranges::count(expected, Verb::update, &Change::verb) > 0 ? 1U : 0U;
+        }
+  }
+  EXPECT_GT(summaries, 20U);
+  EXPECT_GT(drifts, 500U);
 }
 
 TEST(EveryRowSweep, DeletionLeavesNothingBehind) {

@@ -476,7 +476,7 @@ std::unique_ptr<Workload> make_workload(const Context& context, const WorkloadSp
   if (port) {
     const OwnedRows& rows = rows_in(context, *port->kind);
     if (const auto row = rows.wanted.find(port->key()); row != rows.wanted.end())
-      elsewhere.port = row->second;
+      elsewhere.port.assign(row->second.begin(), row->second.end());
   }
   const std::map<std::string, std::string>& held = ports_in_use(context).out_of_reach;
   const bool is_here = silent.size() == 1 && silent.front().name == spec.node;

@@ -42,7 +42,7 @@ std::string newer_value_in(const Context& context, const RowSpec& spec) {
   for (const RowKey& key : spec.kind->keys)
     for (const NewerValue& newer : key.newer_values) {
       const std::string value(newer.value);
-      if (!uses_value(spec.at(key.field.name), value)) continue;
+      if (!uses_value(spec.at(key), value)) continue;
       const auto lacking =
           context.cached<LackingReleases>([&] { return find_lacking_releases(context.facts); });
       if (const auto found = lacking->schema_versions.find(newer.since);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <unordered_map>
 
 #include "resources/context.h"
 #include "resources/nb/rows.h"
@@ -88,6 +89,18 @@ class Owners {
   std::map<const RowSpec*, bool> may_take_another_;
 };
 
+bool has_moves(const Desired& desired, const RowKind& kind) {
+  return std::ranges::any_of(desired.rows_of(kind),
+                             [](const auto& row) { return !row.second.moved.empty(); }) ||
+         (kind.parent && has_moves(desired, kind.parent()));
+}
+
+bool has_own_name(const RowSpec& spec, const ovsdb::Row& row) {
+  const ovsdb::Set& name = column(row, spec.kind->name_column).atoms();
+  const auto* text = name.size() == 1 ? std::get_if<std::string>(&name.front()) : nullptr;
+  return text && *text == spec.row_name();
+}
+
 /// Whether the row is in the block of the file's parent, as far as the northbound tells.
 bool is_in_place(const Context& context, const RowSpec& spec, const Uuid& row) {
   if (!spec.kind->parent) return true;
@@ -115,16 +128,44 @@ OwnedRows owned_rows(const Context& context, const RowKind& kind) {
   std::ranges::sort(found.held);
   const RowsSeen* rows = rows_seen(context.facts, kind);
   if (!rows) return found;
-  Owners owners(context, kind, *rows);
+  const Rows& specs = context.desired.rows_of(kind);
+  // A row with the mark and the name of a spec belongs to it, unless `moved` or another spec may claim it.
+  const bool follows_names = kind.find_key("name") != nullptr;
+  const bool marks_decide =
+      !kind.unique_identity && (!follows_names || kind.unique_names) && !has_moves(context.desired, kind);
+  std::optional<Owners> owners;
+  bool has_copies = false;
+  const auto add = [&](const std::string& key, const Uuid& uuid) {
+    auto& uuids = found.wanted[key];
+    uuids.push_back(uuid);
+    has_copies = has_copies || uuids.size() > 1;
+  };
+  found.wanted.reserve(std::min(specs.size(), rows->marks().size()));
   const std::string prefix = context.mark({kind.name, ""});
+  auto spec = specs.begin();  // specs and marks are both sorted by key
   for (auto at = rows->marks().lower_bound(prefix);
        at != rows->marks().end() && at->first.starts_with(prefix); ++at) {
-    const std::string key(at->first.substr(prefix.size()));
-    if (const RowSpec* owner = owners.owner_of(key, rows->rows().at(at->second)))
-      found.wanted[owner->key()].push_back(at->second);
+    const std::string_view key = at->first.substr(prefix.size());
+    const ovsdb::Row& row = *rows->marked_rows()[rows->marks().index_of(at)];
+    while (spec != specs.end() && spec->first < key) ++spec;
+    const RowSpec* const marked = spec != specs.end() && spec->first == key ? &spec->second : nullptr;
+    if (marks_decide && marked && (!follows_names || has_own_name(*marked, row))) {
+      add(spec->first, at->second);
+      found.in_place.push_back({.spec = marked, .uuid = &at->second, .row = &row});
+      continue;
+    }
+    if (!owners) owners.emplace(context, kind, *rows);
+    const RowSpec* const owner = owners->owner_of(std::string(key), row);
+    if (owner)
+      add(owner->key(), at->second);
     else
       found.unwanted.emplace(key, at->second);
+    if (owner && owner == marked)
+      found.in_place.push_back({.spec = marked, .uuid = &at->second, .row = &row});
   }
+  if (has_copies)
+    std::erase_if(found.in_place,
+                  [&](const auto& one) { return found.wanted.at(one.spec->key()).size() > 1; });
   return found;
 }
 

@@ -1,9 +1,10 @@
 #pragma once
 
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -20,10 +21,18 @@ struct Context;
 
 /// The rows of a kind that have a mark of this deployment.
 struct OwnedRows {
-  std::unordered_map<std::string, std::vector<Uuid>>
+  /// The only row of a spec, which has the spec's own mark.
+  struct InPlace {
+    const RowSpec* spec = nullptr;
+    const Uuid* uuid = nullptr;
+    const ovsdb::Row* row = nullptr;
+  };
+
+  boost::unordered_flat_map<std::string, boost::container::small_vector<Uuid, 1>>
       wanted;                               ///< by key of the file; several: a mark was copied
   std::map<std::string, Uuid> unwanted;     ///< of none of the file; by the key in their mark
   std::vector<std::pair<Uuid, Uuid>> held;  ///< every row and a parent that has it, sorted
+  std::vector<InPlace> in_place;            ///< in the order of the specs
 
   std::vector<Uuid> holders_of(const Uuid& row) const;
 };

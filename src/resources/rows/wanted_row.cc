@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <bitset>
 #include <set>
+#include <span>
 
 #include "base/assert.h"
 #include "base/text.h"
@@ -16,6 +17,7 @@
 #include "resources/rows/references.h"
 #include "resources/rows/referrers.h"
 #include "resources/rows/rows.h"
+#include "resources/rows/unchanged_row.h"
 #include "resources/steps.h"
 #include "rows/columns.h"
 #include "rows/global_marks.h"
@@ -61,6 +63,18 @@ struct OfKind {
     }
   }
 
+  /// The spec and the UUID of a row's parent. Siblings are created one after the other.
+  const std::pair<const RowSpec*, Uuid>& parent_of(const Context& context, const RowSpec& spec) const {
+    if (spec.parent != last_parent_key) {
+      const RowSpec* on = context.desired.find(spec.kind->parent(), spec.parent);
+      last_parent = {on, on ? uuid_of(context, *on) : Uuid{}};
+      last_parent_key = spec.parent;
+    }
+    return last_parent;
+  }
+
+  mutable std::string last_parent_key;
+  mutable std::pair<const RowSpec*, Uuid> last_parent;
   SharedRows specs;
   std::string cluster;
   std::vector<Probe> probes;
@@ -81,10 +95,10 @@ class WantedRow : public Resource {
     const auto own = wanted.find(spec.key());
     copied_ = own != wanted.end() && own->second.size() > 1;
     for (const RowKey& key : kind_.keys)
-      if (key.refers_to && spec.at(key.field.name) != key.otherwise) refer(context, key);
+      if (key.refers_to && spec.at(key) != key.otherwise) refer(context, key);
     if (kind_.parent) {
-      const RowSpec* on = context.desired.find(kind_.parent(), spec.parent);
-      parent_ = on ? uuid_of(context, *on) : Uuid{};
+      const auto& [on, uuid] = common_->parent_of(context, spec);
+      parent_ = uuid;
       if (row_) find_place(context);
       if (kind_.required_by_parent && on && !row_of(context, *on)) own_rare().made_with_parent = true;
     }
@@ -120,16 +134,10 @@ class WantedRow : public Resource {
 
   std::vector<Need> needs() const override {
     std::vector<Need> needs = rare().named;
-    if (kind_.parent)
-      needs.push_back({{kind_.parent().name, spec_.parent}, kind_.needs_parent});
-    else
-      needs.push_back({listener_id(Database::northbound), "the northbound database must exist first"});
+    needs.push_back(need_of_container(spec_));
     for (const auto& [name, references] : rare().references)
       for (const auto& [uuid, key] : references.keys)
-        needs.push_back(
-            {.resource = {references.kind->name, key},
-             .reason = "the " + std::string(references.kind->called) + " that it refers to must exist first",
-             .order_only = references.there.contains(uuid)});
+        needs.push_back(need_of_reference(*references.kind, key, references.there.contains(uuid)));
     return needs;
   }
 
@@ -137,19 +145,18 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = own_name();
     for (const RowKey& key : kind_.keys) {
-      if (!is_compared(key)) continue;
+      if (!is_compared(key) || (!row_ && is_silent_default(key))) continue;
       if (key.refers_to)
-        rare().references.at(key.column).show(rows::names_in(spec_.at(key.field.name)), key.column, state);
+        rare().references.at(key.column).show(rows::names_in(spec_.at(key)), key.column, state);
       else if (const auto value = rows::column_attribute(key, rows::column_value(key, spec_)))
         state[key.column] = *value;
     }
     state.merge(rows::wanted_keys(spec_));
     if (notes_) state[kKeysKey] = rows::wanted_note(spec_);
     if (has_label()) state[kind_.label_column] = label();
-    state["protect"] = spec_.protect;
+    if (row_ || spec_.protect) state["protect"] = spec_.protect;
     if (row_ && is_exclusive(spec_)) state[kUnmanagedAcls] = std::set<std::string>();
     if (row_ && !spec_.allocated.empty()) state[kAllocatedKey] = spec_.allocated.text();
-    if (!row_) leave_out_defaults(state);
     if (row_ && !marked_) state[kOwnerKey] = own_mark();
     if (!rare().elsewhere.empty()) state[kind_.on] = spec_.parent;
     return state;
@@ -244,13 +251,9 @@ class WantedRow : public Resource {
   }
 
   /// What any new row has goes without saying.
-  void leave_out_defaults(State& state) const {
-    if (!spec_.protect) state.erase("protect");
-    for (const RowKey& key : kind_.keys) {
-      const bool tells =
-          std::ranges::find(kind_.telling, std::string_view(key.column)) != kind_.telling.end();
-      if (!tells && is_compared(key) && spec_.at(key.field.name) == key.otherwise) state.erase(key.column);
-    }
+  bool is_silent_default(const RowKey& key) const {
+    return spec_.at(key) == key.otherwise &&
+           std::ranges::count(kind_.telling, std::string_view(key.column)) == 0;
   }
 
   void find_ignored_keys(const ovsdb::Row& row) {
@@ -258,7 +261,7 @@ class WantedRow : public Resource {
     for (std::size_t at = 0; at < kind_.keys.size(); ++at) {
       const RowKey& key = kind_.keys[at];
       const bool has_no_references =
-          key.refers_to && spec_.at(key.field.name) == key.otherwise && column(row, key.column).empty();
+          key.refers_to && spec_.at(key) == key.otherwise && column(row, key.column).empty();
       const bool tells = std::ranges::count(kind_.telling, std::string_view(key.column)) > 0;
       ignored_[at] =
           (has_no_references && !tells) || spec_.empties(key.column) || !rows::manages(key, spec_, row);
@@ -297,7 +300,7 @@ class WantedRow : public Resource {
   void refer(const Context& context, const RowKey& key) {
     References& references = own_rare().references.at(key.column);
     const RowsSeen* rows = rows_seen(context.facts, *references.kind);
-    for (const std::string& each : rows::names_in(spec_.at(key.field.name)))
+    for (const std::string& each : rows::names_in(spec_.at(key)))
       if (const RowSpec* spec = context.desired.find(*references.kind, each)) {
         const Uuid uuid = uuid_of(context, *spec);
         references.keys.emplace(uuid, each);
@@ -387,8 +390,7 @@ class WantedRow : public Resource {
 
   /// A new row says nothing there: the schema may not have the column.
   bool is_unused(const RowKey& key) const {
-    return (key.since[0] != '\0' || key.is_map() || key.refers_to) &&
-           spec_.at(key.field.name) == key.otherwise;
+    return (key.since[0] != '\0' || key.is_map() || key.refers_to) && spec_.at(key) == key.otherwise;
   }
 
   ovsdb::Insert insertion(const Facts& facts) const {
@@ -485,8 +487,18 @@ void make_rows(const Context& context, const RowKind& kind, Resources& resources
   if (!manages_rows(context.desired, context.placement)) return;
   if (const Rows& specs = context.desired.rows_of(kind); !specs.empty()) {
     const auto common = std::make_shared<const OfKind>(context, kind);
-    for (const auto& [key, spec] : specs)
-      resources.push_back(std::make_unique<WantedRow>(context, spec, common));
+    UnchangedRows unchanged(context, kind);
+    std::span<const OwnedRows::InPlace> in_place;
+    if (context.unchanged_rows == UnchangedRowsAre::summarised) in_place = rows_in(context, kind).in_place;
+    for (const auto& [key, spec] : specs) {
+      std::unique_ptr<const Resource> resource;
+      if (!in_place.empty() && in_place.front().spec == &spec) {
+        resource = unchanged.summary_of(in_place.front());
+        in_place = in_place.subspan(1);
+      }
+      resources.push_back(resource ? std::move(resource)
+                                   : std::make_unique<WantedRow>(context, spec, common));
+    }
   }
   if (!kind.has_external_ids) add_stale_marks(context, kind, resources);
   const std::map<std::string, Uuid>& unwanted = rows_in(context, kind).unwanted;

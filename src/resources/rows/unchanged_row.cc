@@ -1,0 +1,169 @@
+#include "resources/rows/unchanged_row.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "resources/context.h"
+#include "resources/ids.h"
+#include "resources/nb/rows.h"
+#include "resources/rows/exclusive.h"
+#include "resources/rows/newer_values.h"
+#include "rows/columns.h"
+#include "rows/map_keys.h"
+#include "rows/owner.h"
+
+namespace kiln::resources {
+namespace {
+
+class UnchangedRow : public Resource {
+ public:
+  UnchangedRow(const RowSpec& spec, SharedRows specs)
+      : Resource(row_id(spec), kCluster, spec.places.self), spec_(&spec), specs_(std::move(specs)) {}
+
+  std::vector<Probe> probes() const override { return {}; }
+  std::optional<State> wanted() const override { return State(); }
+  Observation observe(const Facts& /*facts*/) const override { return State(); }
+  Steps steps(const Change& /*change*/, const Facts& /*facts*/, Random& /*random*/) const override {
+    return std::vector<Step>();
+  }
+
+  std::vector<Need> needs() const override {
+    std::vector<Need> needs;
+    needs.push_back(need_of_container(*spec_));
+    for (const auto& [key, value] : spec_->values)
+      if (key->refers_to != nullptr)
+        for (const std::string& name : rows::names_in(value))
+          needs.push_back(need_of_reference(key->refers_to(), name, true));
+    return needs;
+  }
+
+ private:
+  const RowSpec* spec_;
+  SharedRows specs_;  ///< keeps `spec_` alive
+};
+
+/// Compares what kiln records in `external_ids` beside the mark, and the keys of maps.
+bool has_same_records(const RowSpec& spec, const ovsdb::Row& row, bool has_maps) {
+  const ovsdb::Value& ids = column(row, "external_ids");
+  const bool uses_note = std::ranges::any_of(
+      spec.values, [](const auto& value) { return value.first->opt_in || value.first->is_map(); });
+  if (ids.pairs().size() == 1 && !uses_note && !has_maps) return !spec.protect && spec.allocated.empty();
+  const std::string* const allocated = ids.find(kAllocatedKey);
+  const bool same_allocation = allocated == nullptr
+                                   ? spec.allocated.empty()
+                                   : !allocated->empty() && *allocated == spec.allocated.text();
+  return same_allocation && rows::is_protected(row) == spec.protect &&
+         rows::seen_note(row) == rows::wanted_note(spec) &&
+         (!has_maps || rows::seen_keys(spec, row) == rows::wanted_keys(spec));
+}
+
+bool holds_text(const ovsdb::Value& value, const std::string& text) {
+  const auto* only = value.atoms().size() == 1 ? std::get_if<std::string>(&value.atoms().front()) : nullptr;
+  return only != nullptr && *only == text;
+}
+
+}  // namespace
+
+Need need_of_container(const RowSpec& spec) {
+  const RowKind& kind = *spec.kind;
+  if (kind.parent == nullptr)
+    return {.resource = listener_id(Database::northbound),
+            .reason = "the northbound database must exist first"};
+  return {.resource = {.kind = kind.parent().name, .name = spec.parent}, .reason = kind.needs_parent};
+}
+
+Need need_of_reference(const RowKind& kind, const std::string& key, bool exists) {
+  return {.resource = {.kind = kind.name, .name = key},
+          .reason = "the " + std::string(kind.called) + " that it refers to must exist first",
+          .order_only = exists};
+}
+
+UnchangedRows::UnchangedRows(const Context& context, const RowKind& kind)
+    : context_(context), kind_(kind), specs_(context.desired.rows.at(kind.name)) {
+  const RowsSeen* const seen = rows_seen(context.facts, kind);
+  is_comparable_ =
+      seen != nullptr && kind.has_external_ids && !kind.unique_identity &&
+      (kind.parent == nullptr || rows_seen(context.facts, kind.parent()) != nullptr) &&
+      std::ranges::all_of(kind.keys, [&](const RowKey& key) {
+        return key.requires_named == nullptr &&
+               (key.refers_to == nullptr || rows_seen(context.facts, key.refers_to()) != nullptr);
+      });
+  if (!is_comparable_) return;
+  const RowSpec empty(kind);
+  for (const RowKey& key : kind.keys) {
+    Column of{.key = &key, .name = key.column, .default_value = {}};
+    if (of.name == kind.name_column || of.name == kind.label_column) continue;
+    of.is_lacking = std::ranges::count(seen->lacking().columns, of.name) > 0;
+    if (key.derived == nullptr) {
+      of.default_value = rows::column_value(key, empty);
+      of.default_is_absent = rows::column_attribute(key, of.default_value) == rows::column_attribute(key, {});
+    }
+    columns_.push_back(std::move(of));
+  }
+}
+
+std::unique_ptr<const Resource> UnchangedRows::summary_of(const OwnedRows::InPlace& own) {
+  const RowSpec& spec = *own.spec;
+  if (!is_comparable_ || is_exclusive(spec) || !is_held_by_parent(own) || !has_same_columns(spec, *own.row) ||
+      !newer_value_in(context_, spec).empty())
+    return nullptr;
+  return std::make_unique<UnchangedRow>(spec, specs_);
+}
+
+bool UnchangedRows::is_held_by_parent(const OwnedRows::InPlace& own) {
+  if (kind_.parent == nullptr) return true;
+  if (own.spec->parent != parent_key_) {
+    parent_key_ = own.spec->parent;
+    const RowSpec* const parent = context_.desired.find(kind_.parent(), parent_key_);
+    const std::optional<Uuid> uuid = parent != nullptr ? row_of(context_, *parent) : std::nullopt;
+    siblings_ =
+        uuid ? &column(rows_seen(context_.facts, kind_.parent())->rows().at(*uuid), kind_.held_in).atoms()
+             : nullptr;
+  }
+  return siblings_ != nullptr && std::ranges::binary_search(*siblings_, ovsdb::Atom(*own.uuid));
+}
+
+bool UnchangedRows::has_same_references(const RowKey& key, const RowSpec& spec,
+                                        const ovsdb::Value& value) const {
+  std::vector<ovsdb::Atom> wanted;
+  for (const std::string& name : rows::names_in(spec.at(key))) {
+    const RowSpec* const target = context_.desired.find(key.refers_to(), name);
+    const std::optional<Uuid> uuid = target != nullptr ? row_of(context_, *target) : std::nullopt;
+    if (!uuid) return false;
+    wanted.emplace_back(*uuid);
+  }
+  return ovsdb::Value::set(std::move(wanted)) == value;
+}
+
+bool UnchangedRows::has_same_column(const Column& of, const RowSpec& spec, const ovsdb::Value& value) const {
+  const RowKey& key = *of.key;
+  const bool is_set = &spec.at(key) != &key.otherwise;
+  if (is_set && of.is_lacking) return false;
+  if (key.is_map()) return true;  // compared key by key
+  if (key.refers_to != nullptr) return is_set ? has_same_references(key, spec, value) : value.empty();
+  if (!is_set && key.derived == nullptr && (value.empty() ? of.default_is_absent : value == of.default_value))
+    return true;
+  const ovsdb::Value wanted = rows::column_value(key, spec);
+  return wanted == value || rows::column_attribute(key, wanted) == rows::column_attribute(key, value);
+}
+
+bool UnchangedRows::has_same_columns(const RowSpec& spec, const ovsdb::Row& row) const {
+  if (kind_.name_column[0] != '\0' && !holds_text(column(row, kind_.name_column), spec.row_name()))
+    return false;
+  if (kind_.label_column[0] != '\0' && !holds_text(column(row, kind_.label_column), rows::label_of(spec)))
+    return false;
+  bool has_maps = false;
+  for (const Column& of : columns_) {
+    const ovsdb::Value& value = column(row, of.name);
+    if (!has_same_column(of, spec, value)) return false;
+    has_maps = has_maps || (of.key->is_map() && (!value.empty() || &spec.at(*of.key) != &of.key->otherwise));
+  }
+  const auto is_filled_by_hand = [&](const char* name) {
+    const ovsdb::Value& value = column(row, name);
+    return !value.empty() && !rows::text_of(value).empty() && spec.empties(name);
+  };
+  return std::ranges::none_of(kind_.emptied, is_filled_by_hand) && has_same_records(spec, row, has_maps);
+}
+
+}  // namespace kiln::resources
