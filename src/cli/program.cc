@@ -45,6 +45,12 @@ void harden() {
   std::signal(SIGPIPE, SIG_IGN);
 }
 
+/// Freeing the rows of a large deployment one by one takes a tenth as long as planning them.
+void keep_until_exit(std::shared_ptr<const void> data) {
+  static auto* const kept = new std::vector<std::shared_ptr<const void>>();
+  kept->push_back(std::move(data));
+}
+
 /// The folder of `path`, or the nearest one above that is there.
 std::filesystem::path folder_above(const std::string& path) {
   std::error_code error;
@@ -112,7 +118,8 @@ int program(int argc, char** argv) {
                   [&](const Desired& desired, transport::Signer& signer, FileIo& local_files) {
                     return transport::make_transport(desired, signer, local_files, clock, random);
                   },
-              .own_cpu = own_cpu};
+              .own_cpu = own_cpu,
+              .discard = keep_until_exit};
   return static_cast<int>(run(std::vector<std::string>(argv + 1, argv + argc), world));
 }
 

@@ -210,7 +210,11 @@ ExitCode converge(const Wanted& wanted, const std::string& command, const Argume
   Terminal terminal(wanted, arguments, world, screen);
   engine::Policy policy = policy_of(arguments, desired, command);
   policy.in_pipeline = is_pipeline_apply(arguments, world);
-  return terminal.end(engine::converge(desired, session, policy, terminal));
+  const auto run =
+      std::make_shared<const engine::Converged>(engine::converge(desired, session, policy, terminal));
+  world.discard(run);
+  world.discard(std::make_shared<const Desired>(desired));  // a copy shares the rows
+  return terminal.end(*run);
 }
 
 }  // namespace kiln::cli

@@ -39,11 +39,13 @@ struct World {
   std::function<std::unique_ptr<transport::Transport>(const Desired&, transport::Signer&, FileIo&)>
       make_transport;
   std::function<Duration()> own_cpu;  ///< what this process has computed so far
+  /// Takes over large data that a command has finished with. The program does not free it before it exits.
+  std::function<void(std::shared_ptr<const void>)> discard = [](const std::shared_ptr<const void>&) {};
 
   /// The same world with another view of the local files.
   World with_files(FileIo& view) const {
     return {out,     err,       in,    in_terminal, wait_for_input, environment, view,
-            mode_of, may_write, clock, random,      make_transport, own_cpu};
+            mode_of, may_write, clock, random,      make_transport, own_cpu,     discard};
   }
 };
 

@@ -199,3 +199,21 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   run -0 ovn-nbctl ls-lb-list web
   shows their-balancer
 }
+
+@test "a large configuration, which is read while the database is, gives the same plans" {
+  printf '[routers.edge.ports.p]\nmac = "02:00:00:00:09:01"\nnetworks = ["10.9.0.1/24"]\n' >> "$file"
+  small=$(kiln plan --json | grep -m1 '"id"')
+  cp "$file" small.toml
+  for n in $(seq 3000); do printf '# %0100d\n' "$n"; done >> "$file"
+  [ "$(kiln plan --json | grep -m1 '"id"')" = "$small" ]
+  run -0 apply
+  assert_converged
+  ovn-nbctl lsp-set-addresses web-web2 02:00:00:00:01:99
+  run -2 kiln plan --detailed-exitcode
+  shows "web/web2"
+  run -0 apply
+  run -0 kiln plan --detailed-exitcode small.toml
+  printf '[switches.web.ports.web3]\nadresses = []\n' >> "$file"
+  run ! apply
+  shows "unknown key*adresses"
+}

@@ -1,5 +1,6 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/prefetch.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 
@@ -8,11 +9,12 @@ namespace {
 
 ExitCode run_apply(const Arguments& arguments, World& world, Screen& screen) {
   if (is_saved_plan(arguments.file, world)) return run_apply_saved(arguments, world, screen);
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  Prefetch prefetch(arguments, world);
+  const std::optional<Wanted> wanted = prefetch.load(screen);
   // From here the file is right by itself.
   std::string command = "apply";  // as the history has it
   for (const std::string& node : arguments.convert_without) command += " --convert-without " + node;
-  return wanted ? converge(*wanted, command, arguments, world, screen) : ExitCode::invalid;
+  return wanted ? converge(*wanted, command, arguments, prefetch.world(), screen) : ExitCode::invalid;
 }
 
 }  // namespace

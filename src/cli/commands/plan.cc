@@ -3,6 +3,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/prefetch.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "cli/testbeds.h"
@@ -64,11 +65,12 @@ Result<Plan> plan_since(const RunInput& now, const Arguments& arguments, World& 
 }
 
 ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  Prefetch prefetch(arguments, world);
+  const std::optional<Wanted> wanted = prefetch.load(screen);
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
   // From here the file is right by itself. Hosts are only looked at.
-  Session session(desired, world, arguments, screen);
+  Session session(desired, prefetch.world(), arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
   auto planned = engine::plan_for(desired, session, terminal);
   if (!planned) return terminal.end(planned.error());
@@ -125,7 +127,10 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     return render::json_text(document);
   });
   if (reachability && !reachability->undecided.empty()) return ExitCode::failed;
-  return arguments.detailed_exitcode ? detailed(*planned) : ExitCode::done;
+  const ExitCode code = arguments.detailed_exitcode ? detailed(*planned) : ExitCode::done;
+  world.discard(std::make_shared<const Desired>(desired));  // a copy shares the rows
+  world.discard(std::make_shared<const engine::Planned>(std::move(*planned)));
+  return code;
 }
 
 }  // namespace
