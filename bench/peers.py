@@ -1,4 +1,7 @@
-"""Other clients that write and read the same plain ports as kiln: the Python IDL and ovn-nbctl."""
+"""Other clients that write and read plain ports: the Python IDL and ovn-nbctl.
+
+Unlike kiln, they do not verify what they wrote. ovn-nbctl also sets neither `external_ids` nor `enabled`.
+"""
 
 import errno
 import pathlib

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/assert.h"
 #include "config/checks/identities.h"
 #include "config/load.h"
 #include "config/syntax/scan.h"
@@ -18,7 +19,7 @@
 namespace kiln::cli {
 namespace {
 
-/// Below this, parsing takes less time than it would save.
+/// Below this size, a prefetch saves less time than it costs.
 constexpr std::size_t kLargeConfiguration = std::size_t{256} << 10;
 
 /// The files as they are, except that `read_document` reads the configuration.
@@ -63,20 +64,27 @@ bool may_prefetch(const Desired& desired, const FileIo& files) {
 
 }  // namespace
 
-/// The transport is created before the session that has the signer. It does not sign until then.
+/// The transport is created before the session that has the signer. Looks at hosts do not use it.
 struct LateSigner : transport::Signer {
   transport::Signer* target = nullptr;
 
+  transport::Signer& signer() const {
+    KILN_ASSERT(target != nullptr);
+    return *target;
+  }
+
   Result<std::string> sign(const std::string& request, const pki::CertificateShape& shape) override {
-    return target->sign(request, shape);
+    return signer().sign(request, shape);
   }
-  Result<std::string> trust() override { return target->trust(); }
-  Result<bool> create(const CreateAuthority& action) override { return target->create(action); }
-  Result<std::string_view> secret(const std::string& reference) override { return target->secret(reference); }
+  Result<std::string> trust() override { return signer().trust(); }
+  Result<bool> create(const CreateAuthority& action) override { return signer().create(action); }
+  Result<std::string_view> secret(const std::string& reference) override {
+    return signer().secret(reference);
+  }
   Result<std::string_view> password(const std::string& reference) override {
-    return target->password(reference);
+    return signer().password(reference);
   }
-  Result<bool> renew(const RenewAuthority& action) override { return target->renew(action); }
+  Result<bool> renew(const RenewAuthority& action) override { return signer().renew(action); }
 };
 
 struct Prefetch::State {
@@ -108,13 +116,18 @@ struct Prefetch::State {
         });
     std::optional<Desired> desired = config::load(arguments.file, outer.files, documents).desired;
     if (!desired || !may_prefetch(*desired, outer.files)) return;
+    if (is_pipeline_apply(arguments, outer) && desired->git.places.self.known())
+      return;  // needs a clean commit
     const RunInput& input = reduced.emplace(std::move(*desired));
     const auto observe = [this, &input](transport::Transport& hosts) {
       NoEvents events;
       engine::Seams seams{.transport = hosts, .clock = outer.clock, .random = outer.random, .events = events};
       std::vector<Probe> probes = engine::plan_probes(input);
-      std::erase_if(probes,
-                    [](const Probe& probe) { return probe.host == kController; });  // needs the signer
+      // Other local probes may need the signer. This one has the time with which the hosts' clocks are
+      // compared.
+      std::erase_if(probes, [](const Probe& probe) {
+        return probe.host == kController && !std::holds_alternative<HostLook>(probe.look);
+      });
       engine::observe(input, probes, seams, {.parallel_hosts = arguments.parallelism});
     };
     transport = transport::with_prefetch(outer.make_transport(input, signer, outer.files), observe);

@@ -24,9 +24,11 @@ bool is_look_at_northbound_rows(const Look& look) {
 /// Keeps the result of every look.
 class LookRecorder : public Through {
  public:
-  using Through::Through;
+  LookRecorder(Transport& inner, const std::atomic<bool>& abandoned)
+      : Through(inner), abandoned_(abandoned) {}
 
   Facts look(const HostName& host, const std::vector<Look>& looks, Duration timeout) override {
+    if (abandoned_) return {};  // every probe is unknown
     Facts facts = Through::look(host, looks, timeout);
     const std::scoped_lock lock(mutex_);
     results_[host].push_back(facts);
@@ -58,6 +60,7 @@ class LookRecorder : public Through {
   const std::set<Look>& northbound_looks() const { return northbound_looks_; }
 
  private:
+  const std::atomic<bool>& abandoned_;
   std::mutex mutex_;
   std::map<HostName, std::vector<Facts>> results_;
   std::set<Look> northbound_looks_;
@@ -66,7 +69,7 @@ class LookRecorder : public Through {
 class PrefetchedTransport : public Transport {
  public:
   PrefetchedTransport(std::unique_ptr<Transport> inner, std::function<void(Transport&)> observe)
-      : inner_(std::move(inner)), recorder_(*inner_) {
+      : inner_(std::move(inner)), recorder_(*inner_, abandoned_) {
     inner_->give_up_on(&abandoned_);
     thread_ = std::thread([this, observe = std::move(observe)] { observe(recorder_); });
   }

@@ -202,10 +202,10 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
 
 @test "a large configuration, which is read while the database is, gives the same plans" {
   printf '[routers.edge.ports.p]\nmac = "02:00:00:00:09:01"\nnetworks = ["10.9.0.1/24"]\n' >> "$file"
-  small=$(kiln plan --json | grep -m1 '"id"')
+  small=$(kiln plan --json | grep '"plan_id"')
   cp "$file" small.toml
   for n in $(seq 3000); do printf '# %0100d\n' "$n"; done >> "$file"
-  [ "$(kiln plan --json | grep -m1 '"id"')" = "$small" ]
+  [ "$(kiln plan --json | grep '"plan_id"')" = "$small" ]
   run -0 apply
   assert_converged
   ovn-nbctl lsp-set-addresses web-web2 02:00:00:00:01:99

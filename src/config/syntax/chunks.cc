@@ -12,7 +12,7 @@ bool accepts_sub_tables(const Value& value) {
   return value.is(Value::Type::table) && !value.in_braces;
 }
 
-/// True if the table has no header of its own. It then has the place of the header that first named it.
+/// True if only the header of a sub-table created the table. It then has the place of that header.
 bool is_implied_by_header(const Value& value) {
   return accepts_sub_tables(value) && !value.entries.empty() &&
          accepts_sub_tables(value.entries.front().value) && value.entries.front().value.span == value.span;

@@ -159,7 +159,8 @@ void make_abandoned_moves(const Context& context, Resources& resources) {
   std::set<std::string> in_use;
   for (const auto& [name, workload] : context.desired.workloads) in_use.insert(workload.port);
   std::map<std::string, ovsdb::Transaction> by_workload;
-  for (const auto& [key, uuids] : rows_in(context, catalog::logical_switch_port()).wanted)
+  const auto& wanted = rows_in(context, catalog::logical_switch_port()).wanted;
+  for (const auto& [key, uuids] : std::map(wanted.begin(), wanted.end()))
     for (const Uuid& uuid : uuids) {
       const auto row = ports->rows().find(uuid);
       if (row == ports->rows().end() || in_use.contains(key)) continue;

@@ -37,6 +37,13 @@ void add_unmanaged_referrers(const Context& context, const RowKind& kind, const 
   }
 }
 
+/// The row of each wanted key, in an order that does not depend on hashes.
+std::map<std::string, Uuid> wanted_in_order(const OwnedRows& owned) {
+  std::map<std::string, Uuid> rows;
+  for (const auto& [name, uuids] : owned.wanted) rows.emplace(name, uuids.front());
+  return rows;
+}
+
 void add_managed_referrers(const Context& context, const RowKind& kind, const RowKey& key,
                            const RowsSeen& seen, Referrers& found) {
   const auto add = [&](const std::string& name, const Uuid& uuid) {
@@ -45,15 +52,15 @@ void add_managed_referrers(const Context& context, const RowKind& kind, const Ro
                                        .reason = "a " + std::string(kind.one) + " still refers to it"});
   };
   const OwnedRows& owned = rows_in(context, kind);
-  for (const auto& [name, uuids] : owned.wanted) add(name, uuids.front());
+  for (const auto& [name, uuid] : wanted_in_order(owned)) add(name, uuid);
   for (const auto& [name, uuid] : owned.unwanted) add(name, uuid);
 }
 
 /// A managed row does not manage a column that was set by hand before its key was (RowKey::opt_in).
 void add_manual_references(const Context& context, const RowKind& kind, const RowKey& key,
                            const RowsSeen& seen, Referrers& found) {
-  for (const auto& [name, uuids] : rows_in(context, kind).wanted) {
-    const ovsdb::Row& row = seen.rows().at(uuids.front());
+  for (const auto& [name, uuid] : wanted_in_order(rows_in(context, kind))) {
+    const ovsdb::Row& row = seen.rows().at(uuid);
     const RowSpec* spec = context.desired.find(kind, name);
     if (spec == nullptr || rows::manages(key, *spec, row)) continue;
     for (const Uuid& target : column(row, key.column).as_uuids())
@@ -76,10 +83,10 @@ void add_referrers_by_name(const Context& context, const RowKind& kind, const Ro
   };
   const OwnedRows& owned = rows_in(context, kind);
   for (const auto& [name, uuid] : owned.unwanted) add_managed(name, uuid);
-  for (const auto& [name, uuids] : owned.wanted)
+  for (const auto& [name, uuid] : wanted_in_order(owned))
     if (const RowSpec* spec = context.desired.find(kind, name);
-        spec != nullptr && spec->text(key.field.name) != name_in(uuids.front()))
-      add_managed(name, uuids.front());
+        spec != nullptr && spec->text(key.field.name) != name_in(uuid))
+      add_managed(name, uuid);
   for (const auto& [uuid, row] : seen.rows())
     if (const auto named = targets->names().find(name_in(uuid));
         named != targets->names().end() && !is_of(row, context.desired.cluster.name))

@@ -63,7 +63,7 @@ struct OfKind {
     }
   }
 
-  /// The spec and the UUID of a row's parent. Siblings are created one after the other.
+  /// The spec and the UUID of a row's parent. Cached, because rows with the same parent are consecutive.
   const std::pair<const RowSpec*, Uuid>& parent_of(const Context& context, const RowSpec& spec) const {
     if (spec.parent != last_parent_key) {
       const RowSpec* on = context.desired.find(spec.kind->parent(), spec.parent);
