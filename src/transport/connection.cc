@@ -37,6 +37,8 @@ Result<Facts> Connection::read(const HostName& host, const std::vector<RowsLook>
       known.tables[name] = RowsSeen(std::move(now.tables[name]), std::move(now.lacking[name]));
   Facts facts;
   for (const RowsLook& look : looks) facts.set({host, look}, Seen(known.tables.at(look.table)));
+  // A standalone server sends all rows every time, and a fleet has many such servers.
+  if (looks.front().database == Database::open_vswitch) known_.erase(columns);
   return facts;
 }
 

@@ -73,9 +73,15 @@ Result<Target> with_files(Target target, const std::string& directory, FileIo& f
   SshSpec& ssh = target.ssh;
   KILN_TRY_ASSIGN(ssh.identity_file, plain_name(ssh.identity_file, directory + "/identity"));
   KILN_TRY_ASSIGN(ssh.known_hosts, plain_name(ssh.known_hosts, directory + "/known_hosts"));
+  if (!target.config.empty()) return target;
   target.config = directory + "/ssh_config";
   KILN_TRY(files.write(target.config, config_text(ssh), 0600));
   return target;
+}
+
+std::string write_shared_config(const std::string& directory, FileIo& files) {
+  const std::string path = directory + "/ssh_config";
+  return files.write(path, config_text({}), 0600) ? path : "";
 }
 
 std::vector<std::string> ssh_arguments(const Target& target, const std::string& control_path,

@@ -26,8 +26,12 @@ struct Target {
 /// The target as ssh is to see it, with what that takes in files in `directory`, which is private. Links
 /// stand for files whose names ssh would split or expand; for jump hosts, of which ssh's command line says
 /// nothing, a configuration has that nobody is asked and, for the file's, the key and the known hosts; then
-/// the user's own.
+/// the user's own. A target that has a `config` already keeps it.
 Result<Target> with_files(Target target, const std::string& directory, FileIo& files);
+
+/// Writes the configuration that all targets without a jump host can share. Returns its path, or "" if it
+/// cannot be written.
+std::string write_shared_config(const std::string& directory, FileIo& files);
 
 /// The arguments of ssh(1) that hold for every call, host at the end; nothing secret is among them. Host keys
 /// are always checked (StrictHostKeyChecking=yes), and no forwarding of the user's ssh_config is set up.

@@ -17,6 +17,7 @@
 #include "ovsdb/printed.h"
 #include "pki/digest.h"
 #include "transport/action_script.h"
+#include "transport/connection_pool.h"
 #include "transport/database_link.h"
 #include "transport/greeting.h"
 #include "transport/host_link.h"
@@ -68,8 +69,14 @@ struct Host {
 class RealTransport : public Transport {
  public:
   RealTransport(const Desired& desired, Signer& signer, FileIo& files, const Clock& clock, Random& random,
-                const std::vector<std::string>& places)
-      : places_(places), directory_(places), signer_(signer), files_(files), clock_(clock), random_(random) {
+                const std::vector<std::string>& places, std::size_t most_connected)
+      : places_(places),
+        directory_(places),
+        signer_(signer),
+        files_(files),
+        clock_(clock),
+        random_(random),
+        pool_(most_connected, [this](const HostName& name) { find(name)->begin_anew(); }) {
     hidden_ = secret_variables(desired);
     for (const auto* nodes : {&desired.nodes, &desired.dead})
       for (const auto& [name, node] : *nodes) RealTransport::add(node);
@@ -87,9 +94,13 @@ class RealTransport : public Transport {
     host.ssh = node.ssh;
     if (host.ssh.host.empty()) host.ssh.host = node.address;
     const std::string folder = folder_of_next();
+    const bool shares_config = !folder.empty() && !node.ssh.local && node.ssh.jump.empty();
+    if (shares_config && shared_config_.empty())
+      shared_config_ = write_shared_config(directory_.path(), files_);
     const Target target{.name = node.name,
                         .address = host.ssh.host,
                         .ssh = node.ssh,
+                        .config = shares_config ? shared_config_ : "",
                         .hidden = hidden_,
                         .throttle = &throttle_};
     host.link = folder.empty()   ? make_no_link(Error(ErrorCode::failed, no_folder()))
@@ -102,6 +113,7 @@ class RealTransport : public Transport {
     if (name == kController) return look_here(looks);
     Host* const found = find(name);
     if (!found) return all_unknown(name, looks, "there is no such node");
+    const ConnectionPool::Use use(pool_, name);
     const std::lock_guard lock(found->mutex);
     found->link->give_up_on(interrupted_ ? interrupted_ : &kNever);
     return look_at(*found, name, looks, timeout);
@@ -119,6 +131,7 @@ class RealTransport : public Transport {
     }
     Host* const found = find(name);
     if (!found) return fail(ErrorCode::not_found, "there is no node `" + name + '`');
+    const ConnectionPool::Use use(pool_, name);
     const std::lock_guard lock(found->mutex);
     found->link->give_up_on(nullptr);  // what it has begun it ends
     return act_on(*found, action, timeout);
@@ -138,6 +151,7 @@ class RealTransport : public Transport {
   Result<Ended> run(const HostName& name, const std::string& script, Duration timeout) override {
     Host* const found = find(name);
     if (!found) return fail(ErrorCode::not_found, "there is no node `" + name + '`');
+    const ConnectionPool::Use use(pool_, name);
     const std::lock_guard lock(found->mutex);
     found->link->give_up_on(&kNever);
     Result<Ended> ended = found->link->run(script, timeout);
@@ -154,6 +168,7 @@ class RealTransport : public Transport {
     Host* const found = find(name);
     if (!found) return fail(ErrorCode::not_found, "there is no node `" + name + '`');
     Host& host = *found;
+    const ConnectionPool::Use use(pool_, name);
     std::unique_lock lock(host.mutex, std::defer_lock);
     if (place != LeasePlace::host) {
       // Never behind an action that takes minutes: the hosts are told beside it. Before there is a fence
@@ -202,6 +217,7 @@ class RealTransport : public Transport {
                               const std::string& path, Duration timeout) {
     Host* const found = find(name);
     if (!found) return fail(ErrorCode::not_found, "there is no node `" + name + '`');
+    const ConnectionPool::Use use(pool_, name);
     const std::lock_guard lock(found->mutex);
     auto copy = copy_to(*found->link, script, path, timeout);
     if (!copy)
@@ -334,6 +350,8 @@ class RealTransport : public Transport {
       if (server) facts.set({name, DatabaseLook{database}}, fact);
     };
     if (!running) return set_all(Absent{});
+    // After a new connection to a central node, all rows would be read again.
+    if (database != Database::open_vswitch) pool_.prefer(name);
     // A kept connection may have ended with the server's last life, and a server that was just stopped (by
     // what a killed run has left, too) may close a new one.
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
@@ -479,6 +497,7 @@ class RealTransport : public Transport {
   Hidden hidden_;
   PrivateDirectory directory_;
   std::atomic<int> folders_{0};
+  std::string shared_config_;  ///< of ssh, for the hosts without a jump host
   std::optional<Fence> fence_;
   Signer& signer_;
   FileIo& files_;
@@ -492,14 +511,17 @@ class RealTransport : public Transport {
   std::atomic<std::uint64_t> mutations_{0};
   std::mutex hosts_mutex_;
   std::map<HostName, Host> hosts_;
+  ConnectionPool pool_;
 };
 
 }  // namespace
 
 std::unique_ptr<Transport> make_transport(const Desired& desired, Signer& signer, FileIo& files,
                                           const Clock& clock, Random& random,
-                                          const std::vector<std::string>& places) {
-  auto hosts = std::make_unique<RealTransport>(desired, signer, files, clock, random, places);
+                                          const std::vector<std::string>& places,
+                                          std::size_t most_connected) {
+  most_connected = std::min(most_connected, make_room_for_hosts(desired.nodes.size() + desired.dead.size()));
+  auto hosts = std::make_unique<RealTransport>(desired, signer, files, clock, random, places, most_connected);
   if (!desired.connects_directly()) return hosts;
   return with_remote_databases(std::move(hosts), desired, files);
 }

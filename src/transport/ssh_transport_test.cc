@@ -44,8 +44,9 @@ class RealTransportTest : public WithPrograms {
                            "\nsed -u 's#/etc/os-release#" + directory() + "/os-release#g' | sh -s\n");
   }
   std::string started() const { return directory() + "/started"; }
-  std::unique_ptr<Transport> make(const std::vector<std::string>& places = private_places()) {
-    return make_transport(desired_, signer_, files_, clock_, random_, places);
+  std::unique_ptr<Transport> make(const std::vector<std::string>& places = private_places(),
+                                  std::size_t most_connected = kMostConnectedHosts) {
+    return make_transport(desired_, signer_, files_, clock_, random_, places, most_connected);
   }
   static std::string seen(Transport& transport) {
     const Facts facts = transport.look("n1", {FileLook{"/etc/hostname"}, HostLook{}}, Duration{20000});
@@ -107,6 +108,59 @@ TEST_F(RealTransportTest, notices_a_host_that_lets_nobody_in_once_packages_are_i
       locked.error().text().find("the host accepts no new SSH connection after the packages were installed"),
       std::string::npos)
       << locked.error().text();
+}
+
+TEST_F(RealTransportTest, bounds_processes_and_descriptors_whatever_the_number_of_hosts) {
+  put_program("ssh", "echo $$ >>" + started() + "\nexec sh -s\n");
+  const auto descriptors = [] {
+    return std::distance(std::filesystem::directory_iterator("/proc/self/fd"), {});
+  };
+  const auto processes = [&] {
+    std::ifstream pids(started());
+    int alive = 0;
+    for (int pid = 0; pids >> pid;) alive += ::kill(pid, 0) == 0 ? 1 : 0;  // a zombie counts too
+    return alive;
+  };
+  constexpr int kHosts = 20;
+  constexpr int kLimit = 4;
+  for (int i = 2; i <= kHosts; ++i) {
+    NodeSpec node = desired_.nodes.at("n1");
+    node.name = "n" + std::to_string(i);
+    desired_.nodes[node.name] = node;
+  }
+  const auto transport = make(private_places(), kLimit);
+  std::ptrdiff_t at_the_limit = 0;
+  for (int call = 0; call < 2 * kHosts; ++call) {  // the second round connects again
+    const std::string name = "n" + std::to_string(call % kHosts + 1);
+    const auto ended = transport->run(name, "echo " + name, Duration{60000});
+    ASSERT_TRUE(ended) << ended.error().text();
+    EXPECT_EQ(ended->output, name + '\n');
+    EXPECT_EQ(processes(), std::min(call + 1, kLimit));
+    if (call < kLimit) at_the_limit = descriptors();
+    EXPECT_EQ(descriptors(), at_the_limit);
+  }
+  EXPECT_EQ(transport->counters().connections, 2U * kHosts);
+  ASSERT_TRUE(transport->run("n20", "true", Duration{60000}));
+  EXPECT_EQ(transport->counters().connections, 2U * kHosts) << "a recent host is still connected";
+}
+
+TEST_F(RealTransportTest, shares_one_ssh_config_among_hosts_without_a_jump_host) {
+  put_program("ssh", "while [ \"$1\" != -F ]; do shift; done\n{ echo \"config='$2'\"; cat; } | sh -s\n");
+  for (const char* name : {"n2", "n3"}) {
+    desired_.nodes[name] = desired_.nodes.at("n1");
+    desired_.nodes[name].name = name;
+  }
+  desired_.nodes.at("n2").ssh.jump = "192.0.2.1";
+  for (auto& [name, node] : desired_.nodes) node.ssh.identity_file = "/keys/" + name;
+  const auto transport = make();
+  const auto config_of = [&](const HostName& name) {
+    const auto ended = transport->run(name, R"(echo "$config"; cat "$config")", Duration{60000});
+    return ended ? ended->output : ended.error().text();
+  };
+  EXPECT_EQ(config_of("n1"), config_of("n3"));
+  EXPECT_TRUE(config_of("n1").contains("\nStrictHostKeyChecking yes\n"));
+  EXPECT_FALSE(config_of("n1").contains("/keys/"));
+  EXPECT_TRUE(config_of("n2").contains("\nIdentityFile /keys/n2\n"));
 }
 
 TEST_F(RealTransportTest, gives_ssh_no_passphrase_whatever_its_variable_is_called) {

@@ -8,6 +8,7 @@
 #include "engine/execution/runner.h"
 #include "engine/observation/cluster.h"
 #include "resources/nb/roster.h"
+#include "transport/connection_pool.h"
 #include "transport/lease_rows.h"
 
 namespace kiln::engine {
@@ -19,6 +20,8 @@ using transport::LeasePlace;
 constexpr Duration kLookAgain{2000};
 /// How often a claim is begun anew because somebody else was quicker somewhere.
 constexpr int kMostTries = 5;
+/// The number of hosts on which the lease is renewed if the fleet is too large to stay connected.
+constexpr std::size_t kRenewedHostsOfAFleet = 32;
 
 FileLook database_file(Database database) {
   return {std::string(file_path(database)), false};
@@ -392,9 +395,23 @@ void HeldLease::renew_now() {
   const Duration begun = means_.clock.since_boot();
   ++lease_.renewed;
   const std::string wanted = lease_.text();
+  // Renewing on more hosts than stay connected would take a login for each, every time. The claims on the
+  // other hosts stay valid, because another run waits for as long as any claim of this run changes.
+  const auto is_claimed_host = [](const Place& place) {
+    return place.place == LeasePlace::host && place.claimed;
+  };
+  auto hosts_left = static_cast<std::size_t>(std::ranges::count_if(places_, is_claimed_host));
+  if (hosts_left > transport::kMostConnectedHosts) hosts_left = kRenewedHostsOfAFleet;
   std::vector<Place*> ours;
-  for (Place& place : places_)
+  std::size_t all = 0;  // electors among the renewed hosts, which come first in places_
+  for (Place& place : places_) {
+    if (is_claimed_host(place)) {
+      if (hosts_left == 0) continue;
+      --hosts_left;
+      if (place.elector) ++all;
+    }
     if (place.ours && place.place != LeasePlace::southbound) ours.push_back(&place);
+  }
   std::atomic<std::size_t> electors = 0;
   std::atomic<bool> committed = false;
   for_all(ours, [&](Place& place) {
@@ -402,8 +419,6 @@ void HeldLease::renew_now() {
     if (place.place == LeasePlace::northbound) committed = true;
     if (place.elector) ++electors;
   });
-  const auto all = static_cast<std::size_t>(
-      std::ranges::count_if(places_, [](const Place& place) { return place.elector && place.claimed; }));
   const std::lock_guard lock(mutex_);
   if (committed || 2 * electors > all) renewed_at_ = begun;
 }
