@@ -5,6 +5,7 @@
 
 #include "catalog/catalog.h"
 #include "health/beside.h"
+#include "health/tunnel_summary.h"
 #include "health/works.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -63,6 +64,8 @@ class Way {
     const bool there = std::ranges::any_of(rows->rows(), [&](const auto& port) {
       return column(port.second, "external_ids").at("ovn-chassis-id").value_or("").starts_with(to + '@');
     });
+    const auto summarised = summarised_tunnels(facts_, from);
+    if (std::ranges::find(summarised, to, &TunnelSeen::chassis) != summarised.end()) return;
     if (!there) found_.push_back(from + " has no tunnel to " + to);
   }
 

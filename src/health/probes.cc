@@ -14,7 +14,9 @@ std::vector<Probe> all_probes(const RunInput& desired) {
   for (Probe& probe : probes_of_host_checks(desired)) probes.push_back(std::move(probe));
   for (Probe& probe : probes_of_works(desired, resources::widest(desired)))
     probes.push_back(std::move(probe));
-  std::ranges::sort(probes);
+  const auto unsorted = std::ranges::is_sorted_until(probes);  // those of the resources are in order
+  std::sort(unsorted, probes.end());
+  std::inplace_merge(probes.begin(), unsorted, probes.end());
   const auto repeated = std::ranges::unique(probes);
   probes.erase(repeated.begin(), repeated.end());
   return probes;

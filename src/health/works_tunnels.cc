@@ -2,9 +2,11 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <unordered_map>
 
 #include "base/address.h"
 #include "base/text.h"
+#include "health/tunnel_summary.h"
 #include "health/works_parts.h"
 #include "model/silence.h"
 #include "resources/daemon_status.h"
@@ -23,9 +25,11 @@ using namespace resources;
 
 namespace {
 
-struct Tunnel {
-  std::string port;
-  std::string remote_ip;
+/// A chassis whose tunnels are checked. Each pair of them is compared, so this holds what a comparison needs.
+struct TunnelEnd {
+  const NodeSpec* node;
+  std::vector<std::string> zones;
+  std::vector<std::string> ips;
 };
 
 class TunnelJudge {
@@ -36,17 +40,21 @@ class TunnelJudge {
   void judge() {
     for (const Trouble& trouble : troubles_)
       if (trouble.resource.kind == kChassisKind) told_.insert(trouble.host);
-    std::vector<const NodeSpec*> chassis;
     for (const NodeSpec* node : context_.nodes_with("chassis"))
-      if (works_so_far(*node)) chassis.push_back(node);
-    for (const NodeSpec* from : chassis) {
+      if (works_so_far(*node)) {
+        index_.emplace(node->name, ends_.size());
+        ends_.push_back({node, split(key(*node, "ovn-transport-zones"), ','), node->encap_ips()});
+      }
+    for (const TunnelEnd& near : ends_) {
+      const NodeSpec* from = near.node;
       const auto tunnels = tunnels_of(*from);
       if (!tunnels) continue;
       std::map<std::string, std::vector<HostName>> cut_off;  // by network
-      for (const NodeSpec* to : chassis) {
+      for (std::size_t at = 0; at < ends_.size(); ++at) {
+        const NodeSpec* to = ends_[at].node;
         if (to == from) continue;
-        if (share_a_zone(*from, *to))
-          judge_pair(*from, *to, *tunnels);
+        if (share_a_zone(near, ends_[at]))
+          judge_pair(*from, ends_[at], (*tunnels)[at]);
         else if (pings(*from, *to))
           troubles_.push_back(
               {chassis_id(from->name), from->name,
@@ -68,7 +76,7 @@ class TunnelJudge {
   }
 
  private:
-  using Tunnels = std::multimap<HostName, Tunnel>;  ///< by the chassis at the other end
+  using Tunnels = std::vector<std::vector<TunnelSeen>>;  ///< by the index of the other end in ends_
 
   /// Computed on first use: most deployments have no transport zones.
   const OverlayNetworks& networks() {
@@ -113,12 +121,10 @@ class TunnelJudge {
   }
 
   /// True if tunnels are made between the two.
-  bool share_a_zone(const NodeSpec& from, const NodeSpec& to) const {
-    const auto from_zones = split(key(from, "ovn-transport-zones"), ',');
-    const auto to_zones = split(key(to, "ovn-transport-zones"), ',');
-    if (from_zones.empty() && to_zones.empty()) return true;
-    return std::ranges::any_of(from_zones, [&](const std::string& zone) {
-      return std::ranges::find(to_zones, zone) != to_zones.end();
+  static bool share_a_zone(const TunnelEnd& from, const TunnelEnd& to) {
+    if (from.zones.empty() && to.zones.empty()) return true;
+    return std::ranges::any_of(from.zones, [&](const std::string& zone) {
+      return std::ranges::find(to.zones, zone) != to.zones.end();
     });
   }
 
@@ -127,15 +133,20 @@ class TunnelJudge {
     const auto* ports = facts_.seen<RowsSeen>(node.name, ports_look());
     const auto* interfaces = facts_.seen<RowsSeen>(node.name, interfaces_look());
     if (!ports || !interfaces || key(node, "ovn-enable-flow-based-tunnels") == "true") return std::nullopt;
-    Tunnels tunnels;
+    Tunnels tunnels(ends_.size());
+    for (const TunnelSeen& tunnel : summarised_tunnels(facts_, node.name))
+      if (const auto end = index_.find(tunnel.chassis); end != index_.end())
+        tunnels[end->second].push_back(tunnel);
     for (const auto& [name, uuid] : ports->names()) {
       const auto id = column(ports->rows().at(uuid), "external_ids").at("ovn-chassis-id");
       const auto interface = interfaces->names().find(name);
       if (!id || interface == interfaces->names().end()) continue;
       const ovsdb::Row& row = interfaces->rows().at(interface->second);
       const HostName to = id->substr(0, id->find('@'));
-      tunnels.emplace(to,
-                      Tunnel{name, normal_words(column(row, "options").at("remote_ip").value_or("nowhere"))});
+      const std::string* remote_ip = column(row, "options").find("remote_ip");
+      if (const auto end = index_.find(to); end != index_.end())
+        tunnels[end->second].push_back(
+            {end->first, name, remote_ip ? std::string_view(*remote_ip) : "nowhere"});
       judge_port(node, to, name, row);
     }
     return tunnels;
@@ -153,13 +164,15 @@ class TunnelJudge {
       add(from, "BFD reports that " + tunnel + " is down");
   }
 
-  void judge_pair(const NodeSpec& from, const NodeSpec& to, const Tunnels& tunnels) {
-    const std::vector<std::string> wanted = to.encap_ips();
+  void judge_pair(const NodeSpec& from, const TunnelEnd& end, const std::vector<TunnelSeen>& tunnels) {
+    const NodeSpec& to = *end.node;
+    const std::vector<std::string>& wanted = end.ips;
+    if (std::ranges::equal(tunnels, wanted, {}, &TunnelSeen::remote_ip)) return;
     std::set<std::string> there;
     bool elsewhere = false;
-    const auto [first, last] = tunnels.equal_range(to.name);
-    for (auto at = first; at != last; ++at) {
-      const auto& [port, remote_ip] = at->second;
+    for (const TunnelSeen& tunnel : tunnels) {
+      const std::string port(tunnel.port);
+      const std::string remote_ip = normal_words(std::string(tunnel.remote_ip));
       there.insert(remote_ip);
       if (std::ranges::find(wanted, remote_ip) != wanted.end()) continue;
       elsewhere = true;
@@ -174,6 +187,8 @@ class TunnelJudge {
   const Facts& facts_;
   std::vector<Trouble>& troubles_;
   std::set<HostName> told_;
+  std::vector<TunnelEnd> ends_;
+  std::unordered_map<std::string_view, std::size_t> index_;  ///< into ends_, by name
   std::optional<OverlayNetworks> networks_;
 };
 

@@ -164,13 +164,19 @@ std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, 
 
 std::vector<Probe> probes_of_resources(const RunInput& desired) {
   const Placement placement = widest(desired);
-  std::vector<Probe> probes = probes_of_placement(desired);
-  make_wherever(desired, placement, Which::not_seen_by_marks, [&](const Resource& resource) {
-    for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
-  });
-  for (Probe& probe : probes_of_marks(desired, placement)) probes.push_back(std::move(probe));
-  for (Probe& probe : probes_of_upgrade(desired, placement)) probes.push_back(std::move(probe));
-  return each_once(std::move(probes));
+  std::map<HostName, std::set<Look>> looks;  // most probes are repeated, so they are merged as they come
+  const auto add = [&](std::vector<Probe> more) {
+    for (Probe& probe : more) looks[probe.host].insert(std::move(probe.look));
+  };
+  add(probes_of_placement(desired));
+  make_wherever(desired, placement, Which::not_seen_by_marks,
+                [&](const Resource& resource) { add(resource.probes()); });
+  add(probes_of_marks(desired, placement));
+  add(probes_of_upgrade(desired, placement));
+  std::vector<Probe> probes;
+  for (auto& [host, of_host] : looks)
+    while (!of_host.empty()) probes.push_back({host, std::move(of_host.extract(of_host.begin()).value())});
+  return probes;
 }
 
 std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>& ids) {

@@ -6,6 +6,7 @@
 
 #include "engine/observation/cluster.h"
 #include "engine/observation/look.h"
+#include "health/tunnel_summary.h"
 #include "model/silence.h"
 #include "resources/rows/global_marks.h"
 
@@ -20,13 +21,19 @@ struct HostLooks {
 /// Every probe once, with those that say who is to be asked for the cluster's rows.
 std::vector<HostLooks> looks_of_hosts(const Desired& desired, const std::vector<Probe>& probes,
                                       const std::map<Database, std::vector<Look>>& cluster_rows) {
-  std::set<Probe> all;
-  for (const Probe& probe : probes)
-    if (probe.host != kCluster) all.insert(probe);
+  std::map<HostName, std::vector<Look>> all = by_host(probes);
+  all.erase(kCluster);
   for (const auto& [database, rows] : cluster_rows)
-    for (Probe& probe : member_probes(desired, database)) all.insert(std::move(probe));
+    for (Probe& probe : member_probes(desired, database)) all[probe.host].push_back(std::move(probe.look));
   std::vector<HostLooks> hosts;
-  for (auto& [host, looks] : by_host({all.begin(), all.end()})) hosts.push_back({host, std::move(looks)});
+  for (auto& [host, looks] : all) {
+    // Most are in order already.
+    const auto rest = std::ranges::is_sorted_until(looks);
+    std::sort(rest, looks.end());
+    std::inplace_merge(looks.begin(), rest, looks.end());
+    looks.erase(std::unique(looks.begin(), looks.end()), looks.end());
+    hosts.push_back({host, std::move(looks)});
+  }
   return hosts;
 }
 
@@ -70,6 +77,7 @@ Facts observe_with(const Desired& desired, const std::vector<Probe>& probes, Sea
     announcer.say(host, Looking{.host = host, .done = false, .problem = {}});
     Facts found = seams.transport.look(host, looks, limits.look_timeout);
     announcer.say(host, Looking{.host = host, .done = true, .problem = why_silent(found, host)});
+    health::summarise_tunnels(found, host);
     const std::lock_guard lock(mutex);
     facts.merge(std::move(found));
   });
