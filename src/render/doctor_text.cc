@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "model/silence.h"
+#include "render/fleet_doctor.h"
 #include "render/line.h"
 
 namespace kiln::render {
@@ -109,16 +110,17 @@ std::string numbers(const std::vector<Examination>& checks) {
 
 }  // namespace
 
-std::string doctor_text(const survey::Checkup& checkup, const Style& style) {
+std::string doctor_text(const survey::Checkup& checkup, const Style& style, bool summary) {
+  const std::string verdict =
+      style.paint(tone_of_health(checkup.verdict()), checkup.cluster + ": " + numbers(checkup.checks)) + '\n';
+  if (summary) return fleet_doctor_text(checkup, style) + verdict;
   std::string text;
   for (const Health health : {Health::fail, Health::unknown, Health::warn})
     for (const Block& block : blocks_of(checkup.checks, health)) text += block_text(block, style);
   text += notes_text(checkup.checks, style);
   const std::string passed = passed_text(checkup.checks, style);
   text += passed + (passed.empty() ? "" : "\n");
-  return text +
-         style.paint(tone_of_health(checkup.verdict()), checkup.cluster + ": " + numbers(checkup.checks)) +
-         '\n';
+  return text + verdict;
 }
 
 }  // namespace kiln::render

@@ -13,6 +13,7 @@
 #include "render/event_json.h"
 #include "render/line.h"
 #include "render/plan_words.h"
+#include "render/problem_list.h"
 
 namespace kiln::render {
 namespace {
@@ -41,6 +42,7 @@ void Progress::expect(const Plan& plan, std::optional<Duration> took_before) {
   steps_.clear();
   for (const Step& step : plan.steps) steps_.emplace(step.id, Known{steps_.size() + 1, one_line(step.title)});
   total_ = plan.steps.size();
+  fleet_ = FleetProgress(plan);
 }
 
 /// What each event does to the lines.
@@ -54,6 +56,7 @@ struct Progress::Printer {
       return;
     }
     finish(look.host, kLooking);
+    if (look.host != kController) progress.inspected_.insert(look.host);
     if (look.problem.empty())
       progress.told_.erase(look.host);
     else if (progress.told_[look.host] != look.problem)
@@ -61,7 +64,8 @@ struct Progress::Printer {
     if (!look.problem.empty() && progress.verbose_ && progress.mode_ != ProgressMode::quiet)
       progress.say(event, Tone::bad, progress.style_.cross(),
                    "cannot be inspected: " + one_line(look.problem));
-    else if (progress.mode_ == ProgressMode::lines && (progress.tells_actions_ || !look.problem.empty()))
+    else if (progress.mode_ == ProgressMode::lines &&
+             (progress.tells_actions_ || (!look.problem.empty() && !is_large_fleet(progress.silent_.size()))))
       progress.say(event, Tone::plain, "", look.problem.empty() ? "is reachable" : "is unreachable");
   }
   void operator()(const RunStarted& run) const {
@@ -96,22 +100,20 @@ struct Progress::Printer {
   }
   void operator()(const StepDone& step) const {
     finish(event.host, step.step);
-    progress.say(event, Tone::good, progress.style_.tick(),
-                 fmt::format("{} ({})", progress.count_finished(step.step), duration_text(step.took)));
+    progress.say_finished(event, step.step, StepStatus::done, " (" + duration_text(step.took) + ')');
   }
   void operator()(const StepFailed& step) const {
     finish(event.host, step.step);
-    progress.say(event, Tone::bad, progress.style_.cross(),
-                 progress.count_finished(step.step) + ": " + one_line(step.error));
+    progress.say_finished(event, step.step, StepStatus::failed, ": " + one_line(step.error));
   }
   void operator()(const StepSkipped& step) const {
     finish(event.host, step.step);
-    progress.say(event, Tone::warn, "skip",
-                 progress.count_finished(step.step) + ": " + one_line(step.because));
+    progress.say_finished(event, step.step, StepStatus::skipped, ": " + one_line(step.because));
   }
   void operator()(const RunEnded& run) const {
     progress.running_.clear();
     progress.heartbeats_.clear();
+    if (progress.summarises() && progress.mode_ == ProgressMode::live) progress.say_totals(event.at);
     if (logs_details())
       progress.say(
           event, Tone::plain, "",
@@ -162,6 +164,9 @@ void Progress::tick(TimePoint now, std::string_view note) {
     out_ << heartbeat_line(now) << std::flush;
   }
   if (mode_ == ProgressMode::lines) tell_what_runs_still();
+  if (mode_ == ProgressMode::lines && summarises() && done_ < total_ && !running_.empty() &&
+      now - std::max(begun_, last_totals_) >= kHeartbeat)
+    say_totals(now);
   if (drawn_ == 0) return;  // the screen is somebody else's
   wipe();
   draw();
@@ -196,6 +201,7 @@ void Progress::clear_for_result() {
 
 void Progress::leave_the_screen() {
   wipe();
+  inspected_.clear();
   running_.clear();
   heartbeats_.clear();
 }
@@ -232,6 +238,24 @@ std::string Progress::count_finished(const std::string& step) {
   return fmt::format("[{}/{}] {}", done_, total_, title_of(step));
 }
 
+void Progress::say_finished(const Event& event, const std::string& step, StepStatus status,
+                            const std::string& rest) {
+  const std::string text = count_finished(step) + rest;
+  const bool is_counted = summarises() && steps_.contains(step);
+  if (!is_counted || fleet_.count(step, status)) {
+    if (status == StepStatus::done) say(event, Tone::good, style_.tick(), text);
+    if (status == StepStatus::failed) say(event, Tone::bad, style_.cross(), text);
+    if (status == StepStatus::skipped) say(event, Tone::warn, "skip", text);
+  }
+  if (is_counted && mode_ == ProgressMode::lines && fleet_.reached_a_tenth()) say_totals(event.at);
+}
+
+void Progress::say_totals(TimePoint now) {
+  last_totals_ = now;
+  say({now, "", RunEnded{}}, Tone::plain, "", fmt::format("[{}/{}] {}", done_, total_, fleet_.totals()));
+  out_.flush();
+}
+
 void Progress::say(const Event& event, Tone tone, std::string_view mark, const std::string& text) {
   if (mode_ == ProgressMode::quiet && tone != Tone::bad) return;
   const auto* look = std::get_if<Looking>(&event.body);
@@ -265,6 +289,15 @@ void Progress::draw() {
   }
   if (total_ > 0 && !running_.empty()) {
     out_ << style_.paint(Tone::dim, bar_line()) << '\n';
+    ++drawn_;
+  }
+  const bool runs_steps = total_ > 0 && done_ < total_;
+  if (!running_.empty() && (runs_steps ? summarises() : is_large_fleet(inspected_.size()))) {
+    const std::string totals =
+        runs_steps ? fleet_.totals()
+                   : (silent_.empty() ? "" : fmt::format("{} unreachable, ", silent_.size())) +
+                         fmt::format("{} hosts inspected", inspected_.size());
+    out_ << style_.paint(Tone::dim, cut("  " + totals, style_.width - 1, style_)) << '\n';
     ++drawn_;
   }
   if (!note_.empty() && drawn_ > 0) {

@@ -5,10 +5,12 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "model/event.h"
+#include "render/fleet_progress.h"
 #include "render/style.h"
 
 namespace kiln::render {
@@ -16,6 +18,7 @@ namespace kiln::render {
 /// live: a terminal, one line per host redrawn in place, finished steps above them. lines: one line per
 /// finished step with the time, and a heartbeat every 30 s from what runs or waits. actions: the same, and a
 /// line for each start, action and wait. json: schemas/event.schema.json. quiet: failures only.
+/// For a large fleet, live and lines show totals and the first failures instead of every finished step.
 enum class ProgressMode { live, lines, actions, json, quiet };
 
 /// Shows a run while it goes on. Drawn by events and ticks: it has no thread and reads no clock. What is
@@ -56,6 +59,11 @@ class Progress : public Events {
   std::string numbered_title(const std::string& step) const;
   /// Counts the step as finished and returns "[12/86] TITLE". A check is not a step and has no counter.
   std::string count_finished(const std::string& step);
+  /// Whether finished steps are shown as totals.
+  bool summarises() const { return fleet_.is_large() && !tells_actions_ && mode_ != ProgressMode::quiet; }
+  /// Counts a finished step and shows it, or the totals. `rest` follows its title.
+  void say_finished(const Event& event, const std::string& step, StepStatus status, const std::string& rest);
+  void say_totals(TimePoint now);
   /// A line that stays; in `lines` mode behind the time.
   void say(const Event& event, Tone tone, std::string_view mark, const std::string& text);
   void tell_what_runs_still();
@@ -81,10 +89,13 @@ class Progress : public Events {
   std::map<HostName, std::string> told_;                        ///< as it was told last
   std::size_t done_ = 0;                                        ///< steps that are done, failed or skipped
   std::size_t total_ = 0;
-  std::size_t drawn_ = 0;  ///< live lines on the screen
+  FleetProgress fleet_;
+  std::set<HostName> inspected_;  ///< since the live lines were last cleared
+  std::size_t drawn_ = 0;         ///< live lines on the screen
   TimePoint now_;
   TimePoint begun_;  ///< of the steps
   TimePoint last_event_;
+  TimePoint last_totals_;
   std::optional<Duration> took_before_;
   std::string note_;
 };

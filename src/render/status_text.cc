@@ -10,10 +10,12 @@
 #include "base/text.h"
 #include "model/silence.h"
 #include "render/certificates.h"
+#include "render/fleet_status.h"
 #include "render/line.h"
 #include "render/network_status.h"
 #include "render/plan_text.h"
 #include "render/plan_words.h"
+#include "render/problem_list.h"
 #include "render/readiness.h"
 #include "render/table.h"
 
@@ -217,14 +219,17 @@ std::string pending_text(const engine::Pending& pending, const Style& style) {
 }  // namespace
 
 std::string status_text(const survey::Status& status, const Style& style, bool verbose) {
+  const bool summarises = !verbose && is_large_fleet(status.nodes.size());
   if (status.nobody_answers())
-    return nodes_text(status, style) +
+    return (summarises ? fleet_status_text(status, style) : nodes_text(status, style)) +
            style.paint(Tone::bad, status.cluster + ": no host is reachable, so the status is unknown") + '\n';
-  std::string text = nodes_text(status, style) + databases_text(status, style) + chassis_text(status, style) +
-                     networks_text(status.networks, style, verbose) + bgp_text(status, style) +
-                     certificates_text(status, style) + troubles_text(status.troubles, style) +
-                     pending_text(status.pending, style) + commit_text(status, style) +
-                     beside_text(status.beside, style, verbose);
+  const std::string text =
+      summarises ? fleet_status_text(status, style)
+                 : nodes_text(status, style) + databases_text(status, style) + chassis_text(status, style) +
+                       networks_text(status.networks, style, verbose) + bgp_text(status, style) +
+                       certificates_text(status, style) + troubles_text(status.troubles, style) +
+                       pending_text(status.pending, style) + commit_text(status, style) +
+                       beside_text(status.beside, style, verbose);
   std::string sentence = !status.healthy()       ? "unhealthy; see the problems above"
                          : status.pauses.empty() ? "healthy"
                                                  : "healthy; paused resources were not compared";

@@ -90,6 +90,10 @@ std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
   return links;
 }
 
+bool is_healthy(const MemberStatus& member) {
+  return well(member);
+}
+
 bool Status::healthy() const {
   const auto is_well = [](const auto& part) { return well(part); };
   return troubles.empty() && pending.none() && std::ranges::all_of(nodes, is_well) &&

@@ -44,6 +44,8 @@ struct MemberStatus {
   std::string expected_schema_version;  ///< of the node's package
   std::optional<std::int64_t> lag;      ///< entries behind the leader's log, where both are known
 };
+/// Whether the member serves its database.
+bool is_healthy(const MemberStatus& member);
 struct DatabaseClusterStatus {
   std::string name;  ///< "OVN_Northbound"
   std::string cluster_id;

@@ -8,6 +8,7 @@
 #include "render/doctor_json.h"
 #include "render/doctor_text.h"
 #include "render/json_text.h"
+#include "render/problem_list.h"
 
 namespace kiln::cli {
 namespace {
@@ -21,7 +22,8 @@ ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
   screen.withdraw(checkup.confirmed);
   screen.findings({}, wanted->sources);
   screen.progress().clear_for_result();
-  screen.result([&] { return render::doctor_text(checkup, screen.out_style()); },
+  const bool summary = !arguments.verbose && render::is_large_fleet(desired.nodes.size());
+  screen.result([&] { return render::doctor_text(checkup, screen.out_style(), summary); },
                 [&] { return render::json_text(render::doctor_json(checkup)); });
   switch (checkup.verdict()) {
     case survey::Health::pass:
@@ -46,7 +48,8 @@ CommandSpec doctor_command() {
               "disks, and reports whether `kiln plan` has changes. Changes nothing.\n\n"
               "Each check reports PASS, WARN, FAIL or UNKNOWN (the check could not run), with details and "
               "a suggested fix. Exits with 0 if all checks pass, 1 after a WARN or UNKNOWN, and 2 after a "
-              "FAIL.",
+              "FAIL.\n\n"
+              "With more than 12 nodes, the output is a summary, and -v lists everything.",
           .example = "kiln doctor --json",
           .takes_file = true,
           .options = {kJson, kJsonInto},

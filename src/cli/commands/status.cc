@@ -34,7 +34,8 @@ CommandSpec status_command() {
           .summary = "show the state of nodes, databases, chassis and certificates",
           .detail =
               "Reads the current state from the hosts. Exits with 1 if anything is down, is running but "
-              "unhealthy, or differs from the configuration.",
+              "unhealthy, or differs from the configuration.\n\n"
+              "With more than 12 nodes, the output is a summary, and -v lists everything.",
           .example = "kiln status --json",
           .takes_file = true,
           .options = {kSandbox, kJson, kJsonInto},
