@@ -2,6 +2,7 @@
 
 #include <openssl/pem.h>
 
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <set>
@@ -91,6 +92,8 @@ using pki::Certificate;
   "_ZN4kiln3pki16verify_issued_byERKNS0_11CertificateES3_NSt6chrono10time_pointINS4_3_V212system" \
   "_clockENS4_8durationIlSt5ratioILl1ELl1000000000EEEEEE"
 
+std::atomic<bool> caches_checks = true;
+
 bool valid(const Certificate& certificate, TimePoint at) {
   return at >= certificate.not_before && at <= certificate.not_after;
 }
@@ -103,6 +106,7 @@ Result<> real_verify(const Certificate& leaf, const Certificate& authority,
 
 Result<Certificate> wrapped_read(std::string_view pem) __asm__("__wrap_" KILN_READ);
 Result<Certificate> wrapped_read(std::string_view pem) {
+  if (!caches_checks) return real_read(pem);
   static std::mutex mutex;
   static std::map<std::string, Result<Certificate>, std::less<>> known;
   const std::lock_guard lock(mutex);
@@ -115,6 +119,7 @@ Result<> wrapped_verify(const Certificate& leaf, const Certificate& authority,
                         TimePoint at) __asm__("__wrap_" KILN_VERIFY);
 /// Of what it said only the dates depend on the time.
 Result<> wrapped_verify(const Certificate& leaf, const Certificate& authority, TimePoint at) {
+  if (!caches_checks) return real_verify(leaf, authority, at);
   static std::mutex mutex;
   static std::set<std::pair<std::string, std::string>> known;
   const std::lock_guard lock(mutex);
@@ -123,6 +128,10 @@ Result<> wrapped_verify(const Certificate& leaf, const Certificate& authority, T
   Result<> verified = real_verify(leaf, authority, at);
   if (verified) known.insert(both);
   return verified;
+}
+
+void cache_certificate_checks(bool on) {
+  caches_checks = on;
 }
 
 const std::string& authority_pem(int which) {

@@ -21,4 +21,7 @@ std::string issue(const std::string& authority_certificate, const pki::Certifica
 /// PEM of the authority that issued this leaf, or "" for a leaf that issue() did not make.
 std::string issuer_of(const std::string& leaf_pem);
 
+/// Tests cache the results of reading and verifying certificates. A benchmark turns the cache off.
+void cache_certificate_checks(bool on);
+
 }  // namespace kiln::test
