@@ -65,7 +65,7 @@ class FleetProblems {
 
   void add_nodes() {
     for (const survey::NodeStatus& node : status_.nodes) {
-      if (node.reachable && node.problem.empty()) continue;
+      if (node.reachable) continue;
       problem("hosts", node.name,
               "cannot be inspected: " + (node.problem.empty() ? "unreachable" : node.problem));
       uninspected_.insert(node.name);
@@ -73,6 +73,7 @@ class FleetProblems {
     for (const HostName& host : status_.pending.unseen)
       if (!uninspected_.contains(host)) problem("hosts", host, "cannot be inspected completely");
     for (const survey::NodeStatus& node : status_.nodes) {
+      if (node.reachable && !node.problem.empty()) problem("nodes", node.name, node.problem);
       if (node.former) problem("nodes", node.name, "no longer configured, but not removed yet");
       for (const survey::ServiceStatus& service : node.services)
         if (node.reachable && service.wanted && service.state != "running" && service.state != "maintenance")

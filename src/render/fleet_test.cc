@@ -85,7 +85,7 @@ TEST(FleetStatus, names_every_cause_of_an_unhealthy_verdict) {
   using Change = std::function<void(survey::Status&)>;
   const std::vector<std::pair<std::string, Change>> causes = {
       {"n20: cannot be inspected: off", [](auto& s) { make_unreachable(s.nodes[19], "off"); }},
-      {"n20: cannot be inspected: units", [](auto& s) { s.nodes[19].problem = "units"; }},
+      {"n20: not registered", [](auto& s) { s.nodes[19].problem = "not registered"; }},
       {"n20: no longer configured", [](auto& s) { s.nodes[19].former = true; }},
       {"n20: service chassis is unknown", [](auto& s) { s.nodes[19].services[0].state = "unknown"; }},
       {"OVN_Northbound: no leader", [](auto& s) { s.databases[0].leader = ""; }},
