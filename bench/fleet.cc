@@ -8,6 +8,7 @@
 
 #include <fmt/core.h>
 #include <malloc.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <cstddef>
@@ -16,9 +17,11 @@
 #include <ctime>
 #include <exception>
 #include <fstream>
+#include <new>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/heap.h"
@@ -42,6 +45,29 @@ double megabytes(const std::string& name) {
     if (line.starts_with(name + ':')) return std::stod(line.substr(name.size() + 1)) / 1024;
   return 0;
 }
+
+/// Occupies the free blocks that the fake has left all over the heap, so that a plan allocates as in a new
+/// process. Reusing the blocks would hide some of the plan's memory, and add cache misses to its CPU time.
+class HeapBallast {
+ public:
+  HeapBallast() {
+    std::size_t left = ::mallinfo2().fordblks;  // also ends the loop under another allocator
+    for (const std::size_t size : {65536U, 4096U, 512U, 64U, 24U})
+      for (const void* const top = ::sbrk(0); left >= size && ::sbrk(0) == top; left -= size)
+        last_ = new (::operator new(size)) Block{last_};
+  }
+  ~HeapBallast() {
+    while (last_ != nullptr) ::operator delete(std::exchange(last_, last_->previous));
+  }
+  HeapBallast(const HeapBallast&) = delete;
+  HeapBallast& operator=(const HeapBallast&) = delete;
+
+ private:
+  struct Block {
+    Block* previous;
+  };
+  Block* last_ = nullptr;
+};
 
 /// Plans as `kiln plan` does. Returns false if the plan is not the expected one.
 bool plan(const std::string& text, test::FakeCluster& cluster, Recording& hosts, bool expects_changes) {
@@ -70,6 +96,7 @@ bool measure(const char* name, test::FakeCluster& cluster, std::size_t hosts, Tu
 
   test::cache_certificate_checks(false);
   ::malloc_trim(0);
+  const HeapBallast ballast;
   std::ofstream("/proc/self/clear_refs") << 5;  // proc_pid_clear_refs(5): resets VmHWM
   const double before = megabytes("VmRSS");
   const bool has_peak = megabytes("VmHWM") <= before * 1.1;
