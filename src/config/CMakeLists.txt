@@ -9,7 +9,7 @@ kiln_layer(config RANK 4
     checks/check_load_balancers.cc checks/check_match_ports.cc checks/check_matches.cc checks/check_port_references.cc
     checks/check_router_addresses.cc checks/check_routing.cc checks/check_switch_ports.cc checks/check_tunnel_keys.cc
     checks/check_dns.cc checks/check_health_checks.cc checks/check_rate_limits.cc checks/check_row_settings.cc
-    checks/check_table_limits.cc
+    checks/check_relays.cc checks/check_table_limits.cc
     checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
     checks/check_host_network.cc checks/check_physnets.cc checks/check_pings.cc
     checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc

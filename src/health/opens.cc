@@ -11,6 +11,7 @@
 #include "resources/host/authority.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/relay/relay.h"
 
 namespace kiln::health {
 
@@ -65,6 +66,7 @@ class Guard {
       if (context_.placement.has(node->name, "central"))
         for (const Database database : kClustered) judge_server(*node, database);
       if (context_.placement.has(node->name, "switch")) judge_switch(*node);
+      if (runs_relay(context_.desired, context_.placement, node->name)) judge_relay(*node);
       judge_others(*node);
     }
     return std::move(troubles_);
@@ -111,6 +113,16 @@ class Guard {
     if (facts_.seen<RowsSeen>(kCluster, connections_look(database)))
       judge_sockets(node, std::string(short_name(database)), id,
                     control + "ovsdb-server/list-remotes` on that node", ports);
+  }
+
+  void judge_relay(const NodeSpec& node) {
+    if (!is_active(facts_, node.name, kRelayUnit)) return;
+    const ResourceId id = relay_id(node.name);
+    const std::string control = "run `ovs-appctl -t " + std::string(kRelayControlPath) + ' ';
+    std::set<std::string> ports{std::to_string(kRelayPort)};
+    judge_arguments(node, kRelayUnit, id, ports);
+    judge_remotes(node, kRelayService, kRelayUnit, id, "OVN_Southbound", control, ports);
+    judge_sockets(node, kRelayService, id, control + "ovsdb-server/list-remotes` on that node", ports);
   }
 
   void judge_arguments(const NodeSpec& node, const std::string& unit, const ResourceId& id,
@@ -276,7 +288,8 @@ std::vector<Probe> probes_of_openings(const Desired& desired, const Placement& p
     const HostName& host = node->name;
     const bool central = placement.has(host, "central");
     const bool has_switch = placement.has(host, "switch");
-    if (central || has_switch) probes.push_back({host, ListenersLook{}});
+    if (central || has_switch || placement.has(host, kRelayService))
+      probes.push_back({host, ListenersLook{}});
     for (const Database database : kClustered)
       if (central) probes.push_back({host, UnitLook{std::string(server_unit(database))}});
     if (!has_switch) continue;

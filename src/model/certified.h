@@ -12,10 +12,12 @@ inline constexpr const char* kNorthdName = "ovn-northd";
 inline constexpr const char* kControllerName = "ovn-controller";
 inline constexpr const char* kClientName = "ovn-client";
 inline constexpr const char* kProviderName = "kiln-provider";  ///< also the name of its user
+inline constexpr const char* kRelayName = "kiln-relay";
 
 /// Every daemon of kiln's that has a certificate.
 inline std::vector<std::string> daemons_with_certificate() {
-  return {kNorthboundName, kSouthboundName, kNorthdName, kControllerName, kClientName, kProviderName};
+  return {kNorthboundName, kSouthboundName, kNorthdName, kControllerName,
+          kClientName,     kProviderName,   kRelayName};
 }
 
 /// Before the name of one of [clients], in the same places.

@@ -66,6 +66,7 @@ std::string describe(const Condition& condition) {
     std::string operator()(const PortBound& wait) const {
       return "port " + wait.port + (wait.main ? " has its main binding" : " is bound");
     }
+    std::string operator()(const RelayConnected&) const { return "the relay serves OVN_Southbound"; }
     std::string operator()(const ProviderAnswers&) const { return "the network provider answers"; }
     std::string operator()(const AddressLeased& wait) const {
       return wait.network_namespace + " has leased " + wait.address;

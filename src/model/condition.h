@@ -313,12 +313,24 @@ struct ProviderAnswers {
   bool operator==(const ProviderAnswers&) const = default;
 };
 
+/// The southbound relay on the host is connected to the database, and serves it at this address.
+struct RelayConnected {
+  static constexpr const char* kType = "relay-connected";
+  std::string address;
+  bool rbac = false;
+  static void fields(auto& visit, auto& it) {
+    visit({"address"}, it.address);
+    visit({"rbac", "if true, the relay must refuse a write that RBAC forbids"}, it.rbac);
+  }
+  bool operator==(const RelayConnected&) const = default;
+};
+
 using Condition =
     std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
                  CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone, ElectionTimer,
                  LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted, QuorumKept, NoDatabase,
                  PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed, BgpEstablished,
-                 HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers>;
+                 HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers, RelayConnected>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

@@ -194,7 +194,7 @@ void describe(Visitor& visit, CentralSpec& central) {
   visit({.name = "inactivity-probe-ms",
          .doc = "Inactivity probe interval of database connections. Sets Connection.inactivity_probe in both "
                 "databases, NB_Global options:northd_probe_interval, and Open_vSwitch "
-                "external_ids:ovn-remote-probe-interval on every chassis.",
+                "external_ids:ovn-remote-probe-interval on every chassis. Relays use it too.",
          .minimum = kShortestProbeMs,
          .maximum = kLongestProbeMs,
          .unit = "milliseconds",
@@ -248,23 +248,25 @@ void describe(Visitor& visit, SafetySpec& safety) {
 template <typename Visitor>
 void describe(Visitor& visit, RolloutSpec& rollout) {
   visit({.name = "canary",
-         .doc = "Nodes that are upgraded to a new OVN release first, one at a time.",
+         .doc = "Nodes that get a new release or a risky change first, one at a time.",
          .reference = "nodes",
          .example = "[\"n4\"]"},
         rollout.canary);
   visit({.name = "batch",
-         .doc = "Number of chassis that are upgraded at the same time. Central nodes follow, one at a time.",
+         .doc = "Number of chassis that are upgraded or changed at the same time. In an upgrade, relays and "
+                "central nodes follow, one at a time.",
          .minimum = 1,
          .maximum = 1000,
          .example = "10"},
         rollout.batch);
-  visit({.name = "max-failed",
-         .doc = "Number of chassis whose upgrade may fail in one run. After one more failure, no further "
-                "upgrade starts. If unset, the rollout continues as long as `max-unavailable` allows.",
-         .minimum = 0,
-         .maximum = 1000,
-         .example = "2"},
-        rollout.max_failed);
+  visit(
+      {.name = "max-failed",
+       .doc = "Number of chassis whose upgrade or change may fail in one run. After one more failure, no "
+              "further chassis starts. If unset, the rollout continues as long as `max-unavailable` allows.",
+       .minimum = 0,
+       .maximum = 1000,
+       .example = "2"},
+      rollout.max_failed);
   visit(
       {.name = "max-unavailable",
        .doc =
@@ -386,14 +388,14 @@ void describe(Visitor& visit, NodeSpec& node) {
         node.state);
   visit({.name = "services",
          .doc = "Services of the node: `central` (databases and ovn-northd), `chassis` (ovn-controller), "
-                "`switch` (Open vSwitch). `auto` means `chassis` and `switch`, plus `central` on as many "
-                "nodes as [central] `count` requires.",
-         .choices = {"central", "chassis", "switch"},
+                "`switch` (Open vSwitch), `relay` (a relay of the southbound database). `auto` means "
+                "`chassis` and `switch`, plus `central` on as many nodes as [central] `count` requires.",
+         .choices = {"central", "chassis", "switch", "relay"},
          .example = "[\"central\", \"chassis\", \"switch\"]"},
         Services{node.auto_services, node.services});
   visit({.name = "zone",
          .doc = "Failure zone, such as a rack or room. kiln spreads automatically chosen central nodes "
-                "across zones.",
+                "across zones, and a chassis prefers the relays of its zone.",
          .example = "\"rack1\""},
         node.zone);
   visit.table({.name = "encap", .doc = "Tunnels to the other chassis.", .example = "{ ip = \"10.0.1.11\" }"},

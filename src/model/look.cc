@@ -51,6 +51,7 @@ std::string describe(const Look& look) {
     std::string operator()(const WrongKeysLook&) const { return "certificate keys"; }
     std::string operator()(const VrfLook& at) const { return "routing table " + std::to_string(at.table); }
     std::string operator()(const BgpLook& at) const { return "BGP sessions of " + at.daemon; }
+    std::string operator()(const RelayLook&) const { return "the southbound relay"; }
     std::string operator()(const ProviderLook&) const { return "the network provider"; }
     std::string operator()(const ProgramLook&) const { return "the files of this program"; }
     std::string operator()(const SecretLook&) const { return "a secret"; }

@@ -237,12 +237,19 @@ struct ProgramLook {
   auto operator<=>(const ProgramLook&) const = default;
 };
 
+/// The state of the southbound relay that listens at this address, as the text of shell/look_relay.sh.
+/// Absent: it does not run.
+struct RelayLook {
+  std::string address;
+  auto operator<=>(const RelayLook&) const = default;
+};
+
 using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
                           RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
                           DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
                           PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
                           ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook,
-                          SecretLook, HandshakeLook, ProviderLook, ProgramLook>;
+                          SecretLook, HandshakeLook, ProviderLook, ProgramLook, RelayLook>;
 
 /// Where and how to look.
 struct Probe {

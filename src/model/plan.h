@@ -44,6 +44,10 @@ struct PoolLimits {
   bool operator==(const PoolLimits&) const = default;
 };
 
+/// The pool of the risky changes to chassis that go through [rollout]. Its limits count hosts: a host keeps
+/// its place from one step to the next, and finishes its steps even after `max_failed` is exceeded.
+inline constexpr const char* kChassisRolloutPool = "chassis-rollout";
+
 struct Step {
   std::string id;                     ///< unique in the plan: "database/n1/nb:create"
   std::vector<ResourceId> resources;  ///< what it is for: one, or many where rows are written in batches

@@ -125,7 +125,17 @@ std::vector<Chain> chain_up(StepsOfResources steps, StepGraph& graph) {
   return chains;
 }
 
-/// Whether the step `from` waits for `to`, directly or through others.
+/// Puts the two steps in order that a resource and one that needs it too have named, if that closes no
+/// circle.
+void add_mutual(const Edge& need, const Chain& own, const Chain& other, StepGraph& graph) {
+  const auto from = find_step(graph, own, need.step);
+  const auto to = find_step(graph, other, need.until);
+  if (from && to && !waits_for(graph, *to, *from))
+    graph.needs[*from].push_back({.to = *to, .reason = need.reason});
+}
+
+}  // namespace
+
 bool waits_for(const StepGraph& graph, std::size_t from, std::size_t to) {
   std::vector<std::size_t> ahead{from};
   std::vector<bool> seen(graph.steps.size());
@@ -139,17 +149,6 @@ bool waits_for(const StepGraph& graph, std::size_t from, std::size_t to) {
   }
   return false;
 }
-
-/// Puts the two steps in order that a resource and one that needs it too have named, if that closes no
-/// circle.
-void add_mutual(const Edge& need, const Chain& own, const Chain& other, StepGraph& graph) {
-  const auto from = find_step(graph, own, need.step);
-  const auto to = find_step(graph, other, need.until);
-  if (from && to && !waits_for(graph, *to, *from))
-    graph.needs[*from].push_back({.to = *to, .reason = need.reason});
-}
-
-}  // namespace
 
 StepGraph connect(ResourceGraph resources, StepsOfResources steps) {
   StepGraph graph;

@@ -23,6 +23,9 @@ struct StepGraph {
 /// is cheap to see.
 StepGraph connect(ResourceGraph resources, StepsOfResources steps);
 
+/// Whether the step `from` waits for `to`, directly or through others.
+bool waits_for(const StepGraph& graph, std::size_t from, std::size_t to);
+
 /// The longest way down from each step, where each step on the way counts its length. The graph has no cycle.
 std::vector<std::size_t> depths(const std::vector<std::vector<Edge>>& needs,
                                 const std::vector<std::size_t>& lengths);

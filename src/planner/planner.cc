@@ -8,6 +8,7 @@
 #include "health/works.h"
 #include "model/silence.h"
 #include "planner/budget.h"
+#include "planner/chassis_rollout.h"
 #include "planner/compose.h"
 #include "planner/fingerprint.h"
 #include "planner/forecast.h"
@@ -195,6 +196,11 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
     more.insert(held.begin(), held.end());
     return plan_holding(desired, facts, random, more);
   }
+  if (HeldChanges more = held_for_rollout(plan, context); !more.empty()) {
+    more.insert(held.begin(), held.end());
+    return plan_holding(desired, facts, random, more);
+  }
+  order_rollout(plan, context);
   // Changes are sorted by id, steps are in an order that respects their needs.
   plan.cluster = desired.cluster.name;
   add_warnings(plan, context, std::move(problems));

@@ -11,6 +11,7 @@
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/relay/relay.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
 
@@ -167,6 +168,10 @@ class RebootPlanning {
       reboot.gates.push_back({node.name, UnitActive{unit}, kReady});
     if (is_central(node.name) && !node.drained())
       reboot.gates.push_back({node.name, NorthdRunning{}, kReady});
+    if (resources::runs_relay(desired_, context_.placement, node.name)) {
+      reboot.gates.push_back(resources::relay_gate(context_, node));
+      reboot.gates.back().deadline = kReady;
+    }
     if (runs_controller(node)) add_gates_of_chassis(node, reboot);
     reboot.risk = is_central(node.name) ? Risk::quorum : Risk::data_plane;
     add(std::move(reboot));

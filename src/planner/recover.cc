@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "health/works.h"
+#include "model/relay.h"
 #include "planner/draft.h"
 #include "resources/context.h"
 #include "resources/daemon_status.h"
@@ -24,7 +25,7 @@ std::string unit_of(Database database) {
 std::vector<Look> looks_at_node(Database database) {
   return {DatabaseFileLook{database}, DatabaseLogLook{database},   DatabaseLook{database},
           RaftLook{database},         UnitLook{unit_of(database)}, kNorthdClient,
-          kControllerClient};
+          kControllerClient,          UnitLook{kRelayUnit}};
 }
 
 /// What one node holds of the database.
@@ -370,6 +371,16 @@ class RecoveryPlanning {
         ids.push_back(reset.id);
         add(std::move(reset), after, "all servers of the lost cluster must be stopped first");
       }
+    for (const NodeSpec* node : desired_.nodes_in_file_order()) {
+      if (database_ != Database::southbound || !resources::is_active(facts_, node->name, kRelayUnit))
+        continue;
+      Step restart = step("reset-relay-" + node->name, node->name, "restart the southbound relay",
+                          "it would otherwise reject the new cluster, whose log index is lower");
+      restart.actions.push_back(UnitAction{kRelayUnit, UnitVerb::restart});
+      restart.risk = Risk::control_plane;
+      ids.push_back(restart.id);
+      add(std::move(restart), after, "all servers of the lost cluster must be stopped first");
+    }
     return ids;
   }
 

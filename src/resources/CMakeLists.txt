@@ -8,6 +8,7 @@ kiln_layer(resources RANK 4
     ovs/bridge_ports.cc ovs/chassis_options.cc ovs/shared_list.cc ovs/port_move.cc ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
     provider/files.cc provider/provider.cc provider/seen.cc provider/user.cc
+    relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
     rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc
@@ -19,7 +20,7 @@ kiln_layer(resources RANK 4
     central/client_test.cc central/database_test.cc central/unwanted_database_test.cc central/trace_test.cc central/election_timer_test.cc central/firewall_test.cc central/listener_test.cc central/northd_test.cc central/reach_test.cc central/release_notes_test.cc central/schema_test.cc central/upgrade_test.cc central/quorum_needed_test.cc
     ovs/bridge_test.cc ovs/chassis_test.cc ovs/integration_bridge_test.cc ovs/openvswitch_test.cc
     ovs/workload_test.cc ovs/unwanted_workload_test.cc ovs/leaving_test.cc
-    nb/roster_test.cc nb/deployment_test.cc
+    relay/relay_test.cc nb/roster_test.cc nb/deployment_test.cc
     rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc
   TEST_LINK kiln_health)
 if(TARGET kiln_resources_test)

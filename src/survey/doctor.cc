@@ -18,6 +18,7 @@
 #include "resources/host/mark.h"
 #include "resources/resources.h"
 #include "survey/doctor_parts.h"
+#include "survey/doctor_scale.h"
 #include "survey/external.h"
 #include "survey/status_parts.h"
 
@@ -178,6 +179,11 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
     checkup.checks.push_back(std::move(found));
     if (ends) break;
   }
+  if (checkup.checks.size() > 1)
+    for (Examination& found : examine_scale(patient)) {
+      found.set_aside(silent);
+      checkup.checks.insert(checkup.checks.end() - 1, std::move(found));
+    }
   if (desired.connects_directly()) {
     const std::vector<Examination> external = examine_external(patient);
     checkup.checks.insert(checkup.checks.end() - 1, external.begin(), external.end());

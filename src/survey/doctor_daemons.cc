@@ -13,6 +13,8 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
+#include "resources/relay/relay.h"
+#include "resources/relay/remotes.h"
 #include "resources/resources.h"
 #include "survey/doctor_parts.h"
 #include "survey/status_parts.h"
@@ -194,6 +196,7 @@ const std::vector<Running>& running_daemons() {
       daemons.push_back({std::string(server_unit(database)),
                          {std::string(control_path(database)), "version"},
                          kOvsPackage});
+    daemons.push_back({kRelayUnit, {kRelayControlPath, "version"}, kOvsPackage});
     return daemons;
   }();
   return kRunning;
@@ -310,9 +313,11 @@ void judge_endpoints(const Patient& patient, Examination& found) {
     if (!patient.placement().has(host, "chassis")) continue;
     if (const auto remote = external_id(patient, host, "ovn-remote", found);
         remote && active(patient, host, kControllerUnit))
-      judge_list(host, "ovn-remote of ovn-controller", *remote, sb, found);
+      judge_list(host, "ovn-remote of ovn-controller", *remote,
+                 resources::chassis_remotes(patient.context, *node).text, found);
   }
-  found.passed = "the running daemons use " + (sb.empty() ? std::string("no database") : sb);
+  found.passed = "the running daemons use " + (sb.empty() ? std::string("no database") : sb) +
+                 (resources::relay_nodes(patient.context).empty() ? "" : " and its relays");
 }
 
 void judge_inactivity_probes(const Patient& patient, Examination& found) {

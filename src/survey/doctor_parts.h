@@ -50,7 +50,7 @@ void judge_member_addresses(const Patient& patient, Examination& found);
 std::vector<Probe> doctor_member_probes(const Desired& desired);
 void judge_ports(const Patient& patient, Examination& found);
 /// At the centrals that serve, by the facts: where nobody answers a port each look takes seconds.
-std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts);
+std::vector<Probe> doctor_port_probes(const RunInput& desired, const Facts& facts);
 
 void judge_tls(const Patient& patient, Examination& found);
 void judge_rbac(const Patient& patient, Examination& found);

@@ -10,7 +10,9 @@
 #include "resources/central/rbac.h"
 #include "resources/host/certificate.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 #include "survey/doctor_parts.h"
+#include "survey/doctor_scale.h"
 
 // Check `ports` of `kiln doctor`: TCP ports of the databases, as those reach them who will need them. Who is
 // connected to one member does not show that the way to another is closed until that one is the only one.
@@ -42,8 +44,8 @@ std::vector<Probe> around_the_role(const Desired& desired, const resources::Plac
   std::vector<Probe> probes;
   for (const auto& [name, node] : desired.nodes) {
     if (!desired.central.rbac || !placement.has(name, "chassis") || placement.has(name, "central") ||
-        resources::runs_provider(desired, placement, name) || node.client ||
-        !resources::clients_on(desired, name).empty())
+        placement.has(name, kRelayService) || resources::runs_provider(desired, placement, name) ||
+        node.client || !resources::clients_on(desired, name).empty())
       continue;
     for (const HostName& central : placement.centrals)
       probes.push_back({name, PortsLook{desired.nodes.at(central).address,
@@ -95,7 +97,7 @@ void judge_ports(const Patient& patient, Examination& found) {
   judge_role(patient, found);
 }
 
-std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts) {
+std::vector<Probe> doctor_port_probes(const RunInput& desired, const Facts& facts) {
   std::vector<Probe> probes;
   if (desired.has_external_databases()) return probes;
   std::vector<std::string> unplaced;  // `hosts` says who does not answer
@@ -107,6 +109,7 @@ std::vector<Probe> doctor_port_probes(const Desired& desired, const Facts& facts
         if (const auto look = needed_by(placement, node, desired.nodes.at(central));
             look && !facts.unknown(name, HostLook{}))
           probes.push_back({name, *look});
+  for (Probe& probe : doctor_relay_probes({desired, placement, facts})) probes.push_back(std::move(probe));
   return probes;
 }
 

@@ -19,6 +19,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/relay/relay.h"
 #include "survey/import_api_rows.h"
 #include "survey/import_ovirt.h"
 
@@ -140,6 +141,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
     add(HostLook{});
     for (const char* daemon : resources::kBgpDaemons) add(resources::last_bgp_configuration(daemon));
     add(FileLook{resources::kPolicyPath});
+    add(resources::relay_unit_look());
     for (const LoggedDaemon& daemon : logged_daemons()) {
       add(UnitLook{std::string(daemon.unit)});
       add(FileLook{resources::levels_path(daemon.name)});

@@ -15,6 +15,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
 #include "resources/paths.h"
+#include "resources/relay/relay.h"
 #include "survey/import.h"
 
 // Nodes of `kiln import`: services, addresses, tunnels, bridges, workloads.
@@ -61,6 +62,12 @@ class Host {
     if (runs("ovs-vswitchd.service") || is_managed(resources::kSwitchMarkPath) || node_.has("chassis"))
       node_.services.push_back("switch");
     for (const Database database : {Database::northbound, Database::southbound}) read_database(database);
+    if (is_managed(resources::relay_unit_look().path)) {
+      node_.services.emplace_back(kRelayService);
+      notes_.emplace_back(
+          "TODO: this node runs a relay. If the nodes had a `zone`, set it again; the hosts do not record "
+          "it.");
+    }
     std::ranges::sort(node_.services);
     read_maintenance();
     read_northd();

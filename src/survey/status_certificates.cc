@@ -5,6 +5,7 @@
 #include "resources/host/certificate.h"
 #include "resources/paths.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 #include "survey/status_parts.h"
 
 // Certificates on the nodes, and the authority's own on the controller.
@@ -70,6 +71,7 @@ std::vector<std::string> certified_daemons(const Desired& desired, const resourc
   // Where a client has been set up its certificate is one more to watch.
   if (facts.seen<FileSeen>(node, certificate_look(kClientName))) daemons.emplace_back(kClientName);
   if (resources::runs_provider(desired, placement, node)) daemons.emplace_back(kProviderName);
+  if (resources::runs_relay(desired, placement, node)) daemons.emplace_back(kRelayName);
   for (std::string& client : resources::clients_on(desired, node)) daemons.push_back(std::move(client));
   return daemons;
 }

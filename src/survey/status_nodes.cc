@@ -2,10 +2,12 @@
 
 #include "base/text.h"
 #include "model/silence.h"
+#include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 #include "survey/status_parts.h"
 
 // Nodes and their services; chassis as the southbound has them.
@@ -60,6 +62,18 @@ std::string provider_state(const Desired& desired, const NodeSpec& node, const F
   return seen->is_healthy() ? of_unit : seen->answers() ? "degraded (no database)" : "degraded (no answer)";
 }
 
+std::string relay_status(const Desired& desired, const NodeSpec& node, const resources::Placement& placement,
+                         const Facts& facts) {
+  const std::string of_unit = state_of({kRelayService, {kRelayUnit}}, node, facts);
+  const resources::RelayState state = resources::relay_state(facts, node.name, node.address);
+  if (of_unit != "running") return of_unit;
+  if (state == resources::RelayState::unknown) return "unknown";
+  const bool rbac =
+      desired.central.rbac && resources::why_no_rbac(desired, placement.centrals, facts).empty();
+  const std::string problem = resources::relay_problem(state, rbac);
+  return problem.empty() ? of_unit : "degraded (" + problem + ')';
+}
+
 NodeStatus node_of(const Desired& desired, const NodeSpec& node, const resources::Placement& placement,
                    const Facts& facts) {
   NodeStatus status;
@@ -79,6 +93,9 @@ NodeStatus node_of(const Desired& desired, const NodeSpec& node, const resources
   if (resources::runs_provider(desired, placement, node.name))
     status.services.push_back(
         {.name = "provider", .wanted = true, .state = provider_state(desired, node, facts)});
+  if (resources::runs_relay(desired, placement, node.name))
+    status.services.push_back(
+        {.name = kRelayService, .wanted = true, .state = relay_status(desired, node, placement, facts)});
   if (const ovsdb::Value* ids = resources::switch_external_ids(facts, node.name);
       ids && placement.has(node.name, "chassis"))
     status.binding_host_id = ids->at("system-id").value_or("");

@@ -6,6 +6,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/logging.h"
+#include "model/relay.h"
 #include "transport/parse.h"
 #include "transport/shell.h"
 
@@ -141,7 +142,7 @@ Call member_call(Database database) {
 
 Call daemon_call(const AppctlLook& look) {
   const bool by_path = look.target.starts_with('/');  // of its control socket, with the pid file beside it
-  const bool of_ovn = look.target.starts_with("ovn-") || by_path;
+  const bool of_ovn = look.target.starts_with("ovn-") || look.target.starts_with("/run/ovn/");
   const std::string pid_file =
       by_path ? look.target.substr(0, look.target.rfind('.')) + ".pid"
               : std::string(of_ovn ? "/run/ovn/" : "/run/openvswitch/") + look.target + ".pid";
@@ -169,6 +170,7 @@ Call listeners_call() {
   for (const Database database : kClustered)
     words += quote_words({short_name(database), pid_path(database), "ovn-appctl", control_path(database)});
   words += quote_words({"ovsdb-server", pid_path(Database::open_vswitch), "ovs-appctl", "ovsdb-server"});
+  words += quote_words({kRelayService, kRelayPidPath, "ovs-appctl", kRelayControlPath});
   return {{shell::look_listeners}, "look_at_listeners", words};
 }
 
@@ -184,6 +186,13 @@ Call handshake_call(const HandshakeLook& look) {
   return {{shell::look_network},
           "look_at_handshake",
           quote_words({"ssl:" + host + ':' + std::to_string(look.port), look.holder})};
+}
+
+Call relay_call(const RelayLook& look) {
+  const std::string host = look.address.contains(':') ? '[' + look.address + ']' : look.address;
+  return {{shell::look_network, shell::look_relay},
+          "look_at_relay",
+          quote_words({kRelaySocketPath, "ssl:" + host + ':' + std::to_string(kRelayPort)})};
 }
 
 Call ports_call(const PortsLook& look) {
@@ -273,6 +282,7 @@ void add_look(Builder& builder, const Look& look) {
                       "look_at_provider",
                       quote_words({at->address, std::to_string(at->port), at->program})},
                      read_text);
+  if (const auto* at = std::get_if<RelayLook>(&look)) builder.add_look(look, relay_call(*at), read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);
   if (std::holds_alternative<UnattendedLook>(look))

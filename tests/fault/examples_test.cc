@@ -100,9 +100,9 @@ TEST(FirstPlan, of_fifty_nodes_has_at_most_60_lines) {
 
 INSTANTIATE_TEST_SUITE_P(All, Example,
                          ::testing::Values("single-node", "three-nodes", "primer", "datapath-only", "bgp",
-                                           "everything", "cloud"));
+                                           "everything", "cloud", "relays"));
 INSTANTIATE_TEST_SUITE_P(All, AppliedExample,
-                         ::testing::Values("single-node", "three-nodes", "primer", "everything"));
+                         ::testing::Values("single-node", "three-nodes", "primer", "everything", "relays"));
 
 }  // namespace
 }  // namespace kiln::test

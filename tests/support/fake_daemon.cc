@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "base/text.h"
+#include "model/relay.h"
 #include "resources/paths.h"
 #include "support/fake_provider.h"
 
@@ -116,6 +117,18 @@ Result<> launch_ovn(FakeHost& host, const std::string& name, FakeUnit& unit) {
   return {};
 }
 
+Result<> launch_relay(const FakeHost& host, FakeUnit& unit) {
+  constexpr std::string_view kStart = "ExecStart=";
+  if (!host.packages.contains("openvswitch-common"))
+    return fail(ErrorCode::failed, "ovsdb-server: not found");
+  for (const std::string& line : split(unit.loaded, '\n'))
+    if (line.starts_with(kStart)) unit.command_line = split(line.substr(kStart.size()), ' ');
+  const std::string key = argument(unit, "--private-key");
+  if (!host.exists(key)) return fail(ErrorCode::failed, key + ": no such file");
+  unit.certificate = host.content(argument(unit, "--certificate"));
+  return {};
+}
+
 /// ovs-ctl makes conf.db and sets system-id from the file at every start (facts, 0.4).
 void launch_switch_database(FakeHost& host, Random& random) {
   if (!host.switch_database) {
@@ -153,6 +166,7 @@ Result<> launch_daemon(FakeHost& host, const std::string& name, FakeUnit& unit, 
     unit.active = "active";  // its bridges' links are there before it says that it is ready
     sync_bridge_links(host);
   }
+  if (name == kRelayUnit) return launch_relay(host, unit);
   if (name == "kiln-provider.service") {
     unit.command_line = provider_digests(host);
     return {};

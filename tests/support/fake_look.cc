@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "model/relay.h"
 #include "resources/daemon_status.h"
 #include "support/fake_authority.h"
 #include "support/fake_cluster.h"
@@ -32,7 +33,7 @@ Fact see_upgrade(const FakeHost& host, const UpgradeLook& look) {
 Fact see_release(const FakeHost& host) {
   ReleaseSeen seen;
   for (const char* unit : {"ovs-vswitchd.service", "ovsdb-server.service", "ovn-ovsdb-server-nb.service",
-                           "ovn-ovsdb-server-sb.service"})
+                           "ovn-ovsdb-server-sb.service", kRelayUnit})
     if (host.running(unit) && host.units.at(unit).program != program_of(host, unit)) seen.older.insert(unit);
   const auto ovn = host.packages.find("ovn-common");
   if (ovn == host.packages.end()) return seen;
@@ -181,6 +182,8 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
       return TextSeen{join({names.begin(), names.end()}, "\n")};
     }
     Fact operator()(const HandshakeLook& of) const {
+      for (const auto& [from, to] : cluster.network_.firewall)
+        if (from == host.name && cluster.hosts_.at(to).has_address(of.address)) return Unknown{"no answer"};
       const Fact served = cluster.network_.served_certificate({of.address, of.port});
       return std::holds_alternative<Seen>(served) ? Fact(TextSeen{}) : served;
     }
@@ -194,6 +197,7 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
       return TextSeen{std::string(64, 'a') + " kiln /usr/bin/kiln\n"};
     }
     Fact operator()(const ProviderLook&) const { return see_provider(host); }
+    Fact operator()(const RelayLook&) const { return cluster.network_.relay_status(host); }
     Fact operator()(const FirewallLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const UnattendedLook&) const { return Absent{}; }
     Fact operator()(const ReleaseLook&) const { return see_release(host); }

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "base/address.h"
 #include "base/text.h"
 #include "base/version.h"
+#include "model/relay.h"
 #include "resources/daemon_status.h"
 #include "resources/paths.h"
+#include "resources/relay/unit.h"
 #include "support/fake_daemon.h"
 
 namespace kiln::test {
@@ -60,6 +63,11 @@ bool FakeNetwork::reaches(const FakeHost& host, const std::string& remotes, cons
                           Database database) const {
   for (const std::string& remote : split(remotes, ','))
     for (const auto& [name, server] : hosts_) {
+      if (remote.ends_with(':' + std::to_string(kRelayPort)) &&
+          server.has_address(addresses_in(remote).front()) && !firewall.contains({host.name, name}) &&
+          relay_serves(server) &&
+          tls_works(server, server.units.at(kRelayUnit).certificate, host, certificate))
+        return true;
       const FakeRaft::Cluster* cluster = raft(database).cluster_of(name);
       const std::string port = ':' + std::to_string(client_port(database));
       if (!cluster || !raft(database).connected(name) || !listens(cluster->data, database)) continue;
@@ -71,6 +79,19 @@ bool FakeNetwork::reaches(const FakeHost& host, const std::string& remotes, cons
       if (unit && tls_works(server, unit->certificate, host, certificate)) return true;
     }
   return false;
+}
+
+bool FakeNetwork::relay_serves(const FakeHost& host) const {
+  if (!host.powered || !host.running(kRelayUnit)) return false;
+  const FakeUnit& unit = host.units.at(kRelayUnit);
+  const std::string source =
+      unit.command_line.back().substr(std::string_view(resources::kRelaySourcePrefix).size());
+  return reaches(host, source, unit.certificate, Database::southbound);
+}
+
+Fact FakeNetwork::relay_status(const FakeHost& host) const {
+  if (!host.running(kRelayUnit)) return Absent{};
+  return TextSeen{relay_serves(host) ? "serving taken" : "disconnected"};
 }
 
 void FakeNetwork::tick() {
@@ -366,6 +387,8 @@ Fact FakeNetwork::ping(const HostName& host, const PingLook& look) const {
 Fact FakeNetwork::served_certificate(const ServedCertificateLook& look) const {
   for (const auto& [name, host] : hosts_) {
     if (freeze_listeners || !host.powered || !host.has_address(look.address)) continue;
+    if (look.port == kRelayPort && host.running(kRelayUnit))
+      return CertificateSeen{host.units.at(kRelayUnit).certificate};
     for (const Database database : {Database::northbound, Database::southbound}) {
       const FakeRaft::Cluster* cluster = raft(database).cluster_of(name);
       const bool for_clients = look.port == client_port(database) && raft(database).connected(name) &&

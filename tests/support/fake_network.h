@@ -45,6 +45,8 @@ class FakeNetwork {
   Fact ports(const HostName& host, const PortsLook& look) const;
   Fact northd_status(const HostName& host) const;
   Fact served_certificate(const ServedCertificateLook& look) const;
+  /// What RelayLook sees.
+  Fact relay_status(const FakeHost& host) const;
   /// The client of `host` reaches a connected member of the database by one of these "ssl:…" remotes.
   bool reaches(const FakeHost& host, const std::string& remotes, const std::string& client_certificate,
                Database database) const;
@@ -56,6 +58,7 @@ class FakeNetwork {
   const FakeRaft& raft(Database database) const {
     return database == Database::northbound ? northbound_ : southbound_;
   }
+  bool relay_serves(const FakeHost& host) const;
   void run_northd();
   void run_controller(FakeHost& host);
   bool knows_southbound(const FakeHost& host) const;

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "base/address.h"
+#include "base/text.h"
 #include "model/lease.h"
+#include "model/relay.h"
 #include "model/run_record.h"
 #include "resources/context.h"
 #include "resources/paths.h"
@@ -32,6 +35,22 @@ std::string remote_in(const ovsdb::Transaction& transaction) {
         if (mutation.mutator == "insert")
           if (auto remote = mutation.value.at("ovn-remote")) return *remote;
   return "";
+}
+
+/// The running chassis whose ovn-remote has the relay of this host.
+std::vector<HostName> users_of_relay(const Hosts& hosts, const HostName& relay) {
+  std::vector<HostName> users;
+  for (const auto& [name, host] : hosts) {
+    if (!host.running("ovn-controller.service") || !host.switch_database) continue;
+    const ovsdb::Row& row = host.switch_database->table("Open_vSwitch").begin()->second;
+    if (std::ranges::any_of(split(column(row, "external_ids").at("ovn-remote").value_or(""), ','),
+                            [&](const std::string& remote) {
+                              return remote.ends_with(':' + std::to_string(kRelayPort)) &&
+                                     hosts.at(relay).has_address(addresses_in(remote).front());
+                            }))
+      users.push_back(name);
+  }
+  return users;
 }
 
 bool stops(UnitVerb verb) {
@@ -100,6 +119,14 @@ void Oracle::check_leave(const HostName& host, Database database, const FakeRaft
       staying.push_back(member.address.substr(0, member.address.rfind(':')) + ":6642");
   }
   if (database != Database::southbound) return;
+  // A relay that knows one of those is as good as a member.
+  for (const auto& [name, relay] : hosts_) {
+    if (!relay.running(kRelayUnit)) continue;
+    const std::string& source = relay.units.at(kRelayUnit).command_line.back();
+    if (std::ranges::none_of(staying, [&](const std::string& remote) { return source.contains(remote); }))
+      report("the relay on " + name + " knows no member when " + host + " has left: " + source);
+  }
+  staying.push_back(':' + std::to_string(kRelayPort));
   for (const auto& [name, other] : hosts_) {
     if (!other.switch_database || other.switch_database->table("Open_vSwitch").empty()) continue;
     const auto remotes =
@@ -189,6 +216,9 @@ void Oracle::action(const HostName& host, const Action& action, const FakeRaft& 
   if (const auto* act = std::get_if<UnitAction>(&action)) {
     check_unit(host, *act, northbound, Database::northbound);
     check_unit(host, *act, southbound, Database::southbound);
+    if (act->unit == kRelayUnit && act->verb == UnitVerb::stop)
+      for (const HostName& chassis : users_of_relay(hosts_, host))
+        report("the relay on " + host + " is removed while " + chassis + " lists it");
   }
   if (std::holds_alternative<Reboot>(action))
     for (const FakeRaft* raft : {&northbound, &southbound}) {

@@ -22,6 +22,7 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   check_provider(decoded.desired.provider, found);
   check_provider_nodes(decoded.desired, found);
   check_central(decoded.desired, found);
+  check_relays(decoded.desired, found);
   check_trust(decoded.desired, found);
   check_packages(decoded.desired, found);
   check_logging(decoded.desired, found);

@@ -12,6 +12,7 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags);
 // The parts of `check`, each in the file of its name.
 void check_references(const Decoded& decoded, Diags& diags);
 void check_central(const Desired& desired, Diags& diags);
+void check_relays(const Desired& desired, Diags& diags);
 void check_trust(const Desired& desired, Diags& diags);
 void check_packages(const Desired& desired, Diags& diags);
 void check_logging(const Desired& desired, Diags& diags);

@@ -61,7 +61,9 @@ void describe(Visitor& visit, Desired& desired) {
               SshDefaults{desired.ssh, desired.ssh.places});
   visit.table({.name = "packages", .doc = "The package source and the releases of OVN and Open vSwitch."},
               desired.packages);
-  visit.table({.name = "rollout", .doc = "How an OVN upgrade is rolled out to the nodes."}, desired.rollout);
+  visit.table(
+      {.name = "rollout", .doc = "How upgrades, and risky changes to chassis, are rolled out to the nodes."},
+      desired.rollout);
   visit.table(
       {.name = "central", .doc = "Settings of the central nodes, which run the databases and ovn-northd."},
       desired.central);

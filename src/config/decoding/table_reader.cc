@@ -249,7 +249,7 @@ void TableReader::operator()(const Field& field, Services member) {
     return;
   }
   if (!entry->value.is(Value::Type::array)) {
-    wrong_type(field, entry->value, "\"auto\" or an array of `central`, `chassis`, `switch`");
+    wrong_type(field, entry->value, "\"auto\" or an array of `central`, `chassis`, `switch`, `relay`");
     return;
   }
   if (!take_list(field, *entry, member.list)) return;

@@ -14,6 +14,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
@@ -119,6 +120,9 @@ struct ProbesOf {
   std::vector<Probe> operator()(const BgpEstablished& wait) const { return {{host, BgpLook{wait.daemon}}}; }
   std::vector<Probe> operator()(const ProviderAnswers& wait) const {
     return {{host, ProviderLook{wait.address, wait.port, ""}}};
+  }
+  std::vector<Probe> operator()(const RelayConnected& wait) const {
+    return {{host, RelayLook{wait.address}}};
   }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
   std::vector<Probe> operator()(const PortsReached& wait) const {
@@ -393,6 +397,14 @@ struct GateJudge {
     return not_yet(
         std::string(seen->answers() ? "it has no connection to the database" : "it does not answer") +
         "; see `journalctl -u kiln-provider` on " + host);
+  }
+
+  Verdict operator()(const RelayConnected& wait) const {
+    const resources::RelayState state = resources::relay_state(facts, host, wait.address);
+    if (state == resources::RelayState::unknown) return not_seen(host, RelayLook{wait.address}, facts, "");
+    const std::string problem = resources::relay_problem(state, wait.rbac);
+    return problem.empty() ? holds("connected")
+                           : not_yet("the relay " + problem + "; see `journalctl -u kiln-relay` on " + host);
   }
 
   Verdict operator()(const PackagesFree&) const {

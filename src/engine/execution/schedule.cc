@@ -35,6 +35,7 @@ std::optional<std::size_t> Schedule::next() {
       continue;
     }
     ++pool.running;
+    if (step.pool == kChassisRolloutPool) begun_.insert(step.host);
     taken_[at] = true;
     return at;
   }
@@ -45,19 +46,29 @@ std::vector<Schedule::Skipped> Schedule::end(std::size_t step, bool done) {
   const Step& ended = plan_.steps[step];
   Pool& pool = pools_[ended.pool];
   --pool.running;
+  const bool of_chassis = ended.pool == kChassisRolloutPool;
+  bool keeps_place = false;
+  std::vector<Skipped> skipped;
+  if (done) {
+    for (const std::size_t at : dependents_[step]) {
+      if (--open_needs_[at] > 0) continue;
+      ready_.insert(at);
+      const Step& ready = plan_.steps[at];
+      if (of_chassis && !taken_[at] && ready.pool == ended.pool && ready.host == ended.host)
+        keeps_place = true;
+    }
+  } else {
+    std::vector<std::size_t> kept = dependents_[step];
+    if (const auto& most = ended.pool_limits.max_failed; most && ++pool.failed > *most)
+      for (std::size_t at = 0; at < plan_.steps.size(); ++at)
+        if (plan_.steps[at].pool == ended.pool && !(of_chassis && begun_.contains(plan_.steps[at].host)))
+          kept.push_back(at);
+    skipped = skip(std::move(kept), step);
+  }
   // The next one of the pool is the first in the order of the plan.
   while (!pool.waiting.empty() && taken_[*pool.waiting.begin()]) pool.waiting.erase(pool.waiting.begin());
-  if (!pool.waiting.empty()) ready_.insert(pool.waiting.extract(pool.waiting.begin()));
-  if (done) {
-    for (const std::size_t dependent : dependents_[step])
-      if (--open_needs_[dependent] == 0) ready_.insert(dependent);
-    return {};
-  }
-  std::vector<std::size_t> kept = dependents_[step];
-  if (const auto& most = ended.pool_limits.max_failed; most && ++pool.failed > *most)
-    for (std::size_t at = 0; at < plan_.steps.size(); ++at)
-      if (plan_.steps[at].pool == ended.pool) kept.push_back(at);
-  return skip(std::move(kept), step);
+  if (!pool.waiting.empty() && !keeps_place) ready_.insert(pool.waiting.extract(pool.waiting.begin()));
+  return skipped;
 }
 
 std::vector<Schedule::Skipped> Schedule::skip(std::vector<std::size_t> steps, std::size_t because) {

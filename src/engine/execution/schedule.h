@@ -48,6 +48,7 @@ class Schedule {
   std::vector<bool> taken_;  ///< begun or skipped
   std::set<std::size_t> ready_;
   std::map<std::string, Pool> pools_;
+  std::set<HostName> begun_;  ///< hosts that have started a step of kChassisRolloutPool
 };
 
 }  // namespace kiln::engine

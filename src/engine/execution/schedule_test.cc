@@ -43,6 +43,42 @@ TEST(Schedule, a_pool_runs_one_at_a_time) {
   EXPECT_EQ(schedule.next(), 2U);
 }
 
+/// Hosts a, b and c have two steps each: 0 and 3, 1 and 4, 2 and 5.
+Plan three_chassis(const PoolLimits& limits) {
+  Plan plan;
+  for (const std::string id : {"a1", "b1", "c1", "a2", "b2", "c2"}) {
+    Step& step = plan.steps.emplace_back();
+    step.id = id;
+    step.host = id.substr(0, 1);
+    step.pool = kChassisRolloutPool;
+    step.pool_limits = limits;
+    if (id.ends_with('2')) step.needs = {{step.host + '1', "x"}};
+  }
+  return plan;
+}
+
+TEST(Schedule, a_chassis_keeps_its_place_in_a_rollout_until_its_last_step) {
+  const Plan plan = three_chassis({.depth = 1});
+  Schedule schedule(plan);
+  for (const std::size_t step : {0U, 3U, 1U, 4U, 2U, 5U}) {
+    EXPECT_EQ(schedule.next(), step);
+    EXPECT_EQ(schedule.next(), std::nullopt);
+    schedule.end(step, true);
+  }
+}
+
+TEST(Schedule, a_chassis_that_has_begun_finishes_after_a_rollout_stops) {
+  const Plan plan = three_chassis({.depth = 2, .max_failed = 0});
+  Schedule schedule(plan);
+  EXPECT_EQ(schedule.next(), 0U);
+  EXPECT_EQ(schedule.next(), 1U);
+  EXPECT_EQ(schedule.next(), std::nullopt);
+  EXPECT_EQ(schedule.end(0, false).size(), 3U);
+  schedule.end(1, true);
+  EXPECT_EQ(schedule.next(), 4U);
+  EXPECT_EQ(schedule.next(), std::nullopt);
+}
+
 TEST(Schedule, names_the_step_that_failed_for_all_that_can_no_longer_run) {
   const Plan plan = diamond("");
   Schedule schedule(plan);

@@ -14,6 +14,7 @@
 #include "resources/paths.h"
 #include "resources/provider/files.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 
 namespace kiln::resources {
 namespace {
@@ -64,7 +65,7 @@ void admit(Admitted& to, const std::string& address, Rank rank) {
 
 /// Any other port in the rules is one of the network provider.
 bool is_ovn_port(int port) {
-  return port == kGenevePort || port == kVxlanPort || port == kUnrestrictedPort ||
+  return port == kGenevePort || port == kVxlanPort || port == kUnrestrictedPort || port == kRelayPort ||
          std::ranges::any_of(kClustered, [&](Database database) {
            return port == client_port(database) || port == raft_port(database);
          });
@@ -85,6 +86,17 @@ void admit_leaving_providers(const Context& context, Admitted& all) {
   }
 }
 
+/// A relay that is to go keeps its rules until it has stopped, unless its whole node or the database goes.
+bool keeps_relay_rules(const Context& context, const HostName& node) {
+  return has_unwanted_relay(context, node) && context.node(node).stays() &&
+         !context.placement.centrals.empty();
+}
+
+void admit_relay(Admitted& all, const NodeSpec& relay) {
+  for (const int port : {client_port(Database::southbound), kUnrestrictedPort})
+    all[port].insert(relay.address);
+}
+
 Admitted admitted_by_file(const Context& context) {
   Admitted all;
   admit_tunnels(context, all);
@@ -101,6 +113,7 @@ Admitted admitted_by_file(const Context& context) {
     for (const int port : {provider.port, provider.identity_port})
       all[port].insert(provider.clients.begin(), provider.clients.end());
   }
+  for (const NodeSpec* relay : relay_nodes(context)) admit_relay(all, *relay);
   return all;
 }
 
@@ -146,16 +159,26 @@ Admitted admitted(const Context& context) {
   for (const auto& [name, node] : context.desired.nodes)
     if (context.facts.seen(name, FileLook{controller_environment_path()}))
       admit(all, node.address, Rank::chassis);
+  for (const auto& [name, node] : context.desired.nodes)
+    if (has_unwanted_relay(context, name)) admit_relay(all, node);
   return all;
 }
 
 bool admits_for_now(const Context& context) {
   return !context.placement.centrals.empty() && context.desired.firewall.manage != "none" &&
-         admitted(context) != admitted_by_file(context);
+         (admitted(context) != admitted_by_file(context) ||
+          std::ranges::any_of(context.desired.nodes,
+                              [&](const auto& named) { return keeps_relay_rules(context, named.first); }));
 }
 
 Admitted admitted_to(const Context& context, const HostName& node, Admitted all) {
+  // A relay admits the same peers as the southbound database.
+  const bool is_relay =
+      runs_relay(context.desired, context.placement, node) || keeps_relay_rules(context, node);
+  if (const auto peers = all.find(client_port(Database::southbound)); is_relay && peers != all.end())
+    all[kRelayPort] = peers->second;
   std::erase_if(all, [&](const auto& of) {
+    if (context.desired.firewall.manage != "none" && of.first == kRelayPort) return false;
     if (context.desired.firewall.manage != "none" && !is_ovn_port(of.first))
       return !runs_provider(context.desired, context.placement, node) && !has_provider_files(context, node);
     return context.desired.firewall.manage == "none" ||

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "resources/central/central.h"
 #include "resources/kinds.h"
+#include "resources/relay/relay.h"
 #include "resources/steps.h"
 
 // Kind `firewall/<node>`: one table of nftables on a node, which names the ports of OVN and no other.
@@ -182,7 +183,7 @@ Filter filter_of(const Context& context, const Backend& backend, const HostName&
   const bool leaves = is_member(context, node) && !context.placement.has(node, "central");
   if (leaves && context.node(node).stays() && context.facts.seen(node, FileLook{backend.path}) &&
       !context.placement.centrals.empty())
-    filter.admitted = all;
+    filter.admitted.merge(Admitted(all));
   if (filter.admitted.empty()) return filter;
   filter.needs.push_back({packages_id(node), "the firewall tools must be installed first", true});
   // Whoever waits for the centrals has been let in by all.
@@ -219,6 +220,10 @@ void make_filters(const Context& context, const Backend& backend, Resources& res
       for (const Database database : kClustered)
         filter.needs.push_back(
             {database_id(node->name, database), "the database servers are removed before their firewall"});
+    // Chassis wait for the firewall of a member, and a relay that goes waits for the chassis.
+    if (filter.admitted.empty() && has_unwanted_relay(context, node->name) && !node->stays() &&
+        !is_member(context, node->name))
+      filter.needs.push_back({relay_id(node->name), "the relay is removed before its firewall"});
     if (backend.path == std::string_view(kPolicyPath))
       resources.push_back(make_policy(context, *node, std::move(filter)));
     else if (filter.admitted.empty())

@@ -8,6 +8,7 @@
 #include "resources/central/central.h"
 #include "resources/central/listen_target.h"
 #include "resources/kinds.h"
+#include "resources/relay/relay.h"
 #include "resources/steps.h"
 
 // Kind `rbac/sb`: the role of the southbound's listener. Where the file wants none the listener takes it
@@ -27,6 +28,9 @@ class Rbac : public Resource {
         restricted_target_(listen_target(context, Database::southbound, ListenerRole::chassis)) {
     needs_.push_back({listener_id(Database::southbound), "the role is set on the listener's Connection row"});
     for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
+      if (runs_relay(context.desired, context.placement, node->name) ||
+          has_unwanted_relay(context, node->name))
+        needs_.push_back({relay_id(node->name), "a relay must first switch to the unrestricted port"});
       if (!node->stays()) continue;
       if (context.placement.has(node->name, "central"))
         probes_.push_back(
@@ -78,6 +82,17 @@ class Rbac : public Resource {
   std::vector<Need> needs_;
 };
 
+/// True if the file, or the running process of the unit, names the unrestricted port.
+bool has_unrestricted_port(const Facts& facts, const HostName& host, const FileLook& file, const char* name) {
+  const auto is_at_it = [](const std::string& text) {
+    return text.contains(':' + std::to_string(kUnrestrictedPort));
+  };
+  const auto* options = facts.seen<FileSeen>(host, file);
+  const auto* unit = facts.seen<UnitSeen>(host, UnitLook{name});
+  return (options && is_at_it(options->content)) ||
+         (unit && std::ranges::any_of(unit->command_line, is_at_it));
+}
+
 }  // namespace
 
 std::string unrestricted_remote(const NodeSpec& node) {
@@ -94,19 +109,23 @@ std::string unrestricted_endpoints(const Context& context) {
 }
 
 bool uses_unrestricted(const Facts& facts, const HostName& central) {
-  const auto is_at_it = [](const std::string& text) {
-    return text.contains(':' + std::to_string(kUnrestrictedPort));
-  };
-  const auto* options = facts.seen<FileSeen>(central, FileLook{northd_environment_path()});
-  const auto* unit = facts.seen<UnitSeen>(central, UnitLook{kNorthdUnit});
-  return (options && is_at_it(options->content)) ||
-         (unit && std::ranges::any_of(unit->command_line, is_at_it));
+  return has_unrestricted_port(facts, central, FileLook{northd_environment_path()}, kNorthdUnit);
 }
 
 bool keeps_unrestricted(const Context& context) {
-  return !uses_rbac(context) && std::ranges::any_of(context.placement.centrals, [&](const HostName& central) {
+  const auto northd_uses_it = [&](const HostName& central) {
     return uses_unrestricted(context.facts, central);
-  });
+  };
+  const auto relay_uses_it = [&](const auto& named) {
+    return has_unrestricted_port(context.facts, named.first, relay_unit_look(), kRelayUnit);
+  };
+  return !uses_rbac(context) && !context.placement.centrals.empty() &&
+         *context.cached<bool>(
+             [&] {
+               return std::ranges::any_of(context.placement.centrals, northd_uses_it) ||
+                      std::ranges::any_of(context.desired.nodes, relay_uses_it);
+             },
+             "unrestricted");
 }
 
 void make_rbac(const Context& context, Resources& resources) {

@@ -13,6 +13,8 @@ namespace {
 
 constexpr const char* kLibraries = "openvswitch-common";
 
+}  // namespace
+
 /// The ciphers are those of TLS 1.2, and its floor, too, as none of them is there before it: --ssl-protocols
 /// has no spelling that Open vSwitch 3.1 and 3.5 both take for "1.2 and later".
 std::vector<std::string> tls_arguments(const TlsSpec& tls) {
@@ -21,8 +23,6 @@ std::vector<std::string> tls_arguments(const TlsSpec& tls) {
   if (tls.min_version == "1.3") arguments.emplace_back(kOnlyTls13);
   return arguments;
 }
-
-}  // namespace
 
 const char* certificate_name(Database database) {
   return database == Database::northbound ? kNorthboundName : kSouthboundName;

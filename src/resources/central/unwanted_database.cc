@@ -3,6 +3,7 @@
 #include "model/step_role.h"
 #include "resources/central/central.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
 
@@ -41,6 +42,7 @@ class UnwantedDatabase : public Resource {
         needs_.push_back(last(chassis_id(other->name), told));
       needs_.push_back(last(client_id(other->name), told));
       if (database == Database::northbound) needs_.push_back(last(provider_id(other->name), told));
+      if (database == Database::southbound) needs_.push_back(last(relay_id(other->name), told));
     }
     if (before) needs_.push_back(last(*before, "RAFT allows one membership change at a time"));
     for (const std::string& address : members.strangers)

@@ -40,6 +40,7 @@ struct Upgrade {
   /// for a batch of chassis.
   std::vector<HostName> order;
   std::set<HostName> canaries;  ///< chassis that go first
+  std::set<HostName> relays;    ///< they follow the chassis, one at a time
   std::ptrdiff_t first = 0;     ///< so many of `order` are canaries
   /// For chassis that are away: each has its row of them, and one that fails keeps those behind it.
   std::ptrdiff_t places = 1;

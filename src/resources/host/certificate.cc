@@ -17,6 +17,7 @@
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/provider/provider.h"
+#include "resources/relay/relay.h"
 #include "resources/steps.h"
 
 // Kind `certificate/<node>/<daemon>`: one leaf for each daemon, its key made on the node.
@@ -44,7 +45,8 @@ pki::CertificateShape shape_of(const Desired& desired, const NodeSpec& node, con
   shape.common_name = daemon == kControllerName ? node.name : pki::fit_common_name(daemon + '.' + node.name);
   shape.organizational_unit = daemon;
   shape.dns_names = {node.name};
-  if (daemon == kControllerName) shape.dns_names.emplace_back(pki::kChassisName);
+  // The northbound database rejects this name, and a relay needs only the southbound one.
+  if (daemon == kControllerName || daemon == kRelayName) shape.dns_names.emplace_back(pki::kChassisName);
   std::ranges::sort(shape.dns_names);
   shape.ip_addresses = {node.address};
   shape.usages = {pki::Usage::client};
@@ -55,7 +57,8 @@ pki::CertificateShape shape_of(const Desired& desired, const NodeSpec& node, con
       names.push_back(name);
     std::ranges::sort(names);
   }
-  if (daemon == kNorthboundName || daemon == kSouthboundName || daemon == kProviderName)
+  if (daemon == kNorthboundName || daemon == kSouthboundName || daemon == kProviderName ||
+      daemon == kRelayName)
     shape.usages = {pki::Usage::server, pki::Usage::client};
   shape.lifetime_days = desired.ca.leaf_lifetime_days;
   if (const ClientSpec* client = find_client(desired, daemon)) {
@@ -155,6 +158,10 @@ class CertificateResource : public Resource {
  private:
   /// A server that runs may go on with the one before (facts). Who only dials out shows it when he next does.
   void add_proof(const Facts& facts, Step& step) const {
+    const std::string& address = shape_.ip_addresses.front();
+    if (daemon_ == kRelayName && is_serving(relay_state(facts, host(), address)))
+      step.gates.push_back(
+          {host(), CertificateServed{address, kRelayPort, shape_.common_name, certificate_path(daemon_)}});
     for (const Database database : kClustered) {
       const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{std::string(server_unit(database))});
       const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database});
@@ -217,7 +224,8 @@ class UnwantedCertificate : public Resource {
             {northd_id(host()), reason},
             {chassis_id(host()), reason},
             {client_id(host()), reason},
-            {provider_id(host()), reason}};
+            {provider_id(host()), reason},
+            {relay_id(host()), reason}};
   }
   Observation observe(const Facts& facts) const override {
     if (daemon_.starts_with(kClientPrefix)) return State{{"certificate", daemon_}};  // found by its folder
@@ -245,6 +253,7 @@ std::map<std::string, std::string> daemons_of(const Context& context, const Node
   if (context.placement.has(node.name, "central") || node.client)
     owners[kClientName] = node.client.value_or("root");
   if (runs_provider(context.desired, context.placement, node.name)) owners[kProviderName] = kProviderName;
+  if (runs_relay(context.desired, context.placement, node.name)) owners[kRelayName] = "root";
   for (const std::string& client : clients_on(context.desired, node.name))
     owners[client] = find_client(context.desired, client)->user;
   return owners;
@@ -264,6 +273,7 @@ std::vector<pki::CertificateShape> possible_certificates(const Desired& desired)
     if (std::ranges::count(desired.provider.nodes, node->name) > 0 ||
         (central && std::ranges::count(desired.provider.nodes, kCentralNodes) > 0))
       holders.emplace_back(kProviderName);
+    if (node->has(kRelayService)) holders.emplace_back(kRelayName);
     for (const std::string& holder : holders)
       if (!node->certs.contains(holder)) shapes.push_back(shape_of(desired, *node, holder));
   }
@@ -299,6 +309,7 @@ void make_certificates(const Context& context, Resources& resources) {
     for (const std::string& daemon : daemons_with_certificate()) {
       // With central-ips, databases of our own that are there are left as they are.
       const bool left_alone = context.desired.has_external_databases() && daemon != kControllerName &&
+                              daemon != kRelayName &&
                               (daemon != kClientName || is_client_of_own(context, node->name));
       const bool goes_on = daemon == kClientName && context.lingers(node->name);
       if (!owners.contains(daemon) && !left_alone && !goes_on &&

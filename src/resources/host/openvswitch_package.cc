@@ -14,6 +14,7 @@
 #include "resources/kinds.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
+#include "resources/relay/relay.h"
 #include "resources/steps.h"
 
 // Kind `openvswitch-package/<node>`: Open vSwitch at the release that the file names. It follows OVN, by
@@ -72,12 +73,14 @@ class OpenVswitchPackage : public Resource {
                                                  : turns.why_no_place),
         batch_(turns.batch) {
     if (has_session(context.facts, node.name, node.bgp.daemon)) bgp_daemon_ = node.bgp.daemon;
+    if (runs_relay(context.desired, context.placement, node.name)) relay_ = relay_gate(context, node);
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();
     needs_.push_back({packages_id(node.name), "the OVN packages are upgraded first", differ});
     for (const auto& [database, served] : turns.served)
       needs_.push_back({schema_id(database), "the databases are converted first", differ});
-    for (const ResourceId& id : {openvswitch_id(node.name), northd_id(node.name), chassis_id(node.name)})
+    for (const ResourceId& id :
+         {openvswitch_id(node.name), northd_id(node.name), chassis_id(node.name), relay_id(node.name)})
       needs_.push_back({id, "the node's daemons must not change during the upgrade", true});
     for (const auto& [name, bridge] : node.bridges)
       if (!bridge.interfaces().empty() || !bridge.address.empty()) bound_units_.push_back(bridge_unit(name));
@@ -137,6 +140,7 @@ class OpenVswitchPackage : public Resource {
     const auto* runs = facts.seen<UnitSeen>(host(), UnitLook{kOpenVswitchUnit});
     if (runs && runs->active_state == "active" && (restarts(kSwitchUnit) || restarts(kSwitchServerUnit)))
       steps.push_back(reload_step(change));
+    if (relay_ && restarts(kRelayUnit)) steps.push_back(relay_step(change));
     for (Step& step : steps) {
       step.pool = kRolloutPool;
       step.pool_limits = batch_;
@@ -203,6 +207,14 @@ class OpenVswitchPackage : public Resource {
     return step;
   }
 
+  Step relay_step(const Change& change) const {
+    Step step = make_step(change, "relay", "restart the southbound relay with Open vSwitch " + spec_.ovs);
+    step.actions.push_back(UnitAction{kRelayUnit, UnitVerb::restart});
+    step.gates.push_back(*relay_);
+    step.risk = Risk::control_plane;
+    return step;
+  }
+
   Step server_step(const Change& change, Database database, const QuorumKept& quorum) const {
     const std::string unit(server_unit(database));
     Step step = make_step(change, std::string(short_name(database)),
@@ -227,6 +239,7 @@ class OpenVswitchPackage : public Resource {
   std::map<Database, QuorumKept> servers_;  ///< of the node, and what must hold when one is restarted
   std::vector<std::string> bound_units_;    ///< those that stop with ovs-vswitchd
   std::string bgp_daemon_;                  ///< that has a session, or ""
+  std::optional<Gate> relay_;               ///< set if the node runs a relay
   std::vector<Need> needs_;
 };
 

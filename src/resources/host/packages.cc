@@ -11,6 +11,7 @@
 #include "resources/kinds.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
+#include "resources/relay/relay.h"
 #include "resources/steps.h"
 
 // Kind `packages/<node>`: OVN's packages, and the few tools that kiln needs on a host.
@@ -180,12 +181,14 @@ class Packages : public Resource {
     if (placement.has(node.name, "central")) packages.push_back("ovn-central");
     if (placement.has(node.name, "chassis")) packages.push_back("ovn-host");
     if (placement.has(node.name, "switch")) packages.push_back("openvswitch-switch");
-    if ((placement.has(node.name, "central") || placement.has(node.name, "chassis")) &&
+    const bool relay = placement.has(node.name, kRelayService);
+    if ((placement.has(node.name, "central") || placement.has(node.name, "chassis") || relay) &&
         context.desired.firewall.manage == "nftables")
       packages.push_back("nftables");
     if (node.client) packages.push_back("ovn-common");
     // Of one release with openvswitch-switch, which apt-get does not see to by itself.
-    if (!context.desired.packages.ovs.empty() && packages.size() > 2)
+    // It also has the ovsdb-server of a relay.
+    if (relay || (!context.desired.packages.ovs.empty() && packages.size() > 2))
       packages.push_back("openvswitch-common");
     const auto here = [&](const auto& named) { return named.second.node == node.name; };
     // Workloads on the userspace datapath need their checksum offload switched off.

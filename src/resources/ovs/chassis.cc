@@ -10,6 +10,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
+#include "resources/relay/remotes.h"
 #include "resources/resources.h"
 #include "resources/steps.h"
 #include "resources/trusted.h"
@@ -46,6 +47,7 @@ constexpr const char* kKernelDatapath = "system";  // the default, and never wri
 
 /// A list of one is that one.
 AttributeValue compared(const std::string& text) {
+  if (lists_relay(text)) return counted_remotes(text);
   std::set<std::string> elements = elements_of(text);
   if (elements.empty()) return std::string();
   if (elements.size() == 1) return *elements.begin();
@@ -60,8 +62,11 @@ class Chassis : public Resource {
         daemon_(controller_daemon(context, node)),
         registered_{node.name, node.encap_ips(), node.encap.types},
         foreign_centrals_(context) {
+    const std::string before = external_id(context.facts, "ovn-remote");
+    ChassisRemotes remotes = chassis_remotes(context, node, before);
+    trial_ = remotes.trial;
     keys_ = {{kSystemId, node.name},
-             {"ovn-remote", context.endpoints(Database::southbound)},
+             {"ovn-remote", remotes.text},
              {"ovn-encap-type", join(node.encap.types, ",")},
              {"ovn-encap-ip", join(node.encap_ips(), ",")},
              {"ovn-remote-probe-interval", std::to_string(context.desired.central.inactivity_probe_ms)},
@@ -79,11 +84,11 @@ class Chassis : public Resource {
         trusted_ = pki::bundle(authority_in(context)->pem, context.desired.ca.anchors);
     }
     card_ = wanted_card(context.facts);
-    const std::string before = external_id(context.facts, "ovn-remote");
     moves_ = !before.empty() && context.is_at_a_node(before) != foreign_centrals_.empty();
     named_like_another_ = context.desired.nodes.contains(external_id(context.facts, kSystemId));
     needs_ = context.needs_of_members(Database::southbound, "ovn-remote lists every southbound member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
+    for (Need& need : remotes.needs) needs_.push_back(std::move(need));
     needs_.push_back({listener_id(Database::southbound), "the database must accept TLS connections first"});
     needs_.push_back(
         {certificate_id(node.name, kControllerName), "the certificate must exist before ovn-remote is set"});
@@ -177,6 +182,9 @@ class Chassis : public Resource {
     if (!transaction.empty())
       keys.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     keys.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
+    // The chassis stays registered even if it cannot reach its new servers, so its row verifies nothing here.
+    const bool other_relays = changes_relays(change) && foreign_centrals_.empty();
+    if (other_relays) keys.guards.push_back({host(), trial_});
 
     if (daemon_.drained) {
       add_step(steps, std::move(keys));
@@ -203,6 +211,7 @@ class Chassis : public Resource {
       run.gates.push_back({host(), registered_, Duration{60000}});
     else if (registers)
       run.gates.push_back({host(), ControllerConnected{}, Duration{60000}});
+    if (other_relays) run.gates.push_back({host(), ControllerConnected{}, Duration{60000}});
     run.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
     add_step(steps, std::move(keys));
     add_step(steps, std::move(run));
@@ -299,6 +308,7 @@ class Chassis : public Resource {
   OwnCertificateSpec own_;
   std::string trusted_;  ///< with `own_`, the CAs that it must trust; "" during a rotation
   ChassisRegistered registered_;
+  HandshakeSucceeds trial_;
   CentralsOfOthers foreign_centrals_;
   bool moves_ = false;               ///< from the centrals of others to ours, or the other way
   bool named_like_another_ = false;  ///< its system-id is the name of a node

@@ -52,10 +52,10 @@ look_at_ports() {
 # ping_from NAMESPACE TARGET COUNT   ping(8)
 ping_from() { timeout $(($3 + 5)) ip netns exec "$1" ping -n -q -i 0.2 -W 1 -c "$3" "$2"; }
 
-# look_at_role ssl:ADDRESS:PORT   a role is of the port, whoever comes
+# look_at_role ssl:ADDRESS:PORT [HOLDER]   a role is of the port, whoever comes
 look_at_role() {
-  leaf=/etc/kiln/pki/ovn-northd
-  case $(ovsdb-client -t "$patience" --no-leader-only -p $leaf/key.pem -c $leaf/cert.pem -C /etc/kiln/pki/ca.pem query "$1" \
+  leaf=/etc/kiln/pki/${2:-ovn-northd}
+  case $(ovsdb-client -t "$patience" --no-leader-only -p "$leaf/key.pem" -c "$leaf/cert.pem" -C /etc/kiln/pki/ca.pem query "$1" \
     '["OVN_Southbound",{"op":"insert","table":"Address_Set","row":{"name":"kiln"}}]' 2>&1) in
     *'permission error'*) echo refused ;;
     *'"uuid"'*) echo taken ;;

@@ -27,6 +27,7 @@ look_at_release() {
     program "ovn-ovsdb-server-$db.service" "/run/ovn/ovn${db}_db.pid" /usr/sbin/ovsdb-server
     [ "$runs" != older ] || "/proc/$pid/exe" --version | sed -n '1s/.*) \([0-9.]*\).*/server \1/p'
   done
+  [ ! -e /run/kiln-relay/relay.pid ] || program kiln-relay.service /run/kiln-relay/relay.pid /usr/sbin/ovsdb-server
   program northd /run/ovn/ovn-northd.pid /usr/bin/ovn-northd
   program controller /run/ovn/ovn-controller.pid /usr/bin/ovn-controller
   if [ "$runs" = older ]; then

@@ -6,7 +6,9 @@ run_tool() {
     ovn-sbctl | ovn-trace)
       tool=$1
       shift
-      set -- "$tool" "--db=$(ovs-vsctl --timeout=10 get Open_vSwitch . external_ids:ovn-remote | tr -d '"')" \
+      remote=$(ovs-vsctl --timeout=10 get Open_vSwitch . external_ids:ovn-remote | tr -d '"')
+      case $remote in *:16643*) set -- --no-leader-only "$@" ;; esac # a relay is never the leader
+      set -- "$tool" "--db=$remote" \
         "--private-key=$own/key.pem" "--certificate=$own/cert.pem" --ca-cert=/etc/kiln/pki/ca.pem "$@"
       ;;
     ovn-nbctl)
