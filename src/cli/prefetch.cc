@@ -14,6 +14,7 @@
 #include "config/syntax/scan.h"
 #include "config/without_networks.h"
 #include "engine/observation/pending.h"
+#include "health/tunnel_summary.h"
 #include "transport/prefetched.h"
 
 namespace kiln::cli {
@@ -57,6 +58,8 @@ bool may_prefetch(const Arguments& arguments) {
 
 bool may_prefetch(const Desired& desired, const FileIo& files) {
   if (desired.git.wants_signature() || !desired.pauses.empty()) return false;
+  // A prefetch would keep the rows of all tunnels, of which a fleet has too many.
+  if (desired.nodes.size() >= health::kFewestPortsToSummarise) return false;
   Diags diags;
   config::check_identities(desired, files, diags);
   return !diags.has_errors() && (desired.mode() == Mode::hosts || desired.mode() == Mode::northbound);
