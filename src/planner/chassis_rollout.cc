@@ -82,15 +82,11 @@ bool is_rollout_canary(const Context& context, const HostName& host) {
 }
 
 /// A canary that got the change in an earlier run has no steps now, so its health has to be checked here.
-std::string why_canary_blocks(const Plan& plan, const Context& context, const RiskyChanges& risky) {
+std::string why_canary_blocks(const Context& context, const RiskyChanges& risky) {
   for (const HostName& canary : context.desired.rollout.canary) {
     if (!is_chassis_in_service(context, canary) || risky.contains(canary)) continue;
     if (context.facts.unknown(canary, HostLook{})) return canary + " is unreachable";
-    const bool is_changed = std::ranges::any_of(plan.changes, [&](const Change& change) {
-      return change.id == resources::chassis_id(canary) && change.verb != Verb::defer;
-    });
-    if (!is_changed && !is_controller_connected(context, canary))
-      return "ovn-controller on " + canary + " is not connected";
+    if (!is_controller_connected(context, canary)) return "ovn-controller on " + canary + " is not connected";
   }
   return "";
 }
@@ -179,7 +175,7 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
   const RolloutSpec& rollout = context.desired.rollout;
   const std::vector<HostName> unavailable = unavailable_chassis(context, risky);
   const bool is_full = rollout.max_unavailable && std::ssize(unavailable) >= *rollout.max_unavailable;
-  std::string why = why_canary_blocks(plan, context, risky);
+  std::string why = why_canary_blocks(context, risky);
   if (is_full)
     why = fmt::format("`max-unavailable` in [rollout] is {}, and these chassis are already unavailable: {}",
                       *rollout.max_unavailable, hosts_in_short(unavailable));

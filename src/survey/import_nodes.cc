@@ -325,6 +325,11 @@ void import_nodes(const ImportSource& source, Imported& to) {
   for (const auto& [uuid, row] : connections ? connections->rows() : ovsdb::Table{})
     if (const auto probe = column(row, "inactivity_probe").as_integer()) take_probe(*probe, to);
   if (centrals || remotes.empty()) return;
+  if (remotes.contains(':' + std::to_string(kRelayPort))) {
+    to.notes["cluster"].push_back(
+        "These chassis connect to relays. Import again, with the central hosts too.");
+    return;
+  }
   to.desired.cluster.central_ips = addresses_in(remotes);
   to.notes["cluster"].push_back("None of these hosts holds a database: they are chassis that connect to " +
                                 remotes + '.');

@@ -114,6 +114,14 @@ TEST(ChassisRollout, IsDeferredWhileAChangedCanaryIsDisconnected) {
   EXPECT_THAT(changes_of(*plan), Contains(HasSubstr("ovn-controller on n5 is not connected")));
 }
 
+TEST(ChassisRollout, IsDeferredUntilAStoppedCanaryIsRepaired) {
+  Lab lab = about_to_change(rollout_of({"n5"}, 3));
+  lab.cluster.by_hand("n5", {"ovn-controller.service", UnitVerb::stop});
+  lab.execute(lab.plan().plan);
+  EXPECT_THAT(changed(lab), ElementsAre("n5"));
+  EXPECT_THAT(run_again(lab), IsEmpty());
+}
+
 TEST(ChassisRollout, ContinuesWithinTheFailureBudget) {
   Lab lab = about_to_change(rollout_of({}, 1, 1));
   EXPECT_THAT(steps_with(apply_without(lab, {"n2"}), StepStatus::failed), SizeIs(1));

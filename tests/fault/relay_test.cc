@@ -64,6 +64,21 @@ TEST(Relays, AreTurnedOffWhereverKilnIsKilled) {
   EXPECT_THAT(run.wrong, IsEmpty());
 }
 
+TEST(Relays, AtFormerAddressesAreReplacedWithoutRestartingAController) {
+  Lab lab = changing(with_relays({"n3", "n5"}), with_relays({"n3", "n5"}));
+  const int starts = lab.cluster.host("n4").units.at("ovn-controller.service").starts;
+  const auto former = ovsdb::Value::string_map({{"ovn-remote", "ssl:192.0.2.98:16643,ssl:192.0.2.99:16643"}});
+  lab.cluster.edit(
+      Database::open_vswitch,
+      {ovsdb::Mutate{"Open_vSwitch",
+                     {},
+                     {{"external_ids", "delete", "ovn-remote"}, {"external_ids", "insert", former}}}},
+      "n4");
+  EXPECT_THAT(run_again(lab), IsEmpty());
+  EXPECT_EQ(remote_of(lab, "n4"), "ssl:192.0.2.13:16643,ssl:192.0.2.15:16643");
+  EXPECT_EQ(lab.cluster.host("n4").units.at("ovn-controller.service").starts, starts);
+}
+
 TEST(Relays, AreTurnedOnAndOffWithoutRestartingAController) {
   Lab lab = changing(with_relays({}), with_relays({"n5"}));
   const int starts = lab.cluster.host("n4").units.at("ovn-controller.service").starts;

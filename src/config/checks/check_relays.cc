@@ -16,12 +16,14 @@ void check_relays(const Desired& desired, Diags& diags) {
           .error("foreign-central", place,
                  "`relay` cannot run on " + node->name + " when the databases are external")
           .help = "remove `relay`; kiln runs relays only for databases that it manages";
-    } else if (desired.central.rbac && node->has("chassis") && !node->has("central")) {
-      Diag& diag = diags.warning("relay-on-chassis", place,
-                                 "RBAC does not restrict node `" + node->name +
-                                     "`, because its relay needs full access to the southbound database");
+    } else if (desired.central.rbac) {
+      // A relay checks rows and columns only in its own copy, and forwards the write with full access.
+      Diag& diag =
+          diags.warning("relay-weakens-rbac", place,
+                        "through a relay, RBAC does not stop one chassis from changing another's rows");
       diag.notes.push_back({.text = "RBAC is enabled here", .span = desired.central.places.at("rbac")});
-      diag.help = "run the relay on a central node, or on a node without `chassis`";
+      diag.help = "if you do not trust every chassis, do not use relays";
+      return;
     }
   }
 }

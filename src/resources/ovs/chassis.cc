@@ -84,7 +84,9 @@ class Chassis : public Resource {
         trusted_ = pki::bundle(authority_in(context)->pem, context.desired.ca.anchors);
     }
     card_ = wanted_card(context.facts);
-    moves_ = !before.empty() && context.is_at_a_node(before) != foreign_centrals_.empty();
+    // Relays may all have new addresses, and still lead to the same database.
+    const bool was_ours = context.is_at_a_node(before) || (foreign_centrals_.empty() && lists_relay(before));
+    moves_ = !before.empty() && was_ours != foreign_centrals_.empty();
     named_like_another_ = context.desired.nodes.contains(external_id(context.facts, kSystemId));
     needs_ = context.needs_of_members(Database::southbound, "ovn-remote lists every southbound member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/address.h"
@@ -100,10 +101,10 @@ ChassisRemotes chassis_remotes(const Context& context, const NodeSpec& chassis, 
 
   for (const NodeSpec* relay : others)
     if (std::ranges::count(fallbacks, relay_endpoint(*relay)) > 0) listed.push_back(relay);
-  // A reachable relay serves the database by the time the chassis changes, because the chassis waits for it.
-  const auto reachable =
-      std::ranges::find_if(listed, [&](const NodeSpec* relay) { return is_host_reachable(context, *relay); });
-  const NodeSpec* tried = reachable == listed.end() ? listed.front() : *reachable;
+  // If none serves the database yet, a reachable one will, because the chassis waits for it.
+  const NodeSpec* tried = *std::ranges::max_element(listed, {}, [&](const NodeSpec* relay) {
+    return std::pair(relay_serves(context, *relay), is_host_reachable(context, *relay));
+  });
   return {.text = join(entries, ","),
           .needs = needs_of_relays(context, listed, current),
           .trial = {tried->address, kRelayPort, kControllerName}};
