@@ -65,6 +65,9 @@ whole() { on n3 sh -c 'systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb &&
   shows "has had no reply from this member for"
   shows "disk/n3 on n3: only 0 MiB are free in /var/lib/ovn"
   on n3 rm /var/lib/ovn/filler
+  # The server may need a moment to write behind the gap that its failed writes left.
+  is_damaged() { kiln doctor "$file" > doctor.log 2>&1 || true; grep -q check-cluster doctor.log; }
+  eventually 30 is_damaged
   run ! kiln doctor "$file"
   shows 'check-cluster*ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound` on the host'
   on n3 ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/compact OVN_Northbound
