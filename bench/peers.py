@@ -16,6 +16,7 @@ from servers import Server, ovn_file
 def run_idl(server: Server, ports: int) -> float:
     """Reads the switches and ports, and then creates so many ports. Returns the time in ms."""
     script = pathlib.Path(__file__).with_name("idl_client.py")
+    server.settled_cpu()
     start = time.perf_counter()
     with server.socket_path() as path:
         # Debian's python3-openvswitch is installed only for the system's Python.
@@ -33,6 +34,7 @@ def run_nbctl(server: Server, ports: int) -> float | None:
         name = f"{switch}-p{number}"
         words += ["--", "lsp-add", switch, name, "--", "lsp-set-addresses", name, port_address(number)]
     largest = resource.getrlimit(resource.RLIMIT_STACK)[1]  # a quarter of the stack may hold arguments
+    server.settled_cpu()
     start = time.perf_counter()
     with server.socket_path() as path:
         try:

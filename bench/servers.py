@@ -44,6 +44,17 @@ class Server(abc.ABC):
     def cpu(self) -> float:
         """The CPU time of the server so far, in ms."""
 
+    def settled_cpu(self) -> float:
+        """cpu() once the server is idle. It frees a large request after the reply, which must not delay the next client."""
+        before = self.cpu()
+        for _ in range(600):
+            time.sleep(0.05)
+            now = self.cpu()
+            if now - before < 2:
+                return now
+            before = now
+        sys.exit("the database server is still busy after 30 s")
+
     @abc.abstractmethod
     def socket_path(self) -> contextlib.AbstractContextManager[str]:
         """A Unix socket that leads to the server, in the same way as kiln reaches it."""
