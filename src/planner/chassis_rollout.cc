@@ -21,6 +21,7 @@
 #include "resources/context.h"
 #include "resources/daemon_status.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/paths.h"
 #include "resources/relay/remotes.h"
 #include "resources/steps.h"
 
@@ -45,7 +46,7 @@ bool is_controller_connected(const Context& context, const HostName& host) {
   return status != nullptr && trim(status->text) == "connected";
 }
 
-/// Empty unless there are several chassis. A chassis whose ovn-controller does not run is repaired at once.
+/// A chassis whose ovn-controller does not run is repaired at once.
 RiskyChanges risky_changes(const Plan& plan, const Context& context) {
   if (context.endpoints(Database::southbound).empty()) return {};
   const bool is_configured = context.desired.rollout.places.self.known();
@@ -61,8 +62,12 @@ RiskyChanges risky_changes(const Plan& plan, const Context& context) {
     if (step.risk == Risk::data_plane && !step.resources.empty())
       if (const auto found = candidates.find(step.resources.front()); found != candidates.end())
         risky[found->second].insert(found->first);
-  if (risky.size() < 2) risky.clear();
   return risky;
+}
+
+bool is_deployed(const Context& context, const HostName& host) {
+  return resources::is_active(context.facts, host, resources::kControllerUnit) ||
+         context.facts.seen<FileSeen>(host, FileLook{resources::controller_environment_path()}) != nullptr;
 }
 
 /// Chassis outside the rollout that are unreachable, or that are deployed and have no southbound connection.
@@ -71,8 +76,7 @@ std::vector<HostName> unavailable_chassis(const Context& context, const RiskyCha
   for (const NodeSpec* node : context.nodes_with("chassis"))
     if (!node->drained() && !risky.contains(node->name) &&
         (context.facts.unknown(node->name, HostLook{}) ||
-         (resources::is_active(context.facts, node->name, resources::kControllerUnit) &&
-          !is_controller_connected(context, node->name))))
+         (is_deployed(context, node->name) && !is_controller_connected(context, node->name))))
       hosts.push_back(node->name);
   return hosts;
 }
@@ -171,10 +175,15 @@ class RolloutOrder {
 
 std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context& context) {
   const RiskyChanges risky = risky_changes(plan, context);
-  if (risky.empty()) return {};
+  // A single chassis may be the rest of an earlier rollout, so it waits for the canaries unless it is named.
+  const bool is_single = risky.size() == 1;
+  if (risky.empty() ||
+      (is_single && std::ranges::count(context.options.scope.only, risky.begin()->first) > 0))
+    return {};
   const RolloutSpec& rollout = context.desired.rollout;
   const std::vector<HostName> unavailable = unavailable_chassis(context, risky);
-  const bool is_full = rollout.max_unavailable && std::ssize(unavailable) >= *rollout.max_unavailable;
+  const bool is_full =
+      !is_single && rollout.max_unavailable && std::ssize(unavailable) >= *rollout.max_unavailable;
   std::string why = why_canary_blocks(context, risky);
   if (is_full)
     why = fmt::format("`max-unavailable` in [rollout] is {}, and these chassis are already unavailable: {}",
@@ -182,6 +191,8 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
   else if (!why.empty())
     why = "the `canary` nodes in [rollout] must be healthy before other chassis change, but " + why;
   if (why.empty()) return {};
+  if (is_single)
+    why += "; to change this chassis anyway, run `kiln apply --node " + risky.begin()->first + '`';
   std::map<ResourceId, Hindrance> held;
   for (const auto& [host, changes] : risky)
     if (is_full || !is_rollout_canary(context, host))
@@ -191,7 +202,7 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
 
 void order_rollout(Plan& plan, const Context& context) {
   const RiskyChanges risky = risky_changes(plan, context);
-  if (risky.empty()) return;
+  if (risky.size() < 2) return;
   const RolloutSpec& rollout = context.desired.rollout;
   std::vector<HostName> hosts;
   for (const NodeSpec* node : context.nodes_with("chassis"))
@@ -205,6 +216,9 @@ void order_rollout(Plan& plan, const Context& context) {
   const std::ptrdiff_t lanes =
       std::max<std::ptrdiff_t>(1, most - std::ssize(unavailable_chassis(context, risky)));
 
+  const char* const in_batches = rollout.places.self.known()
+                                     ? "chassis change in batches, as set in [rollout]"
+                                     : "chassis move to and from relays one at a time";
   RolloutOrder order(std::move(plan.steps));
   for (const HostName& host : hosts)
     order.chain(host, risky.at(host), {.depth = rollout.batch, .max_failed = rollout.max_failed});
@@ -212,9 +226,9 @@ void order_rollout(Plan& plan, const Context& context) {
     const std::ptrdiff_t at = host - hosts.begin();
     const std::ptrdiff_t ahead = at < canaries ? 1 : std::min(lanes, at - canaries + 1);
     if (at < ahead) continue;
-    order.follow(*host, *std::prev(host, ahead),
-                 at - ahead < canaries ? "the canaries in [rollout] change first, one at a time"
-                                       : "chassis change in batches, as set in [rollout]");
+    order.follow(
+        *host, *std::prev(host, ahead),
+        at - ahead < canaries ? "the canaries in [rollout] change first, one at a time" : in_batches);
   }
   plan.steps = std::move(order).steps();
 }

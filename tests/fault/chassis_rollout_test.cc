@@ -114,6 +114,27 @@ TEST(ChassisRollout, IsDeferredWhileAChangedCanaryIsDisconnected) {
   EXPECT_THAT(changes_of(*plan), Contains(HasSubstr("ovn-controller on n5 is not connected")));
 }
 
+TEST(ChassisRollout, TheLastChassisWaitsForTheCanaryUnlessItIsNamed) {
+  Lab lab = about_to_change(rollout_of({"n5"}, 3));
+  lab.desired.options.scope.but = {"n7"};
+  lab.apply();
+  lab.desired.options.scope = {};
+  lab.cluster.host("n5").reachable = false;
+  EXPECT_THAT(changes_of(lab.plan().plan), Contains(HasSubstr("run `kiln apply --node n7`")));
+  lab.desired.options.scope.only = {"n7"};
+  lab.execute(lab.plan().plan);
+  EXPECT_THAT(changed(lab), Contains("n7"));
+}
+
+TEST(ChassisRollout, AStoppedControllerIsUnavailableUntilItIsRepaired) {
+  Lab lab = about_to_change(rollout_of({}, 1));
+  lab.desired.rollout.max_unavailable = 1;
+  lab.cluster.by_hand("n7", {"ovn-controller.service", UnitVerb::stop});
+  lab.execute(lab.plan().plan);
+  EXPECT_THAT(changed(lab), ElementsAre("n7"));
+  EXPECT_THAT(run_again(lab), IsEmpty());
+}
+
 TEST(ChassisRollout, IsDeferredUntilAStoppedCanaryIsRepaired) {
   Lab lab = about_to_change(rollout_of({"n5"}, 3));
   lab.cluster.by_hand("n5", {"ovn-controller.service", UnitVerb::stop});
