@@ -39,13 +39,17 @@ std::string value_text(const Change& change, const AttributeChange& attribute,
 
 /// The elements that only one of two sets has, a line for each: "- " what goes, "+ " what comes.
 std::string elements_text(const std::set<std::string>& from, const std::set<std::string>& to,
-                          std::size_t room, const Style& style) {
+                          std::size_t room, const Style& style, bool verbose) {
+  constexpr std::size_t kMostElements = 20;
   std::string text;
   const auto add = [&](const char* sign, const std::set<std::string>& elements,
                        const std::set<std::string>& others) {
+    std::size_t count = 0;
     for (const std::string& element : elements)
-      if (!others.contains(element))
+      if (!others.contains(element) && (verbose || ++count <= kMostElements))
         text += fmt::format("        {} {}\n", sign, elide(one_line(element), room, style));
+    if (count > kMostElements)
+      text += fmt::format("        {} and {} more (-v lists them)\n", sign, count - kMostElements);
   };
   add("-", from, to);
   add("+", to, from);
@@ -68,7 +72,8 @@ std::set<std::string> elements_of(const AttributeValue& value) {
 }
 
 /// "path  from → to  place" if the line holds it; else the values below, together or one by one.
-std::string attribute_text(const AttributeChange& attribute, const Change& change, const Style& style) {
+std::string attribute_text(const AttributeChange& attribute, const Change& change, const Style& style,
+                           bool verbose) {
   const std::string place = attribute.span == change.span ? "" : place_of(attribute.span);
   const std::string path = "      " + one_line(attribute_name_text(change.id.kind, attribute.path));
   const std::string from =
@@ -93,7 +98,8 @@ std::string attribute_text(const AttributeChange& attribute, const Change& chang
     const std::set<std::string> after = elements_of(*attribute.to);
     const bool overlap =
         std::ranges::any_of(before, [&](const auto& element) { return after.contains(element); });
-    if (overlap && before != after) return heading + '\n' + elements_text(before, after, room, style);
+    if (overlap && before != after)
+      return heading + '\n' + elements_text(before, after, room, style, verbose);
   }
   return fmt::format("{}\n        {}\n        {} {}\n", heading,
                      elide(value_text(change, attribute, attribute.from), room, style), style.arrow(),
@@ -132,8 +138,12 @@ struct Run {
 /// Nodes by name, then the controller's and the cluster's own; names with numbers in them by number.
 std::vector<Run> runs_of(const std::vector<const Change*>& changes) {
   std::map<std::tuple<HostName, std::string, Verb>, std::vector<const Change*>> together;
-  for (const Change* change : changes)
-    together[{change->host, change->id.kind, change->verb}].push_back(change);
+  auto last = together.end();
+  for (const Change* change : changes) {
+    const auto key = std::tie(change->host, change->id.kind, change->verb);
+    if (last == together.end() || last->first != key) last = together.try_emplace(key).first;
+    last->second.push_back(change);
+  }
   std::vector<Run> runs;
   for (auto& [key, of_run] : together) {
     std::ranges::stable_sort(of_run, [](const Change* left, const Change* right) {
@@ -282,7 +292,8 @@ std::string differences_text(const Change& change, const Style& style, bool verb
                           count_of(change.attributes.size(), "record changes", "records change") +
                               " (-v lists them)",
                           style);
-  for (const AttributeChange& attribute : change.attributes) text += attribute_text(attribute, change, style);
+  for (const AttributeChange& attribute : change.attributes)
+    text += attribute_text(attribute, change, style, verbose);
   return text;
 }
 

@@ -199,3 +199,18 @@ install_with() {
   shows "no sandbox runs for mistyped.toml"
   run -0 kiln sandbox status
 }
+
+@test "suggested commands stay in the sandbox, and a long list of members is shortened" {
+  ports() { printf '[cluster]\nname = "shop"\n[security-groups.db]\n[switches.db]\nsubnet = "10.1.0.0/24"\nports."d[1-%s]" = { security-groups = ["db"] }\n' "$1" > "$file"; }
+  ports 100
+  run -0 kiln sandbox up
+  run -0 apply --sandbox
+  ports 40
+  run -4 apply --sandbox
+  shows "- and 40 more (-v lists them)*kiln apply --allow-delete=60 --sandbox "
+  run -0 kiln plan --sandbox -v -o fewer.plan
+  [ "$(grep -c '^ *- db-d' <<< "$output")" = 60 ]
+  (eval "$(kiln sandbox env)" && ovn-nbctl lsp-del db-d100)
+  run -5 kiln apply --sandbox --allow-delete=60 fewer.plan
+  shows "kiln plan --sandbox -o fewer.plan"
+}

@@ -18,6 +18,11 @@
 namespace kiln::cli {
 namespace {
 
+std::string advice_to_plan_again(const render::SavedPlan& saved, const std::string& path) {
+  return fmt::format("create a new plan: kiln plan {}-o {} {}\n", saved.sandbox ? "--sandbox " : "", path,
+                     saved.file);
+}
+
 /// Reports that the plan in the file `path` is stale because of its format.
 ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string& path, Screen& screen) {
   planner::Stale format{{"plan", saved.plan.id}, kCluster, "its format", saved.earlier_format,
@@ -25,8 +30,8 @@ ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string
   for (const Step& step : saved.plan.steps) format.voids.push_back(step.id);
   screen.talk(
       fmt::format("the plan is stale, and nothing was changed: an earlier kiln saved it in format {}, "
-                  "without the current safety checks\ncreate a new plan: kiln plan -o {} {}\n",
-                  saved.earlier_format, path, saved.file));
+                  "without the current safety checks\n{}",
+                  saved.earlier_format, advice_to_plan_again(saved, path)));
   screen.result([] { return std::string(); },
                 [&] { return render::json_text(render::stale_json(saved.plan.id, {format})); });
   return ExitCode::stale;
@@ -78,7 +83,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   policy.approved = true;  // the user saw the plan when saving it
   const auto refuse = [&](const std::vector<planner::Stale>& stale) {
     terminal.show_stale(saved->plan.id, stale, true);
-    screen.talk("create a new plan: kiln plan -o " + arguments.file + ' ' + saved->file + '\n');
+    screen.talk(advice_to_plan_again(*saved, arguments.file));
     return ExitCode::stale;
   };
   if (const auto edited = planner::edited(saved->plan); !edited.empty()) return refuse(edited);
