@@ -31,7 +31,7 @@ namespace {
 constexpr std::size_t kPortsOfASwitch = 100;
 constexpr int kSkipped = 77;  ///< SKIP_RETURN_CODE in CMakeLists.txt
 /// Memory of a first plan and of one without changes, × wire.
-constexpr std::array kMost = {16.0, 8.0};
+constexpr std::array kMost = {10.0, 8.0};
 
 /// The file, and nothing else.
 class OneFile : public FileIo {
@@ -73,10 +73,10 @@ class Wire : public transport::Transport {
   Facts look(const HostName& host, const std::vector<Look>& looks, Duration timeout) override {
     const auto* rows = std::get_if<RowsLook>(&looks.front());
     if (!rows || rows->database != Database::northbound) return cluster_.look(host, looks, timeout);
-    const auto message = ovsdb::Message::parse(answer_);
+    auto message = ovsdb::Message::parse(answer_);
     std::vector<RowsLook> tables;
     for (const Look& look : looks) tables.push_back(std::get<RowsLook>(look));
-    ovsdb::Snapshot snapshot = *message->read_since();
+    ovsdb::Snapshot snapshot = *std::move(*message).read_since();
     std::map<std::string, RowsSeen> seen;
     for (auto& [name, all] : snapshot.tables) seen.emplace(name, std::move(all));
     Facts read;
@@ -138,6 +138,7 @@ Cost plan(const std::string& text, test::FakeCluster& cluster, Wire& wire, Plan*
   const std::clock_t began = std::clock();
   {
     const RunInput desired(load(text));
+    release_free_memory();  // as the program does for a large configuration
     test::NoEvents events;
     engine::Seams seams{wire, cluster.time(), cluster.random(), events};
     Result<engine::Planned> planned = engine::plan(desired, seams, {});

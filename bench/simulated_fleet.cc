@@ -195,9 +195,9 @@ std::string reply_of(const ovsdb::Tables& tables, const SwitchRows& added) {
 std::map<std::string, RowsSeen> parse_reply(std::string_view bytes) {
   const auto text = ovsdb::Framing().take(bytes);
   if (!text || !text->has_value()) give_up("a recorded reply is incomplete");
-  const auto message = ovsdb::Message::parse(**text);
+  auto message = ovsdb::Message::parse(**text);
   if (!message) give_up(message.error().text());
-  Result<ovsdb::Snapshot> snapshot = message->read_since();
+  Result<ovsdb::Snapshot> snapshot = std::move(*message).read_since();
   if (!snapshot) give_up(snapshot.error().text());
   std::map<std::string, RowsSeen> seen;
   for (auto& [name, rows] : snapshot->tables) seen.emplace(name, std::move(rows));

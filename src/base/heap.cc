@@ -8,4 +8,8 @@ void share_one_heap() {
   ::mallopt(M_ARENA_MAX, 1);
 }
 
+void release_free_memory() {
+  ::malloc_trim(0);
+}
+
 }  // namespace kiln

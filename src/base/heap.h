@@ -6,4 +6,7 @@ namespace kiln {
 /// heap each the rows that one reads would not use the room that reading the file has left.
 void share_one_heap();
 
+/// Returns the free pages in the middle of the heap to the system. A large buffer cannot use them.
+void release_free_memory();
+
 }  // namespace kiln

@@ -11,16 +11,22 @@ std::vector<RowSpec> fresh_below(const RowKind* parent) {
   std::vector<RowSpec> rows;
   for (const RowKind* kind : row_kinds()) {
     if ((kind->parent ? &kind->parent() : nullptr) != parent) continue;
-    rows.emplace_back(*kind).fresh = fresh_below(kind);
+    RowSpec& row = rows.emplace_back(*kind);
+    for (RowSpec& below : fresh_below(kind)) row.blocks.push_back({.fresh = std::move(below)});
   }
   return rows;
 }
 
+RowSpec* find_fresh(RowSpec& row, const RowKind& kind) {
+  if (row.kind == &kind) return &row;
+  for (RowSpec::Blocks& blocks : row.blocks)
+    if (RowSpec* below = find_fresh(blocks.fresh, kind)) return below;
+  return nullptr;
+}
+
 RowSpec* find_fresh(std::vector<RowSpec>& rows, const RowKind& kind) {
-  for (RowSpec& row : rows) {
-    if (row.kind == &kind) return &row;
-    if (RowSpec* below = find_fresh(row.fresh, kind)) return below;
-  }
+  for (RowSpec& row : rows)
+    if (RowSpec* found = find_fresh(row, kind)) return found;
   return nullptr;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "base/heap.h"
 #include "config/checks/identities.h"
 #include "config/load.h"
 #include "config/syntax/scan.h"
@@ -163,6 +164,7 @@ std::optional<Wanted> Prefetch::load(Screen& screen) {
   World reading = state.outer.with_files(documents);
   std::optional<Wanted> wanted = load_wanted(state.arguments, reading, screen);
   state.texts.clear();
+  if (state.is_tried) release_free_memory();  // the tree of the TOML, before the rows arrive
   // A pattern may have matched other files the second time.
   if (!wanted || (state.reduced && state.reduced->files != wanted->desired.files)) state.transport.reset();
   return wanted;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/quote.h"
 #include "base/text.h"
 #include "cli/approval.h"
 #include "engine/history/remembered.h"
@@ -21,6 +22,15 @@
 
 namespace kiln::cli {
 namespace {
+
+/// The options that say what a run applies, and where. A suggested command without them could delete other
+/// rows.
+std::string target_options(const Arguments& arguments) {
+  std::string options = arguments.sandbox ? " --sandbox" : "";
+  for (const std::string& node : arguments.nodes) options += " --node " + node;
+  for (const std::string& node : arguments.excluded) options += " --exclude " + node;
+  return arguments.revision.empty() ? options : options + " --rev " + quote(arguments.revision);
+}
 
 ExitCode exit_code_of(engine::Ending ending) {
   switch (ending) {
@@ -161,10 +171,10 @@ ExitCode Terminal::end(const engine::Refusal& refusal) {
   if (refusal.stopped) {
     screen_.stopped(refusal.text, refusal.state);
   } else if (!refusal.text.empty()) {
-    const std::string allow = refusal.deletions == 0
-                                  ? ""
-                                  : fmt::format("\nto allow these deletions: kiln apply --allow-delete={} {}",
-                                                refusal.deletions, arguments_.file);
+    const std::string allow =
+        refusal.deletions == 0 ? ""
+                               : fmt::format("\nto allow these deletions: kiln apply --allow-delete={}{} {}",
+                                             refusal.deletions, target_options(arguments_), arguments_.file);
     screen_.error(refusal.text + allow, refusal.state);
     if (refusal.ending == engine::Ending::held)
       screen_.talk(
@@ -207,6 +217,7 @@ ExitCode converge(const Wanted& wanted, const std::string& command, const Argume
                   Screen& screen) {
   const RunInput& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
+  session.seams().discard = world.discard;
   Terminal terminal(wanted, arguments, world, screen);
   engine::Policy policy = policy_of(arguments, desired, command);
   policy.in_pipeline = is_pipeline_apply(arguments, world);

@@ -11,7 +11,6 @@
 #include "engine/safety/recheck.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
-#include "health/confirmed_references.h"
 #include "model/silence.h"
 #include "planner/forecast.h"
 #include "resources/nb/roster.h"
@@ -111,9 +110,7 @@ std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& sessi
   if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
   planned->plan.revision = desired.revision;
   planned->plan.digests = desired.digests;
-  std::vector<std::string> unplaced;  // the plan has them
-  const resources::Placement placement = resources::place(planned->desired, planned->facts, unplaced);
-  observer.confirmed(health::confirmed_references({planned->desired, placement, planned->facts}));
+  observer.confirmed(planned->confirmed);
   observer.found(planned->diags);
   if (planned->diags.has_errors()) {
     const bool whose = std::ranges::any_of(planned->diags.all(),
@@ -182,6 +179,8 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     // From here hosts are changed, by the steps of this plan and nothing else.
     const bool leads =
         round < planner::kMostRounds && planner::has_next_round(plan, planned->desired, planned->facts);
+    // The verification updates the rows that were read, and must copy them if these facts still share them.
+    if (!leads && !plan.steps.empty()) planned->facts = {};
     Report before = std::move(run.report).value_or(Report{});
     run.report = plan.steps.empty() ? only_checks(*planned, desired, session, std::move(before))
                                     : carry_out(left, planned->desired, policy.command,

@@ -30,6 +30,8 @@ struct Seams {
   /// Runs the [[checks]] that are not pings. The `silent` nodes are not contacted.
   std::function<std::vector<StepReport>(const RunInput&, const std::map<HostName, std::string>& silent)>
       traffic{};
+  /// Takes large data that is no longer needed. A program that is about to exit need not free it.
+  std::function<void(std::shared_ptr<const void>)> discard{};
 };
 
 struct Limits {
@@ -49,6 +51,8 @@ struct Planned {
   Facts facts;
   Plan plan;
   Diags diags;  ///< what only the hosts can tell is wrong with the file; errors: nothing may be applied
+  /// The places of names that validation warned about, and that exist in the deployment.
+  std::vector<Span> confirmed = {};
 };
 Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits);
 

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <future>
 #include <tuple>
 
 #include "engine/engine.h"
@@ -6,6 +7,7 @@
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/pending.h"
 #include "engine/observation/settle.h"
+#include "health/confirmed_references.h"
 #include "health/host_checks.h"
 #include "health/live_network.h"
 #include "planner/impacts.h"
@@ -15,15 +17,25 @@
 namespace kiln::engine {
 namespace {
 
-/// Port bindings are as many as ports, so they are read only for a plan that may interrupt some.
-void observe_bindings_if_needed(Planned& planned, Seams& seams, const Limits& limits) {
+/// Port bindings are as many as ports, so they are read only for a plan that may interrupt some. Returns true
+/// if it read them.
+bool observe_bindings_if_needed(Planned& planned, Seams& seams, const Limits& limits) {
   const Mode mode = planned.desired.mode();
-  if (mode == Mode::chassis || !planner::may_have_impacts(planned.plan, planned.desired)) return;
+  if (mode == Mode::chassis || !planner::may_have_impacts(planned.plan, planned.desired)) return false;
   const std::vector<Probe> probes = health::binding_probes();
   const auto is_made = [&](const Probe& probe) { return planned.facts.all().contains(probe); };
-  if (std::ranges::all_of(probes, is_made)) return;
+  if (std::ranges::all_of(probes, is_made)) return false;
   const Facts found = observe(planned.desired, probes, seams, limits);
   for (const Probe& probe : probes) planned.facts.set(probe, found.at(probe));
+  return true;
+}
+
+/// With many rows, the checks are worth a thread of their own.
+std::launch launch_of_checks(const Desired& desired) {
+  constexpr std::size_t kManyRows = 2000;
+  std::size_t rows = 0;
+  for (const auto& [kind, specs] : desired.rows) rows += specs.all().size();
+  return rows >= kManyRows ? std::launch::async : std::launch::deferred;
 }
 
 }  // namespace
@@ -37,12 +49,23 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   settle(planned.desired, planned.facts, seams, limits);
   // No node that the deployment ever had is forgotten: those that the file no longer has are to leave.
   keep_addresses(planned.desired, planned.facts, planned.diags);
-  health::check_against_hosts(planned.desired, planned.facts, planned.diags);
-  planned.diags.sort();
+  const auto find = [&planned] {
+    std::vector<std::string> unplaced;  // the plan has them
+    const resources::Placement placement = resources::place(planned.desired, planned.facts, unplaced);
+    const resources::Context context(planned.desired, placement, planned.facts);
+    planned.confirmed = health::confirmed_references(context);
+    return planner::findings_of(context);
+  };
+  auto checks = std::async(launch_of_checks(planned.desired), [&] {
+    health::check_against_hosts(planned.desired, planned.facts, planned.diags);
+    planned.diags.sort();
+    return find();
+  });
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
   KILN_TRY_ASSIGN(planned.plan, planner::make_plan(planned.desired, planned.facts, seams.random));
-  observe_bindings_if_needed(planned, seams, limits);
-  planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts);
+  planner::Findings findings = checks.get();
+  if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
+  planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts, std::move(findings));
   return planned;
 }
 

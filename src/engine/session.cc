@@ -64,7 +64,7 @@ LeaseSelf Session::self(const std::string& command) const {
 
 Seams Session::under_lease() {
   transport::Transport& acting = leased_ ? *leased_ : *transport_;
-  return {acting, seams_.clock, seams_.random, seams_.events, seams_.history, seams_.traffic};
+  return {acting, seams_.clock, seams_.random, seams_.events, seams_.history, seams_.traffic, seams_.discard};
 }
 
 bool Session::ask_for_ways(const Desired& planned, Observer& observer) {

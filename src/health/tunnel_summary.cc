@@ -29,11 +29,6 @@ bool is_one_line(const std::string* text) {
   return text != nullptr && !text->contains('\n');
 }
 
-const std::string* string_in(const ovsdb::Row& row, std::string_view name) {
-  const ovsdb::Set& atoms = column(row, name).atoms();
-  return atoms.size() == 1 ? std::get_if<std::string>(&atoms.front()) : nullptr;
-}
-
 bool has_only_keys_of_ovn(const ovsdb::Row& row) {
   return std::ranges::all_of(column(row, "external_ids").pairs(), [](const auto& pair) {
     const auto* key = std::get_if<std::string>(&pair.first);
@@ -43,7 +38,7 @@ bool has_only_keys_of_ovn(const ovsdb::Row& row) {
 
 /// ovs-vswitchd.conf.db(5), Interface.
 bool is_working_tunnel(const ovsdb::Row& interface) {
-  const std::string* type = string_in(interface, "type");
+  const std::string* type = column(interface, "type").only_string();
   const std::string* bfd = column(interface, "bfd_status").find("state");
   return type != nullptr && (*type == "geneve" || *type == "vxlan") && has_only_keys_of_ovn(interface) &&
          column(interface, "error").empty() && column(interface, "ofport").as_integer() != -1 &&
@@ -55,14 +50,14 @@ bool is_working_tunnel(const ovsdb::Row& interface) {
 const Uuid* summarise_port(const ovsdb::Row& port, const ovsdb::Table& interfaces, std::string& summary) {
   static const std::string kChassisIdKey = "ovn-chassis-id";
   const std::string* id = column(port, "external_ids").find(kChassisIdKey);
-  const std::string* name = string_in(port, "name");
+  const std::string* name = column(port, "name").only_string();
   const ovsdb::Set& members = column(port, "interfaces").atoms();
   const Uuid* uuid = members.size() == 1 ? std::get_if<Uuid>(&members.front()) : nullptr;
   if (!is_one_line(id) || !is_one_line(name) || uuid == nullptr || !has_only_keys_of_ovn(port))
     return nullptr;
   const auto interface = interfaces.find(*uuid);
   if (interface == interfaces.end() || !is_working_tunnel(interface->second)) return nullptr;
-  const std::string* interface_name = string_in(interface->second, "name");
+  const std::string* interface_name = column(interface->second, "name").only_string();
   const std::string* remote_ip = column(interface->second, "options").find("remote_ip");
   if (interface_name == nullptr || *interface_name != *name || !is_one_line(remote_ip)) return nullptr;
   summary.append(*id, 0, id->find('@')).append("\n").append(*name).append("\n").append(*remote_ip) += '\n';

@@ -461,13 +461,15 @@ void describe(Visitor& visit, GlobalSpec& global) {
 /// A row of the northbound: what its kind says of it (src/catalog/).
 template <typename Visitor>
 void describe(Visitor& visit, RowSpec& row) {
-  for (const RowSpec& fresh : row.fresh) visit.map(fresh.kind->block, row.blocks[fresh.kind->name], fresh);
+  for (auto& [fresh, rows] : row.blocks) visit.map(fresh.kind->block, rows, fresh);
   if (row.kind->has_uplinks)
     visit.array({.name = "uplink",
                  .doc = "Connection of the router to external networks. A router can have one uplink."},
                 row.uplinks);
   for (const auto* keys : {&row.kind->keys, &row.kind->sugar})
     for (const RowKey& key : *keys) {
+      if constexpr (requires { visit.skips(key.field); })
+        if (visit.skips(key.field)) continue;
       RowValue value = row.at(key);
       std::visit([&](auto& member) { visit(key.field, member); }, value);
       if (value != row.at(key)) row[key.field.name] = std::move(value);

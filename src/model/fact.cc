@@ -84,11 +84,8 @@ RowsSeen::Indexed::Indexed(ovsdb::Table all, ovsdb::Lacking columns)
 const RowsSeen::Names& RowsSeen::names() const {
   std::call_once(seen_->names_built, [&] {
     std::vector<Names::value_type> named;
-    for (const auto& [uuid, row] : rows()) {
-      const ovsdb::Set& name = column(row, "name").atoms();
-      if (const auto* text = name.size() == 1 ? std::get_if<std::string>(&name.front()) : nullptr)
-        named.emplace_back(*text, uuid);
-    }
+    for (const auto& [uuid, row] : rows())
+      if (const std::string* name = column(row, "name").only_string()) named.emplace_back(*name, uuid);
     std::ranges::sort(named);
     seen_->names = Names(boost::container::ordered_range, named.begin(), named.end());
   });
@@ -97,7 +94,18 @@ const RowsSeen::Names& RowsSeen::names() const {
 
 RowsSeen::RowsSeen() : RowsSeen(ovsdb::Table()) {}
 RowsSeen::RowsSeen(ovsdb::Table rows, ovsdb::Lacking lacking)
-    : seen_(std::make_shared<const Indexed>(std::move(rows), std::move(lacking))) {}
+    : seen_(std::make_shared<Indexed>(std::move(rows), std::move(lacking))) {}
+
+void RowsSeen::change(ovsdb::RowChanges changes) {
+  if (changes.empty()) return;
+  ovsdb::Table table;
+  if (seen_.use_count() == 1)
+    table = std::move(seen_->rows);
+  else
+    table = seen_->rows;
+  ovsdb::apply_changes(table, std::move(changes));
+  seen_ = std::make_shared<Indexed>(std::move(table), seen_->lacking);
+}
 
 std::vector<Uuid> RowsSeen::owned(const std::string& mark) const {
   std::vector<Uuid> uuids;
@@ -107,11 +115,15 @@ std::vector<Uuid> RowsSeen::owned(const std::string& mark) const {
 }
 
 void Facts::set(Probe probe, Fact fact) {
-  facts_.insert_or_assign(std::move(probe), std::move(fact));
+  facts_.insert_or_assign(facts_.end(), std::move(probe), std::move(fact));  // most come in order
 }
 
 void Facts::merge(Facts other) {
-  for (auto& [probe, fact] : other.facts_) facts_.insert_or_assign(probe, std::move(fact));
+  // The facts of one host are consecutive, so each is the hint for the next.
+  for (auto hint = facts_.end(); !other.facts_.empty(); ++hint) {
+    auto node = other.facts_.extract(other.facts_.begin());
+    hint = facts_.insert_or_assign(hint, std::move(node.key()), std::move(node.mapped()));
+  }
 }
 
 const Fact& Facts::at(const Probe& probe) const {

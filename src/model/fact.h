@@ -125,6 +125,8 @@ class RowsSeen {
   const std::vector<const ovsdb::Row*>& marked_rows() const { return seen_->marked_rows; }
   /// Rows by the `name` column, sorted. The index is built on first use.
   const Names& names() const;
+  /// Applies the changes. The table is copied only if another RowsSeen shares it.
+  void change(ovsdb::RowChanges changes);
   /// What the look asked for and no row can have.
   const ovsdb::Lacking& lacking() const { return seen_->lacking; }
   bool operator==(const RowsSeen& other) const { return seen_ == other.seen_ || rows() == other.rows(); }
@@ -142,7 +144,7 @@ class RowsSeen {
     mutable std::once_flag names_built;
     mutable Names names;
   };
-  std::shared_ptr<const Indexed> seen_;
+  std::shared_ptr<Indexed> seen_;
 };
 
 struct RaftServerSeen {

@@ -182,9 +182,9 @@ struct RowSpec {
   /// The IP addresses that kiln allocated for a port, separated by spaces. They are recorded in its row.
   SharedText allocated;
 
-  /// Only while the file is read: what the blocks in its own start as, one of each kind, and those blocks.
-  std::vector<RowSpec> fresh;
-  std::map<std::string, Rows> blocks;
+  /// Only while the file is read: its nested blocks, by kind.
+  struct Blocks;
+  std::vector<Blocks> blocks;
 
   std::string key() const { return parent.empty() ? name : parent + '/' + name; }
   /// What its row is called: its key `name`, else "<parent>-<name>", else the name of its block.
@@ -204,6 +204,11 @@ struct RowSpec {
       if (of == &key) return value;
     return key.otherwise;
   }
+};
+
+struct RowSpec::Blocks {
+  RowSpec fresh;  ///< what each of them starts as
+  Rows rows = {};
 };
 
 /// The rows of a kind. Copies share them until one is changed.

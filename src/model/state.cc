@@ -60,6 +60,7 @@ bool Change::touches(const std::string& path) const {
 
 std::vector<AttributeChange> difference(const State& observed, const State& wanted) {
   std::vector<AttributeChange> changes;
+  if (observed.empty()) changes.reserve(wanted.size());
   for (const auto& [path, value] : wanted) {
     const auto found = observed.find(path);
     if (found != observed.end() && found->second == value) continue;
@@ -70,7 +71,7 @@ std::vector<AttributeChange> difference(const State& observed, const State& want
   for (const auto& [path, value] : observed)
     if (!wanted.contains(path))
       changes.push_back({.path = path, .from = value, .to = std::nullopt, .span = {}});
-  std::ranges::sort(changes, {}, &AttributeChange::path);
+  if (!observed.empty()) std::ranges::sort(changes, {}, &AttributeChange::path);
   changes.shrink_to_fit();  // of many rows they are most of a plan
   return changes;
 }

@@ -88,8 +88,8 @@ struct Monitored {
   Method method;
   Message reply;
 
-  Result<Snapshot> read(const Earlier& earlier, const Schema& schema) const {
-    if (method == Method::cond_since) return reply.read_since(earlier, schema);
+  Result<Snapshot> read(const Earlier& earlier, const Schema& schema) && {
+    if (method == Method::cond_since) return std::move(reply).read_since(earlier, schema);
     return method == Method::cond ? reply.read_monitor_cond() : reply.read_monitor();
   }
 };
@@ -126,12 +126,11 @@ class RpcClient : public Client {
     KILN_TRY_ASSIGN(const Schema schema, get_schema(database, deadline));
     const json requests = monitor_requests(columns, schema);
     const std::string id = "kiln-" + std::to_string(++monitors_);
-    KILN_TRY_ASSIGN(const Monitored monitored,
-                    monitor(json::array({database, id, requests}), earlier, deadline));
+    KILN_TRY_ASSIGN(Monitored monitored, monitor(json::array({database, id, requests}), earlier, deadline));
     // The server frees a large monitor while the rows are read here.
     KILN_TRY_ASSIGN(const std::string cancel, rpc_.start("monitor_cancel", text_of_json(json::array({id}))));
     const Result<> sent = rpc_.flush(deadline);
-    KILN_TRY_ASSIGN(Snapshot snapshot, monitored.read(earlier, schema));
+    KILN_TRY_ASSIGN(Snapshot snapshot, std::move(monitored).read(earlier, schema));
     KILN_TRY(sent);
     KILN_TRY_ASSIGN(const Message canceled, rpc_.finish(cancel, deadline));
     if (canceled.error()) return refused("monitor_cancel", *canceled.error());

@@ -62,7 +62,8 @@ struct Snapshot {
   Tables tables;
   std::string last_transaction_id;              ///< for the next monitor_cond_since, or empty
   std::map<std::string, Lacking> lacking = {};  ///< by table, where one lacks something
-  std::set<std::string> unchanged = {};         ///< tables that are as Earlier has them, and left out
+  /// If the server knew the earlier read: what changed in each of its tables. `tables` is then empty.
+  std::map<std::string, RowChanges> changes = {};
   bool operator==(const Snapshot&) const = default;
 };
 

@@ -44,7 +44,7 @@ class Notation {
     for (auto at = text.begin();; ++at) {
       const auto plain = at;
       at = std::find_if(at, text.end(), is_escaped);
-      text_.append(plain, at);
+      text_ += std::string_view(plain, at);
       if (at == text.end()) break;
       text_ += *at < ' ' ? fmt::format("\\u{:04x}", int{*at}) : std::string{'\\', *at};
     }
@@ -92,8 +92,11 @@ class Notation {
 
   void list(const char* open, const auto& elements, const char* close) {
     text_ += open;
-    const char* before = "";
-    for (const auto& element : elements) add(std::exchange(before, ","), element);
+    bool is_first = true;
+    for (const auto& element : elements) {
+      if (!std::exchange(is_first, false)) text_ += ',';
+      write(element);
+    }
     text_ += close;
   }
 

@@ -2,14 +2,26 @@
 
 #include <simdjson.h>
 
+#include <algorithm>
 #include <cstddef>
+#include <string_view>
+
+#include "base/uuid.h"
 
 namespace kiln::ovsdb {
 namespace {
 
 namespace ondemand = simdjson::ondemand;
 
-bool outline_rows(ondemand::value table, Outline::Rows& rows) {
+/// The text of each member of a table's updates, with its key.
+using RowTexts = std::vector<std::pair<Uuid, std::string_view>>;
+
+struct SnapshotText {
+  std::vector<std::pair<std::string, RowTexts>> tables;
+  std::string envelope;
+};
+
+bool outline_rows(ondemand::value table, RowTexts& rows) {
   constexpr std::size_t kUuidLength = 36;  // less than simdjson's padding
   ondemand::object by_uuid;
   if (table.get(by_uuid) != simdjson::SUCCESS) return false;
@@ -23,12 +35,12 @@ bool outline_rows(ondemand::value table, Outline::Rows& rows) {
     if (!uuid || quoted.back() != '"' || member.value().get(update) != simdjson::SUCCESS ||
         update.raw_json().get(row_text) != simdjson::SUCCESS)
       return false;
-    rows.emplace_back(*uuid, row_text);
+    rows.emplace_back(*uuid, std::string_view(key.raw() - 1, row_text.end()));
   }
   return true;
 }
 
-bool outline_tables(ondemand::value updates, Outline& outline) {
+bool outline_tables(ondemand::value updates, SnapshotText& outline) {
   ondemand::object by_table;
   if (updates.get(by_table) != simdjson::SUCCESS) return false;
   for (auto member : by_table) {
@@ -36,15 +48,13 @@ bool outline_tables(ondemand::value updates, Outline& outline) {
     std::string_view name;
     if (std::move(member).get(table) != simdjson::SUCCESS ||
         table.unescaped_key().get(name) != simdjson::SUCCESS ||
-        !outline_rows(table.value(), outline.tables.emplace_back(name, Outline::Rows()).second))
+        !outline_rows(table.value(), outline.tables.emplace_back(name, RowTexts()).second))
       return false;
   }
   return true;
 }
 
-}  // namespace
-
-std::optional<Outline> outline_snapshot(std::string& text) {
+std::optional<SnapshotText> find_rows(std::string& text) {
   text.reserve(text.size() + simdjson::SIMDJSON_PADDING);
   ondemand::parser parser;
   ondemand::document document;
@@ -62,7 +72,7 @@ std::optional<Outline> outline_snapshot(std::string& text) {
     if (position++ < 2) continue;
     const char* const begin = value.raw_json_token().data();
     const char* end = nullptr;
-    Outline outline;
+    SnapshotText outline;
     if (!outline_tables(value, outline) || document.current_location().get(end) != simdjson::SUCCESS)
       return std::nullopt;
     outline.envelope = text.substr(0, static_cast<std::size_t>(begin - text.data())) + "{}" +
@@ -70,6 +80,31 @@ std::optional<Outline> outline_snapshot(std::string& text) {
     return outline;
   }
   return std::nullopt;
+}
+
+Outline::Pieces pieces_of(RowTexts rows) {
+  constexpr std::size_t kPieceSize = 32 << 10;  // its tree fits into the processor's cache
+  std::ranges::stable_sort(rows, {}, &RowTexts::value_type::first);
+  Outline::Pieces pieces;
+  for (const auto& [uuid, text] : rows) {
+    if (pieces.empty() || pieces.back().size() + text.size() >= kPieceSize) {
+      pieces.emplace_back("{").reserve(kPieceSize + simdjson::SIMDJSON_PADDING);
+    } else {
+      pieces.back().back() = ',';
+    }
+    pieces.back().append(text) += '}';
+  }
+  return pieces;
+}
+
+}  // namespace
+
+std::optional<Outline> outline_snapshot(std::string& text) {
+  std::optional<SnapshotText> found = find_rows(text);
+  if (!found) return std::nullopt;
+  Outline outline{.tables = {}, .envelope = std::move(found->envelope)};
+  for (auto& [name, rows] : found->tables) outline.tables.emplace_back(name, pieces_of(std::move(rows)));
+  return outline;
 }
 
 }  // namespace kiln::ovsdb

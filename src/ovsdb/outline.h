@@ -2,26 +2,24 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "base/uuid.h"
-
 namespace kiln::ovsdb {
 
-/// Where the rows are in a reply to monitor_cond_since that holds a whole snapshot. Parsing them one at a
-/// time avoids a tree of the whole reply, which is three times as large as its text.
+/// A reply to monitor_cond_since that holds a whole snapshot, cut into pieces. Parsing them one at a time
+/// avoids a tree of the whole reply, which is three times as large as its text.
 struct Outline {
-  /// The JSON text of each row update, by the row's UUID, in the order of the reply.
-  using Rows = std::vector<std::pair<Uuid, std::string_view>>;
+  /// JSON objects of row updates. The rows are sorted by UUID, so that they are created in the order of their
+  /// table and a pass over them reads memory in order.
+  using Pieces = std::vector<std::string>;
 
-  std::vector<std::pair<std::string, Rows>> tables;
+  std::vector<std::pair<std::string, Pieces>> tables;
   std::string envelope;  ///< The reply with `{}` in place of the table updates.
 };
 
-/// Nothing if `text` is any other message. It does not validate the envelope or the row updates. The result
-/// refers to `text`, which gets the spare capacity that simdjson needs.
+/// Nothing if `text` is any other message. It does not validate the envelope or the row updates. `text` gets
+/// the spare capacity that simdjson needs.
 std::optional<Outline> outline_snapshot(std::string& text);
 
 }  // namespace kiln::ovsdb

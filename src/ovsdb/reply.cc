@@ -16,7 +16,6 @@ namespace dom = simdjson::dom;
 struct Message::Document {
   dom::document parsed;
   dom::element root;  ///< with an outline, that of its envelope
-  std::string text;   ///< kept only for the outline
   std::optional<Outline> outline;
 };
 
@@ -124,10 +123,7 @@ Result<Row> read_row(dom::element element) {
 }
 
 /// {uuid: {kind: row}}; other kinds say that a row is gone or has changed, which a first answer never does.
-Result<Table> read_table(dom::element updates, std::initializer_list<const char*> kinds) {
-  dom::object by_uuid;
-  if (updates.get(by_uuid) != simdjson::SUCCESS) return expected("row updates");
-  Table table;
+Result<> add_rows(Table& table, dom::object by_uuid, std::initializer_list<const char*> kinds) {
   for (const auto& [uuid_text, update] : by_uuid) {
     const auto uuid = Uuid::parse(uuid_text);
     if (!uuid) return expected("a row's uuid");
@@ -135,9 +131,9 @@ Result<Table> read_table(dom::element updates, std::initializer_list<const char*
     if (std::ranges::none_of(kinds, [&](const char* kind) { return get(update.at_key(kind), content); }))
       return expected("a row");
     KILN_TRY_ASSIGN(Row row, read_row(content));
-    table.insert_or_assign(*uuid, std::move(row));
+    table.insert_or_assign(table.end(), *uuid, std::move(row));
   }
-  return table;
+  return {};
 }
 
 /// {table: {uuid: {kind: row}}}.
@@ -146,33 +142,31 @@ Result<Tables> read_updates(dom::element updates, std::initializer_list<const ch
   if (updates.get(by_table) != simdjson::SUCCESS) return expected("table updates");
   Tables tables;
   for (const auto& [name, rows] : by_table) {
-    KILN_TRY_ASSIGN(Table table, read_table(rows, kinds));
+    dom::object by_uuid;
+    if (rows.get(by_uuid) != simdjson::SUCCESS) return expected("row updates");
+    Table table;
+    KILN_TRY(add_rows(table, by_uuid, kinds));
     tables.insert_or_assign(std::string(name), std::move(table));
   }
   return tables;
 }
 
-/// `part` is part of a text with simdjson's padding. The result is valid until `parser` is used again.
-Result<dom::element> parse_part(dom::parser& parser, std::string_view part) {
-  dom::element element;
-  if (!get(parser.parse(part.data(), part.size(), false), element)) return expected("JSON");
-  return element;
+/// The result is valid until `parser` is used again.
+Result<dom::object> parse_piece(dom::parser& parser, const std::string& piece) {
+  dom::object rows;
+  if (!get(parser.parse(piece), rows)) return expected("JSON");
+  return rows;
 }
 
-/// Rows are created in the order of the table, so that a pass over them reads memory in order.
-Result<Tables> read_outlined_tables(const Outline& outline) {
+/// Frees each piece when it has been read, which leaves room for the rows of the next ones.
+Result<Tables> read_outlined_tables(Outline outline) {
   dom::parser parser;
   Tables tables;
-  for (auto [name, rows] : outline.tables) {
-    std::ranges::stable_sort(rows, {}, &Outline::Rows::value_type::first);
+  for (auto& [name, pieces] : outline.tables) {
     Table table;
-    for (const auto& [uuid, part] : rows) {
-      KILN_TRY_ASSIGN(const dom::element update, parse_part(parser, part));
-      dom::element content;
-      if (!get(update.at_key("initial"), content) && !get(update.at_key("insert"), content))
-        return expected("a row");
-      KILN_TRY_ASSIGN(Row row, read_row(content));
-      table.insert_or_assign(table.end(), uuid, std::move(row));
+    for (std::string& piece : pieces) {
+      KILN_TRY_ASSIGN(const dom::object rows, parse_piece(parser, std::exchange(piece, {})));
+      KILN_TRY(add_rows(table, rows, {"initial", "insert"}));
     }
     tables.insert_or_assign(name, std::move(table));
   }
@@ -180,26 +174,27 @@ Result<Tables> read_outlined_tables(const Outline& outline) {
 }
 
 /// {uuid: {"insert" | "modify" | "delete": …}}
-Result<Table> read_changed_table(Table table, dom::element updates,
-                                 const std::map<std::string, ColumnSchema>& columns) {
+Result<RowChanges> read_changed_rows(const Table& table, dom::element updates,
+                                     const std::map<std::string, ColumnSchema>& columns) {
   dom::object by_uuid;
   if (updates.get(by_uuid) != simdjson::SUCCESS) return expected("row updates");
+  RowChanges changes;
   for (const auto& [uuid_text, update] : by_uuid) {
     const auto uuid = Uuid::parse(uuid_text);
     if (!uuid) return expected("a row's uuid");
     dom::element content;
     if (get(update.at_key("insert"), content)) {
-      KILN_TRY_ASSIGN(table[*uuid], read_row(content));
+      KILN_TRY_ASSIGN(changes[*uuid], read_row(content));
     } else if (table.contains(*uuid) && get(update.at_key("modify"), content)) {
       KILN_TRY_ASSIGN(const Row difference, read_row(content));
-      modify(table[*uuid], difference, columns);
+      modify(changes[*uuid].emplace(table.at(*uuid)), difference, columns);
     } else if (get(update.at_key("delete"), content)) {
-      table.erase(*uuid);
+      changes[*uuid].reset();
     } else {
       return expected("a change to an existing row");
     }
   }
-  return table;
+  return changes;
 }
 
 Result<Snapshot> read_changes(dom::element updates, std::string_view last, const Earlier& earlier,
@@ -207,12 +202,10 @@ Result<Snapshot> read_changes(dom::element updates, std::string_view last, const
   if (!updates.is_object()) return expected("table updates");
   Snapshot snapshot{{}, std::string(last)};
   for (const auto& [name, table] : earlier.tables) {
+    RowChanges& changes = snapshot.changes[name];
     dom::element rows;
-    if (!schema.tables.contains(name) || !get(updates.at_key(name), rows)) {
-      snapshot.unchanged.insert(name);
-      continue;
-    }
-    KILN_TRY_ASSIGN(snapshot.tables[name], read_changed_table(*table, rows, schema.tables.at(name)));
+    if (!schema.tables.contains(name) || !get(updates.at_key(name), rows)) continue;
+    KILN_TRY_ASSIGN(changes, read_changed_rows(*table, rows, schema.tables.at(name)));
   }
   return snapshot;
 }
@@ -303,13 +296,11 @@ Result<Schema> read_database_schema(dom::element root) {
 
 Result<Message> Message::parse(std::string text, std::size_t large) {
   auto document = std::make_unique<Document>();
-  document->text = std::move(text);
-  if (document->text.size() >= large) document->outline = outline_snapshot(document->text);
-  const std::string& whole = document->outline ? document->outline->envelope : document->text;
+  if (text.size() >= large) document->outline = outline_snapshot(text);
+  const std::string& whole = document->outline ? document->outline->envelope : text;
   dom::parser parser;  // its index and its copy of the text go before rows are made
   if (parser.parse_into_document(document->parsed, whole).get(document->root) != simdjson::SUCCESS)
     return expected("JSON");
-  if (!document->outline) std::string().swap(document->text);
   if (!document->root.is_object()) return expected("a JSON-RPC message");
   return Message(std::move(document));
 }
@@ -333,7 +324,7 @@ std::string Message::echo_answer() const {
          R"(,"error":null})";
 }
 
-Result<Snapshot> Message::read_since(const Earlier& earlier, const Schema& schema) const {
+Result<Snapshot> Message::read_since(const Earlier& earlier, const Schema& schema) && {
   dom::array result;
   std::string_view last;
   if (!get(document_->root.at_key("result"), result) || result.size() != 3 || !get(result.at(1), last))
@@ -341,7 +332,7 @@ Result<Snapshot> Message::read_since(const Earlier& earlier, const Schema& schem
   if (bool found = false; !earlier.transaction_id.empty() && get(result.at(0), found) && found)
     return read_changes(result.at(2).value_unsafe(), last, earlier, schema);
   KILN_TRY_ASSIGN(Tables tables, document_->outline
-                                     ? read_outlined_tables(*document_->outline)
+                                     ? read_outlined_tables(std::move(*document_->outline))
                                      : read_updates(result.at(2).value_unsafe(), {"initial", "insert"}));
   return Snapshot{std::move(tables), std::string(last)};
 }
@@ -354,11 +345,13 @@ Result<Updates> Message::read_first_updates() const {
   updates.replaces_all = !found;
   if (!document_->outline) return updates;
   dom::parser parser;
-  for (const auto& [table, rows] : document_->outline->tables)
-    for (const auto& [uuid, part] : rows) {
-      KILN_TRY_ASSIGN(const dom::element update, parse_part(parser, part));
-      KILN_TRY_ASSIGN(RowUpdate read, read_row_update(table, uuid.text(), update));
-      updates.rows.push_back(std::move(read));
+  for (const auto& [table, pieces] : document_->outline->tables)
+    for (const std::string& piece : pieces) {
+      KILN_TRY_ASSIGN(const dom::object rows, parse_piece(parser, piece));
+      for (const auto& [uuid, update] : rows) {
+        KILN_TRY_ASSIGN(RowUpdate read, read_row_update(table, uuid, update));
+        updates.rows.push_back(std::move(read));
+      }
     }
   return updates;
 }

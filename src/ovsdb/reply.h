@@ -33,7 +33,7 @@ class Message {
 
   // `result` of the method that was called:
   /// monitor_cond_since: [found, last-txn-id, updates2] (ovsdb-server(7), 4.1.15).
-  Result<Snapshot> read_since(const Earlier& earlier = {}, const Schema& schema = {}) const;
+  Result<Snapshot> read_since(const Earlier& earlier = {}, const Schema& schema = {}) &&;
   /// monitor_cond: updates2 (ovsdb-server(7), 4.1.12).
   Result<Snapshot> read_monitor_cond() const;
   /// monitor: table-updates (RFC 7047, 4.1.5).

@@ -28,26 +28,37 @@ Message answer(const std::string& result) {
   return std::move(*message);
 }
 
-TEST(Message, reads_a_large_snapshot_row_by_row_with_the_same_result) {
+TEST(Message, reads_a_large_snapshot_in_pieces_with_the_same_result) {
   const std::string rows =
       R"({"A":{"00000000-0000-0000-0000-000000000002":{"initial":{"name":"}\"{"}} ,)"
       R"("00000000-0000-0000-0000-000000000001":{"initial":{"n":["set",[1,2]]}}},"B":{}} )";
   const std::string text = R"({"result":[false,"t",)" + rows + R"(],"id":7,"error":null})";
-  const auto by_row = Message::parse(text, 0);
+  auto by_row = Message::parse(text, 0);
   ASSERT_EQ(problem(by_row), "none");
   EXPECT_EQ(by_row->id(), "7");
-  const Snapshot snapshot = by_row->read_since().value();
-  EXPECT_EQ(snapshot.tables, Message::parse(text)->read_since().value().tables);
+  EXPECT_EQ(by_row->read_first_updates().value().rows.size(), 2U);
+  const Snapshot snapshot = std::move(*by_row).read_since().value();
+  EXPECT_EQ(snapshot.tables, Message::parse(text).value().read_since().value().tables);
   EXPECT_EQ(snapshot.tables.at("A").size(), 2U);
   EXPECT_EQ(snapshot.last_transaction_id, "t");
-  EXPECT_EQ(by_row->read_first_updates().value().rows.size(), 2U);
 
   std::string broken = text;
   broken.replace(broken.find("[1,2]"), 5, "[1,x]");
   EXPECT_EQ(problem(Message::parse(broken)), kPrefix + "JSON");
-  const auto lazy = Message::parse(broken, 0);
+  auto lazy = Message::parse(broken, 0);
   ASSERT_EQ(problem(lazy), "none");
-  EXPECT_EQ(problem(lazy->read_since()), kPrefix + "JSON");
+  EXPECT_EQ(problem(std::move(*lazy).read_since()), kPrefix + "JSON");
+}
+
+TEST(Message, reads_a_snapshot_of_many_pieces_with_a_row_that_is_larger_than_one) {
+  std::string rows;
+  for (std::uint8_t number = 200; number > 0; --number)
+    rows += (rows.empty() ? "\"" : ", \"") + Uuid{{number}}.text() + R"(" : {"initial":{"name":")" +
+            std::string(number == 100 ? 100000 : 1000, 'x') + "\"}}";
+  const std::string text = R"({"id":7,"error":null,"result":[false,"t",{"A":{)" + rows + "}}]}";
+  const Tables tables = Message::parse(text, 0).value().read_since().value().tables;
+  EXPECT_EQ(tables.at("A").size(), 200U);
+  EXPECT_EQ(tables, Message::parse(text, text.size() + 1).value().read_since().value().tables);
 }
 
 TEST(Message, tells_answers_requests_and_notifications) {

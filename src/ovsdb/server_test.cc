@@ -107,8 +107,10 @@ TEST(RealCluster, what_has_changed_since_a_read_makes_the_same_rows_as_a_new_one
                        {{"Switch", &before.tables["Switch"]}, {"Port", &before.tables["Port"]}}});
     EXPECT_LT(client->counters().bytes_read - bytes, 3000U);
     Snapshot whole = *client->read("Small", all, kLong);
-    for (const auto& [name, columns] : all)
-      EXPECT_EQ((since.unchanged.contains(name) ? before : since).tables[name], whole.tables[name]);
+    for (const auto& [name, columns] : all) {
+      apply_changes(before.tables[name], since.changes.at(name));
+      EXPECT_EQ(before.tables[name], whole.tables[name]);
+    }
   }
 }
 

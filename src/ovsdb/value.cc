@@ -81,6 +81,9 @@ std::optional<std::int64_t> Value::as_integer() const {
 std::optional<Uuid> Value::as_uuid() const {
   return only<Uuid>(atoms());
 }
+const std::string* Value::only_string() const {
+  return atoms().size() == 1 ? std::get_if<std::string>(&atoms().front()) : nullptr;
+}
 std::vector<std::string> Value::as_strings() const {
   return all<std::string>(atoms());
 }
@@ -118,6 +121,15 @@ std::optional<std::string> Value::at(const std::string& key) const {
 bool Value::operator==(const Value& other) const {
   if (empty() && other.empty()) return true;
   return content_ == other.content_;
+}
+
+void apply_changes(Table& table, RowChanges changes) {
+  for (auto& [uuid, row] : changes) {
+    if (row)
+      table.insert_or_assign(uuid, std::move(*row));
+    else
+      table.erase(uuid);
+  }
 }
 
 const Value& column(const Row& row, std::string_view name) {

@@ -60,6 +60,8 @@ class Value {
   std::optional<bool> as_bool() const;
   std::optional<std::int64_t> as_integer() const;
   std::optional<Uuid> as_uuid() const;
+  /// as_string() without a copy, or null.
+  const std::string* only_string() const;
   /// String atoms of a set, in order; others are left out.
   std::vector<std::string> as_strings() const;
   std::vector<Uuid> as_uuids() const;
@@ -83,6 +85,10 @@ class Value {
 using Row = boost::container::flat_map<std::string, Value>;
 using Table = std::map<Uuid, Row>;
 using Tables = std::map<std::string, Table>;
+/// The new content of the rows of a table that have changed. A deleted row has none.
+using RowChanges = std::map<Uuid, std::optional<Row>>;
+
+void apply_changes(Table& table, RowChanges changes);
 
 /// The column, or the empty value.
 const Value& column(const Row& row, std::string_view name);

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "base/heap.h"
 #include "planner/batch_title.h"
 #include "planner/merge.h"
 #include "planner/security_order.h"
@@ -15,11 +16,7 @@ namespace {
 
 using Indexes = std::vector<std::size_t>;
 
-const Transact* rows_of(const Step& step) {
-  if (step.pool != kRowsPool || step.host != kCluster || !step.gates.empty() || step.actions.size() != 1)
-    return nullptr;
-  return std::get_if<Transact>(&step.actions.front());
-}
+constexpr std::size_t kBatchesBetweenReleases = 12;
 
 /// A wait for a row to exist also works in the transaction that inserts the row. With `only_for_values`, it
 /// therefore does not count.
@@ -36,9 +33,9 @@ bool waits(const ovsdb::Transaction& transaction, bool only_for_values) {
 Indexes transactions_before(const StepGraph& graph, const Indexes& in_order, bool has_filters) {
   Indexes before(graph.steps.size(), 0);  // of a step of another kind: how many come before what needs it
   for (const std::size_t at : in_order) {
-    const Transact* transact = rows_of(graph.steps[at]);
+    const Transact* transact = batchable_transaction(graph.steps[at]);
     for (const Edge& edge : graph.needs[at]) {
-      const bool is_row = rows_of(graph.steps[edge.to]);
+      const bool is_row = batchable_transaction(graph.steps[edge.to]);
       const bool parts = is_row && (!transact || waits(transact->transaction, has_filters));
       before[at] = std::max(before[at], before[edge.to] + (parts ? 1 : 0));
     }
@@ -55,7 +52,7 @@ std::vector<Indexes> groups_of(const StepGraph& graph, bool has_filters) {
   const Indexes before = transactions_before(graph, in_order, has_filters);
   std::map<std::pair<std::size_t, Database>, Indexes> groups;
   for (const std::size_t at : in_order)
-    if (const Transact* transact = rows_of(graph.steps[at]))
+    if (const Transact* transact = batchable_transaction(graph.steps[at]))
       groups[{before[at], transact->database}].push_back(at);
   std::vector<Indexes> all;
   for (auto& [key, group] : groups) all.push_back(std::move(group));
@@ -67,7 +64,7 @@ std::vector<Indexes> parts_of(const StepGraph& graph, const Indexes& group) {
   std::vector<Indexes> parts;
   std::size_t size = kRowsPerTransaction;
   for (const std::size_t at : group) {
-    const std::size_t more = row_operations(rows_of(graph.steps[at])->transaction);
+    const std::size_t more = row_operations(batchable_transaction(graph.steps[at])->transaction);
     if (parts.empty() || size + more > kRowsPerTransaction) {
       parts.emplace_back();
       size = 0;
@@ -80,9 +77,9 @@ std::vector<Indexes> parts_of(const StepGraph& graph, const Indexes& group) {
 
 /// The transactions of a group. If there are several, the filters get one of their own, whatever its size.
 std::vector<Indexes> secure_parts_of(StepGraph& graph, const Indexes& group,
-                                     const std::vector<Change>& changes) {
+                                     const std::vector<Change>& changes, bool has_filters) {
   std::vector<Indexes> parts = parts_of(graph, group);
-  const auto phases = parts.size() > 1 ? security_phases(graph, group, changes) : std::nullopt;
+  const auto phases = parts.size() > 1 && has_filters ? security_phases(graph, group, changes) : std::nullopt;
   if (!phases) return parts;
   const std::size_t filters = phases->filters.front();
   parts = parts_of(graph, phases->before);
@@ -106,7 +103,10 @@ Step one_step(StepGraph& graph, const Indexes& part, std::string id, const std::
   merged.pool = kRowsPool;
   merged.deadline = Duration{0};
   std::vector<ovsdb::Transaction> transactions;
-  const Database database = rows_of(graph.steps[part.front()])->database;
+  std::size_t resources = 0;
+  for (const std::size_t at : part) resources += graph.steps[at].resources.size();
+  merged.resources.reserve(resources);
+  const Database database = batchable_transaction(graph.steps[part.front()])->database;
   for (const std::size_t at : part) {
     Step step = std::exchange(graph.steps[at], {});
     transactions.push_back(std::move(std::get<Transact>(step.actions.front()).transaction));
@@ -142,6 +142,12 @@ void rewire(const StepGraph& old, const Indexes& place, StepGraph& graph) {
 
 }  // namespace
 
+const Transact* batchable_transaction(const Step& step) {
+  if (step.pool != kRowsPool || step.host != kCluster || !step.gates.empty() || step.actions.size() != 1)
+    return nullptr;
+  return std::get_if<Transact>(&step.actions.front());
+}
+
 std::size_t row_operations(const ovsdb::Transaction& transaction) {
   const auto is_row = [](const ovsdb::Operation& operation) {
     return std::holds_alternative<ovsdb::Insert>(operation) ||
@@ -156,17 +162,20 @@ StepGraph batch_rows(StepGraph graph, const std::vector<Change>& changes) {
   constexpr std::size_t kNowhere = SIZE_MAX;
   Indexes place(graph.steps.size(), kNowhere);
   std::size_t number = 0;
-  for (const Indexes& group : groups_of(graph, changes_filters(changes)))
-    for (const Indexes& part : secure_parts_of(graph, group, changes)) {
-      if (part.size() == 1) continue;
+  const bool has_filters = changes_filters(changes);
+  for (const Indexes& group : groups_of(graph, has_filters))
+    for (const Indexes& part : secure_parts_of(graph, group, changes, has_filters)) {
+      if (part.size() == 1 && graph.steps[part.front()].resources.size() <= 1) continue;
       for (const std::size_t at : part) place[at] = batched.steps.size();
       batched.steps.push_back(one_step(graph, part, "rows/" + std::to_string(++number), changes));
+      // The merged steps leave holes in the heap that are too small for the next batches.
+      if (number % kBatchesBetweenReleases == 0) release_free_memory();
     }
   for (std::size_t at = 0; at < graph.steps.size(); ++at) {
     if (place[at] != kNowhere) continue;
     place[at] = batched.steps.size();
     Step& alone = batched.steps.emplace_back(std::move(graph.steps[at]));
-    if (alone.why.empty() && rows_of(alone))
+    if (alone.why.empty() && batchable_transaction(alone))
       alone.why =
           resources::reasons(*std::ranges::lower_bound(changes, alone.resources.front(), {}, &Change::id));
   }

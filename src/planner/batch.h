@@ -13,6 +13,9 @@ namespace kiln::planner {
 /// id.
 StepGraph batch_rows(StepGraph graph, const std::vector<Change>& changes);
 
+/// The only action of a step that may be merged into a batch; null for any other step.
+const Transact* batchable_transaction(const Step& step);
+
 /// Insert, Update and Delete; a transaction that has none counts as one.
 std::size_t row_operations(const ovsdb::Transaction& transaction);
 

@@ -5,11 +5,13 @@
 
 #include <chrono>
 #include <map>
+#include <ranges>
 
 #include "catalog/rows_for_test.h"
 #include "planner/compose.h"
 #include "planner/merge.h"
 #include "planner/resource_for_test.h"
+#include "planner/row_runs.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/resources.h"
@@ -232,6 +234,66 @@ TEST(Merge, maps_are_merged_by_key_and_other_mutations_are_left_alone) {
   const ovsdb::Mutate both{
       "T", {}, {{"external_ids", "insert", ovsdb::Value::string_map({{"a", "1"}, {"b", "1"}})}}};
   EXPECT_EQ(merge({left, right}), (ovsdb::Transaction{two, two, both}));
+}
+
+TEST(Batch, rows_that_share_a_step_from_the_start_are_all_written_and_waited_for) {
+  constexpr std::size_t kPorts = RowRuns::kFewestChanges + RowRuns::kLongestRun + 1;
+  resources::Resources resources = network(kPorts);
+  add_row(resources, "test", "last", {ovsdb::Wait{"T", {}, {"c"}, true, {}}},
+          {{{"logical-switch-port", "ls1/p01234"}, "it needs this port"}});
+  FixedRandom random;
+  const Plan plan = compose_graph(make_graph_owning(std::move(resources)), {}, random, {}, {}).value();
+  std::map<ResourceId, std::string> steps;
+  for (const Step& step : plan.steps | std::views::take(plan.steps.size() - 1)) {
+    const ovsdb::Transaction& transaction = transaction_of(step);
+    EXPECT_LE(step.resources.size(), kRowsPerTransaction);
+    EXPECT_EQ(row_operations(transaction), step.resources.size());
+    const bool has_switch = &step == &plan.steps.front();
+    EXPECT_EQ(std::get<ovsdb::Mutate>(transaction.back()).mutations.at(0).value.atoms().size(),
+              step.resources.size() - (has_switch ? 1 : 0));
+    EXPECT_EQ(step.needs.size(), has_switch ? 0U : 1U);
+    for (const ResourceId& id : step.resources) steps[id] = step.id;
+  }
+  EXPECT_EQ(steps.size(), kPorts + 1);
+  EXPECT_EQ(plan.steps.back().needs,
+            (std::vector<StepNeed>{{steps.at({"logical-switch-port", "ls1/p01234"}), "it needs this port"}}));
+}
+
+TEST(Batch, rows_that_share_a_step_are_written_after_the_acls_that_protect_them) {
+  resources::Resources resources = network(RowRuns::kFewestChanges);
+  const ResourceId group{"port-group", "web"};
+  add_row(resources, group.kind, group.name, {ovsdb::Insert{"Port_Group", {}, uuid_of(9000), {}}},
+          {{{"logical-switch-port", "ls1/p00150"}, "it has this port"}});
+  add_row(resources, "acl", "web/deny", {ovsdb::Insert{"ACL", {}, uuid_of(9001), {}}},
+          {{group, "it is in this group"}});
+  const Plan plan = plan_of(resources);
+  const auto filters = std::ranges::find_if(
+      plan.steps, [&](const Step& step) { return std::ranges::count(step.resources, group) > 0; });
+  ASSERT_NE(filters, plan.steps.end());
+  EXPECT_EQ(filters->resources, (std::vector<ResourceId>{group, {"acl", "web/deny"}}));
+  std::size_t ports = 0;
+  for (const Step& step : plan.steps) {
+    const auto own = std::ranges::count(step.resources, "logical-switch-port", &ResourceId::kind);
+    ports += static_cast<std::size_t>(own);
+    EXPECT_TRUE(own == 0 || std::ranges::count(step.needs, filters->id, &StepNeed::step) == 1) << step.id;
+  }
+  EXPECT_EQ(ports, RowRuns::kFewestChanges);
+}
+
+TEST(Batch, rows_that_share_a_step_are_all_deferred_if_their_need_is_deferred_later) {
+  resources::Resources resources = network(RowRuns::kFewestChanges);
+  resources.erase(resources.begin());
+  add_row(resources, catalog::logical_switch().name, "ls1", {ovsdb::Comment{"ls1"}},
+          {{.resource = {"test", "late"}, .reason = "they need each other", .mutual = true}});
+  add(resources, "test", "late", kCluster).refuses = "not now";
+  add_row(
+      resources, "test", "other", {ovsdb::Comment{"other"}},
+      {{.resource = {"logical-switch-port", "ls1/p00150"}, .reason = "for the order", .order_only = true}});
+  FixedRandom random;
+  const Plan plan = compose_graph(make_graph_owning(std::move(resources)), {}, random, {}, {}).value();
+  EXPECT_EQ(plan.deferred(), RowRuns::kFewestChanges + 2);
+  ASSERT_EQ(plan.steps.size(), 1U);
+  EXPECT_EQ(plan.steps.front().resources, (std::vector<ResourceId>{{"test", "other"}}));
 }
 
 TEST(Batch, plans_ten_thousand_ports_in_well_under_a_second) {

@@ -31,20 +31,40 @@ struct Counts {
   void operator()(const ovsdb::Comment&) {}
 };
 
-/// What happens to a resource of a batch, in a word.
-std::string deed_of(const ResourceId& id, const std::vector<Change>& changes) {
-  const auto change = std::ranges::lower_bound(changes, id, {}, &Change::id);
-  if (change == changes.end() || change->id != id) return "write";
-  if (change->verb == Verb::remove) return "remove";
-  const RowKind* const kind = catalog::find_row_kind(id.kind);
-  const bool moves = change->verb == Verb::update && kind && kind->parent && change->touches(kind->on);
-  return moves ? "move" : "write";
+/// What happens to consecutive resources of a batch.
+struct Deed {
+  std::string_view kind;
+  Verb verb = Verb::update;
+  bool moves = false;
+  std::size_t count = 0;
+
+  std::string word() const { return verb == Verb::remove ? "remove" : moves ? "move" : "write"; }
+};
+
+std::vector<Deed> deeds_of(const std::vector<ResourceId>& resources, const std::vector<Change>& changes) {
+  std::vector<Deed> deeds;
+  auto change = changes.begin();
+  for (const ResourceId& id : resources) {
+    const auto is_found = [&] { return change != changes.end() && change->id == id; };
+    if (change != changes.end()) ++change;  // most follow each other
+    if (!is_found()) change = std::ranges::lower_bound(changes, id, {}, &Change::id);
+    const Verb verb = is_found() ? change->verb : Verb::update;
+    const RowKind* const kind =
+        is_found() && verb == Verb::update ? catalog::find_row_kind(id.kind) : nullptr;
+    const bool moves = kind && kind->parent && change->touches(kind->on);
+    if (deeds.empty() || deeds.back().kind != id.kind || deeds.back().verb != verb ||
+        deeds.back().moves != moves)
+      deeds.push_back({.kind = id.kind, .verb = verb, .moves = moves});
+    ++deeds.back().count;
+  }
+  return deeds;
 }
 
 /// "move 6 logical-switch-port, delete 1 logical-switch"; "" if the batch does nothing but write rows.
 std::string title_of_deeds(const std::vector<ResourceId>& resources, const std::vector<Change>& changes) {
   std::map<std::pair<std::string, std::string>, std::size_t> counts;
-  for (const ResourceId& id : resources) ++counts[{deed_of(id, changes), id.kind}];
+  for (const Deed& deed : deeds_of(resources, changes))
+    counts[{deed.word(), std::string(deed.kind)}] += deed.count;
   std::vector<std::string> parts;
   bool only_written = true;
   std::string before;
@@ -89,12 +109,8 @@ std::string batch_title(const Transact& transact, const std::vector<ResourceId>&
 std::vector<std::string> batch_why(const std::vector<ResourceId>& resources,
                                    const std::vector<Change>& changes) {
   std::map<std::pair<std::string, std::string>, std::size_t> counts;
-  for (const ResourceId& id : resources) {
-    const auto change = std::ranges::lower_bound(changes, id, {}, &Change::id);
-    const bool found = change != changes.end() && change->id == id;
-    const bool moves = deed_of(id, changes) == "move";
-    ++counts[{id.kind, moves ? "move" : std::string(to_string(found ? change->verb : Verb::update))}];
-  }
+  for (const Deed& deed : deeds_of(resources, changes))
+    counts[{std::string(deed.kind), deed.moves ? "move" : std::string(to_string(deed.verb))}] += deed.count;
   std::vector<std::string> why;
   for (const auto& [kind_and_verb, count] : counts)
     why.push_back(std::to_string(count) + ' ' + kind_and_verb.first + " to " + kind_and_verb.second);

@@ -1,7 +1,21 @@
 #include "planner/canonical.h"
 
+#include <array>
+#include <charconv>
+
 namespace kiln::planner {
 namespace {
+
+class Digits {
+ public:
+  explicit Digits(long long number) : end_(std::to_chars(digits_.begin(), digits_.end(), number).ptr) {}
+  Digits(const Digits&) = delete;
+  std::string_view text() const { return {digits_.data(), end_}; }
+
+ private:
+  std::array<char, 20> digits_{};
+  const char* end_;
+};
 
 /// Numbers of OVSDB are 64 bits, so that a double is written by its own digits.
 std::string atom_text(const ovsdb::Atom& atom) {
@@ -14,6 +28,14 @@ std::string atom_text(const ovsdb::Atom& atom) {
     std::string operator()(const ovsdb::NamedUuid& uuid) const { return uuid.name; }
   };
   return std::visit(Text{}, atom);
+}
+
+void add_atom(Canonical& to, const ovsdb::Atom& atom) {
+  to.add(atom.index());
+  if (const auto* text = std::get_if<std::string>(&atom))
+    to.add(*text);
+  else
+    to.add(atom_text(atom));
 }
 
 struct AddOperation {
@@ -67,18 +89,27 @@ void add_side(Canonical& to, const std::optional<AttributeValue>& side) {
 }  // namespace
 
 Canonical& Canonical::add(std::string_view text) {
-  text_ += std::to_string(text.size());
+  if (text.size() < 10)
+    text_ += static_cast<char>('0' + text.size());
+  else
+    text_ += Digits(static_cast<long long>(text.size())).text();
   text_ += ':';
   text_ += text;
   return *this;
 }
 
+Canonical& Canonical::add_number(long long number) {
+  return add(Digits(number).text());
+}
+
 Canonical& Canonical::add(const ovsdb::Value& value) {
   add(value.atoms().size());
-  for (const ovsdb::Atom& atom : value.atoms()) add(atom.index()).add(atom_text(atom));
+  for (const ovsdb::Atom& atom : value.atoms()) add_atom(*this, atom);
   add(value.pairs().size());
-  for (const auto& [key, mapped] : value.pairs())
-    add(key.index()).add(atom_text(key)).add(mapped.index()).add(atom_text(mapped));
+  for (const auto& [key, mapped] : value.pairs()) {
+    add_atom(*this, key);
+    add_atom(*this, mapped);
+  }
   return *this;
 }
 

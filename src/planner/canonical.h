@@ -17,7 +17,7 @@ class Canonical {
   template <typename Number>
     requires std::is_arithmetic_v<Number> || std::is_enum_v<Number>
   Canonical& add(Number number) {
-    return add(std::to_string(static_cast<long long>(number)));
+    return add_number(static_cast<long long>(number));
   }
   Canonical& add(const ovsdb::Value& value);
   Canonical& add(const ovsdb::Row& row);
@@ -37,8 +37,15 @@ class Canonical {
   }
 
   const std::string& text() const { return text_; }
+  /// Empties it, and keeps its memory.
+  Canonical& clear() {
+    text_.clear();
+    return *this;
+  }
 
  private:
+  Canonical& add_number(long long number);
+
   std::string text_;
 };
 

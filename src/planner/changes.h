@@ -14,6 +14,8 @@ class Changes {
   Changes(const ResourceGraph& graph, const Facts& facts);
 
   std::size_t size() const { return places_.size(); }
+  /// How many resources were found to differ.
+  std::size_t differing() const { return changes_.size() - 1; }
   /// By the resource's index in the graph.
   Change& operator[](std::size_t at) { return changes_[places_[at]]; }
   const Change& operator[](std::size_t at) const { return changes_[places_[at]]; }

@@ -7,6 +7,7 @@
 #include "model/fact.h"
 #include "model/plan.h"
 #include "model/run_input.h"
+#include "planner/graph.h"
 #include "resources/resource.h"
 
 namespace kiln::planner {
@@ -18,5 +19,8 @@ namespace kiln::planner {
 using WhyNot = std::function<std::optional<Hindrance>(const Change&)>;
 Result<Plan> compose(const resources::Resources& resources, const Facts& facts, Random& random,
                      const Scope& scope = {}, const WhyNot& why_not = {});
+/// The same for the resources of a graph, which a large plan frees as it goes.
+Result<Plan> compose_graph(ResourceGraph graph, const Facts& facts, Random& random, const Scope& scope,
+                           const WhyNot& why_not);
 
 }  // namespace kiln::planner

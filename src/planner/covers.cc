@@ -30,6 +30,9 @@ bool contains(const ovsdb::Update& planned, const ovsdb::Update& update) {
 }
 
 bool contains(const ovsdb::Operation& planned, const ovsdb::Operation& operation) {
+  const auto* inserts = std::get_if<ovsdb::Insert>(&planned);
+  const auto* insert = std::get_if<ovsdb::Insert>(&operation);
+  if (inserts && insert && inserts->uuid != insert->uuid) return false;  // quicker than comparing the rows
   if (planned == operation) return true;
   const auto* mutates = std::get_if<ovsdb::Mutate>(&planned);
   const auto* mutate = std::get_if<ovsdb::Mutate>(&operation);

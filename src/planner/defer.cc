@@ -17,15 +17,16 @@ const Change* deferred_need(const std::vector<Edge>& needs, const Changes& chang
 }
 
 /// What was asked before one that it needs was put off, as it is with two that need each other.
-void take_back(const ResourceGraph& graph, Changes& changes, StepsOfResources& steps) {
+void take_back(const ResourceGraph& graph, Changes& changes, StepsOfResources& all) {
   for (bool again = true; again;) {
     again = false;
     for (const std::size_t at : graph.order) {
-      if (steps[at].empty()) continue;
-      const Change* needed = deferred_need(graph.needs[at], changes);
+      const std::size_t holder = all.holders[at];  // it comes first, and has the needs of its run
+      if (holder == at ? all.steps[at].empty() : changes[at].verb == Verb::defer) continue;
+      const Change* needed = deferred_need(graph.needs[holder], changes);
       if (!needed) continue;
       defer_behind(changes[at], *needed);
-      steps[at].clear();
+      all.steps[at].clear();
       again = true;
     }
   }
@@ -40,9 +41,9 @@ void defer(Change& change, Hindrance hindrance) {
   change.reason = hindrance.reason;
 }
 
-StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, Random& random,
-                               Changes& changes) {
+StepsOfResources ask_for_steps(ResourceGraph& graph, const Facts& facts, Random& random, Changes& changes) {
   StepsOfResources steps(graph.resources.size());
+  RowRuns runs(graph, changes, steps);
   for (const std::size_t at : graph.order) {
     Change& change = changes[at];
     if (change.verb == Verb::none || change.verb == Verb::defer) continue;
@@ -52,10 +53,11 @@ StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, R
     }
     resources::Steps asked = graph.resources[at]->steps(change, facts, random);
     if (asked)
-      steps[at] = std::move(*asked);
+      runs.add(at, std::move(*asked));
     else
       defer(change, std::move(asked).error());
   }
+  runs.end_run();
   take_back(graph, changes, steps);
   return steps;
 }

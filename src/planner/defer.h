@@ -7,21 +7,17 @@
 #include "model/plan.h"
 #include "planner/changes.h"
 #include "planner/graph.h"
+#include "planner/row_runs.h"
 
 namespace kiln::planner {
 
 /// Puts a change off, and says why.
 void defer(Change& change, Hindrance hindrance);
 
-/// The steps of each resource, by its index in the graph; none where nothing changes or the change is
-/// deferred.
-using StepsOfResources = std::vector<std::vector<Step>>;
-
 /// Asks each changed resource for its steps, what is needed first. A change becomes `defer` if the resource
 /// says that it cannot be planned, or if one that it needs is deferred: "waits for X: why"; of two that need
 /// each other both are, or none. A resource without changes hands nothing on: it is as wanted, so whatever
 /// needs it may go on.
-StepsOfResources ask_for_steps(const ResourceGraph& graph, const Facts& facts, Random& random,
-                               Changes& changes);
+StepsOfResources ask_for_steps(ResourceGraph& graph, const Facts& facts, Random& random, Changes& changes);
 
 }  // namespace kiln::planner

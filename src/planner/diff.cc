@@ -71,6 +71,7 @@ Change change_of(const resources::Resource& resource, const Facts& facts) {
 }  // namespace
 
 Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph.resources.size()) {
+  changes_.reserve(size() + 1);
   for (std::size_t at = 0; at < size(); ++at) {
     Change change = change_of(*graph.resources[at], facts);
     if (std::ranges::binary_search(graph.duplicates, at))

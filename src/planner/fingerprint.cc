@@ -9,7 +9,8 @@ std::string fingerprint(const Plan& plan) {
   pki::Sha256 digest;
   const auto add_each = [&](const auto& parts) {  // as Canonical::add_all, without all of the text at once
     digest.add(Canonical().add(parts.size()).text());
-    for (const auto& part : parts) digest.add(Canonical().add(part).text());
+    Canonical text;
+    for (const auto& part : parts) digest.add(text.clear().add(part).text());
   };
   digest.add(Canonical().add(plan.cluster).add(plan.part).text());
   add_each(plan.changes);

@@ -19,12 +19,15 @@ std::optional<std::size_t> find(const ResourceGraph& graph, const ResourceId& id
 
 void add_needs(ResourceGraph& graph) {
   graph.needs.resize(graph.resources.size());
-  std::set<SharedText> reasons;  // of many ports it is the same
+  std::set<SharedText> reasons;   // of many ports it is the same
+  std::optional<std::size_t> to;  // and so is what they need
   for (std::size_t at = 0; at < graph.resources.size(); ++at)
-    for (resources::Need& need : graph.resources[at]->needs())
-      if (const auto to = find(graph, need.resource))
+    for (resources::Need& need : graph.resources[at]->needs()) {
+      if (!to || graph.resources[*to]->id() != need.resource) to = find(graph, need.resource);
+      if (to)
         graph.needs[at].push_back({*to, *reasons.emplace(std::move(need.reason)).first, need.order_only,
                                    std::move(need.step), std::move(need.until), need.mutual});
+    }
 }
 
 /// Depth first with a stack of its own: a chain may be as long as there are resources.
@@ -149,13 +152,27 @@ void remove_duplicates(ResourceGraph& graph) {
 ResourceGraph make_graph(const resources::Resources& resources) {
   ResourceGraph graph;
   for (const auto& resource : resources) graph.resources.push_back(resource.get());
-  std::ranges::stable_sort(graph.resources, {}, id_of);
+  if (!std::ranges::is_sorted(graph.resources, {}, id_of))
+    std::ranges::stable_sort(graph.resources, {}, id_of);
   remove_duplicates(graph);
   add_needs(graph);
   graph.order.reserve(graph.resources.size());
   std::string path;
   while (const auto member = Visit(graph).all(path)) break_cycles(graph, *member, path);
   return graph;
+}
+
+ResourceGraph make_graph_owning(resources::Resources resources) {
+  std::ranges::stable_sort(resources, {}, [](const auto& one) -> const ResourceId& { return one->id(); });
+  ResourceGraph graph = make_graph(resources);
+  graph.owned = std::move(resources);
+  return graph;
+}
+
+void ResourceGraph::release(std::size_t at) {
+  if (owned.size() != resources.size()) return;  // with duplicates, their positions differ
+  owned[at].reset();
+  resources[at] = nullptr;
 }
 
 }  // namespace kiln::planner

@@ -32,10 +32,16 @@ struct ResourceGraph {
   std::map<std::size_t, SharedText> cycles;
   /// Resources whose id was used more than once. The graph has only one of each.
   std::vector<std::size_t> duplicates;
+  resources::Resources owned;  ///< sorted by id; empty if the caller keeps the resources
+
+  /// Frees a resource that is no longer needed, if the graph owns it.
+  void release(std::size_t at);
 };
 
 /// Needs of resources that do not exist are dropped. The result never has a cycle or a repeated id: see
 /// `cycles` and `duplicates`.
 ResourceGraph make_graph(const resources::Resources& resources);
+/// The same for a graph that owns the resources.
+ResourceGraph make_graph_owning(resources::Resources resources);
 
 }  // namespace kiln::planner

@@ -15,6 +15,13 @@ struct Union {
   ovsdb::Map pairs;
   bool is_map = false;
 
+  bool takes(const ovsdb::Mutate& other) const {
+    const ovsdb::Mutation& own = mutate.mutations.front();
+    const ovsdb::Mutation& more = other.mutations.front();
+    return other.where == mutate.where && other.table == mutate.table && more.column == own.column &&
+           more.mutator == own.mutator && more.value.is_map() == is_map;
+  }
+
   void add(const ovsdb::Value& value) {
     atoms.insert(atoms.end(), value.atoms().begin(), value.atoms().end());
     pairs.insert(value.pairs().begin(), value.pairs().end());
@@ -30,6 +37,10 @@ class Unions {
     const ovsdb::Mutation& mutation = mutate->mutations.front();
     if (mutation.mutator != "insert" && mutation.mutator != "delete") return false;
     const bool is_map = mutation.value.is_map();
+    if (!unions_.empty() && unions_.back().takes(*mutate)) {
+      unions_.back().add(mutation.value);
+      return true;
+    }
     Canonical key;
     key.add(mutate->table).add(mutate->where).add(mutation.column).add(mutation.mutator).add(is_map);
     const auto [at, fresh] = places_.try_emplace(key.text(), unions_.size());
@@ -40,6 +51,7 @@ class Unions {
 
   void append_to(ovsdb::Transaction& transaction) && {
     for (Union& one : unions_) {
+      one.atoms.shrink_to_fit();
       one.mutate.mutations.front().value =
           one.is_map ? ovsdb::Value(std::move(one.pairs)) : ovsdb::Value::set(std::move(one.atoms));
       transaction.push_back(std::move(one.mutate));
@@ -67,6 +79,7 @@ ovsdb::Transaction merge(std::vector<ovsdb::Transaction> transactions) {
   }
   // Last, as what they refer to is inserted before; the server checks references when it commits.
   std::move(unions).append_to(merged);
+  merged.shrink_to_fit();
   return merged;
 }
 

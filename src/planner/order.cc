@@ -4,6 +4,7 @@
 #include <numeric>
 #include <optional>
 #include <tuple>
+#include <unordered_map>
 
 #include "base/assert.h"
 #include "base/text.h"
@@ -32,8 +33,9 @@ std::optional<std::size_t> find_step(const StepGraph& graph, const Chain& chain,
 /// the resources that it needs.
 class Tails {
  public:
-  Tails(const ResourceGraph& resources, const StepGraph& graph, const std::vector<Chain>& chains)
-      : resources_(resources), graph_(graph), chains_(chains), tails_(resources.resources.size()) {}
+  Tails(const ResourceGraph& resources, const StepGraph& graph, const std::vector<Chain>& chains,
+        const std::vector<std::uint32_t>& holders)
+      : resources_(resources), graph_(graph), chains_(chains), holders_(holders) {}
 
   /// To be called in the order of the graph. What steps of the resource `at` wait for; `step` says which.
   std::vector<Edge> edges_of(std::size_t at) {
@@ -45,9 +47,12 @@ class Tails {
         edges.push_back({.to = step, .reason = need.reason, .step = need.step});
         continue;
       }
+      const std::size_t holder = holders_[need.to];  // the graph has released the other rows of a run
+      const auto tails = tails_.find(holder);
+      if (tails == tails_.end()) continue;
       const std::string through =
-          need.reason.text() + " (through " + resources_.resources[need.to]->id().text() + ')';
-      for (const std::size_t tail : tails_[need.to])
+          need.reason.text() + " (through " + resources_.resources[holder]->id().text() + ')';
+      for (const std::size_t tail : tails->second)
         edges.push_back({.to = tail, .reason = through, .step = need.step});
     }
     // Of several reasons for one edge the one that was stated first is kept.
@@ -64,7 +69,8 @@ class Tails {
   const ResourceGraph& resources_;
   const StepGraph& graph_;
   const std::vector<Chain>& chains_;
-  std::vector<std::vector<std::size_t>> tails_;
+  const std::vector<std::uint32_t>& holders_;
+  std::unordered_map<std::size_t, std::vector<std::size_t>> tails_;
 };
 
 /// Leaves out edges that another edge of the same step implies. A bounded look: a plan with an edge too many
@@ -105,7 +111,7 @@ class Reducer {
 };
 
 /// The steps one after the other, those of a resource as a chain. Returns where each resource's are.
-std::vector<Chain> chain_up(StepsOfResources steps, StepGraph& graph) {
+std::vector<Chain> chain_up(std::vector<std::vector<Step>> steps, StepGraph& graph) {
   std::vector<Chain> chains;
   chains.reserve(steps.size());
   std::size_t all = 0;
@@ -152,10 +158,12 @@ bool waits_for(const StepGraph& graph, std::size_t from, std::size_t to) {
 
 StepGraph connect(ResourceGraph resources, StepsOfResources steps) {
   StepGraph graph;
-  const std::vector<Chain> chains = chain_up(std::move(steps), graph);
-  Tails tails(resources, graph, chains);
+  std::vector<Chain> chains = chain_up(std::move(steps.steps), graph);
+  for (std::size_t at = 0; at < chains.size(); ++at) chains[at] = chains[steps.holders[at]];
+  Tails tails(resources, graph, chains, steps.holders);
   Reducer reducer(graph.needs);
   for (const std::size_t at : resources.order) {
+    if (steps.holders[at] != at) continue;  // the first row of its run has the same needs
     const Chain& chain = chains[at];
     for (Edge& edge : tails.edges_of(at)) {
       if (chain.empty()) break;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "catalog/catalog.h"
 #include "health/beside.h"
 #include "health/networks.h"
 #include "health/works.h"
@@ -159,6 +160,22 @@ HeldChanges no_longer_deferred(const Plan& before, const Plan& after) {
   return held;
 }
 
+std::vector<std::string> warnings_of_pauses(const RunInput& desired, const resources::ResourcesToPlan& made) {
+  const auto exists = [&](const ResourceId& id) {
+    const RowKind* const kind = catalog::find_row_kind(id.kind);
+    return (kind && made.omitted_rows > 0 && desired.find(*kind, id.name)) ||
+           std::ranges::any_of(made.resources, [&](const auto& one) { return one->id() == id; });
+  };
+  std::vector<std::string> warnings;
+  for (const auto& [name, pause] : desired.pauses) {
+    if (!desired.options.scope.excludes(name)) continue;
+    const auto id = read_resource_id(name);
+    warnings.push_back(!id || exists(*id) ? pause.text()
+                                          : "there is no resource " + name + ", so its pause has no effect");
+  }
+  return warnings;
+}
+
 Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& random,
                           const HeldChanges& held) {
   if (resources::identity(desired, facts).id.empty() && may_draw(desired, facts)) {
@@ -169,8 +186,8 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   std::vector<std::string> problems;
   const resources::Placement placement = resources::place(desired, facts, problems);
   // Every node's services are known; who is central stays central.
-  const resources::Resources resources =
-      resources::make_resources(desired, placement, facts, resources::UnchangedRowsAre::summarised);
+  resources::ResourcesToPlan made = resources::make_resources_to_plan(desired, placement, facts);
+  std::vector<std::string> of_pauses = warnings_of_pauses(desired, made);
   // Every wanted thing is a resource, and so is everything of ours that is no longer wanted.
   const resources::Context context(desired, placement, facts);
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);
@@ -184,7 +201,9 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
     if (const auto found = held.find(change.id); found != held.end()) return found->second;
     return std::nullopt;
   };
-  KILN_TRY_ASSIGN(Plan plan, compose(resources, facts, random, desired.options.scope, why_not));
+  KILN_TRY_ASSIGN(Plan plan, compose_graph(make_graph_owning(std::move(made.resources)), facts, random,
+                                           desired.options.scope, why_not));
+  plan.unchanged += made.omitted_rows;
   if (const auto more = staying_unforeseen(plan, context); !more.empty()) {
     RunInput known = desired;
     known.planning.staying.insert(more.begin(), more.end());
@@ -208,14 +227,7 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   // Changes are sorted by id, steps are in an order that respects their needs.
   plan.cluster = desired.cluster.name;
   add_warnings(plan, context, std::move(problems));
-  for (const auto& [name, pause] : desired.pauses) {
-    if (!desired.options.scope.excludes(name)) continue;
-    const auto id = read_resource_id(name);
-    const bool is_there =
-        !id || std::ranges::any_of(resources, [&](const auto& one) { return one->id() == *id; });
-    plan.warnings.push_back(is_there ? pause.text()
-                                     : "there is no resource " + name + ", so its pause has no effect");
-  }
+  std::ranges::move(of_pauses, std::back_inserter(plan.warnings));
   if (desired.options.purge) add_purge(plan, desired, facts);
   plan.id = fingerprint(plan);
   // The id is that of the content: the same plan has it again.
@@ -228,16 +240,26 @@ Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& rand
   return plan_holding(desired, facts, random, {});
 }
 
+Findings findings_of(const resources::Context& context) {
+  return {.troubles = health::troubles(context), .beside = health::beside(context)};
+}
+
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts) {
+  std::vector<std::string> problems;  // the plan has them
+  const resources::Placement placement = resources::place(desired, facts, problems);
+  add_what_is_not_done(plan, desired, facts, findings_of({desired, placement, facts}));
+}
+
+void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings) {
   std::vector<std::string> problems;  // the plan has them
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
   plan.later = forecast(plan, desired, facts);
-  plan.beside = health::beside(context);
+  plan.beside = std::move(findings.beside);
   plan.impacts = impacts_of(plan, context);
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
-  for (Trouble& trouble : health::troubles(context))
+  for (Trouble& trouble : findings.troubles)
     if (!desired.options.scope.excludes(trouble.host) &&
         !desired.options.scope.excludes(trouble.resource.text()))
       plan.troubles.push_back(std::move(trouble));

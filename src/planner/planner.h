@@ -14,6 +14,10 @@
 /// From differences to an ordered plan. Pure: no host is touched, and the same input and random bytes give
 /// the same plan.
 
+namespace kiln::resources {
+struct Context;
+}
+
 namespace kiln::planner {
 
 /// One Change for each resource, sorted by id: none, create, update, remove, or defer with the reason.
@@ -30,6 +34,14 @@ std::set<std::string> staying(const Plan& plan);
 /// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
 /// work, what others have, what release notes say, and what later rounds will do. No part of its id.
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts);
+
+/// Findings that do not depend on the plan. They can be computed in parallel with it.
+struct Findings {
+  std::vector<Trouble> troubles;
+  std::vector<Beside> beside;
+};
+Findings findings_of(const resources::Context& context);
+void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings);
 
 /// Rows of nb and sb that are written in one transaction at most.
 inline constexpr std::size_t kRowsPerTransaction = 500;

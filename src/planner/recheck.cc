@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <unordered_map>
 
 #include "base/text.h"
 #include "model/silence.h"
 #include "planner/batch_title.h"
+#include "planner/canonical.h"
 #include "planner/covers.h"
 #include "planner/fingerprint.h"
 #include "planner/planner.h"
@@ -38,6 +40,18 @@ std::vector<ovsdb::Operation> parts_of(const ovsdb::Operation& operation) {
       add(mutation, ovsdb::Value(ovsdb::Map{{key, value}}));
   }
   return parts;
+}
+
+/// The transactions of these steps, by each part of their operations.
+std::unordered_map<std::string, const Action*> by_part(const std::vector<Step>& steps) {
+  std::unordered_map<std::string, const Action*> actions;
+  for (const Step& step : steps)
+    for (const Action& action : step.actions)
+      if (const auto* transact = std::get_if<Transact>(&action))
+        for (const ovsdb::Operation& operation : transact->transaction)
+          for (const ovsdb::Operation& part : parts_of(operation))
+            actions.emplace(Canonical().add(part).text(), &action);
+  return actions;
 }
 
 /// What became of one resource of the plan.
@@ -102,12 +116,15 @@ class Judge {
         });
       });
     };
+    const auto likely = by_part(made);  // a search for each row of a batch would take quadratic time
     const auto foreign = std::ranges::find_if(step.actions, [&](const Action& action) {
       const auto* transact = std::get_if<Transact>(&action);
       if (!transact) return !is_made(action);
       return !std::ranges::all_of(transact->transaction, [&](const ovsdb::Operation& operation) {
         return std::ranges::all_of(parts_of(operation), [&](const ovsdb::Operation& part) {
-          return is_made(Transact{transact->database, {part}});
+          const Action alone = Transact{transact->database, {part}};
+          const auto found = likely.find(Canonical().add(part).text());
+          return (found != likely.end() && covers(*found->second, alone)) || is_made(alone);
         });
       });
     });

@@ -11,7 +11,7 @@ kiln_layer(resources RANK 4
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
-    rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc rows/unchanged_row.cc
+    rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc rows/row_comparer.cc rows/unchanged_rows.cc
   DEPENDS base ovsdb pki model catalog rows
   TESTS
     ../pki/workbench_for_test.cc resource_for_test.cc operation_text_for_test.cc kinds_test.cc maintenance_test.cc placement_test.cc

@@ -18,6 +18,8 @@
 
 namespace kiln::resources {
 
+class UnchangedRows;
+
 /// What a kind makes its resources from. They keep nothing of it by reference.
 struct Context {
   Context(const RunInput& input, const Placement& placement, const Facts& facts);
@@ -29,7 +31,8 @@ struct Context {
   const Placement& placement;
   const Facts& facts;
   std::map<Database, Membership> memberships;  ///< of both clustered databases
-  UnchangedRowsAre unchanged_rows = UnchangedRowsAre::complete;
+  /// If it is set, rows that are up to date are listed here instead of becoming resources.
+  UnchangedRows* unchanged_rows = nullptr;
 
   std::string mark(const ResourceId& id) const { return owner_mark(desired.cluster.name, id); }
   const NodeSpec& node(const std::string& name) const { return desired.nodes.at(name); }

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -76,9 +75,6 @@ class Resource {
   HostName host_;
   Span span_;
 };
-
-/// A summary has the id and the needs of a row that is up to date, but no attributes. That is enough to plan.
-enum class UnchangedRowsAre : std::uint8_t { complete, summarised };
 
 using Resources = std::vector<std::unique_ptr<const Resource>>;
 

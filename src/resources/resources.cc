@@ -20,6 +20,7 @@
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
+#include "resources/rows/unchanged_rows.h"
 
 namespace kiln::resources {
 namespace {
@@ -143,19 +144,29 @@ std::vector<Probe> probes_of_marks_on(const HostName& node) {
   return probes;
 }
 
-Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts,
-                         UnchangedRowsAre unchanged_rows) {
-  Context context(desired, placement, facts);
-  context.unchanged_rows = unchanged_rows;
+Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts) {
+  const Context context(desired, placement, facts);
   Resources resources;
   for (const Kind& kind : kinds()) kind.make(context, resources);
   return resources;
 }
 
+ResourcesToPlan make_resources_to_plan(const RunInput& desired, const Placement& placement,
+                                       const Facts& facts) {
+  UnchangedRows unchanged;
+  Context context(desired, placement, facts);
+  context.unchanged_rows = &unchanged;
+  ResourcesToPlan made;
+  for (const Kind& kind : kinds()) kind.make(context, made.resources);
+  made.omitted_rows = std::move(unchanged).add_needed(made.resources);
+  return made;
+}
+
 std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, const Placement& placement,
                                                        const Facts& facts) {
   std::map<HostName, std::set<std::string>> units;
-  for (const auto& resource : make_resources(desired, placement, facts, UnchangedRowsAre::summarised)) {
+  const ResourcesToPlan made = make_resources_to_plan(desired, placement, facts);
+  for (const auto& resource : made.resources) {
     if (resource->host() == kCluster) continue;
     for (const auto& [path, value] : resource->wanted().value_or(State{}))
       if (attribute_kind(path) == AttributeKind::unit_runs && value == AttributeValue("active"))
@@ -185,10 +196,14 @@ std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>
   const Placement placement = widest(desired);
   std::vector<Probe> probes = probes_of_placement(desired);
   std::set<ResourceId> found;
+  std::vector<Probe> previous;
   make_wherever(desired, placement, Which::all, [&](const Resource& resource) {
     if (!ids.contains(resource.id())) return;
     found.insert(resource.id());
-    for (Probe& probe : resource.probes()) probes.push_back(std::move(probe));
+    std::vector<Probe> own = resource.probes();
+    if (own == previous) return;  // as for most rows
+    probes.insert(probes.end(), own.begin(), own.end());
+    previous = std::move(own);
   });
   // Whose turn it is on the way to another release depends on all nodes.
   if (std::ranges::any_of(ids, [](const ResourceId& id) {

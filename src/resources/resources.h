@@ -24,8 +24,15 @@ std::vector<Probe> probes_of_resources(const RunInput& desired);
 std::vector<Probe> probes_of(const RunInput& desired, const std::set<ResourceId>& ids);
 
 /// Every wanted resource, and every resource of ours in the facts that is no longer wanted. In no order.
-Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts,
-                         UnchangedRowsAre unchanged_rows = UnchangedRowsAre::complete);
+Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts);
+
+/// The resources that a plan needs: all but the rows that are up to date and that no other of them needs.
+struct ResourcesToPlan {
+  Resources resources;
+  std::size_t omitted_rows = 0;
+};
+ResourcesToPlan make_resources_to_plan(const RunInput& desired, const Placement& placement,
+                                       const Facts& facts);
 
 /// Units that the file wants to run, by node: those of OVN, and kiln's own.
 std::map<HostName, std::set<std::string>> units_to_run(const RunInput& desired, const Placement& placement,

@@ -27,6 +27,8 @@ class Owner {
 
 /// The ownership mark of a row, or null if it has none.
 const std::string* mark_of(const ovsdb::Row& row);
+/// True if the row has a mark of this owner.
+bool has_mark_of(const ovsdb::Row& row, const std::string& owner);
 /// True if the row must not be deleted.
 bool is_protected(const ovsdb::Row& row);
 

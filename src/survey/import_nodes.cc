@@ -16,6 +16,7 @@
 #include "resources/ovs/shared_list.h"
 #include "resources/paths.h"
 #include "resources/relay/relay.h"
+#include "resources/relay/remotes.h"
 #include "survey/import.h"
 
 // Nodes of `kiln import`: services, addresses, tunnels, bridges, workloads.
@@ -325,7 +326,7 @@ void import_nodes(const ImportSource& source, Imported& to) {
   for (const auto& [uuid, row] : connections ? connections->rows() : ovsdb::Table{})
     if (const auto probe = column(row, "inactivity_probe").as_integer()) take_probe(*probe, to);
   if (centrals || remotes.empty()) return;
-  if (remotes.contains(':' + std::to_string(kRelayPort))) {
+  if (resources::lists_relay(remotes)) {
     to.notes["cluster"].push_back(
         "These chassis connect to relays. Import again, with the central hosts too.");
     return;

@@ -1,6 +1,8 @@
 #include "transport/connection.h"
 
 #include <algorithm>
+#include <functional>
+#include <utility>
 
 namespace kiln::transport {
 namespace {
@@ -19,22 +21,54 @@ ovsdb::TableColumns columns_of(const std::vector<RowsLook>& looks) {
 
 }  // namespace
 
+Result<> Connection::refresh(const std::string& database, const ovsdb::TableColumns& columns, Known& known,
+                             Duration timeout) {
+  ovsdb::Earlier earlier{known.transaction_id, {}};
+  for (const auto& [name, seen] : known.tables) earlier.tables[name] = &seen.rows();
+  KILN_TRY_ASSIGN(ovsdb::Snapshot now, client_->read(database, columns, timeout, earlier));
+  known.transaction_id = now.last_transaction_id;
+  for (const auto& [name, asked] : columns) {
+    if (const auto changes = now.changes.find(name); changes != now.changes.end())
+      known.tables[name].change(std::move(changes->second));
+    else
+      known.tables[name] = RowsSeen(std::move(now.tables[name]), std::move(now.lacking[name]));
+  }
+  return {};
+}
+
+Result<bool> Connection::refresh_with(NewPorts new_ports, const std::string& database,
+                                      ovsdb::TableColumns columns, Known& known, Duration timeout) {
+  const RowsSeen& before = known.tables.at(NewPorts::kTable);
+  std::vector<std::string>& of_ports = columns.at(NewPorts::kTable);
+  std::erase_if(of_ports, std::not_fn(NewPorts::is_written_by_daemons));
+  if (of_ports.empty() || new_ports.empty() || !before.rows().empty()) return false;
+  KILN_TRY_ASSIGN(ovsdb::Snapshot now, client_->read(database, columns, timeout));
+  if (!std::move(new_ports).complete(now.tables[NewPorts::kTable])) return false;
+  now.lacking[NewPorts::kTable] = before.lacking();
+  for (const auto& [name, asked] : columns)
+    known.tables[name] = RowsSeen(std::move(now.tables[name]), std::move(now.lacking[name]));
+  return true;
+}
+
 Result<Facts> Connection::read(const HostName& host, const std::vector<RowsLook>& looks, Duration timeout) {
+  const std::string database(schema_name(looks.front().database));
   const ovsdb::TableColumns columns = columns_of(looks);
   Known& known = known_[columns];
   // To go through thousands of changes takes a server longer than to send what came of them.
   constexpr std::uint64_t kMuch = 1 << 20;
   const std::uint64_t written = client_->counters().bytes_written;
-  if (written - known.written > kMuch) known = {};
-  known.written = written;
-  ovsdb::Earlier earlier{known.transaction_id, {}};
-  for (const auto& [name, seen] : known.tables) earlier.tables[name] = &seen.rows();
-  KILN_TRY_ASSIGN(ovsdb::Snapshot now,
-                  client_->read(std::string(schema_name(looks.front().database)), columns, timeout, earlier));
-  known.transaction_id = now.last_transaction_id;
-  for (const auto& [name, asked] : columns)
-    if (!now.unchanged.contains(name))
-      known.tables[name] = RowsSeen(std::move(now.tables[name]), std::move(now.lacking[name]));
+  const bool wrote_much = written - std::exchange(known.written, written) > kMuch;
+  NewPorts new_ports = columns.contains(NewPorts::kTable) ? std::exchange(new_ports_, {}) : NewPorts();
+  // This also makes the read after refresh_with() a complete one.
+  if (wrote_much) known.transaction_id.clear();
+  bool is_fresh = false;
+  if (wrote_much && known.tables.contains(NewPorts::kTable)) {
+    KILN_TRY_ASSIGN(is_fresh, refresh_with(std::move(new_ports), database, columns, known, timeout));
+  }
+  if (!is_fresh) {
+    if (known.transaction_id.empty()) known.tables.clear();
+    KILN_TRY(refresh(database, columns, known, timeout));
+  }
   Facts facts;
   for (const RowsLook& look : looks) facts.set({host, look}, Seen(known.tables.at(look.table)));
   // A standalone server sends all rows every time, and a fleet has many such servers.

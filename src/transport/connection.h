@@ -6,6 +6,7 @@
 
 #include "model/fact.h"
 #include "ovsdb/client.h"
+#include "transport/new_ports.h"
 
 namespace kiln::transport {
 
@@ -18,6 +19,8 @@ class Connection {
   ovsdb::Client& client() { return *client_; }
   /// As one snapshot, of now. `looks` are of this database, and there is one at least.
   Result<Facts> read(const HostName& host, const std::vector<RowsLook>& looks, Duration timeout);
+  /// Records that the server has committed this transaction. See NewPorts.
+  void committed(ovsdb::Transaction transaction) { new_ports_.add(std::move(transaction)); }
 
  private:
   struct Known {
@@ -26,7 +29,16 @@ class Connection {
     std::uint64_t written = 0;  ///< bytes that had been sent by then
   };
 
+  /// Reads what has changed since `known`, or all rows.
+  Result<> refresh(const std::string& database, const ovsdb::TableColumns& columns, Known& known,
+                   Duration timeout);
+  /// Reads all rows, but only those columns of the ports that daemons write. Returns false if a complete read
+  /// is needed.
+  Result<bool> refresh_with(NewPorts new_ports, const std::string& database, ovsdb::TableColumns columns,
+                            Known& known, Duration timeout);
+
   std::unique_ptr<ovsdb::Client> client_;
+  NewPorts new_ports_;
   std::map<ovsdb::TableColumns, Known> known_;
 };
 

@@ -52,7 +52,10 @@ DatabaseLink::Results DatabaseLink::transact(const ovsdb::Transaction& transacti
   ovsdb::Transaction sent = guarded(database_, transaction, *fence, keys_);
   for (int attempt = 0;; ++attempt) {
     Results results = send(sent, timeout, cancelled);
-    if (results) return std::vector(results->begin() + 1, results->begin() + 1 + std::ssize(transaction));
+    if (results) {
+      connection_->committed(std::move(sent));
+      return std::vector(results->begin() + 1, results->begin() + 1 + std::ssize(transaction));
+    }
     if (!guard_failed(results.error(), sent) || attempt == kGlobalRowRetries) return results;
     KILN_TRY_ASSIGN(const auto ids, global_ids(timeout));
     if (!ids) {

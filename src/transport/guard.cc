@@ -9,7 +9,8 @@ Result<Outcome> Guard::act(const HostName& host, const Action& action, Duration 
   const bool planned = std::ranges::any_of(plan_.steps, [&](const Step& step) {
     if (step.host == host && step.armed() && std::holds_alternative<RollBack>(action)) return true;
     return (step.host == host || step.host == kCluster) &&
-           std::ranges::find(step.actions, action) != step.actions.end();
+           std::ranges::any_of(step.actions,
+                               [&](const Action& one) { return &one == &action || one == action; });
   });
   if (!planned)
     return fail(ErrorCode::denied,

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <set>
 #include <string>
 #include <tuple>
@@ -26,6 +27,7 @@
 #include "resources/nb/rows.h"
 #include "resources/resources.h"
 #include "resources/rows/rows.h"
+#include "resources/rows/unchanged_rows.h"
 #include "support/lab.h"
 
 // The kill sweep and the seeded faults, over a configuration with every kind of row.
@@ -111,39 +113,77 @@ std::vector<ovsdb::Value> edits_of(const std::string& column, const ovsdb::Value
   return edits;
 }
 
-/// The resources of one kind of row, and how many of them are summaries.
-std::pair<resources::Resources, std::size_t> rows_of(const RowKind& kind, const RunInput& desired,
-                                                     const Facts& facts,
-                                                     resources::UnchangedRowsAre unchanged) {
+/// The resources of one kind of row. With `unchanged`, only those that may differ.
+resources::Resources rows_of(const RowKind& kind, const RunInput& desired, const Facts& facts,
+                             resources::UnchangedRows* unchanged = nullptr) {
   const resources::Placement placement = resources::widest(desired);
   resources::Context context(desired, placement, facts);
   context.unchanged_rows = unchanged;
   resources::Resources made;
   resources::make_rows(context, kind, made);
-  const auto summaries = std::ranges::count_if(made, [](const auto& one) { return one->probes().empty(); });
-  return {std::move(made), summaries};
+  return made;
 }
 
-std::multiset<std::string> needs_of(const resources::Resources& all) {
-  std::multiset<std::string> texts;
+std::vector<Change> changes_in(const resources::Resources& all, const Facts& facts) {
+  std::vector<Change> changes = planner::diff(all, facts);
+  std::erase_if(changes, [](const Change& change) { return change.verb == Verb::none; });
+  return changes;
+}
+
+/// By resource.
+std::map<ResourceId, std::multiset<std::string>> needs_of(const resources::Resources& all) {
+  std::map<ResourceId, std::multiset<std::string>> texts;
   for (const auto& one : all)
     for (const resources::Need& need : one->needs())
-      texts.insert(one->id().text() + need.resource.text() + need.reason + (need.order_only ? "!" : ""));
+      texts[one->id()].insert(need.resource.text() + need.reason + (need.order_only ? "!" : ""));
   return texts;
 }
 
-TEST(EveryRowSweep, SummariesOfUnchangedRowsHideNoManualEdit) {
-  using enum resources::UnchangedRowsAre;
+TEST(EveryRowSweep, AnUnchangedRowIsPlannedWithItsNeedsIfAnotherNeedsIt) {
+  const RunInput desired = with_every_kind();
+  Lab lab(desired, FakeCluster(desired, 1));
+  lab.apply();
+  const Facts facts = lab.plan().facts;
+  const resources::Placement placement = resources::widest(desired);
+  const resources::Resources all = resources::make_resources(desired, placement, facts);
+  const auto expected = needs_of(all);
+  std::size_t added = 0;
+  for (const RowKind* needing : catalog::row_kinds()) {
+    resources::UnchangedRows unchanged;
+    resources::Resources made;
+    for (const RowKind* kind : catalog::row_kinds())
+      std::ranges::move(rows_of(*kind, desired, facts, kind == needing ? nullptr : &unchanged),
+                        std::back_inserter(made));
+    const std::size_t before = made.size();
+    std::move(unchanged).add_needed(made);
+    added += made.size() - before;
+    const auto found = needs_of(made);
+    for (const auto& one : made) {
+      if (!expected.contains(one->id())) continue;
+      EXPECT_EQ(found.at(one->id()), expected.at(one->id())) << one->id().text();
+      for (const resources::Need& need : one->needs())
+        EXPECT_TRUE(!catalog::find_row_kind(need.resource.kind) || !expected.contains(need.resource) ||
+                    found.contains(need.resource))
+            << need.resource.text();
+    }
+  }
+  EXPECT_GT(added, 20U);
+  const auto [planned, omitted] = resources::make_resources_to_plan(desired, placement, facts);
+  EXPECT_GT(omitted, 0U);
+  EXPECT_EQ(planned.size() + omitted, all.size());
+}
+
+TEST(EveryRowSweep, TheComparisonInPlaceHidesNoManualEdit) {
   const RunInput desired = with_every_kind();
   Lab lab(desired, FakeCluster(desired, 1));
   lab.apply();
   const Facts converged = lab.plan().facts;
-  std::size_t summaries = 0;
+  std::size_t omitted = 0;
   std::size_t drifts = 0;
   for (const RowKind* kind : catalog::row_kinds()) {
-    const auto [summary, count] = rows_of(*kind, desired, converged, summarised);
-    summaries += count;
-    EXPECT_EQ(needs_of(summary), needs_of(rows_of(*kind, desired, converged, complete).first)) << kind->name;
+    resources::UnchangedRows unchanged;
+    omitted +=
+        rows_of(*kind, desired, converged).size() - rows_of(*kind, desired, converged, &unchanged).size();
     const RowsSeen& seen = *resources::rows_seen(converged, *kind);
     const RowsLook& look = resources::look_of(*kind);
     Facts facts = converged;
@@ -153,13 +193,13 @@ TEST(EveryRowSweep, SummariesOfUnchangedRowsHideNoManualEdit) {
           ovsdb::Table edited = seen.rows();
           edited[uuid][name] = edit;
           facts.set({.host = kCluster, .look = look}, Seen(RowsSeen(edited, seen.lacking())));
-          const auto expected = planner::diff(rows_of(*kind, desired, facts, complete).first, facts);
-          ASSERT_TRUE(planner::diff(rows_of(*kind, desired, facts, summarised).first, facts) == expected)
+          const auto expected = changes_in(rows_of(*kind, desired, facts), facts);
+          ASSERT_TRUE(changes_in(rows_of(*kind, desired, facts, &unchanged), facts) == expected)
               << kind->name << ", column " << name;
           drifts += std::ranges::count(expected, Verb::update, &Change::verb) > 0 ? 1U : 0U;
         }
   }
-  EXPECT_GT(summaries, 20U);
+  EXPECT_GT(omitted, 20U);
   EXPECT_GT(drifts, 500U);
 }
 

@@ -89,12 +89,13 @@ void check_operation(const json& source) {
 
 void check_message(const std::string& text) {
   const auto message = Message::parse(text);
-  // A snapshot that is parsed row by row gives the same rows.
-  const auto by_row = Message::parse(text, 0);
-  const auto rows = by_row ? by_row->read_since() : std::unexpected(by_row.error());
+  // A snapshot that is parsed in pieces gives the same rows.
+  auto by_row = Message::parse(text, 0);
+  const auto rows = by_row ? std::move(*by_row).read_since() : std::unexpected(by_row.error());
   if (!message) return;
-  if (const auto whole = message->read_since()) KILN_ASSERT(rows && rows->tables == whole->tables);
-  check_snapshot(message->read_since());
+  const auto whole = Message::parse(text).value().read_since();
+  if (whole) KILN_ASSERT(rows && rows->tables == whole->tables);
+  check_snapshot(whole);
   check_snapshot(message->read_monitor_cond());
   check_snapshot(message->read_monitor());
   for (const std::size_t count : {0U, 1U, 2U}) check_results(*message, count);

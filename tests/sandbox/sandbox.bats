@@ -210,7 +210,8 @@ install_with() {
   shows "- and 40 more (-v lists them)*kiln apply --allow-delete=60 --sandbox "
   run -0 kiln plan --sandbox -v -o fewer.plan
   [ "$(grep -c '^ *- db-d' <<< "$output")" = 60 ]
-  (eval "$(kiln sandbox env)" && ovn-nbctl lsp-del db-d100)
+  eval "$(kiln sandbox env)"
+  ovn-nbctl lsp-del db-d100
   run -5 kiln apply --sandbox --allow-delete=60 fewer.plan
   shows "kiln plan --sandbox -o fewer.plan"
 }

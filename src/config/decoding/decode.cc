@@ -13,8 +13,7 @@ namespace {
 /// Rows stand in the block of their parent in the file, and beside it after that.
 void take_from_blocks(Rows& rows, Desired& desired) {
   for (auto& [key, row] : rows) {
-    row.fresh.clear();
-    for (auto& [kind, below] : row.blocks) {
+    for (auto& [fresh, below] : row.blocks) {
       for (auto& [name, each] : below) each.parent = row.key();
       take_from_blocks(below, desired);
       if (below.empty()) continue;
@@ -25,7 +24,7 @@ void take_from_blocks(Rows& rows, Desired& desired) {
         all.insert(all.end(), std::move(each));
       }
     }
-    row.blocks.clear();
+    row.blocks = std::vector<RowSpec::Blocks>();
   }
 }
 

@@ -114,7 +114,8 @@ Normal node_name(std::string_view text) {
 }
 
 Normal name(Format format, std::string_view text, std::size_t longest, bool slash) {
-  if (printable(text) && without_space(text) && text.size() <= longest && text.front() != '-' &&
+  const bool plain = !text.empty() && std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
+  if ((plain || (printable(text) && without_space(text))) && text.size() <= longest && text.front() != '-' &&
       (slash || text.find('/') == std::string_view::npos))
     return std::string(text);
   return refuse(format, "bad-name");

@@ -356,6 +356,12 @@ std::optional<std::string> TableReader::text_of(const Field& field, const Value&
   return std::move(*normal);
 }
 
+bool TableReader::skips(const Field& field) {
+  if (field.required || table_.find(field.name)) return false;
+  known_.emplace_back(field.name);
+  return true;
+}
+
 const Entry* TableReader::take(const Field& field) {
   known_.emplace_back(field.name);
   const Entry* entry = table_.find(field.name);

@@ -66,7 +66,7 @@ class TableReader {
       if constexpr (requires { spec.order; }) spec.order = order++;
       // What is no table is there all the same: others may refer to it.
       if (is_named_table(field, named, path)) read_table(named, path, kind_of(field), {}, spec);
-      specs.insert_or_assign(named.key, std::move(spec));
+      specs.insert_or_assign(specs.end(), named.key, std::move(spec));
     }
   }
 
@@ -91,6 +91,9 @@ class TableReader {
     read_table(*entry, join_path(entry->key), field.name == "node" ? "nodes" : "switches.ports", {}, spec);
     defaults_of_ = {};
   }
+
+  /// True if the table leaves this optional key out. The field then counts as visited.
+  bool skips(const Field& field);
 
   void finish();
 

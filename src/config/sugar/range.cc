@@ -140,6 +140,9 @@ class Expander {
 
   /// The named things in `table`, which is at `path`.
   void expand(Value& table, const std::string& path) {
+    // A port may be called `vlan(10.20)`.
+    const bool any_name = path.ends_with(".ports");
+    if (any_name && std::ranges::none_of(table.entries, has_brackets, &Entry::key)) return;
     std::vector<Entry> expanded;
     struct Known {
       Span place;
@@ -148,8 +151,7 @@ class Expander {
     std::map<std::string, Known, std::less<>> known;
     for (Entry& entry : table.entries) {
       const std::string key = entry.key;
-      // A port may be called `vlan(10.20)`.
-      std::vector<Entry> made = entries_of(std::move(entry), path.ends_with(".ports"));
+      std::vector<Entry> made = entries_of(std::move(entry), any_name);
       for (Entry& one : made) {
         const auto [first, is_new] = known.emplace(one.key, Known{one.place(), key});
         if (is_new)

@@ -215,7 +215,7 @@ void add_checks(const RunInput& desired, const Facts& facts, Seams& seams, const
 void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report) {
   const Duration start = seams.clock.monotonic();
   ThreadWaiter waiter;
-  const Planned looked = look_again(desired, seams, limits, waiter, report);
+  Planned looked = look_again(desired, seams, limits, waiter, report);
   // The hosts differ in nothing from the file, or it is said in what.
   if (report.wrote_northbound)
     for (std::string& line : propagate_to_all(looked.desired, looked.facts, seams, limits, waiter))
@@ -223,6 +223,7 @@ void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& 
   if (report.wrote_northbound) add_late_rejections(looked, seams, limits, report);
   // What was written is in the flows of every chassis that works, or it is said where not.
   add_checks(looked.desired, looked.facts, seams, limits, start, report);
+  if (seams.discard) seams.discard(std::make_shared<const Planned>(std::move(looked)));
 }
 
 }  // namespace kiln::engine

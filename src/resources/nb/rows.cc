@@ -54,9 +54,7 @@ bool is_adoptable(const ovsdb::Row& row, bool of_api) {
 }
 
 bool is_of(const ovsdb::Row& row, const std::string& cluster) {
-  const std::string* const mark = rows::mark_of(row);
-  return mark && mark->starts_with(cluster) &&
-         std::string_view(*mark).substr(cluster.size()).starts_with(':');
+  return rows::has_mark_of(row, cluster);
 }
 
 std::string was(const Change& change, const std::string& path) {

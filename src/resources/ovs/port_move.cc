@@ -88,8 +88,8 @@ PortMove::PortMove(const Context& context, const WorkloadSpec& workload, const R
       has_own_request_(requests_chassis(&port)) {
   const auto* ports = context.facts.seen<RowsSeen>(kCluster, switch_ports_look());
   const OwnedRows& owned = rows_in(context, *port.kind);
-  const auto uuids = owned.wanted.find(port.key());
-  if (ports == nullptr || uuids == owned.wanted.end() || uuids->second.empty()) return;
+  const auto uuids = owned.wanted().find(port.key());
+  if (ports == nullptr || uuids == owned.wanted().end() || uuids->second.empty()) return;
   row_ = uuids->second.front();
   const auto row = ports->rows().find(row_);
   if (row == ports->rows().end()) return;
@@ -159,7 +159,7 @@ void make_abandoned_moves(const Context& context, Resources& resources) {
   std::set<std::string> in_use;
   for (const auto& [name, workload] : context.desired.workloads) in_use.insert(workload.port);
   std::map<std::string, ovsdb::Transaction> by_workload;
-  const auto& wanted = rows_in(context, catalog::logical_switch_port()).wanted;
+  const auto& wanted = rows_in(context, catalog::logical_switch_port()).wanted();
   for (const auto& [key, uuids] : std::map(wanted.begin(), wanted.end()))
     for (const Uuid& uuid : uuids) {
       const auto row = ports->rows().find(uuid);

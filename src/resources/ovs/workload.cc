@@ -475,7 +475,7 @@ std::unique_ptr<Workload> make_workload(const Context& context, const WorkloadSp
   elsewhere.silent = silent;
   if (port) {
     const OwnedRows& rows = rows_in(context, *port->kind);
-    if (const auto row = rows.wanted.find(port->key()); row != rows.wanted.end())
+    if (const auto row = rows.wanted().find(port->key()); row != rows.wanted().end())
       elsewhere.port.assign(row->second.begin(), row->second.end());
   }
   const std::map<std::string, std::string>& held = ports_in_use(context).out_of_reach;

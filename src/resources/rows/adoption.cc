@@ -40,7 +40,7 @@ std::map<std::pair<Uuid, std::string>, AdoptionGroup> adoption_groups(const Cont
   const OwnedRows& owned = rows_in(context, kind);
   std::map<std::pair<Uuid, std::string>, AdoptionGroup> groups;
   for (const auto& [key, spec] : context.desired.rows_of(kind)) {
-    if (owned.wanted.contains(key)) continue;
+    if (owned.wanted().contains(key)) continue;
     const RowSpec* on = kind.parent != nullptr ? context.desired.find(kind.parent(), spec.parent) : nullptr;
     const std::optional<Uuid> parent = on != nullptr ? row_of(context, *on) : Uuid{};
     if (parent) groups[{*parent, rows::identity_of(spec)}].specs.push_back(&spec);

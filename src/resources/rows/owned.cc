@@ -96,8 +96,7 @@ bool has_moves(const Desired& desired, const RowKind& kind) {
 }
 
 bool has_own_name(const RowSpec& spec, const ovsdb::Row& row) {
-  const ovsdb::Set& name = column(row, spec.kind->name_column).atoms();
-  const auto* text = name.size() == 1 ? std::get_if<std::string>(&name.front()) : nullptr;
+  const std::string* const text = column(row, spec.kind->name_column).only_string();
   return text && *text == spec.row_name();
 }
 
@@ -106,41 +105,47 @@ bool is_in_place(const Context& context, const RowSpec& spec, const Uuid& row) {
   if (!spec.kind->parent) return true;
   const RowSpec* on = context.desired.find(spec.kind->parent(), spec.parent);
   const std::optional<Uuid> parent = on ? row_of(context, *on) : std::nullopt;
-  return parent && std::ranges::binary_search(rows_in(context, *spec.kind).held, std::pair(row, *parent));
+  return parent && std::ranges::count(rows_in(context, *spec.kind).holders_of(row), *parent) > 0;
 }
 
 }  // namespace
 
 std::vector<Uuid> OwnedRows::holders_of(const Uuid& row) const {
+  if (!parents_) return {};
+  if (!held_) {
+    held_.emplace();
+    for (const auto& [uuid, parent] : parents_->rows())
+      for (const Uuid& child : column(parent, kind_.held_in).as_uuids()) held_->emplace_back(child, uuid);
+    std::ranges::sort(*held_);
+  }
   std::vector<Uuid> holders;
-  for (auto at = std::ranges::lower_bound(held, std::pair(row, Uuid{})); at != held.end() && at->first == row;
-       ++at)
+  for (auto at = std::ranges::lower_bound(*held_, std::pair(row, Uuid{}));
+       at != held_->end() && at->first == row; ++at)
     holders.push_back(at->second);
   return holders;
 }
 
-OwnedRows owned_rows(const Context& context, const RowKind& kind) {
-  OwnedRows found;
-  const RowsSeen* parents = kind.parent ? rows_seen(context.facts, kind.parent()) : nullptr;
-  if (parents)
-    for (const auto& [parent, row] : parents->rows())
-      for (const Uuid& held : column(row, kind.held_in).as_uuids()) found.held.emplace_back(held, parent);
-  std::ranges::sort(found.held);
+const OwnedRows::ByKey& OwnedRows::wanted() const {
+  if (!wanted_) {
+    wanted_.emplace().reserve(owners_.size());
+    for (const auto& [spec, uuid] : owners_) (*wanted_)[spec->key()].push_back(*uuid);
+  }
+  return *wanted_;
+}
+
+OwnedRows::OwnedRows(const Context& context, const RowKind& kind)
+    : kind_(kind), parents_(kind.parent ? rows_seen(context.facts, kind.parent()) : nullptr) {
   const RowsSeen* rows = rows_seen(context.facts, kind);
-  if (!rows) return found;
+  if (!rows) return;
   const Rows& specs = context.desired.rows_of(kind);
   // A row with the mark and the name of a spec belongs to it, unless `moved` or another spec may claim it.
   const bool follows_names = kind.find_key("name") != nullptr;
   const bool marks_decide =
       !kind.unique_identity && (!follows_names || kind.unique_names) && !has_moves(context.desired, kind);
   std::optional<Owners> owners;
-  bool has_copies = false;
-  const auto add = [&](const std::string& key, const Uuid& uuid) {
-    auto& uuids = found.wanted[key];
-    uuids.push_back(uuid);
-    has_copies = has_copies || uuids.size() > 1;
-  };
-  found.wanted.reserve(std::min(specs.size(), rows->marks().size()));
+  bool may_have_copies = false;
+  owners_.reserve(std::min(specs.size(), rows->marks().size()));
+  in_place.reserve(owners_.capacity());
   const std::string prefix = context.mark({kind.name, ""});
   auto spec = specs.begin();  // specs and marks are both sorted by key
   for (auto at = rows->marks().lower_bound(prefix);
@@ -149,32 +154,30 @@ OwnedRows owned_rows(const Context& context, const RowKind& kind) {
     const ovsdb::Row& row = *rows->marked_rows()[rows->marks().index_of(at)];
     while (spec != specs.end() && spec->first < key) ++spec;
     const RowSpec* const marked = spec != specs.end() && spec->first == key ? &spec->second : nullptr;
-    if (marks_decide && marked && (!follows_names || has_own_name(*marked, row))) {
-      add(spec->first, at->second);
-      found.in_place.push_back({.spec = marked, .uuid = &at->second, .row = &row});
+    const RowSpec* owner = marked;
+    if (!marks_decide || !marked || (follows_names && !has_own_name(*marked, row))) {
+      if (!owners) owners.emplace(context, kind, *rows);
+      owner = owners->owner_of(std::string(key), row);
+    }
+    if (!owner) {
+      unwanted.emplace(key, at->second);
       continue;
     }
-    if (!owners) owners.emplace(context, kind, *rows);
-    const RowSpec* const owner = owners->owner_of(std::string(key), row);
-    if (owner)
-      add(owner->key(), at->second);
-    else
-      found.unwanted.emplace(key, at->second);
-    if (owner && owner == marked)
-      found.in_place.push_back({.spec = marked, .uuid = &at->second, .row = &row});
+    may_have_copies =
+        may_have_copies || owner != marked || (!in_place.empty() && in_place.back().spec == owner);
+    owners_.emplace_back(owner, &at->second);
+    if (owner == marked) in_place.push_back({.spec = marked, .uuid = &at->second, .row = &row});
   }
-  if (has_copies)
-    std::erase_if(found.in_place,
-                  [&](const auto& one) { return found.wanted.at(one.spec->key()).size() > 1; });
-  return found;
+  if (may_have_copies)
+    std::erase_if(in_place, [&](const InPlace& one) { return wanted().at(one.spec->key()).size() > 1; });
 }
 
 std::optional<Uuid> row_of(const Context& context, const RowSpec& spec) {
   const RowKind& kind = *spec.kind;
-  const OwnedRows& owned = rows_in(context, kind);
-  if (const auto own = owned.wanted.find(spec.key()); own != owned.wanted.end()) return own->second.front();
-  const RowsSeen* rows = rows_seen(context.facts, kind);
-  if (!context.desired.cluster.adopt || !rows) return std::nullopt;
+  const OwnedRows::ByKey& owned = rows_in(context, kind).wanted();
+  if (const auto own = owned.find(spec.key()); own != owned.end()) return own->second.front();
+  const RowsSeen* rows = context.desired.cluster.adopt ? rows_seen(context.facts, kind) : nullptr;
+  if (!rows) return std::nullopt;
   if (kind.name_column[0] == '\0') {
     const std::map<std::string, Uuid>& adopted = adopted_rows(context, kind);
     const auto found = adopted.find(spec.key());
@@ -205,7 +208,7 @@ Uuid fresh_uuid(const Facts& facts, const RowKind& kind, const std::string& mark
 }
 
 const OwnedRows& rows_in(const Context& context, const RowKind& kind) {
-  return *context.cached<OwnedRows>([&] { return owned_rows(context, kind); }, kind.name);
+  return *context.cached<OwnedRows>([&] { return OwnedRows(context, kind); }, kind.name);
 }
 
 }  // namespace kiln::resources

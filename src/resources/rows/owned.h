@@ -20,24 +20,34 @@ namespace kiln::resources {
 struct Context;
 
 /// The rows of a kind that have a mark of this deployment.
-struct OwnedRows {
+class OwnedRows {
+ public:
   /// The only row of a spec, which has the spec's own mark.
   struct InPlace {
     const RowSpec* spec = nullptr;
     const Uuid* uuid = nullptr;
     const ovsdb::Row* row = nullptr;
   };
+  /// By the key in the configuration. There are several if a mark was copied.
+  using ByKey = boost::unordered_flat_map<std::string, boost::container::small_vector<Uuid, 1>>;
 
-  boost::unordered_flat_map<std::string, boost::container::small_vector<Uuid, 1>>
-      wanted;                               ///< by key of the file; several: a mark was copied
-  std::map<std::string, Uuid> unwanted;     ///< of none of the file; by the key in their mark
-  std::vector<std::pair<Uuid, Uuid>> held;  ///< every row and a parent that has it, sorted
-  std::vector<InPlace> in_place;            ///< in the order of the specs
+  /// Reads every row. Use rows_in(), which shares the result.
+  OwnedRows(const Context& context, const RowKind& kind);
 
+  std::map<std::string, Uuid> unwanted;  ///< of none of the file; by the key in their mark
+  std::vector<InPlace> in_place;         ///< in the order of the specs
+
+  // wanted() and holders_of() build their indexes on first use: a plan without changes seldom needs them.
+  const ByKey& wanted() const;
   std::vector<Uuid> holders_of(const Uuid& row) const;
+
+ private:
+  const RowKind& kind_;
+  const RowsSeen* parents_;
+  std::vector<std::pair<const RowSpec*, const Uuid*>> owners_;
+  mutable std::optional<ByKey> wanted_;
+  mutable std::optional<std::vector<std::pair<Uuid, Uuid>>> held_;  ///< rows and their parents, sorted
 };
-/// They take a look at every row: Context::rows() is for all who ask.
-OwnedRows owned_rows(const Context& context, const RowKind& kind);
 
 /// The row with the mark; else the one that `moved` names; else nobody's of its name and place, where the
 /// file says that kiln adopts such. Nothing: it is yet to be made.
@@ -49,7 +59,7 @@ Uuid uuid_of(const Context& context, const RowSpec& spec);
 /// moved away keeps the uuid that it was made with, so that another row of its old name needs another.
 Uuid fresh_uuid(const Facts& facts, const RowKind& kind, const std::string& mark);
 
-/// owned_rows(), computed once for each context.
+/// Computed once for each context.
 const OwnedRows& rows_in(const Context& context, const RowKind& kind);
 
 }  // namespace kiln::resources

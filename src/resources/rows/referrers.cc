@@ -40,7 +40,7 @@ void add_unmanaged_referrers(const Context& context, const RowKind& kind, const 
 /// The row of each wanted key, in an order that does not depend on hashes.
 std::map<std::string, Uuid> wanted_in_order(const OwnedRows& owned) {
   std::map<std::string, Uuid> rows;
-  for (const auto& [name, uuids] : owned.wanted) rows.emplace(name, uuids.front());
+  for (const auto& [name, uuids] : owned.wanted()) rows.emplace(name, uuids.front());
   return rows;
 }
 

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <bitset>
+#include <ranges>
 #include <set>
 #include <span>
 
@@ -16,8 +17,9 @@
 #include "resources/rows/owned.h"
 #include "resources/rows/references.h"
 #include "resources/rows/referrers.h"
+#include "resources/rows/row_comparer.h"
 #include "resources/rows/rows.h"
-#include "resources/rows/unchanged_row.h"
+#include "resources/rows/unchanged_rows.h"
 #include "resources/steps.h"
 #include "rows/columns.h"
 #include "rows/global_marks.h"
@@ -91,7 +93,7 @@ class WantedRow : public Resource {
         spec_(spec),
         kind_(*spec.kind),
         row_(row_of(context, spec)) {
-    const auto& wanted = rows_in(context, kind_).wanted;
+    const auto& wanted = rows_in(context, kind_).wanted();
     const auto own = wanted.find(spec.key());
     copied_ = own != wanted.end() && own->second.size() > 1;
     for (const RowKey& key : kind_.keys)
@@ -163,7 +165,8 @@ class WantedRow : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : common_->probes)
+    const RowsSeen* rows = rows_seen(facts, kind_);
+    for (const Probe& probe : common_->probes | std::views::drop(rows ? 1 : 0))  // the first is for `rows`
       if (std::holds_alternative<Unknown>(facts.at(probe)))
         return Unknown{*facts.unknown(kCluster, probe.look)};
     for (const auto& [key, probe] : common_->referenced)
@@ -171,7 +174,6 @@ class WantedRow : public Resource {
         return Unknown{*facts.unknown(kCluster, probe.look)};
     if (is_exclusive(spec_))
       if (auto why = facts.unknown(kCluster, look_of(catalog::acl()))) return Unknown{std::move(*why)};
-    const RowsSeen* rows = rows_seen(facts, kind_);
     if (!rows) return Absent{};
     if (std::string why = rows::missing_column(spec_, *rows); !why.empty())
       return Foreign{std::move(why), Reason::not_possible};
@@ -376,12 +378,12 @@ class WantedRow : public Resource {
     return (change.verb == Verb::create ? "create " : "update ") + thing + own_name();
   }
 
-  ovsdb::Row columns() const {
+  ovsdb::Row columns(bool is_new = false) const {
     ovsdb::Row row;
     row.reserve(kind_.keys.size() + 2);  // the name, and external_ids
     if (has_name()) row.emplace(kind_.name_column, own_name());
     for (const RowKey& key : kind_.keys)
-      if (is_compared(key))
+      if (is_compared(key) && !(is_new && is_unused(key)))
         row.emplace(key.column, key.refers_to ? rare().references.at(key.column).value()
                                               : rows::column_value(key, spec_));
     if (has_label()) row.emplace(kind_.label_column, label().empty() ? ovsdb::Value() : label());
@@ -394,13 +396,12 @@ class WantedRow : public Resource {
   }
 
   ovsdb::Insert insertion(const Facts& facts) const {
-    ovsdb::Row row = columns();
-    for (const RowKey& key : kind_.keys)
-      if (is_unused(key)) row.erase(key.column);
-    row["external_ids"] = marked(own_mark(), spec_.protect, rows::wanted_note(spec_), spec_.allocated);
+    ovsdb::Row row = columns(true);
+    const std::string mark = own_mark();
+    row["external_ids"] = marked(mark, spec_.protect, rows::wanted_note(spec_), spec_.allocated);
     row.insert(rare().required_children.begin(), rare().required_children.end());
     row.shrink_to_fit();
-    return {kind_.table, std::move(row), fresh_uuid(facts, kind_, own_mark()), {}};
+    return {kind_.table, std::move(row), fresh_uuid(facts, kind_, mark), {}};
   }
 
   ovsdb::Transaction creation(const Facts& facts) const {
@@ -487,25 +488,26 @@ void make_rows(const Context& context, const RowKind& kind, Resources& resources
   if (!manages_rows(context.desired, context.placement)) return;
   if (const Rows& specs = context.desired.rows_of(kind); !specs.empty()) {
     const auto common = std::make_shared<const OfKind>(context, kind);
-    UnchangedRows unchanged(context, kind);
+    RowComparer comparer(context, kind);
     std::span<const OwnedRows::InPlace> in_place;
-    if (context.unchanged_rows == UnchangedRowsAre::summarised) in_place = rows_in(context, kind).in_place;
-    for (const auto& [key, spec] : specs) {
-      std::unique_ptr<const Resource> resource;
-      if (!in_place.empty() && in_place.front().spec == &spec) {
-        resource = unchanged.summary_of(in_place.front());
-        in_place = in_place.subspan(1);
-      }
-      resources.push_back(resource ? std::move(resource)
-                                   : std::make_unique<WantedRow>(context, spec, common));
+    if (context.unchanged_rows) in_place = rows_in(context, kind).in_place;
+    std::vector<const Rows::value_type*> unchanged;
+    for (const auto& entry : specs) {
+      const bool is_in_place = !in_place.empty() && in_place.front().spec == &entry.second;
+      if (is_in_place && comparer.is_unchanged(in_place.front()))
+        unchanged.push_back(&entry);
+      else
+        resources.push_back(std::make_unique<WantedRow>(context, entry.second, common));
+      if (is_in_place) in_place = in_place.subspan(1);
     }
+    if (!unchanged.empty()) context.unchanged_rows->add(kind, common->specs, std::move(unchanged));
   }
   if (!kind.has_external_ids) add_stale_marks(context, kind, resources);
   const std::map<std::string, Uuid>& unwanted = rows_in(context, kind).unwanted;
   if (unwanted.empty()) return;
   KeysOfRows below;  // few edits take a row away that holds others
   for (const RowKind* each : catalog::kinds_in(kind)) {
-    for (const auto& [key, rows] : rows_in(context, *each).wanted)
+    for (const auto& [key, rows] : rows_in(context, *each).wanted())
       for (const Uuid& row : rows) below[row] = {each->name, key};
     for (const auto& [key, row] : rows_in(context, *each).unwanted) below[row] = {each->name, key};
   }

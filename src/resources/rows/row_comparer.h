@@ -1,12 +1,10 @@
 #pragma once
 
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/row.h"
-#include "resources/resource.h"
 #include "resources/rows/owned.h"
 
 /// Most rows of a large plan are up to date. They are compared in place, without building their states.
@@ -15,18 +13,13 @@ namespace kiln::resources {
 
 struct Context;
 
-/// What every row needs first: its parent, or else the database.
-Need need_of_container(const RowSpec& spec);
-/// The need of a row that refers to the row `key` of `kind`.
-Need need_of_reference(const RowKind& kind, const std::string& key, bool exists);
-
 /// Recognises the rows of one kind that are up to date. It may miss some, which then get the full comparison.
-class UnchangedRows {
+class RowComparer {
  public:
-  UnchangedRows(const Context& context, const RowKind& kind);
+  RowComparer(const Context& context, const RowKind& kind);
 
-  /// A resource with the row's id and needs and with empty states, or null if the row may differ.
-  std::unique_ptr<const Resource> summary_of(const OwnedRows::InPlace& own);
+  /// False if the row may differ.
+  bool is_unchanged(const OwnedRows::InPlace& own);
 
  private:
   struct Column {
@@ -44,7 +37,6 @@ class UnchangedRows {
 
   const Context& context_;
   const RowKind& kind_;
-  SharedRows specs_;
   bool is_comparable_ = false;
   std::vector<Column> columns_;
   std::string parent_key_;                ///< of the last row

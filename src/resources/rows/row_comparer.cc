@@ -1,11 +1,10 @@
-#include "resources/rows/unchanged_row.h"
+#include "resources/rows/row_comparer.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
 #include "resources/context.h"
-#include "resources/ids.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/exclusive.h"
 #include "resources/rows/newer_values.h"
@@ -15,33 +14,6 @@
 
 namespace kiln::resources {
 namespace {
-
-class UnchangedRow : public Resource {
- public:
-  UnchangedRow(const RowSpec& spec, SharedRows specs)
-      : Resource(row_id(spec), kCluster, spec.places.self), spec_(&spec), specs_(std::move(specs)) {}
-
-  std::vector<Probe> probes() const override { return {}; }
-  std::optional<State> wanted() const override { return State(); }
-  Observation observe(const Facts& /*facts*/) const override { return State(); }
-  Steps steps(const Change& /*change*/, const Facts& /*facts*/, Random& /*random*/) const override {
-    return std::vector<Step>();
-  }
-
-  std::vector<Need> needs() const override {
-    std::vector<Need> needs;
-    needs.push_back(need_of_container(*spec_));
-    for (const auto& [key, value] : spec_->values)
-      if (key->refers_to != nullptr)
-        for (const std::string& name : rows::names_in(value))
-          needs.push_back(need_of_reference(key->refers_to(), name, true));
-    return needs;
-  }
-
- private:
-  const RowSpec* spec_;
-  SharedRows specs_;  ///< keeps `spec_` alive
-};
 
 /// Compares what kiln records in `external_ids` beside the mark, and the keys of maps.
 bool has_same_records(const RowSpec& spec, const ovsdb::Row& row, bool has_maps) {
@@ -59,28 +31,13 @@ bool has_same_records(const RowSpec& spec, const ovsdb::Row& row, bool has_maps)
 }
 
 bool holds_text(const ovsdb::Value& value, const std::string& text) {
-  const auto* only = value.atoms().size() == 1 ? std::get_if<std::string>(&value.atoms().front()) : nullptr;
+  const std::string* const only = value.only_string();
   return only != nullptr && *only == text;
 }
 
 }  // namespace
 
-Need need_of_container(const RowSpec& spec) {
-  const RowKind& kind = *spec.kind;
-  if (kind.parent == nullptr)
-    return {.resource = listener_id(Database::northbound),
-            .reason = "the northbound database must exist first"};
-  return {.resource = {.kind = kind.parent().name, .name = spec.parent}, .reason = kind.needs_parent};
-}
-
-Need need_of_reference(const RowKind& kind, const std::string& key, bool exists) {
-  return {.resource = {.kind = kind.name, .name = key},
-          .reason = "the " + std::string(kind.called) + " that it refers to must exist first",
-          .order_only = exists};
-}
-
-UnchangedRows::UnchangedRows(const Context& context, const RowKind& kind)
-    : context_(context), kind_(kind), specs_(context.desired.rows.at(kind.name)) {
+RowComparer::RowComparer(const Context& context, const RowKind& kind) : context_(context), kind_(kind) {
   const RowsSeen* const seen = rows_seen(context.facts, kind);
   is_comparable_ =
       seen != nullptr && kind.has_external_ids && !kind.unique_identity &&
@@ -103,15 +60,13 @@ UnchangedRows::UnchangedRows(const Context& context, const RowKind& kind)
   }
 }
 
-std::unique_ptr<const Resource> UnchangedRows::summary_of(const OwnedRows::InPlace& own) {
+bool RowComparer::is_unchanged(const OwnedRows::InPlace& own) {
   const RowSpec& spec = *own.spec;
-  if (!is_comparable_ || is_exclusive(spec) || !is_held_by_parent(own) || !has_same_columns(spec, *own.row) ||
-      !newer_value_in(context_, spec).empty())
-    return nullptr;
-  return std::make_unique<UnchangedRow>(spec, specs_);
+  return is_comparable_ && !is_exclusive(spec) && is_held_by_parent(own) &&
+         has_same_columns(spec, *own.row) && newer_value_in(context_, spec).empty();
 }
 
-bool UnchangedRows::is_held_by_parent(const OwnedRows::InPlace& own) {
+bool RowComparer::is_held_by_parent(const OwnedRows::InPlace& own) {
   if (kind_.parent == nullptr) return true;
   if (own.spec->parent != parent_key_) {
     parent_key_ = own.spec->parent;
@@ -124,8 +79,8 @@ bool UnchangedRows::is_held_by_parent(const OwnedRows::InPlace& own) {
   return siblings_ != nullptr && std::ranges::binary_search(*siblings_, ovsdb::Atom(*own.uuid));
 }
 
-bool UnchangedRows::has_same_references(const RowKey& key, const RowSpec& spec,
-                                        const ovsdb::Value& value) const {
+bool RowComparer::has_same_references(const RowKey& key, const RowSpec& spec,
+                                      const ovsdb::Value& value) const {
   std::vector<ovsdb::Atom> wanted;
   for (const std::string& name : rows::names_in(spec.at(key))) {
     const RowSpec* const target = context_.desired.find(key.refers_to(), name);
@@ -136,7 +91,7 @@ bool UnchangedRows::has_same_references(const RowKey& key, const RowSpec& spec,
   return ovsdb::Value::set(std::move(wanted)) == value;
 }
 
-bool UnchangedRows::has_same_column(const Column& of, const RowSpec& spec, const ovsdb::Value& value) const {
+bool RowComparer::has_same_column(const Column& of, const RowSpec& spec, const ovsdb::Value& value) const {
   const RowKey& key = *of.key;
   const bool is_set = &spec.at(key) != &key.otherwise;
   if (is_set && of.is_lacking) return false;
@@ -148,7 +103,7 @@ bool UnchangedRows::has_same_column(const Column& of, const RowSpec& spec, const
   return wanted == value || rows::column_attribute(key, wanted) == rows::column_attribute(key, value);
 }
 
-bool UnchangedRows::has_same_columns(const RowSpec& spec, const ovsdb::Row& row) const {
+bool RowComparer::has_same_columns(const RowSpec& spec, const ovsdb::Row& row) const {
   if (kind_.name_column[0] != '\0' && !holds_text(column(row, kind_.name_column), spec.row_name()))
     return false;
   if (kind_.label_column[0] != '\0' && !holds_text(column(row, kind_.label_column), rows::label_of(spec)))
