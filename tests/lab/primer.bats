@@ -54,6 +54,7 @@ has_address() { on "$1" ip -n "$2" address show scope global | grep -F " $3 "; }
 # pings_begin NODE WORKLOAD ADDRESS: one ping each 16 ms.
 pings_begin() {
   eventually 60 ping_works "$@"
+  : > ping.log # so that no reply of an earlier ping matches
   on "$1" ip netns exec "$2" ping -n -i 0.016 "$3" > ping.log &
   pinging=$!
   eventually 30 grep -q ' time=' ping.log

@@ -4,6 +4,7 @@
 logged() { grep -qE "$1" log; }
 # dies LINE [OPTION...]: SIGKILL to an apply when its log has a line like this.
 dies() {
+  : > log # so that no line of an earlier apply matches
   "$KILN" apply "$file" --auto-approve "${@:2}" > log 2>&1 &
   pid=$!
   eventually 300 logged "$1" || { cat log >&2; return 1; }

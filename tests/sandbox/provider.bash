@@ -22,6 +22,7 @@ serve() {
   address=${at:-127.$((SRANDOM % 250 + 1)).$((SRANDOM % 250 + 1)).$((SRANDOM % 250 + 1))}
   api=http://$address:9696
   log=serve-${#servers[@]}.log
+  : > "$log" # The shell in the background may empty an earlier server's log too late for the wait below.
   "$KILN" serve --listen "$address" "$@" > variables 2> "$log" 3>&- &
   server=$!
   servers+=("$server")
