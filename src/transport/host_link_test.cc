@@ -159,7 +159,10 @@ TEST_F(SshLinkToHere, what_a_login_says_is_nobodys_answer) {
 
 TEST_F(SshLinkToHere, reaches_databases_by_a_sudo_that_allows_one_command) {
   put_ssh("echo welcome\n" + kLogin);
-  become_root("echo '{\"id\":1,\"result\":[\"OVN_Northbound\"],\"error\":null}'; exec /bin/cat >/dev/null");
+  // Like a real server, it answers only after the request has arrived.
+  become_root(
+      "/usr/bin/head -c1 >/dev/null; echo '{\"id\":1,\"result\":[\"OVN_Northbound\"],\"error\":null}'; "
+      "exec /bin/cat >/dev/null");
   const auto client = link().connect(Database::northbound, Duration{60000});
   ASSERT_TRUE(client) << client.error().text();
   const auto databases = (*client)->list_databases(Duration{60000});
