@@ -210,6 +210,7 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
   if (!desired.rows_of(catalog::nat()).empty()) return binding_probes();
   std::vector<Probe> probes;
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
+    if (std::get<TextMap>(port.at("options")).empty()) continue;
     if (!configured_entry(port, "options", "network_name").empty()) return binding_probes();
     if (probes.empty() && !configured_entry(port, "options", "requested-chassis").empty())
       probes.push_back({kCluster, chassis_config_look()});

@@ -124,18 +124,19 @@ class RpcClient : public Client {
                         const Earlier& earlier) override {
     const Deadline deadline(timeout);
     KILN_TRY_ASSIGN(const Schema schema, get_schema(database, deadline));
-    const json requests = monitor_requests(columns, schema);
-    const std::string id = "kiln-" + std::to_string(++monitors_);
-    KILN_TRY_ASSIGN(Monitored monitored, monitor(json::array({database, id, requests}), earlier, deadline));
-    // The server frees a large monitor while the rows are read here.
-    KILN_TRY_ASSIGN(const std::string cancel, rpc_.start("monitor_cancel", text_of_json(json::array({id}))));
-    const Result<> sent = rpc_.flush(deadline);
-    KILN_TRY_ASSIGN(Snapshot snapshot, std::move(monitored).read(earlier, schema));
-    KILN_TRY(sent);
-    KILN_TRY_ASSIGN(const Message canceled, rpc_.finish(cancel, deadline));
-    if (canceled.error()) return refused("monitor_cancel", *canceled.error());
-    snapshot.lacking = lacking(columns, schema);
-    return snapshot;
+    return dump(database, schema, columns, monitor_requests(columns, schema), earlier, deadline);
+  }
+
+  Result<Snapshot> read_matching(const std::string& database, const TableColumns& columns,
+                                 const std::string& table, const Where& any_of, Duration timeout) override {
+    const Deadline deadline(timeout);
+    KILN_TRY_ASSIGN(const Schema schema, get_schema(database, deadline));
+    json requests = monitor_requests(columns, schema);
+    if (requests.contains(table))
+      for (const Condition& it : any_of)
+        requests[table][0]["where"].push_back(
+            json::array({it.column, it.function, json::parse(notation(it.value))}));
+    return dump(database, schema, columns, requests, {}, deadline);
   }
 
   Result<std::vector<OperationResult>> transact(const std::string& database, const Transaction& transaction,
@@ -202,6 +203,22 @@ class RpcClient : public Client {
     KILN_TRY_ASSIGN(const Message answer,
                     call("get_schema", text_of_json(json::array({database})), deadline));
     return answer.read_schema();
+  }
+
+  /// The first reply of a monitor, which is then cancelled.
+  Result<Snapshot> dump(const std::string& database, const Schema& schema, const TableColumns& columns,
+                        const json& requests, const Earlier& earlier, const Deadline& deadline) {
+    const std::string id = "kiln-" + std::to_string(++monitors_);
+    KILN_TRY_ASSIGN(Monitored monitored, monitor(json::array({database, id, requests}), earlier, deadline));
+    // The server frees a large monitor while the rows are read here.
+    KILN_TRY_ASSIGN(const std::string cancel, rpc_.start("monitor_cancel", text_of_json(json::array({id}))));
+    const Result<> sent = rpc_.flush(deadline);
+    KILN_TRY_ASSIGN(Snapshot snapshot, std::move(monitored).read(earlier, schema));
+    KILN_TRY(sent);
+    KILN_TRY_ASSIGN(const Message canceled, rpc_.finish(cancel, deadline));
+    if (canceled.error()) return refused("monitor_cancel", *canceled.error());
+    snapshot.lacking = lacking(columns, schema);
+    return snapshot;
   }
 
   /// By the best method that the server knows.

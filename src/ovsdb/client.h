@@ -124,6 +124,9 @@ class Client {
   /// sent again, as long as the server remembers that.
   virtual Result<Snapshot> read(const std::string& database, const TableColumns& columns, Duration timeout,
                                 const Earlier& earlier = {}) = 0;
+  /// read(), but `table` has only the rows that meet at least one of the conditions. Needs monitor_cond.
+  virtual Result<Snapshot> read_matching(const std::string& database, const TableColumns& columns,
+                                         const std::string& table, const Where& any_of, Duration timeout) = 0;
   /// All or nothing. precondition when a Wait did not hold or an Insert's uuid exists already: it may have
   /// been done before, which is_in_place() tells. failed when the server refuses what it would lead to (a
   /// constraint, a reference), and when a text holds a NUL or is not UTF-8 (nothing is sent then); denied

@@ -1,7 +1,7 @@
 #include "transport/connection.h"
 
 #include <algorithm>
-#include <functional>
+#include <optional>
 #include <utility>
 
 namespace kiln::transport {
@@ -40,10 +40,19 @@ Result<bool> Connection::refresh_with(NewPorts new_ports, const std::string& dat
                                       ovsdb::TableColumns columns, Known& known, Duration timeout) {
   const RowsSeen& before = known.tables.at(NewPorts::kTable);
   std::vector<std::string>& of_ports = columns.at(NewPorts::kTable);
-  std::erase_if(of_ports, std::not_fn(NewPorts::is_written_by_daemons));
-  if (of_ports.empty() || new_ports.empty() || !before.rows().empty()) return false;
-  KILN_TRY_ASSIGN(ovsdb::Snapshot now, client_->read(database, columns, timeout));
-  if (!std::move(new_ports).complete(now.tables[NewPorts::kTable])) return false;
+  const ovsdb::Where written = NewPorts::written_by_daemons(of_ports);
+  const auto switches = columns.find(NewPorts::kSwitches);
+  if (written.empty() || new_ports.empty() || !before.rows().empty() || switches == columns.end() ||
+      std::ranges::count(switches->second, "ports") == 0)
+    return false;
+  of_ports.clear();
+  for (const ovsdb::Condition& condition : written) of_ports.push_back(condition.column);
+  KILN_TRY_ASSIGN(ovsdb::Snapshot now,
+                  client_->read_matching(database, columns, NewPorts::kTable, written, timeout));
+  std::optional<ovsdb::Table> ports =
+      std::move(new_ports).ports_of(now.tables[NewPorts::kSwitches], std::move(now.tables[NewPorts::kTable]));
+  if (!ports) return false;
+  now.tables[NewPorts::kTable] = std::move(*ports);
   now.lacking[NewPorts::kTable] = before.lacking();
   for (const auto& [name, asked] : columns)
     known.tables[name] = RowsSeen(std::move(now.tables[name]), std::move(now.lacking[name]));

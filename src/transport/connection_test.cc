@@ -17,7 +17,10 @@ using ovsdb::Transaction;
 constexpr Duration kTimeout{30000};
 constexpr const char* kDatabase = "OVN_Northbound";
 constexpr const char* kSchema = R"({"name": "OVN_Northbound", "version": "1.0.0", "tables": {
+  "Logical_Switch": {"isRoot": true, "columns": {"ports": {"type": {
+      "key": {"type": "uuid", "refTable": "Logical_Switch_Port"}, "min": 0, "max": "unlimited"}}}},
   "Logical_Switch_Port": {"columns": {"name": {"type": "string"},
+                                      "tag": {"type": {"key": "integer", "min": 0, "max": 1}},
                                       "up": {"type": {"key": "boolean", "min": 0, "max": 1}}}}}})";
 constexpr std::uint8_t kPorts = 200;
 /// Together, the names are more than a connection considers a large write.
@@ -38,20 +41,30 @@ ovsdb::Update update(std::uint8_t number, ovsdb::Row row) {
   return {.table = NewPorts::kTable, .where = ovsdb::by_uuid(uuid_of(number)), .row = std::move(row)};
 }
 
+/// `mutator` is "insert" or "delete". The server deletes a port that no switch lists.
+ovsdb::Mutate in_switch(const char* mutator, std::uint8_t number) {
+  return {.table = NewPorts::kSwitches,
+          .where = {},
+          .mutations = {{.column = "ports", .mutator = mutator, .value = uuid_of(number)}}};
+}
+
 /// A connection that has read an empty table, and then inserted many ports.
 class AfterManyNewPorts : public ::testing::Test {
  public:
   void SetUp() override {
     ASSERT_TRUE(rows_of(connection).empty());
-    Transaction inserts;
-    for (std::uint8_t number = 0; number < kPorts; ++number) inserts.emplace_back(port(number));
+    Transaction inserts{ovsdb::Insert{.table = NewPorts::kSwitches, .row = {}, .uuid = {}, .uuid_name = ""}};
+    for (std::uint8_t number = 0; number < kPorts; ++number)
+      inserts.insert(inserts.end(), {port(number), in_switch("insert", number)});
     commit(inserts);
   }
 
   static ovsdb::Table rows_of(Connection& from) {
     const RowsLook look{
-        .database = Database::northbound, .table = NewPorts::kTable, .columns = {"name", "up"}};
-    return from.read(kCluster, {look}, kTimeout).value().seen<RowsSeen>(kCluster, look)->rows();
+        .database = Database::northbound, .table = NewPorts::kTable, .columns = {"name", "tag", "up"}};
+    const RowsLook switches{
+        .database = Database::northbound, .table = NewPorts::kSwitches, .columns = {"ports"}};
+    return from.read(kCluster, {look, switches}, kTimeout).value().seen<RowsSeen>(kCluster, look)->rows();
   }
   void commit(const Transaction& transaction) {
     ASSERT_TRUE(connection.client().transact(kDatabase, transaction, kTimeout));
@@ -70,15 +83,15 @@ class AfterManyNewPorts : public ::testing::Test {
 };
 
 TEST_F(AfterManyNewPorts, ReadsOnlyWhichExistAndWhatDaemonsWrote) {
-  commit_as_another_client({update(1, {{"up", true}}),
-                            ovsdb::Delete{.table = NewPorts::kTable, .where = ovsdb::by_uuid(uuid_of(2))}});
+  commit_as_another_client({update(1, {{"up", true}}), update(3, {{"tag", 7}}), in_switch("delete", 0),
+                            in_switch("delete", 2), in_switch("delete", kPorts - 1)});
   const std::uint64_t before = connection.client().counters().bytes_read;
   EXPECT_TRUE(sees_the_live_rows());
   EXPECT_LT(connection.client().counters().bytes_read - before, kPorts * kNameLength / 10);
 }
 
 TEST_F(AfterManyNewPorts, SeesAPortOfAnotherClient) {
-  commit_as_another_client({port(kPorts)});
+  commit_as_another_client({port(kPorts), in_switch("insert", kPorts)});
   EXPECT_TRUE(sees_the_live_rows());
 }
 

@@ -1,10 +1,12 @@
 #include "transport/new_ports.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace kiln::transport {
 namespace {
@@ -20,8 +22,14 @@ bool has_named_uuid(const ovsdb::Row& row) {
 
 }  // namespace
 
-bool NewPorts::is_written_by_daemons(const std::string& column) {
-  return column == "up" || column == "dynamic_addresses" || column == "tag";
+ovsdb::Where NewPorts::written_by_daemons(const std::vector<std::string>& columns) {
+  ovsdb::Where any_of;
+  for (const std::string& column : columns) {
+    if (column == "up") any_of.push_back({.column = column, .function = "==", .value = true});
+    if (column == "dynamic_addresses" || column == "tag")
+      any_of.push_back({.column = column, .function = "!=", .value = {}});
+  }
+  return any_of;
 }
 
 void NewPorts::add(ovsdb::Transaction transaction) {
@@ -46,14 +54,24 @@ void NewPorts::forget(const ovsdb::Where& where) {
     rows_.clear();
 }
 
-bool NewPorts::complete(ovsdb::Table& ports) && {
-  for (auto& [uuid, row] : ports) {
-    const auto inserted = rows_.find(uuid);
-    if (inserted == rows_.end()) return false;
-    for (auto& [name, value] : row) inserted->second.insert_or_assign(name, std::move(value));
-    row = std::move(inserted->second);
+std::optional<ovsdb::Table> NewPorts::ports_of(const ovsdb::Table& switches, ovsdb::Table written) && {
+  std::vector<Uuid> listed;
+  for (const auto& [uuid, row] : switches)
+    std::ranges::copy(ovsdb::column(row, "ports").as_uuids(), std::back_inserter(listed));
+  std::ranges::sort(listed);
+  auto row = rows_.begin();
+  for (const Uuid& uuid : listed) {
+    while (row != rows_.end() && row->first < uuid) row = rows_.erase(row);
+    if (row == rows_.end() || row->first != uuid) return std::nullopt;
+    ++row;
   }
-  return true;
+  rows_.erase(row, rows_.end());
+  for (auto& [uuid, columns] : written) {
+    const auto inserted = rows_.find(uuid);
+    if (inserted == rows_.end()) return std::nullopt;
+    for (auto& [name, value] : columns) inserted->second.insert_or_assign(name, std::move(value));
+  }
+  return std::move(rows_);
 }
 
 }  // namespace kiln::transport

@@ -1,33 +1,37 @@
 #pragma once
 
+#include <optional>
 #include <string>
-#include <unordered_map>
+#include <vector>
 
-#include "base/uuid.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 
 namespace kiln::transport {
 
 /// The logical switch ports that committed transactions have inserted. A commit guarantees the content of its
-/// rows, so a verification needs to read only which ports exist and what the daemons have added to them.
+/// rows, so a verification needs to read only the switches, which list the ports that exist, and what the
+/// daemons have added to the ports.
 class NewPorts {
  public:
   static constexpr const char* kTable = "Logical_Switch_Port";
-  static bool is_written_by_daemons(const std::string& column);
+  static constexpr const char* kSwitches = "Logical_Switch";
+  /// For each of these columns that daemons write, the condition that they have written it. A port that is
+  /// down counts as unwritten, as kiln treats `up = false` like no value.
+  static ovsdb::Where written_by_daemons(const std::vector<std::string>& columns);
 
   /// Keeps the ports that the transaction inserts, and forgets those that it changes.
   void add(ovsdb::Transaction transaction);
   bool empty() const { return rows_.empty(); }
 
-  /// Adds the inserted columns to each row of `ports`. False if one of the rows is unknown, and the table is
-  /// then unusable.
-  bool complete(ovsdb::Table& ports) &&;
+  /// The ports of `switches`: as they were inserted, with the columns in `written`. Nothing if one is
+  /// unknown.
+  std::optional<ovsdb::Table> ports_of(const ovsdb::Table& switches, ovsdb::Table written) &&;
 
  private:
   void forget(const ovsdb::Where& where);
 
-  std::unordered_map<Uuid, ovsdb::Row> rows_;
+  ovsdb::Table rows_;
 };
 
 }  // namespace kiln::transport

@@ -76,7 +76,7 @@ Result<transport::Outcome> try_on_member(const Step& step, const HostName& membe
 Result<transport::Outcome> act_on_cluster(const Step& step, const Action& action, const Means& means) {
   const Database database = database_of(action);
   const Duration end = means.clock.monotonic() + step.deadline;
-  if (const std::optional<HostName> leader = means.cluster.leader(database)) {
+  if (const std::optional<HostName> leader = means.cluster.recent_leader(database, means.clock.monotonic())) {
     Result<transport::Outcome> outcome =
         try_on_member(step, *leader, action, std::min(step.deadline, kLeaderAnswers), means);
     if (outcome || !no_answer(outcome.error())) return outcome;

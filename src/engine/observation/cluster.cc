@@ -10,6 +10,7 @@ namespace kiln::engine {
 namespace {
 
 constexpr const char* kClusteredModel = "clustered";  // ovsdb-server(5), Database.model
+constexpr Duration kLeaderIsRecent{100};
 
 std::vector<Look> looks_at_member(Database database) {
   return {DatabaseLook{database}, DatabaseFileLook{database}, RaftLook{database}};
@@ -147,6 +148,18 @@ std::optional<HostName> Cluster::leader(Database database) {
   return std::nullopt;
 }
 
+std::optional<HostName> Cluster::recent_leader(Database database, Duration now) {
+  {
+    const std::lock_guard lock(mutex_);
+    const auto known = confirmed_.find(database);
+    if (known != confirmed_.end() && now - known->second.second < kLeaderIsRecent) return known->second.first;
+  }
+  const std::optional<HostName> host = leader(database);
+  const std::lock_guard lock(mutex_);
+  if (host) confirmed_[database] = {*host, now};
+  return host;
+}
+
 Members Cluster::find(Database database) {
   if (desired_.connects_directly()) {
     Members leader = remote_leader(database, transport_, look_timeout_);
@@ -208,6 +221,7 @@ void Cluster::remember(Database database, const Members& members) {
   if (!members.usable.empty()) lost_.erase(database);
   last_[database] = members.usable;
   asked_in_vain_.erase(database);
+  confirmed_.erase(database);
 }
 
 void Cluster::forget(Database database, const HostName& host) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/engine.h"
@@ -64,6 +65,10 @@ class Cluster {
   /// process there. One that has just lost the others says it too, and confirms nothing.
   std::optional<HostName> leader(Database database);
 
+  /// leader(), but without asking if it answered within the last 100 ms. A check before each of many
+  /// transactions would leave the server idle while kiln encodes the next. A former leader forwards writes.
+  std::optional<HostName> recent_leader(Database database, Duration now);
+
   /// Nobody could be asked for long: until find() finds somebody, nothing waits for that again.
   void lose(Database database);
   bool was_lost(Database database);
@@ -83,6 +88,7 @@ class Cluster {
   std::mutex mutex_;
   std::map<Database, std::vector<HostName>> last_;  ///< usable members, as they were last found
   std::map<Database, HostName> asked_in_vain_;      ///< by leader(): nobody waits twice for one that is off
+  std::map<Database, std::pair<HostName, Duration>> confirmed_;  ///< by recent_leader(), and when
   std::set<Database> lost_;
 };
 

@@ -51,6 +51,18 @@ TEST_F(ClusterTest, asks_the_last_leader_alone_and_last_once_it_leads_no_more) {
   EXPECT_EQ(transport_.looked, (std::vector<HostName>{"n2", "n3"}));
 }
 
+TEST_F(ClusterTest, a_leader_counts_as_recent_for_100_ms_or_until_a_search) {
+  set("n1", server(true, true));
+  cluster_.find(Database::northbound);
+  EXPECT_EQ(cluster_.recent_leader(Database::northbound, Duration{1000}), "n1");
+  set("n1", server(true, false));
+  set("n2", server(true, true));
+  EXPECT_EQ(cluster_.recent_leader(Database::northbound, Duration{1099}), "n1");
+  EXPECT_EQ(cluster_.recent_leader(Database::northbound, Duration{1100}), std::nullopt);
+  cluster_.find(Database::northbound);
+  EXPECT_EQ(cluster_.recent_leader(Database::northbound, Duration{1099}), "n2");
+}
+
 TEST_F(ClusterTest, follows_a_leader_that_moves) {
   set("n1", server(true, true));
   cluster_.find(Database::northbound);
