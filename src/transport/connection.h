@@ -32,8 +32,8 @@ class Connection {
   /// Reads what has changed since `known`, or all rows.
   Result<> refresh(const std::string& database, const ovsdb::TableColumns& columns, Known& known,
                    Duration timeout);
-  /// Reads all rows, but of the ports only what daemons have written. Returns false if a complete read is
-  /// needed.
+  /// Reads the other tables in full, and only those ports that a daemon has updated. Returns false if a
+  /// complete read is needed.
   Result<bool> refresh_with(NewPorts new_ports, const std::string& database, ovsdb::TableColumns columns,
                             Known& known, Duration timeout);
 

@@ -90,6 +90,19 @@ TEST_F(AfterManyNewPorts, ReadsOnlyWhichExistAndWhatDaemonsWrote) {
   EXPECT_LT(connection.client().counters().bytes_read - before, kPorts * kNameLength / 10);
 }
 
+TEST_F(AfterManyNewPorts, DoesNotReadAPortThatIsOnlyDown) {
+  commit_as_another_client({update(1, {{"up", false}}), update(2, {{"up", true}})});
+  const ovsdb::Table rows = rows_of(connection);
+  EXPECT_EQ(rows.at(uuid_of(1)), port(1).row);
+  EXPECT_EQ(ovsdb::column(rows.at(uuid_of(2)), "up").as_bool(), true);
+}
+
+TEST_F(AfterManyNewPorts, SeesAPortInTwoSwitches) {
+  commit_as_another_client({ovsdb::Insert{
+      .table = NewPorts::kSwitches, .row = {{"ports", uuid_of(1)}}, .uuid = {}, .uuid_name = ""}});
+  EXPECT_TRUE(sees_the_live_rows());
+}
+
 TEST_F(AfterManyNewPorts, SeesAPortOfAnotherClient) {
   commit_as_another_client({port(kPorts), in_switch("insert", kPorts)});
   EXPECT_TRUE(sees_the_live_rows());

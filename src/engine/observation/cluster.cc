@@ -145,6 +145,7 @@ std::optional<HostName> Cluster::leader(Database database) {
   if (leads(facts.seen<DatabaseSeen>(host, DatabaseLook{database}))) return host;
   const std::lock_guard lock(mutex_);
   asked_in_vain_[database] = host;
+  confirmed_.erase(database);
   return std::nullopt;
 }
 
@@ -227,6 +228,7 @@ void Cluster::remember(Database database, const Members& members) {
 void Cluster::forget(Database database, const HostName& host) {
   const std::lock_guard lock(mutex_);
   std::erase(last_[database], host);
+  confirmed_.erase(database);
 }
 
 std::vector<HostName> leaving_hosts(const Desired& desired, const Plan& plan) {

@@ -65,8 +65,9 @@ class Cluster {
   /// process there. One that has just lost the others says it too, and confirms nothing.
   std::optional<HostName> leader(Database database);
 
-  /// leader(), but without asking if it answered within the last 100 ms. A check before each of many
-  /// transactions would leave the server idle while kiln encodes the next. A former leader forwards writes.
+  /// Like leader(), but reuses a result that is less than 100 ms old. A check before each of many
+  /// transactions would leave the server idle while kiln encodes the next one. A former leader forwards
+  /// writes.
   std::optional<HostName> recent_leader(Database database, Duration now);
 
   /// Nobody could be asked for long: until find() finds somebody, nothing waits for that again.
@@ -88,7 +89,7 @@ class Cluster {
   std::mutex mutex_;
   std::map<Database, std::vector<HostName>> last_;  ///< usable members, as they were last found
   std::map<Database, HostName> asked_in_vain_;      ///< by leader(): nobody waits twice for one that is off
-  std::map<Database, std::pair<HostName, Duration>> confirmed_;  ///< by recent_leader(), and when
+  std::map<Database, std::pair<HostName, Duration>> confirmed_;  ///< the leader and the time of the check
   std::set<Database> lost_;
 };
 
