@@ -196,7 +196,8 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
     if (std::string why = why_not_looked_at(silent, change.host); !why.empty())
       return Hindrance(Reason::silent_host, why);
     if (change.verb == Verb::defer) return std::nullopt;
-    if (std::string why = resources::why_no_quorum(context, change.id); !why.empty())
+    if (std::string why = resources::why_no_quorum(context, change.id);
+        !why.empty() && !resources::is_part_of_teardown(context, change))
       return Hindrance(Reason::no_quorum, why);
     if (const auto found = held.find(change.id); found != held.end()) return found->second;
     return std::nullopt;

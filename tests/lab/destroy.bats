@@ -73,3 +73,19 @@ left() {
   ping_works n1 vm1 172.16.255.22
   assert_converged
 }
+
+@test "destroy finishes when the databases have lost their quorum" {
+  on n1 systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb
+  for db in nb sb; do # what an interrupted destroy has already removed
+    on n1 rm "/etc/kiln/ovn-$db.env" "/etc/systemd/system/ovn-ovsdb-server-$db.service.d/50-kiln.conf" "/var/lib/ovn/ovn${db}_db.db"
+  done
+  eventually 60 on n2 sh -c 'for db in nb:OVN_Northbound sb:OVN_Southbound; do
+    ovn-appctl -t "/run/ovn/ovn${db%:*}_db.ctl" cluster/status "${db#*:}" | grep -q "^Leader: unknown" || exit; done'
+  run -0 kiln destroy "$file" --name lab
+  for node in n1 n2; do
+    [ -z "$(left "$node")" ] || [ "$(left "$node")" = /etc/kiln-theirs ] || { left "$node"; false; }
+    for unit in ovn-northd ovn-controller ovn-ovsdb-server-nb ovn-ovsdb-server-sb ovs-vswitchd; do
+      run ! on "$node" systemctl is-active "$unit"
+    done
+  done
+}

@@ -61,7 +61,8 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
   for (const Database database : wanted)
     if (std::ranges::find(of.databases, database) == of.databases.end())
       observer.tell("no backup of " + std::string(schema_name(database)) +
-                    ": its database server is not running on any node; its files are archived on the nodes");
+                    ": its servers are stopped or have no quorum; its files are archived on the nodes"
+                    " unless --purge is given");
   if (of.databases.empty()) return std::nullopt;
   const Result<Backup> backup =
       take_backup(desired, session.seams(), session.limits(), session.files(), under, of);

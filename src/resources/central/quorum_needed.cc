@@ -32,4 +32,12 @@ std::string why_no_quorum(const Context& context, const ResourceId& id) {
   return "";
 }
 
+bool databases_end(const Context& context) {
+  return context.placement.centrals.empty() && context.desired.safety.allow_last_central_removal;
+}
+
+bool is_part_of_teardown(const Context& context, const Change& change) {
+  return change.verb == Verb::remove && change.host != kCluster && databases_end(context);
+}
+
 }  // namespace kiln::resources

@@ -2,6 +2,7 @@
 
 #include "model/step_role.h"
 #include "resources/central/central.h"
+#include "resources/central/quorum_needed.h"
 #include "resources/provider/provider.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
@@ -86,7 +87,7 @@ class UnwantedDatabase : public Resource {
       return hindered(survivors_.empty() ? Reason::last_central : Reason::not_possible,
                       host() + " cannot leave " + name + ": " + why_not_);
     // It cannot be started to leave, and once its file is gone nothing here tells of its server.
-    if (!file->refused.empty() && members_.servers.contains(file->local_address)) {
+    if (!survivors_.empty() && !file->refused.empty() && members_.servers.contains(file->local_address)) {
       KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, file->local_address, quorum_));
       steps.push_back(std::move(kick));
     }
@@ -273,6 +274,8 @@ void make_dead_members(const Context& context, Resources& resources) {
     for (const auto& [database, members] : context.memberships) {
       if (!members.servers.contains(ssl_address(node->address, raft_port(database)))) continue;
       if (node->state != "dead" && !lost_its_file(context, *node, database)) continue;
+      // An interrupted teardown archived this file. The other members stop too, so none could remove it.
+      if (node->state != "dead" && databases_end(context)) continue;
       resources.push_back(std::make_unique<DeadMember>(context, *node, database, members, before));
       before = resources.back()->id();
     }
