@@ -22,6 +22,10 @@ left() {
     grep -vE "^/etc/(openvswitch|default|init.d|rc.\.d|ovn|logrotate.d|ld.so|alternatives|apparmor|systemd/system/(multi-user.target.wants|ovs|openvs)|cron|kernel|modprobe|ssl|perl|python|.*\.dpkg)|^/run/netns$|cache$"' || true
 }
 
+assert_nothing_left() { # NODE
+  [ -z "$(left "$1")" ] || [ "$(left "$1")" = /etc/kiln-theirs ] || { left "$1"; false; }
+}
+
 @test "without a name, or with another, nothing is done" {
   run -4 kiln destroy "$file"
   [[ $output == *"use --name"*"nothing was changed"* ]]
@@ -55,7 +59,7 @@ left() {
   ls backups/lab-*/OVN_Northbound.db backups/lab-*/OVN_Southbound.db
   [[ $(kiln history -n 1 "$file") == *" destroy "*"$(id -un)@$(hostname)"* ]]
   for node in n1 n2; do
-    [ -z "$(left "$node")" ] || [ "$(left "$node")" = /etc/kiln-theirs ] || { left "$node"; false; }
+    assert_nothing_left "$node"
     [ "$(on "$node" sh -c 'ip -br link | awk "{ print \$1 }" | grep -v their')" = "$(on "$node" awk '{ print $1 }' /root/links)" ]
     for unit in ovn-central ovn-host ovn-northd ovn-controller ovn-ovsdb-server-nb ovs-vswitchd ovsdb-server; do
       run ! on "$node" systemctl is-active "$unit"
@@ -83,7 +87,7 @@ left() {
     ovn-appctl -t "/run/ovn/ovn${db%:*}_db.ctl" cluster/status "${db#*:}" | grep -q "^Leader: unknown" || exit; done'
   run -0 kiln destroy "$file" --name lab
   for node in n1 n2; do
-    [ -z "$(left "$node")" ] || [ "$(left "$node")" = /etc/kiln-theirs ] || { left "$node"; false; }
+    assert_nothing_left "$node"
     for unit in ovn-northd ovn-controller ovn-ovsdb-server-nb ovn-ovsdb-server-sb ovs-vswitchd; do
       run ! on "$node" systemctl is-active "$unit"
     done

@@ -273,9 +273,9 @@ void make_dead_members(const Context& context, Resources& resources) {
   for (const NodeSpec* node : nodes)
     for (const auto& [database, members] : context.memberships) {
       if (!members.servers.contains(ssl_address(node->address, raft_port(database)))) continue;
-      if (node->state != "dead" && !lost_its_file(context, *node, database)) continue;
-      // An interrupted teardown archived this file. The other members stop too, so none could remove it.
-      if (node->state != "dead" && databases_end(context)) continue;
+      // In a teardown the other members stop too, so none could remove a member whose file is gone.
+      const bool lost = lost_its_file(context, *node, database) && !databases_end(context);
+      if (node->state != "dead" && !lost) continue;
       resources.push_back(std::make_unique<DeadMember>(context, *node, database, members, before));
       before = resources.back()->id();
     }

@@ -1,5 +1,6 @@
 #include "resources/ovs/unwanted_chassis.h"
 
+#include "resources/central/quorum_needed.h"
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
@@ -215,8 +216,7 @@ std::vector<Probe> marks_of_chassis(const HostName& host) {
 
 void make_unwanted_chassis(const Context& context, Resources& resources) {
   const bool ours = !context.desired.has_external_databases();
-  const bool none =
-      ours && context.placement.centrals.empty() && context.desired.safety.allow_last_central_removal;
+  const bool none = ours && databases_end(context);
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     const bool made =
         context.facts.seen<FileSeen>(node->name, FileLook{controller_environment_path()}) != nullptr;
