@@ -78,7 +78,15 @@ assert_nothing_left() { # NODE
   assert_converged
 }
 
+@test "destroy names the database that it could not back up" {
+  for node in n1 n2; do on "$node" systemctl stop ovn-ovsdb-server-nb; done
+  run -0 kiln destroy "$file" --name lab
+  shows 'no backup of OVN_Northbound*only OVN_Southbound is backed up, in backups/lab-'
+  for node in n1 n2; do assert_nothing_left "$node"; done
+}
+
 @test "destroy finishes when the databases have lost their quorum" {
+  run -0 apply
   on n1 systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb
   for db in nb sb; do # what an interrupted destroy has already removed
     on n1 rm "/etc/kiln/ovn-$db.env" "/etc/systemd/system/ovn-ovsdb-server-$db.service.d/50-kiln.conf" "/var/lib/ovn/ovn${db}_db.db"

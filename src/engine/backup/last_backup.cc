@@ -67,8 +67,12 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
   const Result<Backup> backup =
       take_backup(desired, session.seams(), session.limits(), session.files(), under, of);
   if (!backup) return Refusal{Ending::failed, "the backup failed: " + backup.error().text()};
-  observer.tell("the databases are backed up in " + backup->folder +
-                "; `kiln restore` can restore them from there");
+  if (of.databases.size() < wanted.size())
+    observer.tell("only " + std::string(schema_name(of.databases.front())) + " is backed up, in " +
+                  backup->folder);
+  else
+    observer.tell("the databases are backed up in " + backup->folder +
+                  "; `kiln restore` can restore them from there");
   for (const std::string& text :
        dropped_by_schemas(plan, *backup, session.seams(), session.limits(), session.files()))
     observer.tell(text);
