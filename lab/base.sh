@@ -10,6 +10,11 @@
 cache=${KILN_LAB_CACHE:-/var/cache/kiln-lab}
 [[ $cache == /* ]] || cache=$PWD/$cache
 
+# The lab's `sid` always has this OVN release. The archive is Debian on a day when unstable had it.
+sid_ovn=26.03
+debian_archive=${KILN_DEBIAN_ARCHIVE:-http://snapshot.debian.org/archive/debian/20261030T120000Z}
+debian_keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+
 host_packages="apt systemd systemd-sysv dbus openssh-server iproute2 iputils-ping procps sudo"
 
 # What kiln works with; a bare host has to install it.
@@ -40,8 +45,7 @@ base_build_alone() (
   rm -rf --one-file-system "$new"
   mkdir -p "$new/root"
   trap 'rm -rf --one-file-system "$new"' EXIT
-  mirror=$(debian_mirror)
-  [ "$release" != noble ] || mirror=$(ubuntu_mirror "$mirror")
+  mirror=$(mirror_for "$release") || exit
   if ! base_debootstrap "$release" "$bare" "$mirror" "$new" > "$base.log" 2>&1; then
     tail -n 15 "$base.log" >&2
     die "mmdebstrap could not build $release from $mirror; see $base.log (\`lab/lab apart\` cannot reach a mirror: run \`lab/lab base\` outside it)"
@@ -162,22 +166,76 @@ base_index() (
   chmod -R a+rX .
 )
 
-# The Debian mirror this machine itself installs from: of all apt sources, in either format, the
-# first enabled one that serves the release the machine runs.
-debian_mirror() {
-  local uri
-  uri=$(
-    shopt -s nullglob
-    # shellcheck disable=SC1091
-    . /etc/os-release
-    sources_of "${VERSION_CODENAME:-sid}" /etc/apt/sources.list.d/*.sources /etc/apt/sources.list.d/*.list \
-      /etc/apt/sources.list | sed -n 1p
-  )
-  [ -n "$uri" ] || die "no Debian mirror in /etc/apt/sources.list*: add the one this machine installs from"
-  case $uri in
-    mirror+file:*) uri=$(sed -n '/^[a-z]/{s/[[:space:]].*//;p;q}' "/${uri#mirror+file:*/}") ;;
+# Prints the URI from which the packages of a release are downloaded.
+mirror_for() { # RELEASE
+  local mirror
+  # shellcheck disable=SC1091
+  mirror=$(. /etc/os-release && debian_mirror "${VERSION_CODENAME:-sid}" /etc/apt) || return
+  case $1 in
+    noble) ubuntu_mirror "$mirror" ;;
+    sid) sid_mirror "$mirror" ;;
+    *) echo "$mirror" ;;
   esac
-  echo "${uri%/}"
+}
+
+# Prints the first apt source that offers SUITE with `Origin: Debian`. Other vendors use Debian's suite names too.
+debian_mirror() ( # SUITE APT-DIRECTORY
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  while read -r uri; do
+    case $uri in
+      mirror+file:*) uri=$(sed -n '/^[a-z]/{s/[[:space:]].*//;p;q}' "/${uri#mirror+file:*/}") ;;
+    esac
+    rm -f "$work/InRelease"
+    /usr/lib/apt/apt-helper download-file "${uri%/}/dists/$1/InRelease" "$work/InRelease" < /dev/null &> /dev/null || continue
+    if grep -qx 'Origin: Debian' "$work/InRelease"; then
+      echo "${uri%/}"
+      exit
+    fi
+  done < <(sources_of "$1" "$2"/sources.list.d/*.{sources,list} "$2/sources.list")
+  die "no source in $2/sources.list* is a reachable Debian mirror (\`lab/lab apart\` cannot reach a mirror: run \`lab/lab base\` outside it)"
+)
+
+# Prints MIRROR while its sid has the lab's OVN release, and otherwise the archive, which is slower.
+sid_mirror() { # MIRROR
+  local uri version
+  for uri in "$1" "$debian_archive"; do
+    if ! version=$(ovn_version_in "$uri" sid); then
+      say "cannot read sid from $uri"
+    elif [[ ${version#*:} == "$sid_ovn".* ]]; then
+      echo "$uri"
+      return
+    else
+      say "sid on $uri has ${version:-no OVN}"
+    fi
+  done
+  die "no source has OVN $sid_ovn: set KILN_DEBIAN_ARCHIVE to a copy of Debian whose sid has it"
+}
+
+# Prints nothing if the suite has no OVN, and fails if its index cannot be read.
+ovn_version_in() ( # MIRROR SUITE
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  chmod 755 "$work"
+  private_apt "$work" "$1" "$2" /dev/null
+  apt-get -qq -c "$work/apt.conf" update --error-on=any >&2 || exit
+  { apt-cache -c "$work/apt.conf" show --no-all-versions ovn-central 2> /dev/null || true; } | sed -n 's/^Version: //p'
+)
+
+# Writes DIRECTORY/apt.conf, with which apt sees only one suite and keeps its files in DIRECTORY.
+private_apt() { # DIRECTORY MIRROR SUITE DPKG-STATUS
+  mkdir -p "$1"/{state/lists/partial,cache/archives/partial}
+  echo "deb [signed-by=$debian_keyring] $2 $3 main" > "$1/sources.list"
+  cat > "$1/apt.conf" <<EOF
+#clear APT::Update;
+#clear APT::Default-Release;
+Dir::State "$1/state";
+Dir::State::status "$4";
+Dir::Cache "$1/cache";
+Dir::Etc { sourcelist "$1/sources.list"; sourceparts "-"; preferences "-"; preferencesparts "-"; };
+Acquire::Languages "none";
+Acquire::Check-Valid-Until "false";
+EOF
 }
 
 # Ubuntu's packages, where Debian's come from: many mirrors have both.

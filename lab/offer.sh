@@ -22,11 +22,10 @@ offer_build() ( # FROM TO
   say "downloading ${packages[*]} from $suite for $1 hosts (once)"
   rm -rf "$new"
   trap 'rm -rf "$new"' EXIT
-  mkdir -p "$new"/{repo,state/lists/partial,cache/archives/partial}
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) $suite main" > "$new/sources.list"
-  apt=(apt-get -q -y -o Dir::State="$new/state" -o Dir::State::status="$(base_path "$1" '')/root/var/lib/dpkg/status"
-    -o Dir::Cache="$new/cache" -o Dir::Etc::sourcelist="$new/sources.list" -o Dir::Etc::sourceparts=-
-    -o Acquire::Languages=none -o Acquire::Check-Valid-Until=false)
+  mkdir -p "$new/repo"
+  mirror=$(mirror_for "$suite") || exit
+  private_apt "$new" "$mirror" "$suite" "$(base_path "$1" '')/root/var/lib/dpkg/status"
+  apt=(apt-get -q -y -c "$new/apt.conf")
   # `update` succeeds where it has reached nobody.
   if ! { "${apt[@]}" update && "${apt[@]}" --no-install-recommends --download-only install "${packages[@]}" &&
     compgen -G "$new/cache/archives/*.deb"; } > "$offer.log" 2>&1; then

@@ -2,11 +2,20 @@
 
 bats_require_minimum_version 1.5.0
 
+load ../support/apt_repositories
+
+setup_file() { create_archive_key; }
+teardown_file() { stop_key_agent; }
+
 setup() {
   here=$BATS_TEST_DIRNAME/../../lab
+  # shellcheck source=../../lab/state.sh
+  . "$here/state.sh"
   # shellcheck source=../../lab/base.sh
   . "$here/base.sh"
   cd "$BATS_TEST_TMPDIR" || return
+  isolate_apt
+  debian_keyring=${keyring:?} debian_archive=file:$PWD/archive
 }
 
 @test "deb822: comments, third parties, disabled and source-only stanzas are passed over" {
@@ -48,4 +57,30 @@ EOF
 
 @test "a file that is not there offers nothing" {
   [ -z "$(sources_of bookworm none.list none.sources)" ]
+}
+
+@test "the mirror is the first reachable source whose origin is Debian" {
+  repository ceph ceph.com bookworm
+  add_source broken bookworm
+  add_source ceph bookworm
+  run -69 debian_mirror bookworm apt
+  repository debian Debian bookworm
+  add_source debian bookworm
+  [ "$(debian_mirror bookworm apt)" = "file:$PWD/debian" ]
+}
+
+@test "sid comes from the archive once the mirror has another OVN release, or none" {
+  expired=yes repository archive Debian sid 26.03.1
+  repository debian Debian sid 26.03.2
+  [ "$(sid_mirror "file:$PWD/debian")" = "file:$PWD/debian" ]
+  for version in 26.09.0 ''; do
+    repository debian Debian sid "$version"
+    [ "$(sid_mirror "file:$PWD/debian")" = "file:$PWD/archive" ]
+  done
+}
+
+@test "another OVN release is never used for sid" {
+  repository debian Debian sid 26.09.0
+  run -69 sid_mirror "file:$PWD/debian"
+  [[ $output == *"has 26.09.0-1"*"cannot read sid from file:$PWD/archive"*"set KILN_DEBIAN_ARCHIVE"* ]]
 }

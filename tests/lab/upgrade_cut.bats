@@ -16,6 +16,7 @@ teardown_file() { lab_teardown; }
 setup() { the_file; }
 
 version() { on "$1" dpkg-query -W -f '${Version} ${Status}' ovn-central; }
+offered_version() { on "$1" sh -c 'dpkg-deb --field /srv/lab-offer/"$0"_*.deb Version' "$2"; }
 # as_before NODE: what a run has begun there and not ended holds nothing: its daemons run, and its workload is reached.
 as_before() {
   [ "$(on "$1" sh -c 'ls /run/systemd/system | grep -c "^ov.*service$"')" = 0 ]
@@ -54,7 +55,7 @@ TOML
   wait $!
   eventually 120 on n1 sh -c '! pgrep -x apt-get'
   run -4 apply --node n1
-  [ "$(version n1)" = "26.03.1-1 install ok installed" ]
+  [ "$(version n1)" = "$(offered_version n1 ovn-central) install ok installed" ]
   as_before n1
 }
 
@@ -66,7 +67,7 @@ TOML
   as_before n2
   on n2 umount /usr/share/ovn
   run -4 apply --node n2
-  [ "$(version n2)" = "26.03.1-1 install ok installed" ]
+  [ "$(version n2)" = "$(offered_version n2 ovn-central) install ok installed" ]
   as_before n2
 }
 
