@@ -15,14 +15,14 @@ SNAPSHOT = pathlib.Path(__file__).with_name("released_interface.txt")
 HEADER = "# What released versions of kiln offer to programs. Lines are only ever added or extended: see README.md.\n"
 
 
-def read_snapshot() -> Facts:
-    lines = [line.partition(" = ") for line in SNAPSHOT.read_text().splitlines() if not line.startswith("#")]
+def read_snapshot(path: pathlib.Path = SNAPSHOT) -> Facts:
+    lines = [line.partition(" = ") for line in path.read_text().splitlines() if not line.startswith("#")]
     return {name: set(words.split()) for name, _, words in lines}
 
 
-def write_snapshot(facts: Facts) -> None:
+def write_snapshot(facts: Facts, path: pathlib.Path = SNAPSHOT) -> None:
     lines = [f"{name} = {' '.join(sorted(words))}" if words else name for name, words in sorted(facts.items())]
-    SNAPSHOT.write_text(HEADER + "\n".join(lines) + "\n")
+    path.write_text(HEADER + "\n".join(lines) + "\n")
 
 
 def find_breaks(released: Facts, current: Facts) -> list[str]:

@@ -9,15 +9,12 @@ binary=$(realpath "$2")
 samples=$here/samples/$3
 mkdir "$4"
 work=$(realpath "$4")
-export KILN_CA_PASSPHRASE='passphrase of the sample CA'
+# shellcheck source=control.bash
+. "$here/control.bash"
+control_machine "$binary" "$work"
 
 lab() { "$here/../../lab/lab" "$@"; }
 on_node() { lab exec n1 -- "$@"; }
-
-# The binary sees itself on a machine `control` in /srv/site, so that the samples do not name the real machine.
-# shellcheck disable=SC2016
-as_control=(unshare --uts --mount sh -ec 'hostname control; mount --bind "$0" /srv; cd /srv/site; exec "$@"' "$work"
-  env -u CI -u XDG_STATE_HOME HOME=/srv/home "$binary")
 kiln() { "${as_control[@]}" "$@"; }
 
 # exits_with CODE COMMAND...
@@ -135,7 +132,7 @@ kill_under_guard() {
   git checkout --quiet kiln.toml
 }
 
-mkdir -p "$work"/{site,home,outputs,plans} "$samples"
+mkdir -p "$work"/{outputs,plans} "$samples"
 cd "$work/site"
 write_configuration
 deploy
@@ -146,9 +143,12 @@ if ! is_first_release; then
 fi
 kiln backup --json > ../outputs/backup.json
 cp -r backups/* "$samples/backup"
+rm -f "$samples/backup/.gitignore"
 if ! is_first_release; then
   mkdir "$samples/host"
   kill_under_guard
 fi
 cp "$tree/examples/everything.toml" "$samples"
+mkdir "$samples/examples"
+find "$tree/examples" -maxdepth 1 -name '*.toml' ! -name everything.toml -exec cp -t "$samples/examples" {} +
 cp -r kiln.toml networks pki ../plans/* ../home/.local/state/kiln/sample/journal.jsonl "$samples"

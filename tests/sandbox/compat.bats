@@ -1,0 +1,105 @@
+#!/usr/bin/env bats
+# The data that release c8faa6a0 stored without hosts still works, and so do its REST routes. See tests/compat/README.md.
+# shellcheck disable=SC2154 # sandbox.bash sets $file and $root
+
+load provider
+load ../compat/control
+
+samples=$root/tests/compat/samples/c8faa6a0
+
+# Starts a sandbox whose northbound database is a copy of the file.
+sample_database() { # FILE
+  existing_ovn
+  cp "$samples/$1" nb.db
+  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/remove-db OVN_Northbound
+  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/add-db "$PWD/nb.db"
+  ovn-nbctl --timeout 60 --wait=hv sync
+  sed "s|^remote = .*|remote = \"$OVN_NB_DB\"|" "$samples/external/kiln.toml" > "$file"
+}
+
+provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/external"; }
+
+@test "the marks and records in an external database are understood" {
+  sample_database external/OVN_Northbound.db
+  run -0 kiln plan --detailed-exitcode
+  run -0 kiln history
+  shows "apply*root@control"
+  sed -i '/^options = /d; s/^\[switches.web.ports.b\]/[switches.web.ports.a]\n&/' "$file"
+  run -0 apply
+  [[ $(ovn-nbctl lsp-get-addresses web-b) == *" 10.1.0.2" ]]
+  [[ $(ovn-nbctl lsp-get-addresses web-a) == *" 10.1.0.3" ]]
+  run -1 ovn-nbctl get NB_Global . options:mac_binding_removal_limit
+  [[ $(ovn-nbctl get NB_Global . external_ids:kiln.sample.lease) == *fence=2/* ]]
+  assert_converged
+}
+
+@test "the backup of an external database is restored" {
+  sample_database external/OVN_Northbound.db
+  ovn-nbctl ls-del web
+  run -0 kiln restore "$samples/external/backup" --db nb --name sample
+  assert_converged
+}
+
+@test "the provider accepts the tokens, shows the objects and serves every route" {
+  sample_database external/OVN_Northbound.db
+  # A server that is killed while it waits for its turn leaves this key.
+  sequence=$(ovn-nbctl --bare --columns=_uuid find DNS 'external_ids:kiln-owner="@api:sequence/1"')
+  ovn-nbctl set DNS "$sequence" 'external_ids:kiln-api-waiting="another-server 50"'
+  serve
+  provider_sample check-objects
+  provider_sample check-routes
+  run -1 ovn-nbctl get DNS "$sequence" external_ids:kiln-api-waiting
+}
+
+@test "the provider reads the deployed list of networks" {
+  sample_database marks/OVN_Northbound.db
+  serve --auth none --networks "$samples/marks/etc/kiln/provider/networks.json"
+  curl --silent --fail "$api/v2.0/networks" > networks.json
+  [ "$(field networks.0.name < networks.json)" = ls1 ]
+  [ "$(field networks.0.mtu < networks.json)" = 1400 ]
+}
+
+@test "saved plans with shorthands and with every kind of row are applied" {
+  own_directory
+  for plan in "$samples"/sandbox/*.plan; do
+    python3 -c 'import json, sys; print(*json.load(sys.stdin)["saved"]["sources"].values())' < "$plan" > "$file"
+    kiln sandbox up --ovn 25.03
+    run -0 kiln apply --sandbox "$plan"
+    run -0 kiln plan --sandbox --detailed-exitcode
+    kiln sandbox down
+  done
+}
+
+@test "a saved plan is refused if its steps or its configuration were edited" {
+  existing_ovn
+  sed 's/"title":"/&just /' "$samples/sandbox/1-shorthands.plan" > edited.plan
+  run -5 kiln apply --sandbox edited.plan
+  shows "the plan file was edited"
+  sed 's/tcp = 5432/tcp = 22/' "$samples/sandbox/1-shorthands.plan" > edited.plan
+  run -5 kiln apply --sandbox edited.plan
+  [ -z "$(ports)" ]
+}
+
+@test "a running sandbox is found and stopped" {
+  existing_ovn
+  env -C "$OVN_RUNDIR" xargs ls < "$samples/sandbox/files"
+  group=$(ps -o pgid= -p "$(< "$OVN_RUNDIR/ovn-northd.pid")")
+  sed "s/^group=.*/group=$((group))/; s/^pid-namespace=.*/pid-namespace=$(readlink /proc/self/ns/pid)/" \
+    "$samples/sandbox/manifest" > "$OVN_RUNDIR/manifest"
+  run -0 kiln sandbox env
+  shows "/srv/home/.cache/kiln/ovn/25.03.0/bin"
+  run -0 kiln sandbox status
+  shows 25.03.0
+  run -0 kiln sandbox down
+  run -1 pgrep -f "$OVN_RUNDIR"
+}
+
+@test "a fetched release is used without another download" {
+  own_directory
+  top=cache/kiln/ovn/25.03.0
+  while read -r name; do install -D "$samples/fetched/ovn-northd" "$top/$name"; done < "$samples/fetched/files"
+  cp "$samples/fetched/format" "$top"
+  printf '#!/bin/sh\necho ovn-northd 25.03.0\n' > "$top/loader/ovn-northd" # the sample has no binaries
+  XDG_CACHE_HOME=$PWD/cache KILN_DEBIAN_MIRROR=file:$PWD/none run -0 kiln sandbox fetch --ovn 25.03
+  shows 25.03.0
+}
