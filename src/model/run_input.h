@@ -58,6 +58,7 @@ struct History {
 struct PlanningState {
   std::string fresh_id;           ///< the UUID for a deployment that has none, or ""
   std::set<std::string> staying;  ///< nodes whose database members leave in no step of the plan
+  std::map<ResourceId, std::string> workload_units;  ///< the unit files that a saved plan writes
 };
 
 /// A configuration as one run applies it. Code that needs only the configuration takes a Desired.

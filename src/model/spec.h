@@ -111,8 +111,12 @@ struct SafetySpec {
   std::optional<int> max_delete;  ///< resources that one apply may delete; unset: the larger of 3 and 10 %
   bool allow_last_central_removal = false;
   std::string left_databases =
-      "keep";  ///< "keep" on their node, or "pull" a backup to kiln's machine as well
+      "keep";           ///< "keep" on their node, or "pull" a backup to kiln's machine as well
+  bool strict = false;  ///< settings that OVN would ignore are errors instead of warnings
   Places places;
+
+  /// The severity of a finding about a setting that an earlier release accepted.
+  Severity severity_of_doubts() const { return strict ? Severity::error : Severity::warning; }
 };
 
 /// How the nodes come to another release of OVN.
@@ -309,6 +313,7 @@ struct WorkloadSpec {
   bool dhcp = false;                             ///< a DHCP client gets the addresses; kiln assigns none
   std::string iface_id = {};                     ///< the name of a port that is not in the configuration
   std::string mac = {};                          ///< only with `iface_id`
+  bool has_default_ips = false;                  ///< `ip` is not set, so the addresses are those of its port
   Places places;
 
   std::vector<std::string> ips() const;
@@ -417,6 +422,11 @@ struct Desired {
   /// The commit that they are of, and "-dirty" where they differ from it; "" outside git.
   std::string revision;
   TextMap digests;  ///< SHA-256 of `files`, by path
+  /// SHA-256 of the tables that configure chassis. Comments, order and logical networks do not affect it.
+  std::string chassis_digest;
+  /// If there are any, the logical networks, workloads and checks were not loaded. They are then unknown, not
+  /// absent, and no plan changes them.
+  std::vector<Diag> network_errors;
 
   Mode mode() const;
   /// True if someone else runs the databases.
