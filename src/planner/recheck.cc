@@ -371,6 +371,11 @@ void judge_commit(const Plan& plan, const Desired& desired, const Facts& facts, 
 /// What planning has found and the plan rests on: the uuid that it draws for the deployment, and who stays.
 RunInput as_planned(RunInput desired, const Plan& plan) {
   desired.planning.staying = staying(plan);
+  for (const Step& step : plan.steps)
+    for (const Action& action : step.actions)
+      if (const auto* write = std::get_if<WriteFile>(&action);
+          write && !step.resources.empty() && step.resources.front().kind == kWorkloadKind)
+        desired.planning.workload_units[step.resources.front()] = write->content;
   for (const Change& change : plan.changes)
     for (const AttributeChange& attribute : change.attributes)
       if (const auto* id = attribute.to ? std::get_if<std::string>(&*attribute.to) : nullptr;

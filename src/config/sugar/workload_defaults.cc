@@ -109,8 +109,8 @@ void complete_workloads(Desired& desired) {
     SwitchNetworks& networks = by_switch.at(on->name);
     if (!workload.places.has("mtu"))
       workload.mtu = std::get<std::optional<int>>(on->at("mtu")).value_or(workload.mtu);
-    if (!workload.places.has("ip") && workload.ip.empty())
-      workload.set_ips(default_ips(desired, *port, workload.mtu, networks));
+    workload.has_default_ips = !workload.places.has("ip") && workload.ip.empty();
+    if (workload.has_default_ips) workload.set_ips(default_ips(desired, *port, workload.mtu, networks));
     workload.gateway = find_gateway(workload.ip, networks.routers);
     workload.other_gateways.clear();
     for (const std::string& ip : workload.other_ips)

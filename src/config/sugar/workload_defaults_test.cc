@@ -52,6 +52,13 @@ TEST(WorkloadDefaults, a_switch_without_a_router_gives_its_gateway) {
   EXPECT_EQ(completed(on + "\"10.0.1.5\"\n" + kPort + kWorkload), "10.0.1.5/24; ; 1400");
 }
 
+TEST(WorkloadDefaults, default_addresses_are_marked) {
+  for (const std::string ip : {"", "ip = '10.0.1.5/25'"}) {
+    const Loaded loaded = load_tables(std::string(kNode) + kRouter + kPort + kWorkload + ip);
+    EXPECT_EQ(loaded.desired.value_or(Desired{}).workloads.at("vm").has_default_ips, ip.empty());
+  }
+}
+
 TEST(WorkloadDefaults, written_keys_win) {
   const std::string routed = std::string(kRouter) + kPort + kWorkload;
   EXPECT_EQ(completed(routed + "ip = \"fd00:1::5/64\"\n"), "fd00:1::5/64; fd00:1::1; 1400");

@@ -77,6 +77,11 @@ class Workload : public Resource {
         adopts_(context.desired.cluster.adopt),
         switch_stopped_(is_switch_stopped(context, spec.node)),
         elsewhere_(std::move(elsewhere)) {
+    const std::map<ResourceId, std::string>& saved = context.input.planning.workload_units;
+    if (saved.contains(id()))
+      unit_.keep_defaults_of(saved.at(id()));
+    else if (const FileSeen* file = unit_file(context.facts))
+      unit_.keep_defaults_of(file->content);
     if (port) move_ = PortMove(context, spec, *port, only_holder(spec.name, port_, elsewhere_));
     if (const LeftWorkload* previous = std::exchange(elsewhere_.same_interface, nullptr)) {
       inherits_interface_ = true;
@@ -250,9 +255,8 @@ class Workload : public Resource {
   std::optional<std::string> add_unit_seen(const Facts& facts, State& state) const {
     if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()})) state[unit()] = seen->active_state;
     if (auto why = add_enabled_seen(facts, host(), unit(), state)) return why;
-    const FileSeen* file = unit_file(facts);
     if (settings_seen(facts).dhcp) state["dhcp"] = true;
-    return add_unit_file_seen(facts, host(), unit(), unit_.accepted_text(file ? file->content : ""), state);
+    return add_unit_file_seen(facts, host(), unit(), unit_.text(), state);
   }
 
   void add_interface(const Facts& facts, State& state) const {
@@ -275,7 +279,8 @@ class Workload : public Resource {
     state["mtu"] = std::int64_t{link->mtu};
     const auto* seen_host = facts.seen<HostSeen>(host(), HostLook{});
     const LinkSeen* outer = seen_host ? seen_host->find_link(spec().link()) : nullptr;
-    if (outer && link->mtu == spec().mtu && outer->mtu != spec().mtu && outer->mtu != outer_mtu(spec()))
+    if (outer && unit_.sets_outer_mtu && link->mtu == spec().mtu && outer->mtu != spec().mtu &&
+        outer->mtu != outer_mtu(spec()))
       state["mtu"] = std::to_string(outer->mtu) + " on " + outer->name;
     // If the host has an internal port too, Open vSwitch has recreated it and the namespace's is stale.
     const bool is_connected = spec().is_internal() ? !outer : outer && outer->up;

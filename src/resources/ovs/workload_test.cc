@@ -379,5 +379,39 @@ TEST(Workload, with_jumbo_frames_sets_and_compares_both_ends_of_its_link) {
   EXPECT_EQ(bench.verdict(kId), "as wanted");
 }
 
+TEST(Workload, an_existing_namespace_is_not_recreated_for_default_addresses) {
+  Bench bench = as_wanted();
+  WorkloadSpec& workload = bench.desired.workloads["vm1"];
+  workload.ip.clear();
+  bench.put_files(kId);
+  workload.ip = "172.16.255.11/24";
+  workload.gateway = "172.16.255.1";
+  workload.has_default_ips = true;
+  EXPECT_EQ(bench.verdict(kId), "as wanted") << "with the address added by hand";
+  bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:0b", 1400, {}));
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+  workload.has_default_ips = false;
+  EXPECT_TRUE(bench.steps(kId).contains("restart kiln-workload-vm1.service"));
+}
+
+TEST(Workload, default_addresses_that_were_assigned_stay_and_follow_the_port) {
+  Bench bench = as_wanted();
+  bench.desired.workloads["vm1"].has_default_ips = true;
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+  bench.desired.workloads["vm1"].ip = "172.16.255.12/24";
+  EXPECT_TRUE(bench.written(kId, kUnitFile.path).contains("address replace 172.16.255.12/24"));
+}
+
+TEST(Workload, a_released_unit_with_jumbo_frames_is_not_restarted) {
+  Bench bench = as_wanted();
+  bench.desired.workloads["vm1"].mtu = 8000;
+  std::string released = bench.written(kId, kUnitFile.path);
+  const std::string outer = "w-vm1 mtu 8000";
+  released.replace(released.find(outer), outer.size(), "w-vm1");
+  bench.see("n1", kUnitFile, file(released));
+  bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:0b", 8000, {"172.16.255.11/24"}));
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+}
+
 }  // namespace
 }  // namespace kiln::resources::workload_test

@@ -45,10 +45,10 @@ Commands fetch_internal_port(const WorkloadSpec& spec, const std::string& mac) {
 }
 
 /// The addresses, and one default route for each IP version.
-void add_addresses(const WorkloadSpec& spec, Commands& commands) {
+void add_addresses(const WorkloadSpec& spec, bool skips_dad, Commands& commands) {
   for (const std::string& ip : spec.ips())
     commands.push_back(ip_inside(spec) + "address replace " + ip + " dev " + inner_link(spec) +
-                       std::string(ip.contains(':') ? kNoDad : ""));
+                       std::string(skips_dad && ip.contains(':') ? kNoDad : ""));
   std::vector<std::string> gateways = spec.other_gateways;
   gateways.insert(gateways.begin(), spec.gateway);
   std::set<bool> versions;
@@ -67,7 +67,7 @@ Commands setup_commands(const WorkloadUnit& unit) {
   commands.push_back(ip_inside(spec) + "link set dev lo up");
   commands.push_back(ip_inside(spec) + "link set dev " + inner_link(spec) + " mtu " +
                      std::to_string(spec.mtu) + " up");
-  if (!spec.dhcp) add_addresses(spec, commands);
+  if (!spec.dhcp) add_addresses(spec, unit.skips_dad, commands);
   // The userspace datapath reads raw frames: a checksum left to hardware would never be filled in, and TCP
   // would hang while ping works.
   if (unit.userspace)
@@ -75,7 +75,9 @@ Commands setup_commands(const WorkloadUnit& unit) {
                        ("netns exec " + spec.name + " /usr/sbin/ethtool -K " + inner_link(spec) + " tx off"));
   if (!spec.is_internal())
     commands.push_back(kIpCommand + ("link set dev " + spec.link()) +
-                       (outer_mtu(spec) == kDefaultVethMtu ? "" : " mtu " + std::to_string(outer_mtu(spec))) +
+                       (!unit.sets_outer_mtu || outer_mtu(spec) == kDefaultVethMtu
+                            ? ""
+                            : " mtu " + std::to_string(outer_mtu(spec))) +
                        " up");
   return commands;
 }
@@ -139,12 +141,17 @@ std::string WorkloadUnit::text() const {
   return lines + "\n[Install]\nWantedBy=" + (spec.is_internal() ? kSwitchUnit : "multi-user.target") + '\n';
 }
 
-std::string WorkloadUnit::accepted_text(const std::string& on_host) const {
-  const std::string current = text();
-  std::string with_dad = current;
-  if (const std::size_t at = with_dad.find(std::string(kNoDad) + '\n'); at != std::string::npos)
-    with_dad.erase(at, kNoDad.size());
-  return on_host == with_dad ? with_dad : current;
+void WorkloadUnit::keep_defaults_of(const std::string& existing) {
+  const UnitSettings settings = read_workload_unit(existing);
+  if (settings.mac.empty() || settings.dhcp || spec.dhcp) return;
+  if (spec.has_default_ips && settings.ips.empty()) {
+    spec.set_ips({});
+    spec.gateway.clear();
+    spec.other_gateways.clear();
+  }
+  WorkloadUnit earlier = *this;
+  earlier.skips_dad = earlier.sets_outer_mtu = false;
+  if (existing != text() && existing == earlier.text()) *this = earlier;
 }
 
 UnitSettings read_workload_unit(const std::string& text) {

@@ -20,13 +20,17 @@ int outer_mtu(const WorkloadSpec& workload);
 struct WorkloadUnit {
   WorkloadSpec spec;
   std::string mac;
-  std::string header;      ///< file_header()
-  bool userspace = false;  ///< the integration bridge uses the userspace datapath
+  std::string header;          ///< file_header()
+  bool userspace = false;      ///< the integration bridge uses the userspace datapath
+  bool skips_dad = true;       ///< false in earlier units, whose IPv6 address waits for duplicate detection
+  bool sets_outer_mtu = true;  ///< false in earlier units, which leave the host's end of the veth at 1500
 
   /// Names, MAC and addresses hold nothing that systemd, sh(1) or ip(8) would interpret: config/ checks them.
   std::string text() const;
-  /// The same, unless `on_host` is an earlier form of that text, which is not worth a restart.
-  std::string accepted_text(const std::string& on_host) const;
+  /// Keeps the defaults that the `existing` unit was written with, because a new text recreates the
+  /// namespace. A namespace without addresses gets none from its port, and an earlier form of the same text
+  /// is kept.
+  void keep_defaults_of(const std::string& existing);
 };
 
 /// What the text of such a unit configures.
