@@ -59,6 +59,10 @@ std::map<HostName, std::int64_t> asns_of(const Desired& desired, const Facts& fa
 std::string bgp_configuration(const std::string& cluster, const NodeSpec& node, std::int64_t asn,
                               const std::string& version);
 
+/// `text` without the line that turns off the helper mode of graceful restart, if kiln last loaded a
+/// configuration without such a line and `graceful-restart` is not set. Adding the line resets the sessions.
+std::string keep_helper_mode(std::string text, const BgpSpec& bgp, const std::string& last_loaded);
+
 /// The other way: what such a text tells of `node.bgp`, whose daemon and interfaces are known.
 void read_bgp_configuration(const std::string& text, NodeSpec& node);
 

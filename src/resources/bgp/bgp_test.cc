@@ -57,6 +57,20 @@ TEST(Bgp, graceful_restart_is_read_back_as_off_by_default) {
   }
 }
 
+TEST(Bgp, a_released_configuration_keeps_its_helper_mode_until_the_key_is_set) {
+  for (const char* daemon : kBgpDaemons) {
+    NodeSpec node = speaker(daemon);
+    const std::string text = bgp_configuration("edge", node, 65001, "10.3");
+    std::string released = text;
+    const std::size_t line = text.rfind('\n', text.find(" graceful"));
+    released.erase(line, text.find('\n', line + 1) - line);
+    EXPECT_EQ(keep_helper_mode(text, node.bgp, released), released);
+    EXPECT_EQ(keep_helper_mode(text, node.bgp, text), text);
+    node.bgp.places.keys["graceful-restart"].line = 1;
+    EXPECT_EQ(keep_helper_mode(text, node.bgp, released), text);
+  }
+}
+
 TEST(Bgp, names_of_links_fit_the_kernel) {
   for (const BgpLink& link : bgp_links("edge", speaker("bird")))
     for (const std::string& name : {link.bridge, link.veth, link.veth_peer})

@@ -12,6 +12,9 @@
 namespace kiln::resources {
 namespace {
 
+constexpr const char* kBirdNoHelper = "  graceful restart off;\n";
+constexpr const char* kFrrNoHelper = " bgp graceful-restart-disable\n";
+
 struct AddressFamily {
   int number;
   const char* everything;
@@ -72,7 +75,7 @@ std::string bird_text(const NodeSpec& node, const std::vector<BgpLink>& links, s
   if (bgp.ttl_security) text += "  ttl security on;\n";
   if (bgp.bfd) text += "  bfd on;\n";
   // By default both daemons act as helpers, and keep the routes of a lost peer for its restart time (120 s).
-  text += bgp.graceful_restart ? "  graceful restart on;\n" : "  graceful restart off;\n";
+  text += bgp.graceful_restart ? "  graceful restart on;\n" : kBirdNoHelper;
   for (const AddressFamily& family : kAddressFamilies)
     text += fmt::format(
         "  ipv{0} {{ {1}import filter import{0}; export filter export{0}; import limit {2} action disable; "
@@ -112,7 +115,7 @@ std::string frr_text(const NodeSpec& node, const std::vector<BgpLink>& links, st
   text += "route-map own permit 10\n set origin igp\n set metric 0\nexit\n";
   text += fmt::format("router bgp {} vrf {}\n bgp router-id {}\n bgp bestpath as-path multipath-relax\n", asn,
                       kVrf, router_id(node));
-  text += bgp.graceful_restart ? " bgp graceful-restart\n" : " bgp graceful-restart-disable\n";
+  text += bgp.graceful_restart ? " bgp graceful-restart\n" : kFrrNoHelper;
   std::vector<std::string> of_all{"peer-group", "remote-as external", "capability extended-nexthop",
                                   "timers connect 2",
                                   fmt::format("timers {} {}", bgp.hold_time_s / 3, bgp.hold_time_s)};
@@ -166,6 +169,14 @@ void read_configured(const std::string& line, const std::vector<BgpLink>& links,
 }
 
 }  // namespace
+
+std::string keep_helper_mode(std::string text, const BgpSpec& bgp, const std::string& last_loaded) {
+  if (bgp.places.has("graceful-restart") || last_loaded.empty() || last_loaded.contains(" graceful"))
+    return text;
+  const std::string_view line = bgp.daemon == "frr" ? kFrrNoHelper : kBirdNoHelper;
+  if (const std::size_t at = text.find(line); at != std::string::npos) text.erase(at, line.size());
+  return text;
+}
 
 void read_bgp_configuration(const std::string& text, NodeSpec& node) {
   const std::vector<BgpLink> links = bgp_links("", node);

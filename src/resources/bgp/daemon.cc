@@ -42,12 +42,15 @@ class BgpDaemon : public Resource {
     const auto* package = context.facts.seen<PackageSeen>(host(), package_);
     text_ = bgp_configuration(context.desired.cluster.name, node, asn,
                               package ? upstream_version(package->version) : "");
+    if (const auto* last = context.facts.seen<FileSeen>(host(), last_bgp_configuration(daemon_)))
+      text_ = keep_helper_mode(std::move(text_), node.bgp, last->content);
   }
 
   std::vector<Probe> probes() const override {
     std::vector<Probe> probes{{host(), BgpLook{daemon_}},
                               {host(), UnitLook{unit_}},
                               {host(), package_},
+                              {host(), last_bgp_configuration(daemon_)},
                               {host(), bgp_daemon_mark(daemon_)}};
     if (!password_.empty()) probes.push_back({kController, SecretLook{password_}});
     return probes;
