@@ -68,7 +68,7 @@ struct Arguments {
   std::size_t allow_delete = 0;  ///< so many deletions are meant
   std::string reason;            ///< why a lease is broken
   int lock_timeout_s = 0;        ///< how long another run is waited for
-  int host_timeout_s = 2;        ///< how long `history` waits for a central node
+  int host_timeout_s = 30;       ///< how long `history` waits for a central node
   render::DiagFormat diagnostics = render::DiagFormat::text;
   render::ColorChoice color = render::ColorChoice::automatic;
   std::string progress;  ///< "" where it is not said

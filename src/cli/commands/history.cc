@@ -64,7 +64,7 @@ void add_runs_of_others(const Desired& desired, const std::vector<engine::PastRu
       engine::read_global_keys_quickly(desired, session.seams().transport,
                                        std::chrono::seconds(arguments.host_timeout_s), arguments.parallelism);
   if (!keys && keys.error().code() == ErrorCode::timed_out) {
-    history.why_not_elsewhere = keys.error().text() + "; use --host-timeout 30s to wait longer";
+    history.why_not_elsewhere = keys.error().text() + "; use --host-timeout to wait longer";
     return;
   }
   if (!keys) {
@@ -133,8 +133,8 @@ CommandSpec history_command() {
           .takes_file = true,
           .options = {{"-n,--newest", "N", "show the newest N runs (default: 20)", nullptr, take_newest},
                       {"--local", "", "read only the local journal; contact no host", &Arguments::local},
-                      {"--host-timeout", "SPAN", "how long to wait for a central node (default: 2s)", nullptr,
-                       take_host_timeout},
+                      {"--host-timeout", "SPAN", "how long to wait for a central node (default: 30s)",
+                       nullptr, take_host_timeout},
                       kJson,
                       kJsonInto},
           .takes_run = true,
