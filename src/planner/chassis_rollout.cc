@@ -18,6 +18,7 @@
 #include "base/text.h"
 #include "model/silence.h"
 #include "planner/order.h"
+#include "planner/rolled_out.h"
 #include "resources/context.h"
 #include "resources/daemon_status.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -197,6 +198,8 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
   for (const auto& [host, changes] : risky)
     if (is_full || !is_rollout_canary(context, host))
       for (const ResourceId& id : changes) held.emplace(id, Hindrance(Reason::not_possible, why));
+  for (const Change& change : plan.changes)
+    if (held.contains(change.id) && restores_applied_values(change, plan, context)) held.erase(change.id);
   return held;
 }
 

@@ -18,7 +18,7 @@ struct Context;
 namespace kiln::planner {
 
 /// The risky changes of the plan that must be deferred, because a canary is unhealthy or too many chassis are
-/// unavailable.
+/// unavailable. A change that restores applied values is never deferred.
 std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const resources::Context& context);
 
 /// Puts the steps of the risky changes in order, and ends those of each chassis with a health check. It never

@@ -5,6 +5,7 @@
 #include "model/key_scope.h"
 #include "model/lease.h"
 #include "model/run_record.h"
+#include "planner/rolled_out.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::planner {
@@ -36,7 +37,7 @@ const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_
        {{"options", {"northd_internal_version"}},
         {"external_ids",
          {kLeaseKey, kFenceKey, kRunsKey, resources::kCommitKey, kWatcherKey, kAwaitedKey,
-          resources::kDeploymentKey, resources::kCommitPatchesKey}}}},
+          resources::kDeploymentKey, resources::kCommitPatchesKey, kRolledOutKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "fault/story.h"
+#include "model/run_record.h"
 #include "planner/planner.h"
 #include "resources/daemon_status.h"
 
@@ -203,6 +204,76 @@ TEST(ChassisRollout, CoversBridgesAndOptionsAndChecksEachChassis) {
   EXPECT_EQ(plan.steps.back().gates, (std::vector<Gate>{{"n2", ControllerConnected{}, Duration{90000}}}));
   EXPECT_THAT(lab.recheck(plan).stale, IsEmpty());
   EXPECT_THAT(run_again(lab), IsEmpty());
+}
+
+/// Three nodes whose canary, n3, is unreachable.
+class RepairWithoutCanary : public testing::Test {
+ protected:
+  RepairWithoutCanary() : lab_(deployment(3)) {
+    lab_.apply();
+    lab_.desired.rollout = rollout_of({"n3"}, 1);
+    lab_.desired.rollout.places.self.line = 1;
+    lab_.desired.chassis_digest = "now";
+    lab_.cluster.host("n3").reachable = false;
+  }
+  static ovsdb::Transaction set_id(const char* table, const std::string& key, const std::string& value) {
+    return {ovsdb::Mutate{table,
+                          {},
+                          {{"external_ids", "delete", ovsdb::Value(key)},
+                           {"external_ids", "insert", ovsdb::Value::string_map({{key, value}})}}}};
+  }
+  void drift(const char* key, const char* value) {
+    for (const char* host : {"n1", "n2"})
+      lab_.cluster.edit(Database::open_vswitch, set_id("Open_vSwitch", key, value), host);
+  }
+  void record(const char* key, const std::string& value) {
+    lab_.cluster.edit(Database::northbound, set_id("NB_Global", key, value));
+  }
+  static std::string run_line(const char* result, const char* commit = "") {
+    return RunRecord{"2026-11-21T07:25:55Z", "apply", "ann@laptop", "0.1.0", "4f1c2a9be07d", commit, result}
+               .text() +
+           '\n';
+  }
+  std::vector<HostName> repaired() {
+    std::vector<HostName> hosts;
+    const Plan plan = lab_.plan().plan;
+    for (const Change& change : plan.changes)
+      if (change.id.kind == kChassisKind && change.verb == Verb::update) hosts.push_back(change.host);
+    return hosts;
+  }
+
+  Lab lab_;
+};
+
+TEST_F(RepairWithoutCanary, RestoresSettingsThatWereRolledOut) {
+  drift("ovn-encap-type", "vxlan");
+  record("kiln-rolled-out", "1 before");
+  EXPECT_THAT(repaired(), IsEmpty());
+  record("kiln-rolled-out", "1 now");
+  lab_.desired.rollout.max_unavailable = 1;
+  EXPECT_THAT(repaired(), ElementsAre("n1", "n2"));
+  EXPECT_THAT(turns(lab_.plan().plan), ElementsAre("n2 after n1"));
+  EXPECT_THAT(steps_with(lab_.apply(), StepStatus::done), Contains(HasSubstr("chassis/n2")));
+}
+
+TEST_F(RepairWithoutCanary, RestoresACommitThatAnEarlierReleaseCompleted) {
+  drift("ovn-encap-type", "vxlan");
+  lab_.desired.revision = "aaaaaaaaaaaa";
+  record(kRunsKey, run_line("partial", "aaaaaaaaaaaa") + run_line("complete", "bbbbbbbbbbbb"));
+  EXPECT_THAT(repaired(), IsEmpty());
+  record(kRunsKey, run_line("partial", "aaaaaaaaaaaa") + run_line("complete", "aaaaaaaaaaaa"));
+  EXPECT_THAT(repaired(), ElementsAre("n1", "n2"));
+}
+
+TEST_F(RepairWithoutCanary, RestoresTheProbeIntervalOfAnEarlierReleaseOutsideGit) {
+  drift("ovn-remote-probe-interval", "7000");
+  record(kRunsKey, run_line("complete"));
+  EXPECT_THAT(repaired(), ElementsAre("n1", "n2"));
+  lab_.desired.central.inactivity_probe_ms = 180000;
+  EXPECT_THAT(repaired(), IsEmpty());
+  lab_.apply();
+  record(kRunsKey, run_line("partial") + run_line("complete"));
+  EXPECT_THAT(repaired(), IsEmpty());
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "engine/execution/runner.h"
 #include "engine/observation/global_keys.h"
 #include "engine/safety/lease_self.h"
+#include "planner/rolled_out.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::engine {
@@ -13,10 +14,10 @@ namespace {
 /// Nobody is to wait long for what only explains.
 constexpr Duration kRecordTimeout{5000};
 
-std::string result_of(const Plan& plan, const Report& report) {
+std::string result_of(const Plan& plan, const Report& report, const Desired& desired) {
   if (report.interrupted) return "interrupted";
   if (!all_done(report.steps)) return "failed";
-  return plan.left_out + plan.deferred() > 0 ? "partial" : "complete";
+  return plan.left_out + plan.deferred() > 0 || !desired.network_errors.empty() ? "partial" : "complete";
 }
 
 /// Not those on which a step has failed: they may answer no more.
@@ -34,7 +35,8 @@ std::vector<HostName> changed_hosts(const Plan& plan, const Report& report, cons
   return {hosts.begin(), hosts.end()};
 }
 
-Result<> record_in_northbound(const RunRecord& record, const Desired& desired, GlobalKeys& keys) {
+Result<> record_in_northbound(const RunRecord& record, const Plan& plan, const Desired& desired,
+                              GlobalKeys& keys) {
   KILN_TRY_ASSIGN(TextMap now, keys.read());
   if (now[resources::kCommitKey] == record.commit) {
     const std::string& stored = now[resources::kCommitPatchesKey];
@@ -42,6 +44,10 @@ Result<> record_in_northbound(const RunRecord& record, const Desired& desired, G
     if (!patches.empty() && patches != stored)
       KILN_TRY(keys.swap(resources::kCommitPatchesKey, stored, patches));
   }
+  if (const std::string rolled_out = planner::rolled_out_record(desired);
+      record.result == "complete" && !plan.goes_on && !rolled_out.empty() &&
+      rolled_out != now[planner::kRolledOutKey])
+    KILN_TRY(keys.swap(planner::kRolledOutKey, now[planner::kRolledOutKey], rolled_out));
   std::vector<std::string> lines{record.text()};
   for (const RunRecord& earlier : read_run_records(now[kRunsKey]))
     if (lines.size() < kRecordedRuns) lines.push_back(earlier.text());
@@ -60,7 +66,7 @@ void record_run(const Plan& plan, const Report& report, const Desired& desired, 
                          .kiln = session.self(command).lease.kiln,
                          .plan = plan.id,
                          .commit = plan.revision,
-                         .result = result_of(plan, report)};
+                         .result = result_of(plan, report, desired)};
   const std::vector<HostName> hosts = changed_hosts(plan, report, desired);
   std::vector<Result<transport::Outcome>> written(hosts.size());
   ThreadRunner runner;
@@ -69,7 +75,7 @@ void record_run(const Plan& plan, const Report& report, const Desired& desired, 
                                       session.limits().look_timeout);
   });
   GlobalKeys keys(desired, seams.transport, kRecordTimeout);
-  const Result<> noted = record_in_northbound(record, desired, keys);
+  const Result<> noted = record_in_northbound(record, plan, desired, keys);
   if (record.result != "complete") return;
   for (std::size_t at = 0; at < hosts.size(); ++at)
     if (!written[at])

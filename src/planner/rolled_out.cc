@@ -1,0 +1,49 @@
+#include "planner/rolled_out.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "model/run_record.h"
+#include "resources/context.h"
+#include "resources/ids.h"
+#include "resources/nb/roster.h"
+
+namespace kiln::planner {
+namespace {
+
+std::string deployment_key(const resources::Context& context, const char* key) {
+  const ovsdb::Value* ids = resources::global_ids(context.facts);
+  return ids == nullptr ? "" : ids->at(context.desired.key_scope().stored(key)).value_or("");
+}
+
+/// The listener has the same probe interval as the chassis, and is changed before them.
+bool restores_probe_interval(const Change& change, const Plan& plan, const Desired& desired) {
+  return desired.mode() == Mode::hosts && plan.left_out == 0 && change.attributes.size() == 1 &&
+         change.touches("external_ids:ovn-remote-probe-interval") &&
+         std::ranges::count(plan.changes, resources::listener_id(Database::southbound), &Change::id) == 0;
+}
+
+}  // namespace
+
+std::string rolled_out_record(const Desired& desired) {
+  return desired.rollout.places.self.known() && !desired.chassis_digest.empty()
+             ? "1 " + desired.chassis_digest
+             : "";
+}
+
+bool restores_applied_values(const Change& change, const Plan& plan, const resources::Context& context) {
+  const Desired& desired = context.desired;
+  const std::string record = deployment_key(context, kRolledOutKey);
+  if (!record.empty() && record == rolled_out_record(desired)) return true;
+  // Earlier releases recorded only their runs.
+  const std::vector<RunRecord> runs = read_run_records(deployment_key(context, kRunsKey));
+  const auto complete = std::ranges::find(runs, "complete", &RunRecord::result);
+  if (complete == runs.end()) return false;
+  if (!desired.revision.empty() && !desired.revision.ends_with("-dirty") &&
+      complete->commit == desired.revision)
+    return true;
+  return record.empty() && complete == runs.begin() && restores_probe_interval(change, plan, desired);
+}
+
+}  // namespace kiln::planner

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+
+#include "model/plan.h"
+#include "model/spec.h"
+
+/// Tells a repair from a rollout. Values that all chassis once had need no canary.
+
+namespace kiln::resources {
+struct Context;
+}
+
+namespace kiln::planner {
+
+/// A key of NB_Global: the rolled_out_record() of the last complete run. It is not part of any plan.
+inline constexpr const char* kRolledOutKey = "kiln-rolled-out";
+
+/// "1 DIGEST", or "" if the configuration has no [rollout].
+std::string rolled_out_record(const Desired& desired);
+
+/// True if the deployment's records show that this change of a chassis only restores applied values.
+bool restores_applied_values(const Change& change, const Plan& plan, const resources::Context& context);
+
+}  // namespace kiln::planner
