@@ -58,8 +58,7 @@ const RowKind& logical_router_port() {
            {.field = {.name = "ipv6-ra-configs",
                       .doc = "Logical_Router_Port.ipv6_ra_configs, with OVN's key names.",
                       .example = "{ address_mode = \"slaac\" }",
-                      .keys = {{.name = "address_mode",
-                                .choices = {"slaac", "dhcpv6_stateful", "dhcpv6_stateless"}}}},
+                      .keys = {{.name = "address_mode"}}},
             .otherwise = TextMap(),
             .column = "ipv6_ra_configs"},
            {.field =

@@ -146,9 +146,10 @@ std::vector<RowKey> switch_port_shorthands() {
 std::vector<RowKey> router_shorthands() {
   return {
       {.field = {.name = "partly-managed",
-                 .doc = "If true, the router may have ports or a gateway that kiln does not manage. A "
-                        "missing gateway or next hop is then a warning in `kiln validate`, and `kiln plan` "
-                        "looks for it in the database. `[northbound]` implies this.",
+                 .doc =
+                     "If true, the router may have ports or a gateway that kiln does not manage. A "
+                     "missing gateway or next hop is then never an error in `kiln validate`, and `kiln plan` "
+                     "looks for it in the database. `[northbound]` implies this.",
                  .example = "true"},
        .otherwise = false},
       {.field = {.name = "floating-ips",

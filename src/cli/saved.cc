@@ -55,13 +55,16 @@ std::optional<render::SavedPlan> load_saved(const std::string& path, World& worl
 }
 
 std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& files, Screen& screen) {
-  config::Loaded loaded = config::load(saved.file, files, SavedSources(saved.sources));
+  const Scope scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
+  const SavedSources sources(saved.sources);
+  config::Loaded loaded = scope.renewals ? config::load_despite_networks(saved.file, files, sources)
+                                         : config::load(saved.file, files, sources);
   if (loaded.diags.has_errors() || !loaded.desired) {
     screen.findings(loaded.diags, loaded.sources);
     return std::nullopt;
   }
   RunInput desired(std::move(*loaded.desired));
-  desired.options.scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
+  desired.options.scope = scope;
   // The plan's id covers only the text.
   if (saved.scope && planner::to_text(*saved.scope) != saved.plan.part) {
     screen.error("the scope of the saved plan was edited", "create a new plan");

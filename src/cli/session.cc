@@ -165,6 +165,14 @@ void check_target(const Desired& desired, const Arguments& arguments, Diags& dia
     config::require_target(desired, diags);
 }
 
+/// Whether the command works although the logical networks have errors. `kiln watch` takes only its own
+/// settings from the checkout, and loads the commit to apply by its revision.
+bool works_without_networks(const Arguments& arguments) {
+  return arguments.renewals || (arguments.command == kWatchCommand && arguments.revision.empty()) ||
+         std::set<std::string>{"backup", "certs", "exec", "history", "lock", "logs", "status"}.contains(
+             arguments.command);
+}
+
 /// All but those that are asked for by name, and are of no use by halves.
 bool heeds_pauses(const std::string& command) {
   return !std::set<std::string>{"destroy", "recover", "support", "sudoers", "trust"}.contains(command);
@@ -204,10 +212,10 @@ Result<GitSpec> signers_in(const config::Loaded& loaded) {
 
 /// The signers in the work tree, or else in HEAD: the file with [git] may be missing from the work tree.
 Result<GitSpec> signers_of_checkout(const std::string& file, const FileIo& files) {
-  KILN_TRY_ASSIGN(GitSpec signers, signers_in(config::load(file, files)));
+  KILN_TRY_ASSIGN(GitSpec signers, signers_in(config::load_despite_networks(file, files, files)));
   if (signers.wants_signature()) return signers;
   const Result<config::FilesOfCommit> head = config::files_of_commit(file, "HEAD");
-  if (head) return signers_in(config::load(file, files, *head->files));
+  if (head) return signers_in(config::load_despite_networks(file, files, *head->files));
   if (head.error().code() != ErrorCode::not_found) return std::unexpected(head.error());
   return signers;
 }
@@ -241,8 +249,10 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     commit = std::move(*found);
   }
   const config::Checkout checkout(world.files);
-  config::Loaded loaded = commit.files ? config::load(arguments.file, world.files, *commit.files)
-                                       : config::load(arguments.file, world.files, checkout);
+  const FileIo& documents = commit.files ? *commit.files : static_cast<const FileIo&>(checkout);
+  config::Loaded loaded = works_without_networks(arguments)
+                              ? config::load_despite_networks(arguments.file, world.files, documents)
+                              : config::load(arguments.file, world.files, documents);
   if (loaded.desired && !arguments.sandbox) check_target(*loaded.desired, arguments, loaded.diags);
   if (loaded.desired && !arguments.local && !arguments.sandbox && !stays_here(arguments))
     config::check_identities(*loaded.desired, world.files, loaded.diags);
@@ -258,6 +268,9 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   else
     screen.findings(loaded.diags, loaded.sources);
   if (!good) return std::nullopt;
+  if (!loaded.desired->network_errors.empty())
+    screen.talk("warning: the logical networks in " + arguments.file +
+                " have errors and are ignored; run `kiln validate`\n");
   if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, arguments.file, world, screen))
     return std::nullopt;
   if (!scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;

@@ -22,7 +22,7 @@ kiln_layer(config RANK 4
     sugar/subnets.cc sugar/subnet_options.cc sugar/security_acls.cc checks/check_provider.cc sugar/wiring.cc sugar/workload_defaults.cc
     syntax/chunks.cc syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
-    without_networks.cc
+    chassis_digest.cc without_networks.cc
   DEPENDS base ovsdb pki model match catalog rows
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TEST_LINK GTest::gmock
@@ -33,7 +33,7 @@ kiln_layer(config RANK 4
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
     sugar/expand_uplink_test.cc sugar/range_test.cc sugar/shorthands_test.cc sugar/workload_defaults_test.cc
     syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
-    syntax/readable_test.cc syntax/chunks_test.cc without_networks_test.cc)
+    syntax/readable_test.cc syntax/chunks_test.cc partial_load_test.cc without_networks_test.cc)
 if(TARGET kiln_config_test)
   target_compile_definitions(kiln_config_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

@@ -70,13 +70,11 @@ std::size_t uplink_rows(const RowSpec& router, const BgpSpec& bgp, const Desired
   return rows;
 }
 
-bool refuse_generated_rows(const Span& span, const std::string& last, Diags& diags) {
-  diags
-      .error("expansion-too-large", span,
-             fmt::format("BGP interfaces and uplinks need more than {} generated rows, counting up to {}",
-                         kMostGeneratedRows, last))
-      .help = "use fewer gateway nodes or interfaces, or advertise fewer addresses";
-  return false;
+/// Makes the finding about an exceeded limit a warning if loading may continue, and returns whether it may.
+bool tolerate_excess(Diag& diag, std::size_t size, std::size_t limit, bool strict) {
+  const bool is_tolerated = !strict && size <= kToleratedExcess * limit;
+  diag.severity = is_tolerated ? Severity::warning : Severity::error;
+  return is_tolerated;
 }
 
 }  // namespace
@@ -113,33 +111,43 @@ bool check_inherited_size(const Value& root, Diags& diags) {
   for (const InheritedTable& table : tables) total += table.bytes();
   if (total <= kMostInheritedBytes) return true;
   const InheritedTable& largest = *std::ranges::max_element(tables, {}, &InheritedTable::bytes);
-  diags
-      .error("expansion-too-large", largest.entry->place(),
-             fmt::format(
-                 "[{}] is copied to {} {}, so inherited settings take {} MiB; at most {} MiB are allowed",
-                 largest.name, largest.copies, largest.heirs, ((total - 1) >> 20U) + 1,
-                 kMostInheritedBytes >> 20U))
-      .help = fmt::format("set large values only in the {} that need them", largest.heirs);
-  return false;
+  Diag& diag = diags.error(
+      "expansion-too-large", largest.entry->place(),
+      fmt::format("[{}] is copied to {} {}, so inherited settings take {} MiB; at most {} MiB are allowed",
+                  largest.name, largest.copies, largest.heirs, ((total - 1) >> 20U) + 1,
+                  kMostInheritedBytes >> 20U));
+  diag.help = fmt::format("set large values only in the {} that need them", largest.heirs);
+  const Entry* strict = entry_at(root, {"safety", "strict"});
+  return tolerate_excess(diag, total, kMostInheritedBytes, strict != nullptr && strict->value.boolean);
 }
 
 bool check_generated_rows(const Desired& desired, Diags& diags) {
   constexpr std::size_t kRowsPerInterface = 5;
   std::size_t rows = 0;
-  for (const auto& [name, node] : desired.nodes) {
-    if (!node.bgp.is_on()) continue;
-    rows += 1 + kRowsPerInterface * node.bgp.interfaces.size();
-    if (rows > kMostGeneratedRows)
-      return refuse_generated_rows(node.bgp.places.at("interfaces"), "node " + in_backticks(name), diags);
-  }
+  Diag* excess = nullptr;
+  const auto count = [&](std::size_t more, const Span& place, const char* kind, const std::string& name) {
+    rows += more;
+    if (rows <= kMostGeneratedRows) return true;
+    if (excess == nullptr) {
+      excess = &diags.error(
+          "expansion-too-large", place,
+          fmt::format("BGP interfaces and uplinks need more than {} generated rows, counting up to {} {}",
+                      kMostGeneratedRows, kind, in_backticks(name)));
+      excess->help = "use fewer gateway nodes or interfaces, or advertise fewer addresses";
+    }
+    return tolerate_excess(*excess, rows, kMostGeneratedRows, desired.safety.strict);
+  };
+  for (const auto& [name, node] : desired.nodes)
+    if (node.bgp.is_on() && !count(1 + kRowsPerInterface * node.bgp.interfaces.size(),
+                                   node.bgp.places.at("interfaces"), "node", name))
+      return false;
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
     if (router.uplinks.empty()) continue;
     const UplinkSpec& uplink = router.uplinks.front();
-    for (const std::string& node : uplink.bgp) {
-      rows += uplink_rows(router, desired.nodes.at(node).bgp, desired);
-      if (rows > kMostGeneratedRows)
-        return refuse_generated_rows(uplink.places.at("bgp"), "router " + in_backticks(name), diags);
-    }
+    for (const std::string& node : uplink.bgp)
+      if (!count(uplink_rows(router, desired.nodes.at(node).bgp, desired), uplink.places.at("bgp"), "router",
+                 name))
+        return false;
   }
   return true;
 }

@@ -17,6 +17,8 @@ inline constexpr std::size_t kLongestKey = 255;
 inline constexpr std::size_t kMostInheritedBytes = std::size_t{128} << 20U;
 /// The number of northbound rows that `bgp` and `uplink` may generate.
 inline constexpr std::size_t kMostGeneratedRows = 500'000;
+/// Without `[safety] strict`, up to this many times either limit is only a warning.
+inline constexpr std::size_t kToleratedExcess = 8;
 
 /// Reports and removes every entry whose key is too long, because a key is copied into everything below it.
 /// Returns false if there was one.

@@ -6,8 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "config/limits.h"
 #include "config/load.h"
 #include "config/load_for_test.h"
+#include "config/syntax/read.h"
 
 namespace kiln::config::limits_test {
 namespace {
@@ -15,6 +17,7 @@ namespace {
 using in_memory::address_of;
 using in_memory::findings;
 using in_memory::kNode;
+using in_memory::load_strictly;
 using in_memory::load_tables;
 using in_memory::repeated;
 using Findings = std::vector<std::string>;
@@ -34,7 +37,7 @@ TEST(Limits, everything_that_nodes_inherit_is_counted) {
   for (const auto& [table, key] : {std::pair("defaults.node", "zone"), std::pair("ssh", "identity-file"),
                                    std::pair("bgp", "password.file"), std::pair("logging", "nb.levels")}) {
     const Findings found =
-        findings(load_tables(fmt::format("[{}]\n{} = \"{}\"\n{}", table, key, large, nodes)));
+        findings(load_strictly(fmt::format("[{}]\n{} = \"{}\"\n{}", table, key, large, nodes)));
     ASSERT_EQ(found.size(), 1U) << table;
     EXPECT_TRUE(found[0].starts_with(fmt::format("expansion-too-large: [{}] is copied to 1000 nodes", table)))
         << found[0];
@@ -60,7 +63,7 @@ TEST(Limits, placeholders_count_with_their_expanded_length) {
 }
 
 TEST(Limits, gateways_times_advertised_addresses_are_refused_before_rows_are_generated) {
-  const Loaded loaded = load_tables(
+  const Loaded loaded = load_strictly(
       "[nodes.\"n[1-200]\"]\naddress = \"192.0.2.{n}\"\nbgp = { interfaces = [\"eth2\"], daemon = \"none\" "
       "}\n"
       "[routers.r]\nload-balancers = [\"web\"]\n[[routers.r.uplink]]\nbgp = [" +
@@ -73,12 +76,30 @@ TEST(Limits, gateways_times_advertised_addresses_are_refused_before_rows_are_gen
 }
 
 TEST(Limits, nodes_times_bgp_interfaces_are_refused_before_rows_are_generated) {
-  const Loaded loaded = load_tables("[defaults.node.bgp]\ndaemon = \"none\"\ninterfaces = [" +
-                                    repeated(500, [](std::size_t n) { return fmt::format("\"e{}\",", n); }) +
-                                    "]\n[nodes.\"n[001-200]\"]\naddress = \"192.0.2.{n}\"\n");
+  const Loaded loaded =
+      load_strictly("[defaults.node.bgp]\ndaemon = \"none\"\ninterfaces = [" +
+                    repeated(500, [](std::size_t n) { return fmt::format("\"e{}\",", n); }) +
+                    "]\n[nodes.\"n[001-200]\"]\naddress = \"192.0.2.{n}\"\n");
   EXPECT_EQ(findings(loaded),
             Findings{"expansion-too-large: BGP interfaces and uplinks need more than 500000 "
                      "generated rows, counting up to node `n200`"});
+}
+
+TEST(Limits, a_moderate_excess_is_a_warning) {
+  Diags diags;
+  const auto root = read("kiln.toml",
+                         "[ssh]\nuser = '" + std::string(200'000, 'x') + "'\n" +
+                             repeated(1000, [](std::size_t n) { return fmt::format("[nodes.n{}]\n", n); }),
+                         diags);
+  EXPECT_TRUE(check_inherited_size(root.value_or(Value{}), diags));
+  Desired desired;
+  desired.nodes["n1"].bgp.interfaces.resize(100'001);
+  EXPECT_TRUE(check_generated_rows(desired, diags));
+  EXPECT_EQ(diags.size(), 2U);
+  EXPECT_FALSE(diags.has_errors());
+  desired.nodes["n2"].bgp.interfaces.resize(700'000);
+  EXPECT_FALSE(check_generated_rows(desired, diags));
+  EXPECT_TRUE(diags.has_errors());
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/assert.h"
+#include "config/chassis_digest.h"
 #include "config/checks/anchors.h"
 #include "config/checks/check.h"
 #include "config/checks/logical_network.h"
@@ -16,6 +18,9 @@
 #include "config/sugar/expand.h"
 #include "config/sugar/range.h"
 #include "config/syntax/invisible.h"
+#include "config/syntax/read.h"
+#include "config/syntax/scan.h"
+#include "config/without_networks.h"
 
 namespace kiln::config {
 namespace {
@@ -33,23 +38,45 @@ void forget_what_is_missing(Diags& diags) {
   diags = std::move(kept);
 }
 
-}  // namespace
+/// The files of an earlier load, without their logical networks. Nothing is read again: a file may be a pipe.
+class BlankedSources : public FileIo {
+ public:
+  BlankedSources(const SourceTexts& sources, const FileIo& documents)
+      : sources_(sources), documents_(documents) {}
 
-Loaded load(const std::string& path, const FileIo& files) {
-  return load(path, files, files);
-}
+  Result<std::string> read(const std::string& path) const override {
+    const auto found = sources_.find(path);
+    if (found == sources_.end() || found->second.size() > kLargestFile)
+      return fail(ErrorCode::failed, path + " was not read completely");
+    return blank_networks(found->second);
+  }
+  Result<> write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) override {
+    return fail(ErrorCode::denied, path + " is read-only");
+  }
+  std::vector<std::string> match(const std::string& pattern) const override {
+    return documents_.match(pattern);
+  }
 
-Loaded load(const std::string& path, const FileIo& files, const FileIo& documents) {
+ private:
+  const SourceTexts& sources_;
+  const FileIo& documents_;
+};
+
+enum class Networks { loaded, dropped };
+
+Loaded load_documents(const std::string& path, const FileIo& files, const FileIo& documents,
+                      Networks networks) {
   Loaded loaded;
   Document document = read_document(path, documents, loaded.diags);
   // What is not in the tree has an error, and so has each name that is defined twice.
   if (document.root) {
+    if (networks == Networks::dropped) drop_networks(*document.root);
     Decoded decoded = decode(*document.root, loaded.diags);
     // Every key is known and every value has its normal form, or an error says so.
     Desired& desired = decoded.desired;
     if (!desired.ca.places.has("dir")) desired.ca.dir = absolute_path(desired.ca.dir, path);
     find_package_files(desired.packages, files, loaded.diags);
-    read_anchors(desired.ca, files, loaded.diags);
+    read_anchors(desired.ca, desired.safety, files, loaded.diags);
     check(decoded, document.sources, loaded.diags);
     // The tables fit each other, or an error says so.
     if (!loaded.diags.has_errors()) expand(desired, loaded.diags);
@@ -58,6 +85,7 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
     if (!loaded.diags.has_errors() && !desired.provider.nodes.empty())
       desired.provider.files = provider_files(desired);
     // What keys stand for is there as rows and bridges.
+    desired.chassis_digest = chassis_digest(*document.root);
     desired.files = document.files;
     desired.includes = document.includes;
     std::erase_if(desired.nodes, [&](const auto& named) {
@@ -73,6 +101,32 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
   loaded.sources = std::move(document.sources);
   loaded.diags.sort();
   name_invisible_characters(loaded.sources, loaded.diags);
+  return loaded;
+}
+
+}  // namespace
+
+Loaded load(const std::string& path, const FileIo& files) {
+  return load(path, files, files);
+}
+
+Loaded load(const std::string& path, const FileIo& files, const FileIo& documents) {
+  return load_documents(path, files, documents, Networks::loaded);
+}
+
+Loaded load_despite_networks(const std::string& path, const FileIo& files, const FileIo& documents) {
+  Loaded loaded = load(path, files, documents);
+  if (loaded.desired) return loaded;
+  loaded.desired =
+      load_documents(path, files, BlankedSources(loaded.sources, documents), Networks::dropped).desired;
+  if (!loaded.desired) return loaded;
+  const Diags found = std::exchange(loaded.diags, {});
+  for (Diag diag : found.all()) {
+    if (diag.severity == Severity::error) loaded.desired->network_errors.push_back(diag);
+    diag.severity = Severity::warning;
+    loaded.diags.add(std::move(diag));
+  }
+  KILN_ASSERT(!loaded.desired->network_errors.empty());  // or a plan would delete the networks
   return loaded;
 }
 

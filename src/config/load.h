@@ -25,4 +25,8 @@ struct Loaded {
 Loaded load(const std::string& path, const FileIo& files);
 Loaded load(const std::string& path, const FileIo& files, const FileIo& documents);
 
+/// The same for commands that do not need the logical networks. If only these have errors, the result is the
+/// rest of the configuration with Desired::network_errors, and the errors are reported as warnings.
+Loaded load_despite_networks(const std::string& path, const FileIo& files, const FileIo& documents);
+
 }  // namespace kiln::config

@@ -36,6 +36,11 @@ inline Loaded load_tables(const std::string& tables) {
               SingleFile("[cluster]\nname = \"edge\"\n[ca]\npassphrase = { env = \"P\" }\n" + tables));
 }
 
+/// The same with `[safety] strict`.
+inline Loaded load_strictly(const std::string& tables) {
+  return load_tables(tables + "\n[safety]\nstrict = true\n");
+}
+
 /// "slug: message" of each finding, without those about the number of central nodes.
 inline std::vector<std::string> findings(const Loaded& loaded) {
   std::vector<std::string> found;

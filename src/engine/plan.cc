@@ -48,7 +48,9 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   // Everything that the nodes can tell is seen, absent or unknown.
   settle(planned.desired, planned.facts, seams, limits);
   // No node that the deployment ever had is forgotten: those that the file no longer has are to leave.
-  keep_addresses(planned.desired, planned.facts, planned.diags);
+  Diags of_addresses;
+  keep_addresses(planned.desired, planned.facts, of_addresses);
+  if (!desired.options.scope.renewals) planned.diags = std::move(of_addresses);
   const auto find = [&planned] {
     std::vector<std::string> unplaced;  // the plan has them
     const resources::Placement placement = resources::place(planned.desired, planned.facts, unplaced);

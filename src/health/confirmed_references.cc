@@ -92,7 +92,7 @@ void confirm_router_parts(const resources::Context& context, const RowSpec& rout
 
 bool may_be_confirmed(std::string_view slug) {
   return slug == "unknown-in-match" || slug == "unknown-port" || slug == "unknown-chassis" ||
-         slug == "physnet-without-bridge" || slug == "needs-unmanaged-part";
+         slug == "physnet-without-bridge" || slug == "needs-unmanaged-part" || slug == "nat-without-gateway";
 }
 
 std::vector<Span> confirmed_references(const resources::Context& context) {

@@ -38,6 +38,8 @@ bool has_address_set(const resources::Context& context, const std::string& name)
 
 /// Router ports without a network, if the schema of the northbound database requires one.
 void check_port_networks(const resources::Context& context, Diags& diags);
+/// Refuses a switch port as the `peer` of a router port on OVN 23.03, whose ovn-northd aborts on it.
+void check_fatal_peers(const resources::Context& context, Diags& diags);
 /// Refuses IPv6 selection fields where the live schema lacks them.
 void check_selection_fields(const resources::Context& context, Diags& diags);
 

@@ -62,9 +62,9 @@ bool is_written(const Context& context, const UnusableRow& unusable) {
                              [&](const auto& entry) { return live.at(entry.first) == entry.second; });
 }
 
-/// A plan is refused only for a new mistake. One that is already written must not block other repairs, and in
-/// a sandbox a bad row does no harm.
-bool is_refused(const Context& context, const UnusableRow& unusable) {
+/// Only a new mistake is a finding of the plan, which `[safety] strict` refuses. One that is already written
+/// must not block other repairs, and in a sandbox a bad row does no harm.
+bool is_new_mistake(const Context& context, const UnusableRow& unusable) {
   return !unusable.may_be_written && context.desired.mode() != Mode::sandbox &&
          !context.options.scope.excludes(resources::row_id(*unusable.row).text()) &&
          !is_written(context, unusable);
@@ -159,12 +159,12 @@ std::vector<Trouble> logged_rejections(const Context& context) {
 }
 
 void add_network_troubles(const Context& context, std::vector<Trouble>& troubles) {
-  if (!has_northbound_rows(context)) return;
+  if (!has_northbound_rows(context) || context.options.scope.renewals) return;
   add_down_port_troubles(context, troubles);
   std::set<ResourceId> reported;
   for (UnusableRow& unusable : unusable_rows(context)) {
     reported.insert(resources::row_id(*unusable.row));
-    if (is_refused(context, unusable)) continue;
+    if (is_new_mistake(context, unusable)) continue;
     troubles.push_back({resources::row_id(*unusable.row), kCluster, std::move(unusable.problem),
                         std::move(unusable.fix), Passing::by_hand,
                         place_of_entry(*unusable.row, unusable.key, unusable.entry)});
@@ -203,15 +203,18 @@ std::vector<std::string> unchecked_networks(const Context& context) {
 }
 
 void check_networks(const Context& context, Diags& diags) {
+  if (context.options.scope.renewals) return;
   check_port_networks(context, diags);
   check_selection_fields(context, diags);
-  for (UnusableRow& unusable : unusable_rows(context))
-    if (is_refused(context, unusable))
-      diags
-          .error(
-              "unusable-in-ovn", place_of_entry(*unusable.row, unusable.key, unusable.entry),
-              std::string(unusable.row->kind->called) + " `" + unusable.row->key() + "`: " + unusable.problem)
-          .help = std::move(unusable.fix);
+  check_fatal_peers(context, diags);
+  for (UnusableRow& unusable : unusable_rows(context)) {
+    if (!is_new_mistake(context, unusable)) continue;
+    Diag& diag = diags.error(
+        "unusable-in-ovn", place_of_entry(*unusable.row, unusable.key, unusable.entry),
+        std::string(unusable.row->kind->called) + " `" + unusable.row->key() + "`: " + unusable.problem);
+    diag.severity = context.desired.safety.severity_of_doubts();
+    diag.help = std::move(unusable.fix);
+  }
 }
 
 }  // namespace kiln::health

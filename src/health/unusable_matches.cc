@@ -50,7 +50,14 @@ class MatchJudge {
 
   std::optional<UnusableRow> judge(const RowSpec& row) {
     const match::Parsed parsed = match::parse(row.text("match"));
-    if (!parsed.expression) return std::nullopt;  // an error of `kiln validate`
+    for (const match::Problem& problem : parsed.problems) {
+      if (problem.kind != match::Problem::Kind::error || row.text("match").empty()) continue;
+      UnusableRow invalid = unusable(row, "the match is invalid (" + problem.message + ')',
+                                     problem.help.empty() ? "correct the match" : problem.help);
+      invalid.may_be_written = true;  // validation has reported it, and refuses it if that is asked for
+      return invalid;
+    }
+    if (!parsed.expression) return std::nullopt;
     for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
       if (lacks_field(leaf.field))
         return unusable(row, "OVN " + release_ + " has no field `" + leaf.field + '`',

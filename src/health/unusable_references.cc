@@ -212,7 +212,7 @@ std::vector<Probe> reference_probes(const Desired& desired) {
   std::vector<Probe> probes;
   if (!desired.rows_of(catalog::dhcp_options()).empty())
     probes.push_back({kCluster, known_dhcp_options_look()});
-  if (desired.connects_directly() && !ports_without_network(desired).empty())
+  if (desired.connects_directly() && !desired.rows_of(catalog::logical_router_port()).empty())
     probes.push_back({kCluster, DatabaseLook{Database::northbound}});
   return probes;
 }
@@ -231,6 +231,23 @@ void check_port_networks(const resources::Context& context, Diags& diags) {
                "router port `" + port->key() + "` has no `networks`, but schema " + schema +
                    " of OVN_Northbound requires at least one")
         .help = "set `networks`, or upgrade to OVN 25.03 or later first";
+}
+
+void check_fatal_peers(const resources::Context& context, Diags& diags) {
+  if (northbound_schema(context) != "7.0.0") return;
+  std::set<std::string> switch_ports;
+  for (const auto& [key, port] : context.desired.rows_of(catalog::logical_router_port())) {
+    const std::string& peer = port.text("peer");
+    if (peer.empty()) continue;
+    if (switch_ports.empty())
+      for (const auto& [name, other] : context.desired.rows_of(catalog::logical_switch_port()))
+        switch_ports.insert(other.row_name());
+    if (switch_ports.contains(peer) || has_unmanaged(context, catalog::logical_switch_port(), peer))
+      diags
+          .error("unusable-in-ovn", port.places.at("peer"),
+                 "the peer of router port `" + key + "` is a switch port, which makes ovn-northd 23.03 abort")
+          .help = "remove `peer`, and set `switch`";
+  }
 }
 
 void check_selection_fields(const resources::Context& context, Diags& diags) {

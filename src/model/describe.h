@@ -243,6 +243,12 @@ void describe(Visitor& visit, SafetySpec& safety) {
          .choices = {"keep", "pull"},
          .example = "\"pull\""},
         safety.left_databases);
+  visit({.name = "strict",
+         .doc =
+             "If true, kiln refuses settings that OVN would ignore or misread, such as an invalid match, and "
+             "a configuration above the size limits. Otherwise it warns and applies them. Recommended.",
+         .example = "true"},
+        safety.strict);
 }
 
 template <typename Visitor>

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "catalog/catalog.h"
 #include "model/silence.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
@@ -77,6 +78,12 @@ std::string how_to_bury(const NodeSpec& node) {
   return dead + ": [nodes." + node.name + "] address = \"" + node.address + "\", state = \"dead\"";
 }
 
+/// Without their configuration, the resources of these kinds would all look unwanted.
+bool is_unknown_kind(const Kind& kind, const Desired& desired) {
+  return !desired.network_errors.empty() &&
+         (catalog::find_row_kind(kind.name) || kind.name == kWorkloadKind || kind.name == "global-options");
+}
+
 enum class Which { all, not_seen_by_marks };
 
 void make(const RunInput& desired, const Placement& placement, Which which,
@@ -147,7 +154,8 @@ std::vector<Probe> probes_of_marks_on(const HostName& node) {
 Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts) {
   const Context context(desired, placement, facts);
   Resources resources;
-  for (const Kind& kind : kinds()) kind.make(context, resources);
+  for (const Kind& kind : kinds())
+    if (!is_unknown_kind(kind, desired)) kind.make(context, resources);
   return resources;
 }
 
@@ -157,7 +165,8 @@ ResourcesToPlan make_resources_to_plan(const RunInput& desired, const Placement&
   Context context(desired, placement, facts);
   context.unchanged_rows = &unchanged;
   ResourcesToPlan made;
-  for (const Kind& kind : kinds()) kind.make(context, made.resources);
+  for (const Kind& kind : kinds())
+    if (!is_unknown_kind(kind, desired)) kind.make(context, made.resources);
   made.omitted_rows = std::move(unchanged).add_needed(made.resources);
   return made;
 }

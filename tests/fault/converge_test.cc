@@ -5,9 +5,13 @@
 #include <algorithm>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "catalog/catalog.h"
 #include "config/leaving.h"
+#include "model/run_record.h"
+#include "resources/nb/roster.h"
 #include "support/lab.h"
 #include "transport/through.h"
 
@@ -254,6 +258,74 @@ TEST_F(ConvergeTest, waits_for_its_turn_as_long_as_the_policy_says) {
   ASSERT_TRUE(run.refusal);
   EXPECT_THAT(run.refusal->text, HasSubstr("another run holds the lock: "));
   EXPECT_EQ(changes(), 0U);
+}
+
+TEST_F(ConvergeTest, leaves_networks_alone_that_could_not_be_loaded) {
+  lab_.desired.global.options = {{"use_logical_dp_groups", "true"}};
+  deploy();
+  const RunInput whole = lab_.desired;
+  lab_.desired.rows.clear();
+  lab_.desired.workloads.clear();
+  lab_.desired.checks.clear();
+  lab_.desired.global = {};
+  lab_.desired.network_errors.emplace_back();
+  EXPECT_THAT(lab_.remaining(), IsEmpty());
+  engine::Observer nobody;
+  lab_.desired.central.inactivity_probe_ms = 180000;
+  EXPECT_EQ(run({.approved = true}, nobody).ending, Ending::done);
+  const Facts facts = lab_.plan().facts;
+  EXPECT_THAT(resources::global_ids(facts)->at(kRunsKey).value_or(""), HasSubstr("partial"))
+      << "or a watcher would take the commit as applied";
+  lab_.desired = whole;
+  lab_.desired.central.inactivity_probe_ms = 180000;
+  EXPECT_THAT(lab_.remaining(), IsEmpty());
+}
+
+TEST_F(ConvergeTest, a_renewal_is_not_refused_for_a_row_that_it_does_not_write) {
+  deploy();
+  lab_.desired.safety.strict = true;
+  RowSpec& port = lab_.desired.row(catalog::logical_switch_port(), "ls1/up");
+  port["type"] = "router";
+  port["options"] = TextMap{{"router-port", "missing"}};
+  engine::Observer nobody;
+  EXPECT_EQ(run({.approved = true}, nobody).ending, Ending::invalid);
+  lab_.desired.options.scope.renewals = true;
+  EXPECT_EQ(run({.approved = true}, nobody).ending, Ending::done);
+  EXPECT_EQ(changes(), 0U);
+}
+
+TEST_F(ConvergeTest, only_a_complete_run_records_its_settings_as_rolled_out) {
+  deploy();
+  lab_.desired.rollout.places.self.line = 1;
+  lab_.desired.chassis_digest = "abc";
+  lab_.desired.central.inactivity_probe_ms = 180000;
+  const auto record_after_run = [&] {
+    engine::Observer nobody;
+    run({.approved = true}, nobody);
+    const Facts facts = lab_.plan().facts;
+    return resources::global_ids(facts)->at("kiln-rolled-out").value_or("");
+  };
+  lab_.desired.options.scope.but = {"chassis/n1"};
+  EXPECT_EQ(record_after_run(), "");
+  lab_.desired.options.scope = {};
+  EXPECT_EQ(record_after_run(), "1 abc");
+}
+
+TEST_F(ConvergeTest, a_saved_plan_creates_a_workload_with_or_without_default_addresses) {
+  lab_.desired.checks.clear();
+  const WorkloadSpec addressed = std::exchange(lab_.desired.workloads, {}).begin()->second;
+  deploy();
+  WorkloadSpec& workload = lab_.desired.workloads[addressed.name] = addressed;
+  workload.ip.clear();
+  const Plan without_addresses = lab_.plan().plan;
+  workload.ip = addressed.ip;
+  workload.has_default_ips = true;
+  const Plan with_addresses = lab_.plan().plan;
+  EXPECT_NE(with_addresses.id, without_addresses.id);
+  EXPECT_THAT(lab_.recheck(with_addresses).stale, IsEmpty());
+  EXPECT_THAT(lab_.recheck(without_addresses).stale, IsEmpty());
+  lab_.execute(without_addresses);
+  EXPECT_THAT(lab_.remaining(), IsEmpty());
 }
 
 }  // namespace

@@ -242,6 +242,7 @@ const std::map<std::string, std::string>& excused() {
       {"safety.max-delete", kHow},
       {"safety.allow-last-central-removal", kHow},
       {"safety.left-databases", kHow},
+      {"safety.strict", kHow},
       {"audit.enabled", kHow},
       {"ca.mode", "another authority"},
       {"ca.dir", "another authority"},

@@ -58,6 +58,30 @@ lasts() { openssl x509 -in pki/ca.pem -noout -checkend $((3649 * 86400)); }
   run -0 apply
 }
 
+@test "errors in logical networks block no renewal, and change no row" {
+  cp "$file" plain.toml
+  authority_made 3000
+  printf '[switches.ls1.ports.typo]\nadresses = []\n' >> "$file"
+  run -0 apply --only renew
+  lasts
+  run -0 kiln certs reissue n1 ovn-controller "$file" -y
+  run -1 kiln status "$file"
+  [[ $output != *delete* ]]
+  # Only a plan finds this error.
+  cp plain.toml "$file"
+  printf '%s\n' '[switches.ls1.ports.up]' 'type = "router"' 'options.router-port = "missing"' \
+    '[safety]' 'strict = true' '[watch]' 'apply = ["renew"]' >> "$file"
+  authority_made 3000
+  rm -rf site.git ann ann.pub mallory mallory.pub
+  in_git
+  on n1 ovn-nbctl set NB_Global . "external_ids:kiln-commit=\"$(now)\""
+  run -1 kiln watch
+  lasts
+  rm -rf .git
+  mv plain.toml "$file"
+  assert_converged
+}
+
 @test "everything has expired, the authority too, and one apply mends it" {
   authority_made 3660
   for node in n1 n2 n3; do

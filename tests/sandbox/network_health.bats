@@ -11,6 +11,7 @@ setup() {
 }
 
 add() { printf '%s\n' "$@" >> "$file"; }
+strict() { add '[safety]' 'strict = true'; }
 # at PATTERN: the place of the first line that matches, as kiln prints it.
 at() { echo "$file:$(grep -n -m 1 -- "$1" "$file" | cut -d: -f1)"; }
 without_southbound() { sed -i '/^\[southbound\]/,+1d' "$file"; }
@@ -44,6 +45,7 @@ reported() {
 healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 
 @test "an unknown address set is refused, accepted once it exists, and reported when it disappears" {
+  strict
   without_southbound
   acl 'outport == @db && ip4.src == $blocked'
   run -3 apply
@@ -65,6 +67,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 }
 
 @test "an unmanaged group counts only on the switches where it has a port" {
+  strict
   apply
   ovn-nbctl ls-add theirs -- lsp-add theirs far -- pg-add clients far
   acl 'outport == @db && inport == @clients'
@@ -75,6 +78,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 }
 
 @test "missing ports are refused, and unmanaged ones are accepted" {
+  strict
   apply
   gateway sandbox
   add '[switches.ls1.ports.up]' 'type = "router"' 'addresses = ["router"]' 'options = { router-port = "their-port" }'
@@ -155,6 +159,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 }
 
 @test "--sandbox ignores gateways and physnets, and fails on rejected rows until they are corrected" {
+  strict
   gateway n1
   localnet
   acl 'outport == @db && ip4.src == $blocked'
@@ -217,6 +222,9 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   kiln sandbox up --ovn 23.03
   run -3 kiln plan --sandbox
   shows "$(at ports.bare):*router port \`r/bare\` has no \`networks\`, but schema 7.0.0 of OVN_Northbound requires at least one"
+  add 'networks = ["10.255.0.1/30"]' 'peer = "ls1-vm1"'
+  run -3 kiln plan --sandbox
+  shows "makes ovn-northd 23.03 abort"
 }
 
 # A router with no gateway in the configuration.
@@ -234,6 +242,7 @@ no_warnings() {
 }
 
 @test "NAT without a configured gateway is decided by the live rows" {
+  strict
   plain_router
   apply
   snat
@@ -261,6 +270,7 @@ no_warnings() {
 }
 
 @test "a gateway that the plan removes does not count, and a new router is written before its gateway" {
+  strict
   plain_router
   snat
   run ! apply
@@ -275,6 +285,7 @@ no_warnings() {
 }
 
 @test "a next hop behind an unmanaged router port is decided by the live rows" {
+  strict
   plain_router
   apply
   add '[routers.edge.policies.detour]' 'priority = 10' 'match = "ip4.dst == 10.2.0.0/24"' 'action = "reroute"' 'nexthops = ["10.9.0.1"]' \
@@ -293,6 +304,7 @@ no_warnings() {
 }
 
 @test "a deployment with its own databases declares a router with an unmanaged gateway" {
+  strict
   sed -i '/^\[northbound\]/,+1d' "$file"
   without_southbound
   add '[ca]' 'passphrase = { env = "P" }' '[nodes.n1]' 'address = "192.0.2.1"'
@@ -320,4 +332,56 @@ no_warnings() {
   shows unknown-in-match
   run -2 kiln doctor
   shows unknown-in-match
+}
+
+@test "without strict, a doubtful row is written with a warning, and reported until it works" {
+  acl 'outport == @db && ip4.src == $blocked'
+  run -0 kiln plan
+  shows "warning:*OVN ignores the whole ACL*unusable-in-ovn"
+  run ! apply
+  [ -n "$(ovn-nbctl list ACL)" ]
+  ovn-nbctl create Address_Set name=blocked addresses=192.0.2.7
+  healthy
+  sed -i 's/ip4.src == $blocked/ipv4/' "$file"
+  run -0 kiln validate
+  shows "warning:*bad-match"
+  run ! apply
+  reported "the match is invalid*OVN ignores the whole ACL ($(at '^match'))"
+  run -1 kiln test
+}
+
+@test "a gateway set by hand, a link-local next hop and a secured dynamic address apply" {
+  sed -i '/^\[northbound\]/,+1d' "$file"
+  without_southbound
+  add '[ca]' 'passphrase = { env = "P" }' '[nodes.n1]' 'address = "192.0.2.1"'
+  plain_router
+  apply --sandbox
+  ovn-nbctl lrp-set-gateway-chassis edge-out sandbox
+  snat
+  add '[routers.edge.policies.six]' 'priority = 10' 'match = "ip6"' 'action = "reroute"' 'nexthops = ["fe80::ff:fe00:1"]' \
+    '[switches.ls1.other-config]' 'subnet = "172.16.255.0/24"' \
+    '[switches.ls1.ports.leased]' 'addresses = ["02:00:00:00:0c:99 dynamic"]' 'port-security = true'
+  run -0 apply --sandbox
+  shows "warning:*dynamic-port-security"
+  [[ $output != *nat-without-gateway* ]]
+  kiln status --sandbox
+}
+
+@test "errors in logical networks block neither backup, status, history, lock nor renewal" {
+  apply
+  cp "$file" valid.toml
+  add '[switches.ls1.ports.vm3]' 'addresses = [unquoted]'
+  run -3 apply
+  run -0 kiln backup
+  shows "warning:*logical networks*are ignored"
+  kiln history
+  kiln lock status
+  run -1 kiln status
+  shows "($(at unquoted))"
+  [[ $output != *delete* ]]
+  apply --only renew
+  kiln plan --only renew -o renew.plan
+  kiln apply renew.plan
+  cp valid.toml "$file"
+  healthy
 }

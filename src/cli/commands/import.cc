@@ -162,7 +162,10 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   }
   // OVN accepts rows that are errors in a configuration.
   std::string configuration = import_text(*imported, arguments.init);
-  while (leave_out_invalid_rows(*imported, configuration, load_unwritten(file, configuration, world).diags))
+  // A row that OVN ignores stays unmanaged, or the first apply would fail its health check.
+  const std::string strict = "\n[safety]\nstrict = true\n";
+  while (leave_out_invalid_rows(*imported, configuration,
+                                load_unwritten(file, configuration + strict, world).diags))
     configuration = import_text(*imported, arguments.init);
   if (const ExitCode code = write_checked(file, configuration, "the imported settings", world, screen);
       code != ExitCode::done)

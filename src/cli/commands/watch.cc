@@ -94,12 +94,28 @@ class Pass {
     // From here the files are of a commit that somebody has approved.
     watched_.commit = wanted_->desired.revision;
     memory_.turn_to(watched_.commit);
-    KILN_TRY(plan());
+    if (const Result<> planned = plan(); !planned) {
+      if (planned.error().code() == ErrorCode::precondition) renew_only();
+      return planned;
+    }
     const std::vector<engine::Judged> before = *watched_.left;
     if (!watched_.stands_by() && std::ranges::count(before, "", &engine::Judged::why_not) > 0)
       KILN_TRY(apply(before));
     explain_what_is_left();
     return {};
+  }
+
+  /// An error that a plan finds in the logical networks must not let the certificates expire.
+  void renew_only() {
+    if (watched_.stands_by() || !wanted_->desired.watch.applies("renew")) return;
+    RunInput desired = wanted_->desired;
+    desired.options.scope.renewals = true;
+    const engine::Converged run = carry_out({std::move(desired), wanted_->sources});
+    if (!run.report) return;
+    for (const StepReport& step : run.report->steps) {
+      if (step.status == StepStatus::failed) watched_.errors.push_back(step.step + ": " + step.text);
+      if (step.status == StepStatus::done) watched_.applied.push_back(step.step);
+    }
   }
 
   Result<> plan() {
@@ -109,7 +125,9 @@ class Pass {
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     const auto planned = engine::plan_for(wanted_->desired, session, nobody);
     if (!planned)
-      return fail(ErrorCode::failed, "cannot plan: " + planned.error().text + screen_.take_error());
+      return fail(
+          planned.error().ending == engine::Ending::invalid ? ErrorCode::precondition : ErrorCode::failed,
+          "cannot plan: " + planned.error().text + screen_.take_error());
     memory_.planned_at = format_utc(world_.clock.now());
     watched_.troubles = planned->plan.troubles;
     watched_.left = engine::judge_unattended(planned->plan, wanted_->desired,
@@ -123,7 +141,7 @@ class Pass {
   }
 
   Result<> apply(const std::vector<engine::Judged>& judged) {
-    const engine::Converged run = carry_out(judged);
+    const engine::Converged run = carry_out({engine::narrowed(wanted_->desired, judged), wanted_->sources});
     const bool gave_way = run.ending == engine::Ending::held || run.ending == engine::Ending::stale ||
                           (run.refusal && run.refusal->stopped) || (run.report && run.report->interrupted);
     if (gave_way)
@@ -156,8 +174,7 @@ class Pass {
     return {};
   }
 
-  engine::Converged carry_out(const std::vector<engine::Judged>& judged) {
-    const Wanted wanted{engine::narrowed(wanted_->desired, judged), wanted_->sources};
+  engine::Converged carry_out(const Wanted& wanted) {
     const RunInput& desired = wanted.desired;
     Session session(desired, world_, arguments_, screen_);
     Unwatched nobody(wanted, arguments_, world_, screen_, [&] {

@@ -4,7 +4,7 @@
 
 namespace kiln::config {
 
-void read_anchors(CaSpec& ca, const FileIo& files, Diags& diags) {
+void read_anchors(CaSpec& ca, const SafetySpec& safety, const FileIo& files, Diags& diags) {
   constexpr std::size_t kLongestBundle = 1 << 20;
   for (const std::string& path : ca.trust) {
     const Result<std::string> pem = files.read_start(path, kLongestBundle + 1, FileIo::Takes::regular_files);
@@ -13,9 +13,11 @@ void read_anchors(CaSpec& ca, const FileIo& files, Diags& diags) {
       continue;
     }
     if (pem->size() > kLongestBundle) {
-      diags.error("file-too-large", ca.places.at("trust"), '`' + path + "` is larger than 1 MiB").help =
-          "keep only the certificates of the CA that you want to trust";
-      continue;
+      Diag& diag = diags.error("file-too-large", ca.places.at("trust"),
+                               '`' + path + "` is larger than 1 MiB; kiln reads only that much");
+      diag.severity = safety.severity_of_doubts();
+      diag.help = "keep only the certificates of the CA that you want to trust";
+      if (safety.strict) continue;
     }
     if (const auto chain = pki::check_chain(*pem); !chain) {
       diags.error("bad-value", ca.places.at("trust"), '`' + path + "`: " + chain.error().text()).help =

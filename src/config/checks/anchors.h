@@ -7,6 +7,6 @@
 namespace kiln::config {
 
 /// What is in the files of `[ca] trust`. One that has no chain up to a root is an error.
-void read_anchors(CaSpec& ca, const FileIo& files, Diags& diags);
+void read_anchors(CaSpec& ca, const SafetySpec& safety, const FileIo& files, Diags& diags);
 
 }  // namespace kiln::config

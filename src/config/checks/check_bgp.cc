@@ -5,6 +5,7 @@
 
 #include "base/address.h"
 #include "config/checks/check.h"
+#include "config/checks/doubts.h"
 #include "config/checks/first_use.h"
 #include "model/bgp.h"
 
@@ -90,7 +91,9 @@ void check_speaker(const NodeSpec& node, const Desired& desired, Diags& diags) {
                "never runs commands")
         .help = "use `env` or `file` instead";
   check_peers(node, diags);
-  if (bgp.daemon == "frr") check_frr_peers(node, diags);
+  Diags doubts;
+  if (bgp.daemon == "frr") check_frr_peers(node, doubts);
+  add_doubts(desired.safety, doubts, diags);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "base/diag.h"
 #include "base/version.h"
 #include "catalog/catalog.h"
+#include "config/checks/doubts.h"
 #include "model/row.h"
 #include "model/spec.h"
 
@@ -85,11 +86,12 @@ void check_vxlan(const Desired& desired, Diags& diags) {
   const auto cause =
       std::ranges::find_if(chassis, [](const NodeSpec* node) { return offers_encap(*node, "vxlan"); });
   if (cause == chassis.end()) return;
-  const std::size_t before = diags.size();
-  check_vxlan_limits(desired, **cause, diags);
+  Diags exceeded;
+  check_vxlan_limits(desired, **cause, exceeded);
+  add_doubts(desired.safety, exceeded, diags);
   // A chassis outside this configuration may need VXLAN.
   const bool has_others = desired.has_external_databases() || !desired.firewall.chassis.empty();
-  if (diags.size() > before || has_others ||
+  if (!exceeded.empty() || has_others ||
       !std::ranges::all_of(chassis, [](const NodeSpec* node) { return offers_encap(*node, "geneve"); }))
     return;
   Diag& diag = diags.warning("vxlan-unused", (*cause)->places.at("encap.types"),
@@ -113,6 +115,7 @@ void check_default_endpoints(const Desired& desired, Diags& diags) {
         fmt::format("node `{}` sets `encap.ip` to choose the default among `encap.ips`; this needs OVN "
                     "24.09; OVN {} ignores it",
                     name, desired.packages.ovn));
+    diag.severity = desired.safety.severity_of_doubts();
     diag.notes.push_back({.text = "the release is set here", .span = desired.packages.places.at("ovn")});
     diag.help = "remove `encap.ip`, or set ovn = \"24.09\" or later in [packages]";
   }

@@ -10,6 +10,7 @@
 #include "base/diag.h"
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
+#include "config/checks/doubts.h"
 #include "config/checks/first_use.h"
 #include "config/checks/match_report.h"
 #include "config/checks/suggestions.h"
@@ -175,10 +176,12 @@ class MatchChecker {
 }  // namespace
 
 void check_matches(const Desired& desired, const SourceTexts& sources, Diags& diags) {
-  MatchChecker checker(desired, sources, diags);
+  Diags doubts;
+  MatchChecker checker(desired, sources, doubts);
   for (const RowKind* kind : catalog::kinds_with_match())
     for (const RowSpec* row : in_file_order(desired.rows_of(*kind))) checker.check(*row);
   for (const auto& [key, rule] : desired.rows_of(catalog::nat())) checker.check(rule);
+  add_doubts(desired.safety, doubts, diags);
 }
 
 }  // namespace kiln::config

@@ -18,6 +18,7 @@ namespace kiln::config {
 namespace {
 
 struct PortReferenceChecker {
+  const SafetySpec& safety;
   Topology& topology;
   Diags& diags;
 
@@ -58,6 +59,8 @@ struct PortReferenceChecker {
   void report_wrong(const RowSpec& row, const std::string& key, const RowSpec& port, std::string message,
                     std::string help) {
     Diag& diag = diags.error("wrong-port", row.places.at(key), std::move(message));
+    // A BFD session on a wrong port crashes ovn-northd.
+    if (row.kind != &catalog::bfd()) diag.severity = safety.severity_of_doubts();
     diag.notes.push_back({.text = "that port is defined here", .span = port.places.self});
     diag.help = std::move(help);
   }
@@ -117,7 +120,7 @@ struct PortReferenceChecker {
 }  // namespace
 
 void check_port_references(const Desired& desired, Topology& topology, Diags& diags) {
-  PortReferenceChecker checker{topology, diags};
+  PortReferenceChecker checker{desired.safety, topology, diags};
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
     if (port.text("type") == "router")
       checker.resolve(port, "options.router-port", map_entry(port, "options", "router-port"),

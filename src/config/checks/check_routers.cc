@@ -85,8 +85,9 @@ void check_next_hop(const Desired& desired, const RowSpec& router, const RowSpec
                     const NetworkIndex& networks, Diags& diags) {
   const auto hop = IpAddress::parse(route.text("nexthop"));
   if (!hop || !route.text("output-port").empty() || networks.first_containing(*hop)) return;
-  report_unreachable_hop(desired, router, route.places.at("nexthop"), hop->text,
-                         "use a next hop in one of the router's networks, or set `output-port`", diags);
+  report_unreachable_hop(router, may_have_unmanaged_parts(desired, router), route.places.at("nexthop"),
+                         hop->text, "use a next hop in one of the router's networks, or set `output-port`",
+                         diags);
 }
 
 }  // namespace

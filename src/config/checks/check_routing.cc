@@ -43,10 +43,11 @@ void check_policy(const Desired& desired, const RowSpec& router, const RowSpec& 
           .help = "write one policy for each IP family";
       return;
     }
-    if (!networks.first_containing(address))
-      report_unreachable_hop(desired, router, place, hop,
-                             "use a next hop in one of the router's networks, or OVN ignores the policy",
-                             diags);
+    // Every router port has a link-local address.
+    if (!networks.first_containing(address) && !address.text.starts_with("fe80::"))
+      report_unreachable_hop(
+          router, !desired.safety.strict || may_have_unmanaged_parts(desired, router), place, hop,
+          "use a next hop in one of the router's networks, or OVN ignores the policy", diags);
   }
 }
 
@@ -74,13 +75,23 @@ void check_overlaps(const std::vector<const RowSpec*>& ports, Diags& diags) {
   }
 }
 
+void check_address_mode(const RowSpec& port, Diags& diags) {
+  const std::string& mode = map_entry(port, "ipv6-ra-configs", "address_mode");
+  if (mode.empty() || mode == "slaac" || mode == "dhcpv6_stateful" || mode == "dhcpv6_stateless") return;
+  diags
+      .error("unknown-value", port.places.at("ipv6-ra-configs.address_mode"),
+             fmt::format("`address_mode` of router port `{}` is `{}`, so OVN sends no router advertisements",
+                         port.key(), mode))
+      .help = "write `slaac`, `dhcpv6_stateful` or `dhcpv6_stateless`";
+}
+
 }  // namespace
 
-void report_unreachable_hop(const Desired& desired, const RowSpec& router, const Span& place,
+void report_unreachable_hop(const RowSpec& router, bool may_be_unmanaged, const Span& place,
                             const std::string& hop, const std::string& help, Diags& diags) {
   const std::string message =
       fmt::format("next hop {} is not in any network of router `{}`", hop, router.name);
-  if (may_have_unmanaged_parts(desired, router))
+  if (may_be_unmanaged)
     diags.warning("needs-unmanaged-part", place, message + "; it works only through an unmanaged port").help =
         help;
   else
@@ -92,6 +103,7 @@ void check_routing(const Desired& desired, Diags& diags) {
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
     const std::vector<const RowSpec*> ports = desired.rows_in(router, catalog::logical_router_port());
     check_overlaps(ports, diags);
+    for (const RowSpec* port : ports) check_address_mode(*port, diags);
     std::vector<IpInterface> connected;
     for (const RowSpec* port : ports)
       for (const IpInterface& network : networks_of(*port)) connected.push_back(network);

@@ -5,9 +5,9 @@
 #include "config/syntax/string_places.h"
 #include "model/spec.h"
 
-/// Checks for rows that the northbound database accepts, but that OVN then ignores or misreads. A finding is
-/// an error if the configuration alone shows that the row cannot work. It is a warning if an unmanaged row or
-/// key could make it work.
+/// Checks for rows that the northbound database accepts, but that OVN then ignores or misreads. If the
+/// configuration alone shows that the row cannot work, the finding is an error or a doubt (doubts.h). It is a
+/// warning if an unmanaged row or key could make it work.
 
 namespace kiln::config {
 
@@ -15,7 +15,7 @@ namespace kiln::config {
 void check_logical_network(const Desired& desired, const SourceTexts& sources, Diags& diags);
 
 /// Reports a next hop of a route or policy that is in no configured network of its router.
-void report_unreachable_hop(const Desired& desired, const RowSpec& router, const Span& place,
+void report_unreachable_hop(const RowSpec& router, bool may_be_unmanaged, const Span& place,
                             const std::string& hop, const std::string& help, Diags& diags);
 
 // Each is in the file of its name.

@@ -43,7 +43,7 @@ const std::string kHaGroup = "[ha-chassis-groups.gw.members.a]\nchassis-name = \
 const std::string kServer = R"(server_id = "10.0.1.1", server_mac = "02:00:00:00:01:fe", lease_time = 60)";
 
 Loaded shop(const std::string& tables) {
-  return in_memory::load_tables(kShop + tables + '\n');
+  return in_memory::load_strictly(kShop + tables);
 }
 
 /// The ASCII text that a finding points at, if it is on one line.
@@ -546,6 +546,67 @@ bgp = ["n1", "n2", "n3"]
 snat = "auto"
 address = "203.0.113.1"
 )" + nat("f", "dnat_and_snat", "203.0.113.11", "10.0.1.11")});
+}
+
+TEST(Doubts, settings_that_a_release_accepted_are_errors_only_if_strict) {
+  const std::string nat = "type = 'dnat'\nexternal-ip = '203.0.113.9'\nlogical-ip = ";
+  const std::vector<std::string> accepted = {
+      acl("ipv4"),
+      acl("ip4.src == $v6"),
+      policy("inport == @web"),
+      reroute("['10.7.0.1']"),
+      reroute("['10.0.1.5', 'fd00:2::5']"),
+      router_port("peer = 'web-w1'"),
+      router_port("ipv6-ra-configs.address_mode = 'stateful'"),
+      port("addresses = ['02:00:00:00:0c:99 dynamic']\nport-security = true"),
+      port("addresses = ['02:00:00:00:01:fe 10.0.1.1']"),
+      dhcp("mtu = '1400'") + kClient,
+      dhcp(kServer, "10.9.0.0/24") + kClient,
+      dhcp(kServer + ", router = 'gateway'"),
+      "[routers.edge.nat.a]\n" + nat + "'10.0.1.11'",
+      kGateway + "[routers.edge.nat.a]\n" + nat + "'10.0.1.11'\n[routers.edge.nat.b]\n" + nat + "'10.0.2.11'",
+      "[switches.web.other-config]\nexclude_ips = '10.0.1.2-10.0.1.9'",
+      "[switches.web.other-config]\nipv6_prefix = 'fd00::/48'",
+      "[switches.web.other-config]\nsubnet = 'fd00::/64'",
+      "[switches.web.ports.w1.options]\nrequested-chassis = 'n1'\n[workloads.w]\nnode = 'n2'\nport = "
+      "'web/w1'",
+      R"([switches.web]
+         load-balancers = ['a', 'b']
+         [load-balancers]
+         a.vips.'10.9.0.1' = '10.0.1.11'
+         b.vips.'10.9.0.1' = '10.0.2.11')",
+      "[defaults.node]\nencap.types = ['vxlan']\n[switches.big.ports.'p[1-2048]']",
+      R"([packages]
+         ovn = '24.03'
+         [nodes.n4]
+         address = '192.0.2.4'
+         encap = { ip = '192.0.2.4', ips = ['192.0.2.4', '192.0.2.5'] })",
+      R"([nodes.n4]
+         address = '192.0.2.4'
+         bgp = { daemon = 'frr', asn = 65001, interfaces = ['a', 'b'], peers = { a = 'fe80::1', b = 'fe80::1' } })"};
+  for (const std::string& tables : accepted) {
+    SCOPED_TRACE(tables);
+    const Loaded loaded = in_memory::load_tables(kShop + tables);
+    EXPECT_TRUE(loaded.desired) << join(in_memory::findings(loaded), "\n");
+    EXPECT_FALSE(loaded.diags.empty());
+    EXPECT_FALSE(shop(tables).desired);
+  }
+}
+
+TEST(Doubts, a_policy_may_reroute_to_a_link_local_address) {
+  EXPECT_EQ(join(in_memory::findings(shop(reroute("['fe80::ff:fe00:1']"))), "\n"), "");
+}
+
+TEST(Doubts, the_name_of_a_switch_is_not_a_range) {
+  const Loaded loaded = shop("[switches.'net[1-3]'.ports.p]\n[port-groups.g]\nports = ['net[1-3]/p']");
+  EXPECT_TRUE(loaded.desired) << join(in_memory::findings(loaded), "\n");
+}
+
+TEST(Doubts, a_bfd_session_that_crashes_northd_is_always_an_error) {
+  const Loaded loaded = in_memory::load_tables(
+      std::string(kShop) + "[bfd-sessions.b]\nlogical-port = 'web-w1'\ndst-ip = '10.0.1.11'");
+  EXPECT_FALSE(loaded.desired);
+  EXPECT_EQ(loaded.diags.all().at(0).slug, "wrong-port");
 }
 
 }  // namespace

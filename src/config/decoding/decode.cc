@@ -54,7 +54,8 @@ Decoded decode(const Value& root, Diags& diags) {
                      {.diags = diags,
                       .references = decoded.references,
                       .refused = decoded.refused,
-                      .listed_names = listed_names},
+                      .listed_names = listed_names,
+                      .switches = root.find("switches")},
                      nullptr);
   describe(reader, decoded.desired);
   reader.finish();

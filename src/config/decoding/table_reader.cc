@@ -286,8 +286,9 @@ bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<
   std::vector<std::string> texts;
   std::map<std::string, Span> first;
   const std::optional<std::vector<Value>> expanded =
-      field.takes_ranges ? expand_listed_ranges(entry.value.items, run_.listed_names, run_.diags)
-                         : std::nullopt;
+      field.takes_ranges
+          ? expand_listed_ranges(entry.value.items, run_.switches, run_.listed_names, run_.diags)
+          : std::nullopt;
   for (const Value& item : expanded ? *expanded : entry.value.items) {
     if (!item.is(Value::Type::string)) {
       wrong_type(field, item, "an array of strings");

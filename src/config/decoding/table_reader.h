@@ -22,7 +22,8 @@ class TableReader {
     Diags& diags;
     std::vector<Reference>& references;
     std::set<Span>& refused;
-    std::size_t& listed_names;  ///< how many names the ranges in lists have made
+    std::size_t& listed_names;        ///< how many names the ranges in lists have made
+    const Entry* switches = nullptr;  ///< the table [switches], if there is one
   };
 
   /// `path`: the keys that lead here, "nodes.n1"; empty for the top of the file. Places of keys go to

@@ -311,11 +311,16 @@ std::vector<std::string> names_in_range(const std::string& text, std::size_t mos
   return names;
 }
 
-std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>& items, std::size_t& made,
-                                                       Diags& diags) {
+std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>& items, const Entry* switches,
+                                                       std::size_t& made, Diags& diags) {
   constexpr std::size_t kMostListedNames = 5 * kMostRangeNames;
-  const auto is_range = [](const Value& item) {
-    return item.is(Value::Type::string) && item.text.size() <= kLongestKey && parse_range(item.text);
+  const auto names_switch = [&](std::string_view port) {
+    const std::string_view name = port.substr(0, port.find('/'));
+    return switches && has_brackets(name) && switches->value.find(name);
+  };
+  const auto is_range = [&](const Value& item) {
+    return item.is(Value::Type::string) && item.text.size() <= kLongestKey && parse_range(item.text) &&
+           !names_switch(item.text);
   };
   if (std::ranges::none_of(items, is_range)) return std::nullopt;
   std::vector<Value> expanded;

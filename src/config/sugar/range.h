@@ -35,9 +35,9 @@ bool expand_ranges(Value& root, Ranges& ranges, Diags& diags);
 std::vector<std::string> names_in_range(const std::string& text, std::size_t most);
 
 /// The items of an array, with each range replaced by its names; nothing if there is no range. `made` counts
-/// the names of all arrays, for a limit.
-std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>& items, std::size_t& made,
-                                                       Diags& diags);
+/// the names of all arrays, for a limit. The name of one of `switches`, which may be null, is not a range.
+std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>& items, const Entry* switches,
+                                                       std::size_t& made, Diags& diags);
 
 /// What is wrong with a block is wrong with each of its names: the first finding of its kind at a place says
 /// it, and how many more names it is true of.

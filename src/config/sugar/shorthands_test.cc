@@ -217,7 +217,7 @@ TEST(Shorthands, each_mistake_gives_one_finding) {
       {web + "[routers.q]\npeers = 'r'\n[switches.s]\nrouter = 'q'\nsubnet = '10.0.0.0/16'\n",
        "cannot peer with"}};
   for (const auto& [tables, expected] : mistakes) {
-    const Loaded loaded = in_memory::load_tables(tables);
+    const Loaded loaded = in_memory::load_strictly(tables);
     std::vector<std::string> errors;
     for (const Diag& diag : loaded.diags.all()) {
       if (diag.severity == Severity::error) errors.push_back(diag.slug + ": " + diag.message);

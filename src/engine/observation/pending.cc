@@ -11,6 +11,7 @@
 #include "planner/planner.h"
 #include "resources/ids.h"
 #include "resources/nb/deployment.h"
+#include "resources/provider/provider.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
@@ -56,6 +57,8 @@ bool nobody_answers(const Desired& desired, const Facts& facts) {
 Pending pending(const RunInput& desired, const Facts& facts, Random& random, const WayToNode& way,
                 Diags diags) {
   Pending pending;
+  for (const Diag& diag : desired.network_errors)
+    pending.errors.push_back(diag.message + place_suffix(diag.span));
   health::check_against_hosts(desired, facts, diags);
   for (const Diag& diag : diags.all())
     if (diag.severity == Severity::error)
@@ -70,6 +73,8 @@ Pending pending(const RunInput& desired, const Facts& facts, Random& random, con
   for (const auto& [name, why] : silent) pending.unseen.push_back(name);
   for (const Change& change : plan->changes) {
     if (resources::is_only_commit(change)) continue;  // a new one need not change anything
+    if (!desired.network_errors.empty() && change.id == resources::provider_id(change.host))
+      continue;  // its files list the networks
     if (change.verb != Verb::defer) pending.verbs[change.id] = change.verb;
     if (change.verb != Verb::defer)
       pending.changes.push_back(std::string(to_string(change.verb)) + ' ' + change.id.text());

@@ -52,11 +52,12 @@ void check_listen_address(const Context& context, Diags& diags) {
   for (const NodeSpec* node : centrals) {
     const auto* host = context.facts.seen<HostSeen>(node->name, HostLook{});
     if (!host || host->dual_stack || has_ipv6_address(node)) continue;
-    diags
-        .error("bad-value", node->places.at("address"),
-               "the databases listen on [::] because " + (*with_ipv6)->name + " has an IPv6 address, but " +
-                   node->name + " does not accept IPv4 on such a socket")
-        .help = "enable IPv6 and set net.ipv6.bindv6only=0 on " + node->name +
+    Diag& diag =
+        diags.error("bad-value", node->places.at("address"),
+                    "the databases listen on [::] because " + (*with_ipv6)->name +
+                        " has an IPv6 address, but " + node->name + " does not accept IPv4 on such a socket");
+    diag.severity = context.desired.safety.severity_of_doubts();
+    diag.help = "enable IPv6 and set net.ipv6.bindv6only=0 on " + node->name +
                 ", or use one address family for all central nodes";
   }
 }

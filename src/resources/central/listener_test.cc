@@ -211,6 +211,10 @@ TEST(Listener, refuses_mixed_address_families_without_dual_stack_sockets) {
   EXPECT_FALSE(diags.has_errors());
   see_ipv4_only_host(bench, "n1");
   check_listen_address(Context(bench.desired, bench.placement, bench.facts), diags);
+  EXPECT_EQ(diags.size(), 1U);
+  EXPECT_FALSE(diags.has_errors());
+  bench.desired.safety.strict = true;
+  check_listen_address(Context(bench.desired, bench.placement, bench.facts), diags);
   EXPECT_TRUE(diags.has_errors());
 }
 

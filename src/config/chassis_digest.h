@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "config/syntax/value.h"
+
+namespace kiln::config {
+
+/// Desired::chassis_digest for the merged files of a configuration. Deployments store it, so a change to the
+/// computation needs a new version of that record.
+std::string chassis_digest(const Value& root);
+
+}  // namespace kiln::config

@@ -1,0 +1,64 @@
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "catalog/catalog.h"
+#include "config/load.h"
+#include "config/load_for_test.h"
+
+namespace kiln::config::partial_load_test {
+namespace {
+
+/// `tables` come first, so they may have keys outside any table.
+Loaded load_with_hosts(const std::string& tables) {
+  const in_memory::SingleFile file(tables + "\n[cluster]\nname = 'edge'\n[ca]\npassphrase.env = 'P'\n" +
+                                   in_memory::kNode);
+  return load_despite_networks("kiln.toml", file, file);
+}
+
+TEST(LoadDespiteNetworks, keeps_the_hosts_whatever_is_wrong_with_the_networks) {
+  for (const char* mistake :
+       {"[switches.a]\nsubnte = 1", "[switches.a]\nsubnet = 10.0.0.0/24", "[switches.a\n",
+        "[switches.a]\n[switches.a]", "[switches.a]\nsubnet = \"\"\"", "[switches.a.ports.'p[9-1]']",
+        "switches.a.router = 'none'", "[defaults.port]\nenabled = 3", "[global]\noptions = 1",
+        "[workloads.w]\nnode = 'n1'\nport = 'a/b'", "[[checks]]\nfrom = 'x'",
+        "[provider]\nshared-networks = ['a']\nauth = 'none'\n[switches.a]\nmtu = 1"}) {
+    SCOPED_TRACE(mistake);
+    const Loaded loaded = load_with_hosts(mistake);
+    const Desired desired = loaded.desired.value_or(Desired{});
+    EXPECT_EQ(desired.nodes.size(), 1U);
+    EXPECT_FALSE(desired.network_errors.empty());
+    EXPECT_FALSE(loaded.diags.has_errors());
+    EXPECT_TRUE(loaded.sources.at("kiln.toml").starts_with(mistake));
+  }
+}
+
+TEST(LoadDespiteNetworks, loads_valid_networks) {
+  const Desired desired = load_with_hosts("[switches.a]").desired.value_or(Desired{});
+  EXPECT_NE(desired.find(catalog::logical_switch(), "a"), nullptr);
+  EXPECT_TRUE(desired.network_errors.empty());
+}
+
+TEST(LoadDespiteNetworks, refuses_other_errors_and_tables_that_lost_their_header) {
+  for (const char* mistake : {"[nodes.n2]\naddress = 1", "[switches.a]\nnodes.n2]\naddress = '192.0.2.12'",
+                              "[switches.a]\nallowed-signers = 'signers'"}) {
+    const Loaded loaded = load_with_hosts(mistake);
+    EXPECT_FALSE(loaded.desired) << mistake;
+    EXPECT_TRUE(loaded.diags.has_errors()) << mistake;
+  }
+}
+
+TEST(ChassisDigest, follows_only_the_settings_of_hosts) {
+  const auto digest = [](const char* tables) {
+    return load_with_hosts(tables).desired.value_or(Desired{}).chassis_digest;
+  };
+  EXPECT_EQ(digest(""), "146a68eb21830f155c04d6ccf80a4f2292595f21f05b09aceaf8a30b87dfcadb")
+      << "deployments store it";
+  EXPECT_EQ(digest("# note\n[switches.a]\n[rollout]\nbatch = 2\n[defaults.port]\nenabled = true"),
+            digest(""));
+  EXPECT_NE(digest("central.inactivity-probe-ms = 10000"), digest("central.inactivity-probe-ms = 20000"));
+  EXPECT_NE(digest("defaults.node.datapath = 'netdev'"), digest("defaults.node.datapath = 'system'"));
+}
+
+}  // namespace
+}  // namespace kiln::config::partial_load_test
