@@ -14,7 +14,7 @@ add_test(NAME meta/slugs-self-test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURR
 set_tests_properties(meta/slugs meta/slugs-self-test PROPERTIES LABELS meta TIMEOUT 60)
 add_test(NAME meta/spelling-self-test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/spelling.py" --self-test)
 set_tests_properties(meta/spelling-self-test PROPERTIES LABELS meta TIMEOUT 60)
-foreach(script assertions drift_cases wording)
+foreach(script assertions drift_cases stored_formats wording)
   add_test(NAME meta/${script} COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}.py")
   add_test(NAME meta/${script}-self-test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}.py" --self-test)
   set_tests_properties(meta/${script} meta/${script}-self-test PROPERTIES LABELS meta TIMEOUT 120)
