@@ -27,7 +27,7 @@ kiln_layer(config RANK 4
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TEST_LINK GTest::gmock
   TESTS
-    advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc user_text_test.cc
+    advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc user_text_test.cc
     checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc

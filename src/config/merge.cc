@@ -4,9 +4,10 @@
 
 #include <algorithm>
 #include <map>
+#include <type_traits>
 
 #include "base/text.h"
-#include "catalog/catalog.h"
+#include "config/decoding/file.h"
 #include "config/decoding/format.h"
 
 namespace kiln::config {
@@ -14,26 +15,84 @@ namespace {
 
 using Path = std::vector<std::string>;
 
-/// Tables that may go on in another file: those that hold things by name.
-bool may_be_shared(const Path& path) {
-  if (path.empty()) return true;
-  if (path[0] == "nodes" || path[0] == "workloads" || path[0] == "defaults") return path.size() == 1;
-  for (const RowKind* kind : catalog::row_kinds()) {
-    if (kind->parent || path[0] != kind->block.name) continue;
-    const std::vector<const RowKind*> below = catalog::kinds_in(*kind);
-    if (path.size() < 3) return path.size() == 1 || !below.empty();
-    return path.size() == 3 &&
-           std::ranges::any_of(below, [&](const RowKind* each) { return path[2] == each->block.name; });
+/// A table that several files may contribute to: it has named entries, or contains a table that does.
+struct SharedTable {
+  std::string key;               ///< In the enclosing table. Empty stands for any name.
+  bool merges_all_keys = false;  ///< If false, only one file may have keys other than those in `inner`.
+  std::vector<SharedTable> inner;
+
+  const SharedTable* find(const std::string& name) const {
+    const auto found = std::ranges::find_if(
+        inner, [&](const SharedTable& each) { return each.key.empty() || each.key == name; });
+    return found == inner.end() ? nullptr : &*found;
   }
-  return false;
+  /// Whether `table` only adds to the inner tables, and so does not define the object itself.
+  bool is_extended_by(const Value& table) const {
+    return !table.entries.empty() &&
+           std::ranges::all_of(table.entries, [&](const Entry& entry) { return find(entry.key) != nullptr; });
+  }
+};
+
+/// The visitor of model/describe.h that finds the shared tables.
+struct SharedTableFinder {
+  SharedTable found;
+
+  template <typename Member>
+  void operator()(const Field& field, const Member& /*member*/) {
+    if constexpr (std::is_same_v<Member, TextMap>) found.inner.push_back({std::string(field.name), true, {}});
+  }
+  template <typename Spec>
+  void table(const Field& field, Spec&& spec) {
+    SharedTableFinder finder{{std::string(field.name), false, {}}};
+    describe(finder, spec);
+    // Files may also divide the settings of a top-level row with children, such as a switch.
+    if constexpr (std::is_same_v<std::remove_cvref_t<Spec>, RowSpec>)
+      finder.found.merges_all_keys = !spec.kind->parent && !spec.blocks.empty();
+    if (!finder.found.inner.empty()) found.inner.push_back(std::move(finder.found));
+  }
+  template <typename Spec>
+  void map(const Field& field, std::map<std::string, Spec>& /*specs*/, const Spec& fresh) {
+    SharedTableFinder finder{{std::string(field.name), true, {}}};
+    finder.table({}, Spec(fresh));
+    found.inner.push_back(std::move(finder.found));
+  }
+  template <typename Spec>
+  void array(const Field& /*field*/, std::vector<Spec>& /*specs*/) {}
+  template <typename Spec>
+  void defaults(const Field& field, Spec& spec) {
+    found.merges_all_keys = true;
+    table(field, spec);
+  }
+};
+
+/// Null if the table at `path` must be in one file.
+const SharedTable* find_shared_table(const Path& path) {
+  static const SharedTable kRoot = [] {
+    Desired desired;
+    SharedTableFinder finder;
+    describe(finder, desired);
+    return finder.found;
+  }();
+  const SharedTable* table = &kRoot;
+  for (const std::string& key : path)
+    if (table) table = table->find(key);
+  return table;
 }
 
 void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags);
 
 void merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags& diags) {
   const bool tables = into.value.is(Value::Type::table) && from.value.is(Value::Type::table);
-  if (tables && may_be_shared(path))
+  const SharedTable* shared = tables ? find_shared_table(path) : nullptr;
+  if (shared && (shared->merges_all_keys || shared->is_extended_by(from.value)))
     return merge_table(into.value, std::move(from.value), path, index, diags);
+  if (shared && shared->is_extended_by(into.value)) {
+    // Messages about the object point to its definition.
+    into.key_span = from.key_span;
+    into.value.span = from.value.span;
+    into.value.in_braces = from.value.in_braces;
+    return merge_table(into.value, std::move(from.value), path, index, diags);
+  }
   const bool arrays = into.value.is(Value::Type::array) && from.value.is(Value::Type::array);
   if (arrays && path == Path{"checks"}) {
     for (Value& item : from.value.items) into.value.items.push_back(std::move(item));
