@@ -45,8 +45,32 @@ class GitGuards : public config::GitFolder {
   Controller controller_;
 };
 
-TEST_F(GitGuards, an_unreadable_repository_stops_changes_but_not_inspection) {
+TEST_F(GitGuards, an_unreadable_repository_is_a_warning_unless_an_option_asks_for_a_guard) {
+  git("init --object-format=sha256");
   commit(kOneNode);
+  for (const char* command : {"validate", "plan", "apply", "destroy"}) {
+    const Ran ran = run({command});
+    EXPECT_NE(ran.code, ExitCode::invalid) << ran.err;
+    EXPECT_TRUE(ran.err.contains("warning: kiln cannot read the format")) << ran.err;
+  }
+  for (const char* option : {"--require-clean", "--allowed-signers=signers", "--rev=HEAD"})
+    expect_refusal({"apply", option}, "cannot read the format");
+  expect_refusal({"watch"}, "cannot read the format");
+}
+
+TEST_F(GitGuards, a_missing_included_file_is_a_warning_unless_it_asks_for_a_guard) {
+  for (const std::string text : {"[switches.a]\n", "[git]\n"}) {
+    write("more-a.toml", text);
+    commit(std::string("include = ['more-*.toml']\n") + kOneNode);
+    std::filesystem::remove(folder_ / "more-a.toml");
+    const Ran ran = run({"validate"});
+    EXPECT_EQ(ran.code, text == "[git]\n" ? ExitCode::invalid : ExitCode::done) << ran.err;
+    EXPECT_TRUE(ran.err.contains("missing from the work tree")) << ran.err;
+  }
+}
+
+TEST_F(GitGuards, with_a_git_table_an_unreadable_repository_stops_changes_but_not_inspection) {
+  commit(std::string(kOneNode) + "[git]\n");
   std::filesystem::remove(folder_ / ".git/HEAD");
   for (const char* command : {"validate", "plan", "apply", "watch", "destroy"})
     expect_refusal({command}, "cannot open the git repository");
@@ -104,7 +128,7 @@ TEST(PipelineRule, only_a_deployment_from_a_clean_commit_requires_one) {
     return refusal && refusal->ending == engine::Ending::invalid;
   };
   EXPECT_TRUE(refuses("0123456789ab", "0123456789ab-dirty"));
-  EXPECT_TRUE(refuses("0123456789ab", ""));
+  EXPECT_FALSE(refuses("0123456789ab", ""));
   EXPECT_FALSE(refuses("0123456789ab", "cccccccccccc"));
   EXPECT_FALSE(refuses("0123456789ab-dirty", "cccccccccccc-dirty"));
   EXPECT_FALSE(refuses("", "cccccccccccc-dirty"));

@@ -14,6 +14,7 @@
 #include "config/checks/remotes.h"
 #include "config/git/git_checkout.h"
 #include "config/git/git_files.h"
+#include "config/git/git_revision.h"
 #include "config/git/git_squash.h"
 #include "config/include.h"
 #include "config/load.h"
@@ -178,16 +179,34 @@ bool heeds_pauses(const std::string& command) {
   return !std::set<std::string>{"destroy", "recover", "support", "sudoers", "trust"}.contains(command);
 }
 
-/// Records the commit of the files. If it cannot be determined, only the commands that neither change hosts
-/// nor approve a change continue.
+/// Whether the user asked for a check that needs the commit. HEAD counts too, because the file with [git] may
+/// be missing from the work tree.
+bool asks_for_git_guard(const Desired& desired, const Arguments& arguments) {
+  if (arguments.require_clean || !arguments.allowed_signers.empty() || arguments.command == kWatchCommand ||
+      desired.git.places.self.known())
+    return true;
+  const Result<config::FilesOfCommit> head = config::files_of_commit(arguments.file, "HEAD");
+  if (!head) return false;
+  Diags ignored;
+  const config::Document committed = config::read_document(arguments.file, *head->files, ignored);
+  return committed.root && committed.root->find("git");
+}
+
+/// Records the commit of the files. A failure to determine it is a warning, unless a git guard was asked for
+/// and the command changes hosts or approves a change.
 Result<> note_revision(Desired& desired, const Arguments& arguments, const Result<std::string>& revision,
                        Screen& screen) {
-  if (!revision) {
-    if (arguments.command == "validate" || arguments.command == "plan" || changes_hosts(arguments))
-      return std::unexpected(revision.error());
-    screen.talk("warning: " + revision.error().text() + '\n');
+  if (revision) {
+    desired.revision = *revision;
+    return {};
   }
-  desired.revision = revision.value_or("");
+  if ((arguments.command == "validate" || arguments.command == "plan" || changes_hosts(arguments)) &&
+      asks_for_git_guard(desired, arguments))
+    return std::unexpected(revision.error());
+  screen.talk("warning: " + revision.error().text() + '\n');
+  // With a readable HEAD, an outdated checkout is still detected.
+  const auto head = config::find_commit(arguments.file, "HEAD");
+  desired.revision = head ? head->id.substr(0, 12) + "-dirty" : "";
   return {};
 }
 

@@ -62,6 +62,22 @@ commit_switch() {
   assert_converged
 }
 
+@test "a pipeline outside git gets a warning, unless it requires a commit" {
+  apply
+  rm -rf .git
+  echo '[switches.exported]' >> "$file"
+  CI=true run -3 apply --require-clean
+  CI=true run -0 apply
+  shows "was applied last, but the configuration is not in a git commit"
+  has_switch exported
+  echo '[switches.saved]' >> "$file"
+  kiln plan -o exported.plan
+  CI=true run -0 kiln apply exported.plan
+  has_switch saved
+  echo '[git]' >> "$file"
+  CI=true run -3 apply
+}
+
 @test "a pipeline that edits its configuration only gets a warning if the last apply had uncommitted changes too" {
   apply
   echo '# generated' >> "$file"

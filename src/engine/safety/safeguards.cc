@@ -55,18 +55,13 @@ std::optional<Refusal> check_history(const Plan& plan) {
 }
 
 std::optional<Refusal> check_committed(const Desired& desired, const Facts& facts) {
-  const auto is_clean = [](const std::string& revision) {
-    return !revision.empty() && !revision.ends_with("-dirty");
-  };
   const std::string live = resources::last_applied_commit(desired, facts);
-  if (is_clean(desired.revision) || !is_clean(live)) return std::nullopt;
-  const std::string problem = desired.revision.empty()
-                                  ? "the configuration is not in a git commit"
-                                  : "the configuration has uncommitted changes (" + desired.revision + ')';
-  return Refusal{Ending::invalid,
-                 fmt::format("{}, and the last apply was from the clean commit {}: commit the files, or set "
-                             "CI=false to apply them as they are",
-                             problem, live)};
+  if (!desired.revision.ends_with("-dirty") || live.empty() || live.ends_with("-dirty")) return std::nullopt;
+  return Refusal{
+      Ending::invalid,
+      fmt::format("the configuration has uncommitted changes ({}), and the last apply was from the "
+                  "clean commit {}: commit the files, or set CI=false to apply them as they are",
+                  desired.revision, live)};
 }
 
 std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authority) {

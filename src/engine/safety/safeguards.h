@@ -22,7 +22,8 @@ std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, st
 /// What was applied last is no newer commit than the file's, unless that is meant.
 std::optional<Refusal> check_history(const Plan& plan);
 
-/// The rule for pipelines: a deployment that was last applied from a clean commit accepts only clean commits.
+/// The rule for pipelines: after an apply from a clean commit, uncommitted changes are refused. A
+/// configuration outside git passes, and its plan has a warning.
 std::optional<Refusal> check_committed(const Desired& desired, const Facts& facts);
 
 /// If the plan signs certificates, the authority can be opened.
