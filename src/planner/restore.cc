@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "catalog/global_options.h"
 #include "model/key_scope.h"
 #include "model/lease.h"
 #include "model/run_record.h"
@@ -17,7 +18,9 @@ const std::map<std::string, std::set<std::string>>& columns_of_daemons() {
       {"NB_Global",
        {"nb_cfg", "nb_cfg_timestamp", "sb_cfg", "sb_cfg_timestamp", "hv_cfg", "hv_cfg_timestamp"}},
       {"Logical_Switch_Port", {"up", "dynamic_addresses"}},
-      {"Logical_Router_Port", {"status"}},
+      {"Logical_Switch_Port_Health_Check", {"status"}},
+      {"Network_Function_Group", {"network_function_active"}},
+      {"Logical_Router_Port", {"status", "ipv6_prefix"}},
       {"Logical_Router_Static_Route", {"status"}},
       {"BFD", {"status"}}};
   return kColumns;
@@ -29,20 +32,32 @@ bool left_alone(Database database, const std::string& table, const std::string& 
   return found != columns_of_daemons().end() && found->second.contains(column);
 }
 
-/// Keys among those of the user that are not of the rows as they were: ovn-northd's own version, whose turn
+/// Keys among those of the user that are not of the rows as they were: whose turn
 /// it is to change the databases, and which deployment and commit this is, of which the hosts have marks.
 const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_of_now() {
   static const std::map<std::string, std::map<std::string, std::set<std::string>>> kKeys = {
       {"NB_Global",
-       {{"options", {"northd_internal_version"}},
-        {"external_ids",
+       {{"external_ids",
          {kLeaseKey, kFenceKey, kRunsKey, resources::kCommitKey, kWatcherKey, kAwaitedKey,
           resources::kDeploymentKey, resources::kCommitPatchesKey, kRolledOutKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }
 
+/// Keeps the options that ovn-northd would write again at once: those that it computes, and those that it
+/// generates if the backup lacks them, as a backup of an older release may.
+void keep_northd_options(const ovsdb::Row& now, ovsdb::Row& then) {
+  if (!then.contains("options") && !now.contains("options")) return;
+  std::map<std::string, std::string> options = ovsdb::column(then, "options").as_string_map();
+  std::erase_if(options, [](const auto& pair) { return catalog::is_overwritten_by_northd(pair.first); });
+  for (const auto& [key, value] : ovsdb::column(now, "options").as_string_map())
+    if (catalog::is_overwritten_by_northd(key) || catalog::is_generated_by_northd(key))
+      options.try_emplace(key, value);
+  then["options"] = ovsdb::Value::string_map(options);
+}
+
 void keep_keys_of_now(const std::string& table, const ovsdb::Row& now, ovsdb::Row& then) {
+  if (table == "NB_Global") keep_northd_options(now, then);
   const auto found = keys_of_now().find(table);
   if (found == keys_of_now().end()) return;
   for (const auto& [column, keys] : found->second) {

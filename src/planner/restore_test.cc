@@ -103,6 +103,21 @@ TEST(Restore, the_options_are_the_backups_but_for_northds_version) {
                                  {{"mac_prefix", "0a:00:01"}, {"northd_internal_version", "25.03"}})}}}}));
 }
 
+TEST(Restore, options_that_a_newer_northd_adds_or_computes_are_kept) {
+  ovsdb::Standalone then = backup();
+  then.rows["NB_Global"][kOne]["options"] = ovsdb::Value::string_map({{"max_tunid", "16711680"}});
+  ovsdb::Tables now = then.rows;
+  std::map<std::string, std::string> options{{"max_tunid", "4095"},
+                                             {"svc_monitor_mac_dst", "02:00:00:00:00:01"}};
+  const ovsdb::Value of_northd = ovsdb::Value::string_map(options);
+  now["NB_Global"][kOne]["options"] = of_northd;
+  EXPECT_TRUE(restore_rows(Database::northbound, then, now).transaction.empty());
+  options["default_acl_drop"] = "true";
+  now["NB_Global"][kOne]["options"] = ovsdb::Value::string_map(options);
+  EXPECT_EQ(restore_rows(Database::northbound, then, now).transaction,
+            (ovsdb::Transaction{ovsdb::Update{"NB_Global", ovsdb::by_uuid(kOne), {{"options", of_northd}}}}));
+}
+
 TEST(Restore, the_lease_is_of_now) {
   const auto ids = [](std::map<std::string, std::string> keys) {
     return ovsdb::Row{{"external_ids", ovsdb::Value::string_map(keys)}};

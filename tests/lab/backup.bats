@@ -115,3 +115,27 @@ ended() { ! on "$1" systemctl is-active --quiet "$2"; } # NODE UNIT
   lab start n1 n2
   eventually 120 kiln plan "$file" --detailed-exitcode
 }
+
+@test "a backup of an older release is restored with --db nb" {
+  older=$(kiln backup "$file" --json | field folder)
+  # An older release has another southbound schema, and its ovn-northd writes other options.
+  ovsdb-tool transact "$older/OVN_Northbound.db" '["OVN_Northbound", {"op": "update", "table": "NB_Global", "where": [],
+    "row": {"options": ["map", [["max_tunid", "4095"]]]}}]'
+  ovsdb-tool compact "$older/OVN_Northbound.db"
+  sed -n '2s/"version":"[0-9.]*"/"version":"19.0.0"/p' "$older/OVN_Southbound.db" > older.ovsschema
+  ovsdb-tool convert "$older/OVN_Southbound.db" older.ovsschema
+  for index in 0 1; do
+    sum=$(sha256sum "$older/$(field "databases.$index.file" < "$older/backup.json")")
+    sed -i "s/$(field "databases.$index.sha256" < "$older/backup.json")/${sum%% *}/" "$older/backup.json"
+  done
+  on n1 ovn-nbctl ls-add later
+  run -1 kiln restore "$older" --name lab
+  shows 'cannot be converted*pass `--db nb`'
+  run -0 kiln restore "$older" --name lab --db nb
+  run ! on n1 ovn-nbctl get Logical_Switch later name
+  on n1 ovn-nbctl --timeout=60 --wait=sb sync
+  run -0 kiln restore "$older" --name lab --db nb
+  shows "every row already matches"
+  run -0 apply
+  assert_converged
+}

@@ -39,3 +39,12 @@ setup() { the_file; }
   [ "$(on n1 cat /run/suspended)" = 1 ]
   assert_converged
 }
+
+@test "the backup that the upgrade took restores the northbound database" {
+  local backups=(backups/*)
+  on n1 ovn-nbctl ls-add later
+  run -0 kiln restore "${backups[0]}" --name lab --db nb
+  [ "$(on n1 ovn-nbctl --bare --columns=name list Logical_Switch)" = ls1 ]
+  eventually 60 ping_works n1 vm1 172.16.255.22
+  assert_converged
+}

@@ -14,10 +14,19 @@ namespace {
 /// One transaction with many rows takes ovsdb-server its time.
 constexpr Duration kDeadline{10 * 60 * 1000};
 
+/// The advice for a backup whose copy of `unusable` cannot be restored.
+std::string northbound_only_advice(const Backup& backup, Database unusable) {
+  if (unusable != Database::southbound || !backup.find(Database::northbound)) return "";
+  return "; pass `--db nb` to restore only the northbound database, from which OVN recomputes the southbound "
+         "database";
+}
+
 Result<ovsdb::Standalone> read_rows(const Backup& backup, Database database, const FileIo& files) {
   const BackedUp* const copy = backup.find(database);
   const std::string name(schema_name(database));
-  if (!copy) return fail(ErrorCode::not_found, '`' + backup.folder + "` has no backup of " + name);
+  if (!copy)
+    return fail(ErrorCode::not_found, '`' + backup.folder + "` has no backup of " + name +
+                                          northbound_only_advice(backup, database));
   KILN_TRY_ASSIGN(const std::string content, files.read(backup.path_of(*copy)));
   auto rows = ovsdb::read_standalone(content);
   if (!rows) return fail(std::move(rows).error(), '`' + backup.path_of(*copy) + '`');
@@ -125,7 +134,8 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
     KILN_TRY_ASSIGN(const ovsdb::Standalone then, read_rows(backup, database, files));
     KILN_TRY_ASSIGN(const std::string version, running_version(database, cluster, seams, limits));
     if (const std::string why = why_not_convertible(then.version, version); !why.empty())
-      return fail(ErrorCode::precondition, std::string(schema_name(database)) + ": " + why);
+      return fail(ErrorCode::precondition,
+                  std::string(schema_name(database)) + ": " + why + northbound_only_advice(backup, database));
     KILN_TRY_ASSIGN(const ovsdb::Tables now, rows_now(database, then, cluster));
     KILN_TRY_ASSIGN(planner::Restore differs, desired.connects_directly()
                                                   ? restore_shared(desired, then, now)
