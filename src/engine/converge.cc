@@ -12,6 +12,7 @@
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
 #include "model/silence.h"
+#include "planner/ending.h"
 #include "planner/forecast.h"
 #include "resources/nb/roster.h"
 
@@ -48,11 +49,23 @@ bool is_approved(const Plan& plan, const std::set<ResourceId>& shown) {
          });
 }
 
-/// With [northbound], no database server stops, but `kiln destroy` deletes the rows.
-std::optional<Refusal> back_up_external_rows(const Desired& desired, const std::string& under,
-                                             Session& session, Observer& observer) {
-  if (desired.mode() != Mode::northbound) return std::nullopt;
+bool has_northbound_transaction(const Step& step) {
+  return std::ranges::any_of(step.actions, [](const Action& action) {
+    const auto* transact = std::get_if<Transact>(&action);
+    return transact && transact->database == Database::northbound;
+  });
+}
+
+/// `kiln destroy` also deletes rows from a database that keeps running: one that is external, that holds
+/// protected rows, or whose removal is deferred.
+std::optional<Refusal> back_up_destroyed_rows(const Plan& plan, const Desired& desired,
+                                              const std::string& under, Session& session,
+                                              Observer& observer) {
+  if (desired.mode() == Mode::sandbox || planner::ending_databases(plan).contains(Database::northbound) ||
+      std::ranges::none_of(plan.steps, has_northbound_transaction))
+    return std::nullopt;
   BackupOf of;
+  for (const auto& [name, node] : desired.nodes) of.holders.push_back(name);
   of.databases = {Database::northbound};
   const Result<Backup> backup =
       take_backup(desired, session.seams(), session.limits(), session.files(), under, of);
@@ -83,6 +96,7 @@ Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& 
     consent.asked = true;
     return !(observer.*agrees)(plan) && refuse(Refusal{Ending::refused});
   };
+  if (refuse(check_purge(plan, desired, session))) return consent;
   const bool loses = policy.everything_goes || (desired.options.new_database && makes_databases(plan));
   if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
   if (!policy.everything_goes) {
@@ -96,7 +110,8 @@ Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& 
     }
     if (!policy.approved && declined(&Observer::approves)) return consent;
   }
-  if (policy.everything_goes && refuse(back_up_external_rows(desired, policy.backups, session, observer)))
+  if (policy.everything_goes &&
+      refuse(back_up_destroyed_rows(plan, desired, policy.backups, session, observer)))
     return consent;
   if (refuse(back_up_what_ends(plan, desired, policy.backups, session, observer))) return consent;
   refuse(take_turn(plan, desired, policy, session, observer));

@@ -78,14 +78,26 @@ assert_nothing_left() { # NODE
   assert_converged
 }
 
-@test "destroy names the database that it could not back up" {
-  for node in n1 n2; do on "$node" systemctl stop ovn-ovsdb-server-nb; done
+@test "destroy names the database that it could not back up, and refuses to purge it" {
+  for node in n1 n2; do
+    on "$node" systemctl stop ovn-ovsdb-server-nb
+    on "$node" sh -c 'cat > "$0"; chmod +x "$0"' /usr/local/bin/ovsdb-tool << 'SCRIPT'
+#!/bin/sh
+case "$*" in *cluster-to-standalone*) echo "No space left on device" >&2; exit 1 ;; esac
+exec /usr/bin/ovsdb-tool "$@"
+SCRIPT
+  done
+  run -1 kiln destroy "$file" --purge # the missing confirmation would be exit code 4
+  shows 'no backup of OVN_Northbound*No space left on device*omit --purge*nothing was changed'
+  run -1 kiln destroy "$file" --purge --name lab
+  for node in n1 n2; do on "$node" test -s /var/lib/ovn/ovnnb_db.db; done
   run -0 kiln destroy "$file" --name lab
+  for node in n1 n2; do on "$node" rm /usr/local/bin/ovsdb-tool; done
   shows 'no backup of OVN_Northbound*only OVN_Southbound is backed up, in backups/lab-'
   for node in n1 n2; do assert_nothing_left "$node"; done
 }
 
-@test "destroy finishes when the databases have lost their quorum" {
+@test "destroy backs up the files and finishes when the databases have lost their quorum" {
   run -0 apply
   on n1 systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb
   for db in nb sb; do # what an interrupted destroy has already removed
@@ -93,8 +105,12 @@ assert_nothing_left() { # NODE
   done
   eventually 60 on n2 sh -c 'for db in nb:OVN_Northbound sb:OVN_Southbound; do
     ovn-appctl -t "/run/ovn/ovn${db%:*}_db.ctl" cluster/status "${db#*:}" | grep -q "^Leader: unknown" || exit; done'
-  run -0 kiln destroy "$file" --name lab
+  run -0 kiln destroy "$file" --name lab --purge --out last
+  shows 'OVN_Northbound is stopped or has no quorum; backing up its file on n2'
+  grep -q ls1-vm1 last/lab-*/OVN_Northbound.db
+  run -0 kiln restore --drill last/lab-*
   for node in n1 n2; do
+    run ! on "$node" sh -c 'ls -d /var/lib/ovn/kiln-*'
     assert_nothing_left "$node"
     for unit in ovn-northd ovn-controller ovn-ovsdb-server-nb ovn-ovsdb-server-sb ovs-vswitchd; do
       run ! on "$node" systemctl is-active "$unit"

@@ -20,7 +20,8 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
     return ExitCode::failed;
   }
   engine::BackupOf of;
-  of.survivor = arguments.survivor;
+  if (!arguments.survivor.empty())
+    for (const Database database : of.databases) of.survivors[database] = arguments.survivor;
   of.recipients = arguments.age_file;
   const Result<engine::Backup> backup = engine::take_backup(
       wanted->desired, session.seams(), session.limits(), world.files, arguments.folder, of);

@@ -275,9 +275,10 @@ Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& l
   KILN_TRY_ASSIGN(const std::string plain, of.recipients.empty() ? folder.path() : tools.path("."));
   for (const Database database : of.databases) {
     if (desired.connects_directly() && desired.remote(database).remotes.empty()) continue;
-    KILN_TRY_ASSIGN(BackedUp copy, of.survivor.empty()
-                                       ? copy_of(database, cluster, plain, seams, limits)
-                                       : copy_from_file(of.survivor, database, plain, seams, limits));
+    KILN_TRY_ASSIGN(BackedUp copy,
+                    !of.survivors.contains(database)
+                        ? copy_of(database, cluster, plain, seams, limits)
+                        : copy_from_file(of.survivors.at(database), database, plain, seams, limits));
     if (!of.recipients.empty()) {
       const std::string to = folder.path() + '/' + copy.file + kEncrypted;
       KILN_TRY(tools.run({"age", "-R", of.recipients, "-o", to, plain + '/' + copy.file}));

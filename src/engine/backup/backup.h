@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
@@ -45,13 +46,13 @@ nlohmann::json to_json(const BackedUp& copy);
 /// What of a deployment to copy.
 struct BackupOf {
   std::vector<Database> databases{Database::northbound, Database::southbound};
-  HostName survivor =
-      {};  ///< its files are copied, whether or not a majority is there; "": who serves is asked
+  /// The node whose file is copied, which needs no quorum. Other databases are read from their servers.
+  std::map<Database, HostName> survivors;
   std::vector<HostName> holders;  ///< nodes that hold members although the file makes them no centrals
   std::string recipients = {};    ///< a file of age(1) with those who alone can read the copies, or ""
 };
 
-/// Those of its databases that a member serves who is connected to its cluster; only they can be copied.
+/// Those of its databases that a member serves who is connected to its cluster.
 std::vector<Database> served(const Desired& desired, const BackupOf& of, Seams& seams, const Limits& limits);
 
 /// A new folder `under`/CLUSTER-TIME (0700, files 0600). It appears whole, under that name or not at all:

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <tuple>
 
 #include "base/text.h"
 #include "engine/backup/backup.h"
@@ -25,7 +27,103 @@ Result<Dropped> dropped(const HostName& host, Database database, const Backup& b
   return ovsdb::without_place(copy, schema->content);
 }
 
+template <typename Kind>
+bool plans_action(const Plan& plan) {
+  return std::ranges::any_of(plan.steps, [](const Step& step) {
+    return std::ranges::any_of(step.actions,
+                               [](const Action& action) { return std::holds_alternative<Kind>(action); });
+  });
+}
+
+/// The holder with the newest file, if a trial copy of that file succeeds.
+Result<HostName> find_survivor(Database database, const std::vector<HostName>& holders,
+                               const Desired& desired, Session& session) {
+  KILN_TRY_ASSIGN(const HostName node,
+                  find_newest_file(database, holders, session.seams(), session.limits()));
+  const Tools tools(desired);
+  KILN_TRY_ASSIGN(const std::string scratch, tools.path("."));
+  BackupOf of;
+  of.databases = {database};
+  of.survivors[database] = node;
+  KILN_TRY(take_backup(desired, session.seams(), session.limits(), session.files(), scratch, of));
+  return node;
+}
+
+struct BackupSources {
+  BackupOf of;
+  std::vector<std::string> missing;  ///< A message for each database that cannot be copied.
+};
+
+BackupSources find_backup_sources(const Plan& plan, const Desired& desired, Session& session) {
+  const bool pulls = desired.safety.left_databases == "pull";
+  const planner::Holders leaving = pulls ? planner::left_databases(plan) : planner::ending_databases(plan);
+  BackupSources sources;
+  BackupOf& of = sources.of;
+  of.databases.clear();
+  if (leaving.empty()) return sources;
+  for (const auto& [database, holders] : leaving) {
+    of.databases.push_back(database);
+    of.holders.insert(of.holders.end(), holders.begin(), holders.end());
+  }
+  const std::vector<Database> running = served(desired, of, session.seams(), session.limits());
+  for (const auto& [database, holders] : leaving) {
+    if (std::ranges::find(running, database) != running.end()) continue;
+    const Result<HostName> survivor = find_survivor(database, holders, desired, session);
+    if (survivor) {
+      of.survivors[database] = *survivor;
+      continue;
+    }
+    std::erase(of.databases, database);
+    sources.missing.push_back("no backup of " + std::string(schema_name(database)) +
+                              ": its servers are stopped or have no quorum, and its file cannot be copied: " +
+                              survivor.error().text());
+  }
+  return sources;
+}
+
+/// A plan may run without a backup only if it leaves the database files intact.
+std::optional<Refusal> check_missing_backups(const Plan& plan, const BackupSources& sources) {
+  if (sources.missing.empty()) return std::nullopt;
+  const std::string problem = join(sources.missing, "; ");
+  if (plans_action<RemoveKept>(plan))
+    return Refusal{Ending::failed, problem + "; fix this, or omit --purge to keep the files on the nodes"};
+  if (plans_action<ConvertDatabase>(plan)) return Refusal{Ending::failed, problem};
+  return std::nullopt;
+}
+
 }  // namespace
+
+Result<HostName> find_newest_file(Database database, const std::vector<HostName>& holders, Seams& seams,
+                                  const Limits& limits) {
+  const DatabaseFileLook file_look{database};
+  const DatabaseLogLook log_look{database};
+  Facts facts;
+  std::set<std::string> replaced;
+  std::vector<HostName> candidates;
+  for (const HostName& node : holders) {
+    facts.merge(seams.transport.look(node, {file_look, log_look}, limits.look_timeout));
+    if (const auto why = facts.unknown(node, file_look)) return fail(ErrorCode::failed, node + ": " + *why);
+    const auto* file = facts.seen<DatabaseFileSeen>(node, file_look);
+    if (!file) continue;
+    // A standalone file has no log, and neither has a member that never joined.
+    if (const auto why = facts.unknown(node, log_look); why && !file->cluster_id.empty())
+      return fail(ErrorCode::failed, node + ": " + *why);
+    replaced.insert(file->replaced.begin(), file->replaced.end());
+    candidates.push_back(node);
+  }
+  if (candidates.empty()) return fail(ErrorCode::not_found, "no node has the file");
+  return std::ranges::max(candidates, {}, [&](const HostName& node) {
+    const auto* file = facts.seen<DatabaseFileSeen>(node, file_look);
+    const auto* log = facts.seen<DatabaseLogSeen>(node, log_look);
+    return std::tuple(file->used, !replaced.contains(file->cluster_id), log ? log->term : 0,
+                      log ? log->index : 0);
+  });
+}
+
+std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session) {
+  if (!plans_action<RemoveKept>(plan)) return std::nullopt;
+  return check_missing_backups(plan, find_backup_sources(plan, desired, session));
+}
 
 std::vector<std::string> dropped_by_schemas(const Plan& plan, const Backup& backup, Seams& seams,
                                             const Limits& limits, const FileIo& files) {
@@ -47,27 +145,19 @@ std::vector<std::string> dropped_by_schemas(const Plan& plan, const Backup& back
 
 std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desired, const std::string& under,
                                          Session& session, Observer& observer) {
-  BackupOf of;
-  of.databases.clear();
-  const bool pulls = desired.safety.left_databases == "pull";
-  const planner::Holders leaving = pulls ? planner::left_databases(plan) : planner::ending_databases(plan);
-  for (const auto& [database, holders] : leaving) {
-    of.databases.push_back(database);
-    of.holders.insert(of.holders.end(), holders.begin(), holders.end());
-  }
-  if (of.databases.empty()) return std::nullopt;
-  const std::vector<Database> wanted = of.databases;
-  of.databases = served(desired, of, session.seams(), session.limits());
-  for (const Database database : wanted)
-    if (std::ranges::find(of.databases, database) == of.databases.end())
-      observer.tell("no backup of " + std::string(schema_name(database)) +
-                    ": its servers are stopped or have no quorum; its files are archived on the nodes"
-                    " unless --purge is given");
+  const BackupSources sources = find_backup_sources(plan, desired, session);
+  if (auto refusal = check_missing_backups(plan, sources)) return refusal;
+  for (const std::string& problem : sources.missing)
+    observer.tell(problem + "; its files will be archived on the nodes");
+  const BackupOf& of = sources.of;
+  for (const auto& [database, node] : of.survivors)
+    observer.tell(std::string(schema_name(database)) +
+                  " is stopped or has no quorum; backing up its file on " + node);
   if (of.databases.empty()) return std::nullopt;
   const Result<Backup> backup =
       take_backup(desired, session.seams(), session.limits(), session.files(), under, of);
   if (!backup) return Refusal{Ending::failed, "the backup failed: " + backup.error().text()};
-  if (of.databases.size() < wanted.size())
+  if (!sources.missing.empty())
     observer.tell("only " + std::string(schema_name(of.databases.front())) + " is backed up, in " +
                   backup->folder);
   else

@@ -11,11 +11,19 @@
 namespace kiln::engine {
 
 /// A backup under the folder `under` of every database whose last servers the plan stops, before anything is
-/// done; with [safety] left-databases = "pull", of every one that a member leaves. A database that nobody
-/// serves any more has nothing to copy but its files, which the plan puts aside. Refused if one that is
-/// served could not be copied. What a conversion drops is told.
+/// done; with [safety] left-databases = "pull", of every one that a member leaves. A database without a
+/// quorum is copied from its newest file. A failure refuses the plan, unless the database has no quorum and
+/// the plan keeps its files. Reports the data that a conversion drops.
 std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desired, const std::string& under,
                                          Session& session, Observer& observer);
+
+/// Refuses a plan that purges a database of which no backup is possible. It keeps no copy, so it can run
+/// before the confirmation.
+std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session);
+
+/// The holder whose file has the most recent rows. An error if a file cannot be inspected.
+Result<HostName> find_newest_file(Database database, const std::vector<HostName>& holders, Seams& seams,
+                                  const Limits& limits);
 
 /// What the databases that the plan converts lose by that, while it is still there: a sentence for each table
 /// and column that the next schema does not have and the backup has rows with.

@@ -61,5 +61,31 @@ TEST_F(LastBackupTest, says_that_it_does_not_know) {
                                       "/usr/share/ovn/ovn-nb.ovsschema: does not answer"}));
 }
 
+TEST(NewestFile, is_the_most_recent_log_of_the_current_cluster) {
+  constexpr Database kNorthbound = Database::northbound;
+  Bench bench;
+  const auto holds = [&](const HostName& node, const std::string& cluster, int term, int index) {
+    DatabaseFileSeen file;
+    file.cluster_id = cluster;
+    if (cluster == "recovered") file.replaced = {"first"};
+    DatabaseLogSeen log;
+    log.term = term;
+    log.index = index;
+    bench.transport.answers[{node, DatabaseFileLook{kNorthbound}}] = Seen{file};
+    bench.transport.answers[{node, DatabaseLogLook{kNorthbound}}] = Seen{log};
+  };
+  const auto newest = [&] {
+    return find_newest_file(kNorthbound, {"n1", "n2", "n3"}, bench.seams, bench.limits).value_or("unknown");
+  };
+  holds("n1", "first", 2, 90);
+  holds("n2", "first", 3, 51);
+  holds("n3", "first", 3, 50);
+  EXPECT_EQ(newest(), "n2");
+  holds("n3", "recovered", 1, 4);
+  EXPECT_EQ(newest(), "n3");
+  bench.transport.answers[{"n1", DatabaseLogLook{kNorthbound}}] = Unknown{"timed out"};
+  EXPECT_EQ(newest(), "unknown");
+}
+
 }  // namespace
 }  // namespace kiln::engine::last_backup_test
