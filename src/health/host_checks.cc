@@ -365,7 +365,9 @@ void check_microovn(const NodeSpec& node, const Facts& facts, Diags& diags) {
       .error("other-ovn", node.places.self,
              node.name + " has MicroOVN (" + kMicroOvnUnit + " is " + unit->active_state +
                  "), which conflicts with the distribution packages that kiln uses")
-      .help = "run `snap remove microovn` on that node, or remove the node from the configuration";
+      .help =
+      "removing the snap deletes its databases (all logical networks, bridges and ports) and its CA; follow "
+      "docs/guides/microovn.md to keep them, or remove the node from the configuration";
 }
 
 /// A chassis without kiln's options that was told of databases which are none of the file's nodes.

@@ -356,8 +356,9 @@ TEST(HostChecks, microovn_is_looked_for_and_refused) {
   bench.see("n1", probe.look, running());
   EXPECT_EQ(problems(bench),
             "other-ovn 1: n1 has MicroOVN (snap.microovn.daemon.service is active), which conflicts with the "
-            "distribution packages that kiln uses (run `snap remove microovn` on that node, or remove the "
-            "node from the configuration)\n");
+            "distribution packages that kiln uses (removing the snap deletes its databases (all logical "
+            "networks, bridges and ports) and its CA; follow docs/guides/microovn.md to keep them, or remove "
+            "the node from the configuration)\n");
 }
 
 TEST(HostChecks, the_chassis_of_another_deployment_is_said) {

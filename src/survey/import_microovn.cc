@@ -134,7 +134,8 @@ Result<> add_authority(const std::vector<std::string>& hosts, const FileIo& file
       "ca.pem is a copy of MicroOVN's CA certificate. The CA key is not in a file: MicroOVN keeps it in its "
       "own database, in row `ca_key` of the table `config`.");
   notes.push_back(
-      "TODO: save the key as ca.key next to ca.pem, or remove `mode` so that kiln creates a new CA.");
+      "TODO: save the key as ca.key next to ca.pem while MicroOVN still runs. With a new CA, every client "
+      "would need a new certificate.");
   return {};
 }
 
@@ -186,9 +187,8 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
   }
   KILN_TRY(add_authority(hosts, files, to, ca_certificate));
   to.notes[""].push_back(
-      "Imported from a copy of MicroOVN's files, so the database contents were not read. Remove MicroOVN's "
-      "packages from "
-      "each host before you run kiln on it.");
+      "Imported from a copy of MicroOVN's files, so the database contents were not read. Removing the snap "
+      "deletes the databases and the CA. Follow docs/guides/microovn.md to keep them.");
   return to;
 }
 
