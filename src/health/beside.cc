@@ -283,12 +283,13 @@ class Neighbours {
       const std::string name = row_name(switches_.at(on));
       const RowSpec* spec = context_.desired.find(catalog::logical_switch(), name);
       if (rest_is_dropped)
-        troubles_.push_back(
-            {logical_switch_id(name), kCluster,
-             "options:default_acl_drop of NB_Global is true, and " + name +
-                 " has ACLs: traffic that no ACL allows is dropped",
-             "run `ovn-nbctl remove NB_Global . options default_acl_drop`" + or_meant("NB_Global ."),
-             Passing::by_hand});
+        troubles_.push_back({logical_switch_id(name), kCluster,
+                             "options:default_acl_drop of NB_Global is true, and " + name +
+                                 " has ACLs: traffic that no ACL allows is dropped",
+                             "if no switch relies on this to block traffic, run `ovn-nbctl remove NB_Global "
+                             ". options default_acl_drop`" +
+                                 or_meant("NB_Global ."),
+                             Passing::by_hand});
       for (const Acl& acl : acls) {
         const bool of_a_policy = std::ranges::any_of(acls, [&](const Acl& other) {
           return other.allows() && other.direction == acl.direction && other.priority > acl.priority;
@@ -337,10 +338,9 @@ class Neighbours {
       for (const std::string& address : words_of(row)) theirs.emplace(std::pair(*on, address), row_name(row));
     }
     judge_ports(theirs, [](const Uuid&, const std::string& port, const std::string& address) {
-      return std::pair(
-          "unmanaged port " + port + " on the same switch also has the address " + address,
-          std::string(
-              "change that port with `ovn-nbctl lsp-set-addresses`, or delete it with `ovn-nbctl lsp-del`"));
+      return std::pair("unmanaged port " + port + " on the same switch also has the address " + address,
+                       std::string("change that port with `ovn-nbctl lsp-set-addresses`, or delete it with "
+                                   "`ovn-nbctl lsp-del` if it is unused"));
     });
   }
 
@@ -360,9 +360,10 @@ class Neighbours {
     }
     judge_ports(theirs, [&](const Uuid& on, const std::string& balancer, const std::string& address) {
       const std::string of = row_name(switches_.at(on));
-      return std::pair("unmanaged load balancer " + balancer + " on " + of +
-                           " redirects traffic for the port's address " + address,
-                       "run `ovn-nbctl ls-lb-del " + of + ' ' + balancer + '`');
+      return std::pair(
+          "unmanaged load balancer " + balancer + " on " + of + " redirects traffic for the port's address " +
+              address,
+          "if the switch needs none of its VIPs, run `ovn-nbctl ls-lb-del " + of + ' ' + balancer + '`');
     });
   }
 

@@ -93,8 +93,9 @@ class Guard {
       if (ours || !target.is_open() || taken) continue;
       add(listener_id(database), kCluster,
           "connection " + text + " opens " + std::string(schema_name(database)) + " to " + target.admits(),
-          std::string(nb ? "run `ovn-nbctl remove NB_Global" : "run `ovn-sbctl remove SB_Global") +
-              " . connections " + uuid.text() + '`');
+          std::string("move its clients to TLS, then run ") +
+              (nb ? "`ovn-nbctl remove NB_Global" : "`ovn-sbctl remove SB_Global") + " . connections " +
+              uuid.text() + '`');
     }
   }
 
@@ -208,9 +209,11 @@ class Guard {
             "an unmanaged ovsdb-server (pid " + pid + ") listens on " + other.address + ':' +
                 std::to_string(other.port) +
                 (serves ? " and serves " + name : " and does not report its databases"),
-            counts.empty() ? "run `ps -fp " + pid + "` on that node to see how it was started, then stop it"
-                           : "run `kiln apply` to remove it from the " + counts +
-                                 " cluster, then stop it; until then it counts towards the quorum");
+            counts.empty()
+                ? "run `ps -fp " + pid +
+                      "` on that node to see how it was started, then stop it if no client needs it"
+                : "run `kiln apply` to remove it from the " + counts +
+                      " cluster, then stop it; until then it counts towards the quorum");
         if (!serves) break;
       }
     }
@@ -236,7 +239,8 @@ class Guard {
         if (target.listens()) ports.insert(target.port);
         if (target.is_open())
           add(id, node.name, "manager " + text + " opens Open_vSwitch to " + target.admits(),
-              "run `ovs-vsctl remove Open_vSwitch . manager_options " + uuid.text() + "` on that node");
+              "if no client needs it, run `ovs-vsctl remove Open_vSwitch . manager_options " + uuid.text() +
+                  "` on that node");
       }
     const std::string unit(server_unit(Database::open_vswitch));
     const std::string control = "run `ovs-appctl -t ovsdb-server ";
@@ -267,7 +271,8 @@ class Guard {
         if (ours && target.listens() && target.is_open())
           add(bridge_id(node.name, name), node.name,
               "controller " + text + " opens the bridge's flows to " + target.admits(),
-              "run `ovs-vsctl remove Bridge " + name + " controller " + at.text() + "` on that node");
+              "if no client needs it, run `ovs-vsctl remove Bridge " + name + " controller " + at.text() +
+                  "` on that node");
       }
     }
     judge_sockets(node, "ovs-vswitchd", id,

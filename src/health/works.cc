@@ -183,8 +183,9 @@ class Judge {
             name + " has " +
                 count_of(static_cast<std::size_t>(seen->count) - own, "unmanaged flow", "unmanaged flows") +
                 " that can redirect packets: " + others.front(),
-            "on that node, run `ovs-ofctl del-flows " + name + "`, then `ovs-ofctl add-flow " + name +
-                " priority=0,actions=NORMAL`",
+            "if no other program needs these flows, run `echo priority=0,actions=NORMAL | ovs-ofctl --bundle "
+            "replace-flows " +
+                name + " -` on that node",
             Passing::by_hand);
       judge_stopped(node, name, *seen);
     }

@@ -81,6 +81,10 @@ load works
   on n1 ovs-ofctl mod-port br-phys br-phys forward
   on n1 ovs-ofctl mod-port br-phys eth1 flood
   on n1 ovs-ofctl -O OpenFlow15 mod-port br-int w-vm1 receive
+  advice='echo priority=0,actions=NORMAL | ovs-ofctl --bundle replace-flows br-phys -'
+  shows "$advice"
+  on n1 sh -c "$advice"
+  [ "$(on n1 ovs-ofctl --no-stats dump-flows br-phys | xargs)" = "priority=0 actions=NORMAL" ]
   on n1 ovs-ofctl del-flows br-phys
   told 'br-phys has no flow `priority=0 actions=NORMAL`, so it forwards no packets'
   on n1 ovs-ofctl add-flow br-phys priority=0,actions=NORMAL

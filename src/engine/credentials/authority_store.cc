@@ -96,10 +96,9 @@ Result<bool> AuthorityStore::create(const CreateAuthority& action) {
                                           " does not exist, and `[ca] mode` is " + spec_.mode +
                                           ", so kiln does not create a CA");
   if (certificate)
-    return fail(
-        ErrorCode::failed,
-        certificate_path(spec_) + " exists, but " + key_path(spec_) +
-            " is missing; kiln does not overwrite a CA: restore the key, or move the certificate away");
+    return fail(ErrorCode::failed, certificate_path(spec_) + " exists, but " + key_path(spec_) +
+                                       " is missing; kiln does not overwrite a CA: restore the key, or, if "
+                                       "it is lost, move the certificate away");
   // A key without a certificate is what a killed run leaves, and nobody trusts it yet; or somebody's.
   if (key) KILN_TRY(put_aside(key_path(spec_), *key, 0600));
   KILN_TRY_ASSIGN(const Secret secret, passphrase());

@@ -123,7 +123,7 @@ TEST_F(AuthorityStoreTest, never_replaces_an_authority_that_has_lost_its_key) {
   files_.files.erase("/pki/ca.key");
   EXPECT_EQ(create().error().text(),
             "/pki/ca.pem exists, but /pki/ca.key is missing; kiln does not overwrite a CA: restore the key, "
-            "or move the certificate away");
+            "or, if it is lost, move the certificate away");
 }
 
 TEST_F(AuthorityStoreTest, a_provided_authority_is_never_made) {

@@ -71,7 +71,9 @@ void check_asns(const Context& context, Diags& diags) {
   for (const auto& [name, number] : recorded)
     if (!numbers.contains(name) || numbers.at(name) != number)
       idle.push_back(fmt::format("{} holds {}", name, number));
-  const std::string free = "free an AS number with `ovn-nbctl remove NB_Global . external_ids kiln-asn-NODE`";
+  const std::string free =
+      "if a node no longer uses BGP, free its AS number with `ovn-nbctl remove NB_Global . external_ids "
+      "kiln-asn-NODE`";
   for (const NodeSpec* node : bgp_nodes(context.desired)) {
     if (node->bgp.daemon != "none" && !numbers.contains(node->name))
       refuse_bgp(*node, "asn-range",

@@ -172,7 +172,8 @@ class DatabaseMember : public Resource {
                      list(members_.cluster_ids) +
                      "; if a recovery was interrupted, finish it with `kiln recover --db " +
                      std::string(short_name(database_)) +
-                     "`; otherwise stop the servers of one cluster and move their files away"};
+                     "`; otherwise stop the servers of the cluster whose rows you do not need, and move "
+                     "their files away"};
     if (!members_.made_by_kiln)
       if (const std::string why = why_not_taken_over(facts); !why.empty())
         return Foreign{std::string(file_path(database_)) + " on " + host() +
@@ -229,7 +230,8 @@ class DatabaseMember : public Resource {
       if (members_.servers.contains(local_address_) && !members_.addresses.contains(host())) {
         if (facts.seen<RaftSeen>(host(), RaftLook{database_}))
           return fail(ErrorCode::precondition,
-                      "the database server is running without its file: stop it first");
+                      "the database server is running without its file, and may hold the only copy of the "
+                      "rows: run `kiln backup`, and stop the server after the backup succeeds");
         KILN_TRY_ASSIGN(Step kick, kick_step(change, database_, members_, local_address_, quorum_));
         steps.push_back(std::move(kick));
       }

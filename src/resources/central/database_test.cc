@@ -414,8 +414,8 @@ TEST(DatabaseMember, members_of_different_clusters_are_foreign) {
   for (const char* node : {"n1", "n2"})
     EXPECT_EQ(bench.verdict({"database", std::string(node) + "/nb"}),
               "foreign: the central nodes hold 2 different clusters of OVN_Northbound: c1, c2; if a recovery "
-              "was interrupted, finish it with `kiln recover --db nb`; otherwise stop the servers of one "
-              "cluster and move their files away");
+              "was interrupted, finish it with `kiln recover --db nb`; otherwise stop the servers of the "
+              "cluster whose rows you do not need, and move their files away");
 }
 
 // Whether the running server is connected is the gate's concern and no attribute.

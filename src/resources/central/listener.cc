@@ -64,7 +64,7 @@ class Listener : public Resource {
     const auto target = column(rows->rows().at(*uuid), "target").as_string().value_or("");
     if (target != target_ && !adopts_ && rows->owned(mark_).empty())
       return Foreign{"the connection " + target + " uses the same port as " + target_ +
-                     ": set `adopt = true` in [cluster] to adopt it, or delete it"};
+                     ": set `adopt = true` in [cluster] to adopt it, or delete it if no client uses it"};
     const ovsdb::Row& row = rows->rows().at(*uuid);
     if (rows->owned(mark_).size() > 1)
       return Foreign{"more than one row of Connection has the ownership mark " + mark_};

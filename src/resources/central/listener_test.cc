@@ -68,7 +68,7 @@ TEST(Listener, one_made_by_hand_on_its_port_is_in_the_way_unless_the_file_says_a
       {{row(1), connection("ptcp:6641:127.0.0.1", 5000, {})}, {row(2), connection("ptcp:16641", 5000, {})}});
   EXPECT_EQ(bench.verdict(kNb),
             "foreign: the connection ptcp:6641:127.0.0.1 uses the same port as pssl:6641:[::]: set `adopt = "
-            "true` in [cluster] to adopt it, or delete it");
+            "true` in [cluster] to adopt it, or delete it if no client uses it");
   bench.desired.cluster.adopt = true;
   EXPECT_NE(bench.verdict(kNb).find("target: ptcp:6641:127.0.0.1 -> pssl:6641:[::]\n"), std::string::npos)
       << bench.verdict(kNb);

@@ -405,7 +405,9 @@ TEST(DatabaseMember, on_an_empty_disk_the_old_server_is_let_go_before_the_new_on
   EXPECT_LT(kick, join) << steps;
   // While it runs nobody knows what it holds in memory.
   bench.see("n3", RaftLook{Database::northbound}, well(Database::northbound, {1, 2, 3}));
-  EXPECT_EQ(bench.steps(kNb), "refused: the database server is running without its file: stop it first");
+  EXPECT_EQ(bench.steps(kNb),
+            "refused: the database server is running without its file, and may hold the only copy of the "
+            "rows: run `kiln backup`, and stop the server after the backup succeeds");
 }
 
 // It was kicked while it was down, and has come back.

@@ -109,12 +109,13 @@ Hindrance why_put_off(const Context& context, const Upgrade& upgrade, const Repo
   const Schemas& served = upgrade.served;
   if (upgrade.goes_back(node)) {
     if (upgrade.has_databases && !is_ahead(node.brings, served) && !is_ahead(node.controls, served))
-      return {Reason::not_possible,
-              fmt::format(
-                  "the databases have the schema of OVN {} and cannot be converted back, so OVN {} would "
-                  "miss data in them; to downgrade, check that apt on the hosts has that release, recreate "
-                  "the deployment, and run `kiln restore` with the backup from before the conversion",
-                  node.version(), upgrade.release)};
+      return {
+          Reason::not_possible,
+          fmt::format("the databases have the schema of OVN {} and cannot be converted back, so OVN {} would "
+                      "miss data in them; to downgrade, check that apt on the hosts has that release, test "
+                      "the backup from before the conversion with `kiln restore --drill`, recreate "
+                      "the deployment, and run `kiln restore` with that backup; later changes are lost",
+                      node.version(), upgrade.release)};
     return {Reason::not_possible, why_refused(context, node)};
   }
   std::string why;

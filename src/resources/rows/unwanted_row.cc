@@ -150,10 +150,11 @@ class UnwantedRow : public Resource {
   Result<> check_unmanaged_children(const Facts& facts) const {
     for (const auto& [name, called] : kind_.unmanaged_children)
       if (const std::size_t count = count_unmanaged(facts, name); count > 0)
-        return fail(ErrorCode::failed, "deleting it would also delete " + std::to_string(count) +
-                                           " unmanaged " + called + (count == 1 ? "" : "s") +
-                                           "; to allow that, first run `ovn-nbctl clear " + kind_.table +
-                                           ' ' + uuid_.text() + ' ' + name + '`');
+        return fail(ErrorCode::failed,
+                    "deleting it would also delete " + std::to_string(count) + " unmanaged " + called +
+                        (count == 1 ? "" : "s") +
+                        "; if nothing in that column is still needed, run `ovn-nbctl clear " + kind_.table +
+                        ' ' + uuid_.text() + ' ' + name + '`');
     return {};
   }
 
