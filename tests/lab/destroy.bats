@@ -37,7 +37,8 @@ assert_nothing_left() { # NODE
 @test "what is protected stays, and what it needs" {
   sed -i 's/^\[workloads.vm2\]$/&\nprotect = true/' "$file"
   run -0 apply
-  run -7 kiln destroy "$file" --name lab
+  run -7 kiln destroy "$file" --name lab --out partial
+  grep -q ls1-vm1 partial/lab-*/OVN_Northbound.db # the database stays, but this row is deleted
   on n2 ip netns exec vm2 true
   on n2 systemctl is-active ovs-vswitchd
   ping_fails n2 vm2 172.16.255.11 # that one was not protected
@@ -81,7 +82,7 @@ assert_nothing_left() { # NODE
 @test "destroy names the database that it could not back up, and refuses to purge it" {
   for node in n1 n2; do
     on "$node" systemctl stop ovn-ovsdb-server-nb
-    on "$node" sh -c 'cat > "$0"; chmod +x "$0"' /usr/local/bin/ovsdb-tool << 'SCRIPT'
+    on "$node" sh -c 'cat > "$0"; chmod +x "$0"' /usr/sbin/ovsdb-tool << 'SCRIPT'
 #!/bin/sh
 case "$*" in *cluster-to-standalone*) echo "No space left on device" >&2; exit 1 ;; esac
 exec /usr/bin/ovsdb-tool "$@"
@@ -92,7 +93,7 @@ SCRIPT
   run -1 kiln destroy "$file" --purge --name lab
   for node in n1 n2; do on "$node" test -s /var/lib/ovn/ovnnb_db.db; done
   run -0 kiln destroy "$file" --name lab
-  for node in n1 n2; do on "$node" rm /usr/local/bin/ovsdb-tool; done
+  for node in n1 n2; do on "$node" rm /usr/sbin/ovsdb-tool; done
   shows 'no backup of OVN_Northbound*only OVN_Southbound is backed up, in backups/lab-'
   for node in n1 n2; do assert_nothing_left "$node"; done
 }
@@ -108,6 +109,7 @@ SCRIPT
   run -0 kiln destroy "$file" --name lab --purge --out last
   shows 'OVN_Northbound is stopped or has no quorum; backing up its file on n2'
   grep -q ls1-vm1 last/lab-*/OVN_Northbound.db
+  [ "$(grep -c '^OVSDB JSON' last/lab-*/OVN_Northbound.db)" = 2 ] # compacted
   run -0 kiln restore --drill last/lab-*
   for node in n1 n2; do
     run ! on "$node" sh -c 'ls -d /var/lib/ovn/kiln-*'

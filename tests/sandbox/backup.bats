@@ -51,6 +51,18 @@ PY
   assert_converged
 }
 
+@test "a backup that is a log of transactions, as --survivor used to write, is restored" {
+  copy=$backup/OVN_Northbound.db
+  ovsdb-tool transact "$copy" '["OVN_Northbound", {"op": "update", "table": "Logical_Switch_Port",
+    "where": [["name", "==", "ls1-vm2"]], "row": {"addresses": "unknown"}}]'
+  sum=$(sha256sum "$copy")
+  sed -i "s/$(field databases.0.sha256 < "$backup/backup.json")/${sum%% *}/" "$backup/backup.json"
+  run -0 kiln restore --drill "$backup"
+  run -0 kiln restore "$backup" --name lab
+  [ "$(ovn-nbctl lsp-get-addresses ls1-vm2)" = unknown ]
+  sha256sum --check <<< "$sum"
+}
+
 @test "encrypted backups are pruned to the newest, and need the key for a drill or a restore" {
   for key in key other; do age-keygen -o "$key"; done
   age-keygen -y key > recipients

@@ -308,6 +308,19 @@ Result<Backup> read_backup(const std::string& folder, const FileIo& files) {
   return backup;
 }
 
+Result<ovsdb::Standalone> read_backup_rows(const Backup& backup, const BackedUp& copy, const FileIo& files) {
+  KILN_TRY_ASSIGN(const std::string content, files.read(backup.path_of(copy)));
+  constexpr std::string_view kNextRecord = "\nOVSDB JSON ";
+  if (content.find(kNextRecord) == content.rfind(kNextRecord)) return ovsdb::read_standalone(content);
+  const Tools tools{Desired{}};
+  KILN_TRY_ASSIGN(const std::string path, tools.put(copy.file, content));
+  if (const auto done = tools.run({"ovsdb-tool", "compact", path}); !done)
+    return fail(done.error(),
+                "cannot compact the backup with the local ovsdb-tool, which Open vSwitch provides");
+  KILN_TRY_ASSIGN(const std::string compacted, files.read(path));
+  return ovsdb::read_standalone(compacted);
+}
+
 Result<Backup> decrypt_backup(const std::string& folder, const std::string& identity, const Tools& tools,
                               const FileIo& files) {
   KILN_TRY_ASSIGN(const std::string text, files.read(folder + '/' + kManifest));

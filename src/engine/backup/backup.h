@@ -9,6 +9,7 @@
 #include "engine/engine.h"
 #include "engine/tools.h"
 #include "model/database.h"
+#include "ovsdb/standalone.h"
 
 /// Copies of a deployment's databases in a folder of this machine: a file for each, as `ovsdb-client backup`
 /// makes it, and backup.json, which says what they are (docs/reference/formats.md).
@@ -65,7 +66,11 @@ Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& l
 /// From its folder; every file is there and has the checksum that backup.json says.
 Result<Backup> read_backup(const std::string& folder, const FileIo& files);
 
-/// The same of one that is encrypted: its folder is that of `tools` then. `identity`: a file of age(1).
+/// The rows of one database. Earlier versions of `kiln backup --survivor` stored a log of transactions, and
+/// reading such a file needs ovsdb-tool(1) on the local machine. The backup is not modified.
+Result<ovsdb::Standalone> read_backup_rows(const Backup& backup, const BackedUp& copy, const FileIo& files);
+
+/// read_backup() for an encrypted backup: its folder is that of `tools` then. `identity`: a file of age(1).
 Result<Backup> decrypt_backup(const std::string& folder, const std::string& identity, const Tools& tools,
                               const FileIo& files);
 

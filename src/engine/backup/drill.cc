@@ -8,7 +8,7 @@ namespace kiln::engine {
 Result<std::size_t> drill(const Backup& backup, const BackedUp& copy, const Tools& tools,
                           const FileIo& files) {
   KILN_TRY_ASSIGN(const std::string content, files.read(backup.path_of(copy)));
-  KILN_TRY_ASSIGN(const ovsdb::Standalone kept, ovsdb::read_standalone(content));
+  KILN_TRY_ASSIGN(const ovsdb::Standalone kept, read_backup_rows(backup, copy, files));
   KILN_TRY(tools.put("drill/copy.db", content));
   KILN_TRY_ASSIGN(const std::string folder, tools.path("drill"));
   KILN_TRY(tools.run(

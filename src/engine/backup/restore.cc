@@ -27,8 +27,7 @@ Result<ovsdb::Standalone> read_rows(const Backup& backup, Database database, con
   if (!copy)
     return fail(ErrorCode::not_found, '`' + backup.folder + "` has no backup of " + name +
                                           northbound_only_advice(backup, database));
-  KILN_TRY_ASSIGN(const std::string content, files.read(backup.path_of(*copy)));
-  auto rows = ovsdb::read_standalone(content);
+  auto rows = read_backup_rows(backup, *copy, files);
   if (!rows) return fail(std::move(rows).error(), '`' + backup.path_of(*copy) + '`');
   if (rows->name != name)
     return fail(ErrorCode::malformed, '`' + backup.path_of(*copy) + "` is a backup of " + rows->name);

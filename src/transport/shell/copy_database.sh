@@ -22,6 +22,7 @@ copy_database_file() {
   else
     mv -- "$d/file" "$d/copy"
   fi
+  ovsdb-tool -vconsole:off compact "$d/copy" # a backup has all rows in one record
   tell_copy "$1"
 }
 
