@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/time_span.h"
+#include "catalog/catalog.h"
 #include "cli/world_for_test.h"
 #include "compat/samples.h"
 #include "config/load.h"
@@ -23,6 +24,7 @@
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
+#include "resources/ovs/port_move.h"
 #include "resources/resources.h"
 
 // The marks and records that each release left in the northbound database and on its node are understood. The
@@ -31,8 +33,11 @@
 namespace kiln::compat::deployment_records_test {
 namespace {
 
+using ::testing::Contains;
 using ::testing::ElementsAre;
+using ::testing::IsSupersetOf;
 using ::testing::Pair;
+using ::testing::UnorderedElementsAre;
 
 const resources::Placement kOneCentral{{{"n1", {"central", "chassis", "switch"}}}, {"n1"}};
 
@@ -41,12 +46,16 @@ RunInput configuration_of(const std::string& release) {
 }
 
 /// The rows as a server would return them, with the columns that hold their default.
-RowsSeen northbound_rows(const std::string& release, const RowsLook& look) {
-  ovsdb::Standalone file = ovsdb::read_standalone(sample_text(release, "backup/OVN_Northbound.db")).value();
+RowsSeen rows_in(const std::string& database, const RowsLook& look) {
+  ovsdb::Standalone file = ovsdb::read_standalone(database).value();
   ovsdb::Table rows = file.rows[look.table];
   for (auto& [uuid, row] : rows)
     for (const auto& [column, value] : file.defaults[look.table]) row.emplace(column, value);
   return RowsSeen(std::move(rows));
+}
+
+RowsSeen northbound_rows(const std::string& release, const RowsLook& look) {
+  return rows_in(sample_text(release, "backup/OVN_Northbound.db"), look);
 }
 
 /// Everything that a plan reads from the northbound database. Hosts are unknown.
@@ -190,6 +199,75 @@ TEST(WatcherKey, keeps_its_watcher_in_charge_during_the_term) {
                             read_utc("2026-12-25T20:50:00Z").value());
   ASSERT_TRUE(in_charge) << in_charge.error().text();
   EXPECT_EQ(*in_charge, "root@control:/srv/site/kiln.toml");
+}
+
+/// The samples in marks/, which c8faa6a0 left on n1 while workload b was moving there.
+class HostMarks : public ::testing::Test {
+ protected:
+  HostMarks() {
+    for (const Probe& probe : health::all_probes(desired_)) {
+      const auto* rows = std::get_if<RowsLook>(&probe.look);
+      if (rows != nullptr && rows->database != Database::southbound && probe.host != "n2")
+        facts_.set(probe, Seen(rows_in(text_of(std::string(schema_name(rows->database)) + ".db"), *rows)));
+      else
+        facts_.set(probe, Absent{});
+    }
+    FileSeen mark;
+    mark.content = text_of("etc/kiln/provider-user");
+    facts_.set({"n1", FileLook{"/etc/kiln/provider-user"}}, Seen(mark));
+  }
+
+  static std::string text_of(const std::string& name) { return sample_text("c8faa6a0", "marks/" + name); }
+
+  /// "RESOURCE VERB" for each resource, and "RESOURCE ATTRIBUTE was VALUE" for each value that would change.
+  std::vector<std::string> changes() const {
+    std::vector<std::string> problems;
+    const resources::Placement placement = resources::place(desired_, facts_, problems);
+    std::vector<std::string> lines;
+    for (const Change& change :
+         planner::diff(resources::make_resources(desired_, placement, facts_), facts_)) {
+      lines.push_back(change.id.text() + ' ' + std::string(to_string(change.verb)));
+      for (const AttributeChange& one : change.attributes)
+        if (one.from) lines.push_back(change.id.text() + ' ' + one.path + " was " + to_text(*one.from));
+    }
+    return lines;
+  }
+
+  RunInput desired_{configuration_of("c8faa6a0/marks")};
+  Facts facts_;
+};
+
+TEST_F(HostMarks, options_and_mappings_that_leave_the_configuration_are_removed) {
+  EXPECT_THAT(changes(), Contains("chassis-options/n1 " + std::string(to_string(Verb::none))));
+  desired_.nodes.at("n1").controller_options.clear();
+  desired_.nodes.at("n1").bridges.at("br-phys").physnet.clear();
+  EXPECT_THAT(changes(),
+              IsSupersetOf({"chassis-options/n1 external_ids:ovn-bridge-mappings was {public:br-phys}",
+                            "chassis-options/n1 external_ids:ovn-cms-options was {enable-chassis-as-gw}",
+                            "chassis-options/n1 external_ids:ovn-monitor-all was true"}));
+}
+
+TEST_F(HostMarks, a_workload_keeps_its_link_type) {
+  desired_.workloads.at("a").type = desired_.workloads.at("b").type;
+  EXPECT_THAT(changes(), Contains("workload/a type was internal"));
+}
+
+TEST_F(HostMarks, an_interrupted_move_is_recognised) {
+  const resources::Context context(desired_, kOneCentral, facts_);
+  const resources::PortMove move(context, desired_.workloads.at("b"),
+                                 *desired_.find(catalog::logical_switch_port(), "ls1/b"), "");
+  EXPECT_TRUE(move.is_unfinished());
+  EXPECT_THAT(move.requested(), UnorderedElementsAre("n1", "n2"));
+}
+
+TEST_F(HostMarks, the_user_is_deleted_with_the_provider) {
+  desired_.provider = {};
+  EXPECT_THAT(changes(), Contains("provider-user/n1 " + std::string(to_string(Verb::remove))));
+}
+
+TEST_F(HostMarks, the_configuration_of_the_provider_is_valid) {
+  const cli::Ran ran = cli::run_with({"validate"}, {{"kiln.toml", text_of("etc/kiln/provider/kiln.toml")}});
+  EXPECT_EQ(ran.code, cli::ExitCode::done) << ran.err;
 }
 
 }  // namespace

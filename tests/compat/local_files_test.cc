@@ -159,6 +159,13 @@ TEST_P(LocalFiles, the_example_with_every_key_is_valid) {
   EXPECT_EQ(ran.code, ExitCode::done) << ran.err;
 }
 
+TEST_P(LocalFiles, the_other_examples_are_valid) {
+  for (const std::string& name : sample_names(GetParam(), "examples/*.toml")) {
+    const cli::Ran ran = cli::run_with({"validate"}, {{"kiln.toml", sample_text(GetParam(), name)}});
+    EXPECT_EQ(ran.code, ExitCode::done) << name << ran.err;
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Releases, LocalFiles, ::testing::ValuesIn(releases()));
 
 TEST(PlanFormat1, is_stale_for_apply) {
@@ -178,11 +185,15 @@ TEST(PlanFormat1, is_shown_with_a_warning) {
 }
 
 TEST(PlanFormat2, still_matches_its_id) {
-  for (const char* name : {"first.plan", "second.plan"}) {
-    const auto saved = render::read_saved_plan(sample_text("c310742", name));
-    ASSERT_TRUE(saved) << saved.error().text();
-    EXPECT_EQ(saved->earlier_format, "");
-    EXPECT_THAT(planner::edited(saved->plan), IsEmpty());
+  for (const char* release : {"c310742", "c8faa6a0"}) {
+    for (const char* pattern : {"*.plan", "*/*.plan"}) {
+      for (const std::string& name : sample_names(release, pattern)) {
+        const auto saved = render::read_saved_plan(sample_text(release, name));
+        ASSERT_TRUE(saved) << saved.error().text();
+        EXPECT_EQ(saved->earlier_format, "");
+        EXPECT_THAT(planner::edited(saved->plan), IsEmpty()) << release << ' ' << name;
+      }
+    }
   }
 }
 

@@ -172,6 +172,7 @@ TEST(Outputs, doctor) {
     survey::Checkup checkup;
     survey::Examination& check = checkup.checks.emplace_back();
     check.unseen = {"n1"};
+    if (verdict == pass) check.notes = {""};
     if (verdict != pass) check.findings.emplace_back().verdict = verdict;
     documents.push_back(render::doctor_json(checkup));
   }

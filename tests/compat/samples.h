@@ -14,11 +14,19 @@ namespace kiln::compat {
 
 /// The names of the directories in samples/, oldest first.
 inline std::vector<std::string> releases() {
-  return {"4d25002", "c310742"};
+  return {"4d25002", "c310742", "c8faa6a0"};
 }
 
 inline std::string sample_path(const std::string& release, const std::string& name) {
   return std::string(KILN_SOURCE_DIR) + "/tests/compat/samples/" + release + '/' + name;
+}
+
+/// The names of the samples that match a glob pattern. No match fails the test.
+inline std::vector<std::string> sample_names(const std::string& release, const std::string& pattern) {
+  std::vector<std::string> names = SystemFileIo().match(sample_path(release, pattern));
+  if (names.empty()) ADD_FAILURE() << release << " has no sample " << pattern;
+  for (std::string& name : names) name.erase(0, sample_path(release, "").size());
+  return names;
 }
 
 /// A file that cannot be read fails the test.
