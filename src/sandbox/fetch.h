@@ -10,9 +10,9 @@ namespace kiln::sandbox {
 /// Downloads the packages of OVN and Open vSwitch and their libraries with apt, which checks the signatures,
 /// and unpacks them into the cache. It needs no root, installs nothing and runs no maintainer script.
 ///
-/// Without a `release`, it takes the one that the machine's apt sources offer. Otherwise it looks in Debian's
-/// suites, on the machine's Debian mirror or on $KILN_DEBIAN_MIRROR. A release that is already in the cache
-/// is not downloaded again. A release appears in the cache completely or not at all.
+/// It tries the machine's apt sources, and for a `release` then Debian's suites and a dated archive
+/// (docs/guides/sandbox.md). A release that is already in the cache is not downloaded again. A release
+/// appears in the cache completely or not at all.
 Result<Installation> fetch(const std::string& release, const Environment& environment,
                            const std::function<void(const std::string&)>& progress);
 
