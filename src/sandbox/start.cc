@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "model/id.h"
 #include "ovsdb/client.h"
+#include "sandbox/network_events.h"
 #include "sandbox/underlay.h"
 #include "transport/process.h"
 
@@ -69,8 +70,12 @@ class Startup {
 
  private:
   Result<> start_switch() {
-    KILN_TRY(start("ovs-vswitchd", {"--enable-dummy=system", "--disable-system", "--disable-system-route",
-                                    sandbox_.remote(Database::open_vswitch)}));
+    Result<> started;
+    without_network_events([&] {
+      started = start("ovs-vswitchd", {"--enable-dummy=system", "--disable-system", "--disable-system-route",
+                                       sandbox_.remote(Database::open_vswitch)});
+    });
+    KILN_TRY(std::move(started));
     // ovn-controller would wait a second before it tries the bridge again.
     return wait_until("ovs-vswitchd to create br-int", [&] {
       std::error_code ignored;

@@ -127,3 +127,17 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
   run -0 kiln trace web/web2 198.51.100.7 tcp/443 --live --down a --down b
   shows "denied*is lost: all its chassis are down (a, b)"
 }
+
+@test "the failover works while a link of the machine goes up and down" {
+  unshare --map-root-user --net true || skip "this user cannot create a network namespace"
+  # shellcheck disable=SC2016
+  run -0 unshare --map-root-user --net sh -ec '
+    timeout 120 "$0" test --ovn 25.03 --down n1 &
+    while kill -0 "$!" 2> /dev/null; do
+      ip link set lo up
+      ip link set lo down
+      sleep 0.2
+    done
+    wait "$!"' "$KILN"
+  shows "moved from n1 to n2*4 checks passed"
+}
