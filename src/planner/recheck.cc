@@ -11,6 +11,7 @@
 #include "planner/canonical.h"
 #include "planner/covers.h"
 #include "planner/fingerprint.h"
+#include "planner/migration.h"
 #include "planner/planner.h"
 #include "resources/ids.h"
 #include "resources/nb/deployment.h"
@@ -97,6 +98,16 @@ class Judge {
     Verdict verdict = judge_attributes(planned, now);
     if (verdict.stale.empty() && !verdict.satisfied) judge_actions(planned, now, verdict);
     return verdict;
+  }
+
+  /// True if the change still has to be made, and can be made. Only then can its steps be planned.
+  bool is_pending(const Change& planned) const {
+    const auto now = now_.find(planned.id);
+    if (now == now_.end() || now->second.verb == Verb::defer ||
+        !why_not_looked_at(silent_, planned.host).empty())
+      return false;
+    const Verdict verdict = judge_attributes(planned, now->second);
+    return verdict.stale.empty() && !verdict.satisfied;
   }
 
   /// What planning makes of the changes that the plan shows and the step is for.
@@ -209,9 +220,20 @@ class Judge {
     }
     for (const Step& fresh : *steps)
       for (const Action& action : fresh.actions)
-        if (!planned_somewhere(planned.id, fresh.id, action))
+        if (!planned_somewhere(planned.id, fresh.id, action) && !is_optional_overlap(planned, now, fresh))
           verdict.stale.push_back(stale(planned, "required actions", titles_of(planned.id),
                                         fresh.title + ": " + describe(action)));
+  }
+
+  /// c310742 moved a workload without binding its port on both hosts. That is still safe, if the plan
+  /// releases the port on the old host and no other move has begun.
+  bool is_optional_overlap(const Change& planned, const Change& now, const Step& fresh) const {
+    if (planned.id.kind != kWorkloadKind || fresh.host != kCluster || planned.touches("move")) return false;
+    const auto move = std::ranges::find(now.attributes, "move", &AttributeChange::path);
+    return move != now.attributes.end() && !move->from &&
+           std::ranges::all_of(by_id_.at(planned.id)->needs(), [&](const auto& need) {
+             return need.resource.kind != kWorkloadKind || steps_of_.contains(need.resource);
+           });
   }
 
   /// In the step of this id; rows may be in a batch, whose transaction says what is written.
@@ -330,11 +352,16 @@ std::optional<std::string> said_otherwise(const Step& step, const std::vector<St
   return otherwise;
 }
 
-/// What is shown is what is done: nothing else than planning makes of the changes, by the name it has there.
-void judge_content(const Plan& plan, const Desired& desired, const Judge& judge, Recheck& result) {
+std::map<ResourceId, const Change*> shown_changes(const Plan& plan) {
   std::map<ResourceId, const Change*> shown;
   for (const Change& change : plan.changes)
     if (change.verb != Verb::none && change.verb != Verb::defer) shown[change.id] = &change;
+  return shown;
+}
+
+/// What is shown is what is done: nothing else than planning makes of the changes, by the name it has there.
+void judge_content(const Plan& plan, const Desired& desired, const Judge& judge, Recheck& result) {
+  const std::map<ResourceId, const Change*> shown = shown_changes(plan);
   for (const Step& step : plan.steps) {
     if (result.satisfied.contains(step.id)) continue;
     const auto node = desired.nodes.find(step.host);
@@ -403,6 +430,15 @@ Recheck recheck(const Plan& plan, const RunInput& wanted, const Facts& facts, Ra
   judge_commit(plan, desired, facts, result);
   if (result.stale.empty()) judge_content(plan, desired, judge, result);
   return result;
+}
+
+Plan migrated(Plan plan, const RunInput& wanted, const Facts& facts, Random& random) {
+  const RunInput desired = as_planned(wanted, plan);
+  const Judge judge(plan, desired, facts, random);
+  std::map<ResourceId, const Change*> shown = shown_changes(plan);
+  std::erase_if(shown, [&](const auto& entry) { return !judge.is_pending(*entry.second); });
+  for (Step& step : plan.steps) migrate_step(step, judge.made_for(step, shown), plan.changes);
+  return plan;
 }
 
 std::vector<Stale> edited(const Plan& plan) {

@@ -34,6 +34,10 @@ struct Recheck {
 /// `facts` must hold the answers to resources::probes_of() of the plan's resources.
 Recheck recheck(const Plan& plan, const RunInput& desired, const Facts& facts, Random& random);
 
+/// A plan that another version of kiln saved, with migrate_step() applied to its pending steps. It keeps its
+/// id, so call edited() before this, and recheck() afterwards. `facts` are those for recheck().
+Plan migrated(Plan plan, const RunInput& wanted, const Facts& facts, Random& random);
+
 /// Empty if the plan is what its id was made of (fingerprint.h): else somebody has edited it since it was
 /// saved.
 std::vector<Stale> edited(const Plan& plan);

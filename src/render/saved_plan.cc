@@ -220,6 +220,7 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
     saved.scope = Scope{scope.at("only").lines(), scope.at("exclude").lines(), scope.at("renewals").flag()};
   }
   saved.sandbox = source.has("sandbox") && source.at("sandbox").flag();
+  if (source.has("kiln_version")) saved.kiln_version = source.at("kiln_version").line();
   const Fields sources = source.at("sources");
   if (!sources.json().is_object()) sources.wrong("an object");
   for (const auto& [path, text] : sources.json().items())
@@ -276,6 +277,7 @@ std::string saved_plan_text(const SavedPlan& saved) {
     frame["saved"]["scope"] = {
         {"only", saved.scope->only}, {"exclude", saved.scope->but}, {"renewals", saved.scope->renewals}};
   if (saved.sandbox) frame["saved"]["sandbox"] = true;
+  if (!saved.kiln_version.empty()) frame["saved"]["kiln_version"] = saved.kiln_version;
   std::string text = json_line(frame);
   text.pop_back();  // its brace
   add_list("changes", saved.plan.changes, text);

@@ -23,12 +23,13 @@ struct SavedPlan {
   std::string earlier_format = {};
   /// What the plan was limited to. Plans of earlier versions have it only as the text Plan::part.
   std::optional<Scope> scope = {};
-  bool sandbox = false;  ///< it was made with --sandbox
+  bool sandbox = false;           ///< it was made with --sandbox
+  std::string kiln_version = {};  ///< of the program that saved it; empty up to c8faa6a0
   bool operator==(const SavedPlan&) const = default;
 };
 
-/// plan_json() with one key more, "saved": {"file", "sources", "made_at", "scope", "sandbox"}; each change
-/// and step is one line.
+/// plan_json() with one key more, "saved": {"file", "sources", "made_at", "scope", "sandbox",
+/// "kiln_version"}; each change and step is one line.
 std::string saved_plan_text(const SavedPlan& saved);
 
 /// True for what saved_plan_text() makes, and never for TOML.

@@ -157,6 +157,26 @@ TEST(SavedPlan, WhoseStepsSaySomethingElseIsNotCarriedOut) {
   EXPECT_GT(told.size(), 1U);
 }
 
+TEST(SavedPlan, OfAnotherVersionGetsTheCurrentTitlesButIsRefusedForAnyOtherEdit) {
+  Lab lab(deployment(3));
+  const engine::Planned planned = lab.plan();
+  const auto migrated_after = [&](void (*edit)(Step& step)) {
+    Plan plan = planned.plan;
+    for (Step& step : plan.steps) edit(step);
+    return planner::migrated(plan, planned.desired, planned.facts, lab.cluster.random());
+  };
+  EXPECT_EQ(migrated_after([](Step& step) { step.title = "an earlier wording"; }), planned.plan);
+  const std::vector<void (*)(Step& step)> edits{
+      [](Step& step) { step.guards.clear(); },
+      [](Step& step) { step.risk = Risk::none; },
+      [](Step& step) { step.host = "n2"; },
+      [](Step& step) { step.irreversible = !step.irreversible; },
+      [](Step& step) { step.actions.clear(); },
+      [](Step& step) { step.actions.emplace_back(WriteFile{"/etc/other", "", 0644}); }};
+  for (std::size_t at = 0; at < edits.size(); ++at)
+    EXPECT_THAT(facts_of(lab.recheck(migrated_after(edits[at]))), ::testing::Not(IsEmpty())) << at;
+}
+
 /// A batch is at the risk of what is in it.
 /// As planning does: of a host that is half known nothing is right.
 TEST(SavedPlan, IsStaleWhereAHostIsHalfKnown) {

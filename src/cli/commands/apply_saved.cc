@@ -6,6 +6,7 @@
 #include "cli/sandbox_target.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
+#include "cli/version.h"
 #include "engine/carry_out.h"
 #include "engine/converge.h"
 #include "engine/observation/addresses.h"
@@ -61,7 +62,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
                  "nothing was changed");
     return ExitCode::usage;
   }
-  const std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
+  std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
   if (!saved->earlier_format.empty()) return refuse_earlier_format(*saved, arguments.file, screen);
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);
@@ -90,6 +91,12 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   const RunInput desired = engine::with_kept_addresses(
       engine::find_former_nodes(wanted->desired, session.seams(), session.limits()), session.seams(),
       session.limits());
+  if (saved->kiln_version != kiln_version()) {
+    Plan current = engine::migrated(saved->plan, desired, session.seams(), session.limits());
+    if (current.steps != saved->plan.steps)
+      screen.talk("another version of kiln saved this plan; its steps were updated for this version\n");
+    saved->plan = std::move(current);
+  }
   // The plan may be about nodes that the file no longer has: they can be reached.
   const planner::Recheck now = engine::recheck(saved->plan, desired, session.seams(), session.limits());
   if (!now.stale.empty()) return refuse(now.stale);

@@ -7,6 +7,7 @@
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "cli/testbeds.h"
+#include "cli/version.h"
 #include "config/checks/remotes.h"
 #include "config/git/git_files.h"
 #include "config/load.h"
@@ -98,6 +99,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   if (!arguments.out.empty()) {
     render::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
     saved.scope = desired.options.scope;
+    saved.kiln_version = kiln_version();
     saved.sandbox = arguments.sandbox;
     saved.plan.later = {};  // applying a saved plan runs only its own steps
     if (!save_plan(arguments.out, saved, world, screen)) return ExitCode::failed;

@@ -7,12 +7,22 @@
 #include "resources/resources.h"
 
 namespace kiln::engine {
+namespace {
 
-planner::Recheck recheck(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits) {
+Facts observe_resources_of(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits) {
   std::vector<Probe> probes = resources::probes_of(desired, planner::resources_of(plan));
   probes.push_back({kController, HostLook{}});
-  const Facts facts = observe(desired, probes, seams, limits);
-  return planner::recheck(plan, desired, facts, seams.random);
+  return observe(desired, probes, seams, limits);
+}
+
+}  // namespace
+
+planner::Recheck recheck(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits) {
+  return planner::recheck(plan, desired, observe_resources_of(plan, desired, seams, limits), seams.random);
+}
+
+Plan migrated(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits) {
+  return planner::migrated(plan, desired, observe_resources_of(plan, desired, seams, limits), seams.random);
 }
 
 void prove_plan(const Plan& plan, const RunInput& desired, Seams& seams, const Limits& limits,

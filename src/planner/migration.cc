@@ -1,0 +1,184 @@
+#include "planner/migration.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/uuid.h"
+#include "model/provider.h"
+#include "ovsdb/operation.h"
+#include "planner/batch_title.h"
+#include "planner/covers.h"
+
+namespace kiln::planner {
+namespace {
+
+/// The current form of a step, or null. After an interrupted run there are several, so this prefers the
+/// closest.
+const Step* find_counterpart(const Step& step, const std::vector<Step>& current) {
+  const Step* found = nullptr;
+  for (const Step& other : current)
+    if (other.id == step.id && other.risk == step.risk && (found == nullptr || other.title == step.title))
+      found = &other;
+  return found;
+}
+
+/// c310742 did not try a handshake before it removed a CA.
+void add_handshake_guards(Step& step, const Step& current) {
+  const auto is_handshake = [](const Gate& guard) {
+    return std::holds_alternative<HandshakeSucceeds>(guard.condition);
+  };
+  if (step.guards.empty())
+    std::ranges::copy_if(current.guards, std::back_inserter(step.guards), is_handshake);
+}
+
+bool changes_provider_program(const Action& action) {
+  std::string_view path;
+  if (const auto* copy = std::get_if<CopyFile>(&action)) path = copy->path;
+  if (const auto* mode = std::get_if<SetMode>(&action)) path = mode->path;
+  if (const auto* removal = std::get_if<RemoveFile>(&action)) path = removal->path;
+  return path.starts_with(std::string(kProviderProgramDirectory) + '/');
+}
+
+/// The provider is a copy of the running kiln, and the program that saved the plan may be gone.
+void use_running_program(Step& step, const Step& current) {
+  std::erase_if(step.actions, changes_provider_program);
+  std::ranges::copy_if(current.actions, std::back_inserter(step.actions), changes_provider_program);
+}
+
+/// The configuration of a BGP daemon as c310742 wrote it.
+std::string without_failover_settings(std::string text) {
+  for (const std::string_view added :
+       {"import filter { if krt_source = 84 then preference = 200; accept; }; ", "  graceful restart off;\n",
+        " bgp graceful-restart-disable\n"})
+    for (auto at = text.find(added); at != std::string::npos; at = text.find(added))
+      text.erase(at, added.size());
+  return text;
+}
+
+void add_failover_settings(Step& step, const Step& current) {
+  for (Action& action : step.actions)
+    for (const Action& other : current.actions) {
+      auto* saved = std::get_if<ConfigureBgp>(&action);
+      const auto* wanted = std::get_if<ConfigureBgp>(&other);
+      if (saved != nullptr && wanted != nullptr &&
+          saved->content == without_failover_settings(wanted->content))
+        saved->content = wanted->content;
+    }
+}
+
+std::optional<Uuid> row_selected_by(const auto& operation) {
+  return operation.where.empty() ? std::nullopt : operation.where.front().value.as_uuid();
+}
+
+/// Calls `use` with the row and the value, for each map of DHCP or port options that the operation writes.
+void for_written_options(auto& operation, const auto& use) {
+  const auto has_dhcp = [](const std::string& table) {
+    return table == "DHCP_Options" || table == "Logical_Switch_Port";
+  };
+  if (auto* insert = std::get_if<ovsdb::Insert>(&operation); insert && has_dhcp(insert->table))
+    if (const auto options = insert->row.find("options"); options != insert->row.end())
+      use(insert->uuid, options->second);
+  if (auto* mutate = std::get_if<ovsdb::Mutate>(&operation); mutate && has_dhcp(mutate->table))
+    for (auto& mutation : mutate->mutations)
+      if (mutation.column == "options" && mutation.mutator == "insert")
+        use(row_selected_by(*mutate), mutation.value);
+}
+
+/// Updates saved transactions from the current ones.
+class RowMigration {
+ public:
+  explicit RowMigration(const std::vector<Step>& current) {
+    for (const Step& step : current)
+      for (const Action& action : step.actions)
+        if (const auto* transact = std::get_if<Transact>(&action))
+          for (const ovsdb::Operation& operation : transact->transaction) remember(operation);
+  }
+
+  /// c310742 wrote DHCP strings without quotes and lists without braces, and OVN ignored them.
+  void quote_options(ovsdb::Transaction& transaction) {
+    const auto quote = [&](const RowId& row, ovsdb::Value& value) {
+      Options options = value.as_string_map();
+      for (auto& [key, text] : options)
+        if (const std::string& wanted = options_[row][key];
+            wanted == '"' + text + '"' || wanted == '{' + text + '}')
+          text = wanted;
+      if (options != value.as_string_map()) value = ovsdb::Value::string_map(options);
+    };
+    for (ovsdb::Operation& operation : transaction) for_written_options(operation, quote);
+  }
+
+  /// c310742 did not check that a row has no unmanaged children when it is deleted.
+  void guard_deletions(ovsdb::Transaction& transaction) {
+    ovsdb::Transaction guarded;
+    for (ovsdb::Operation& operation : transaction) {
+      if (const auto* wait = std::get_if<ovsdb::Wait>(&operation))
+        std::erase(waits_[row_selected_by(*wait)], operation);
+      if (const auto* deletion = std::get_if<ovsdb::Delete>(&operation);
+          deletion && row_selected_by(*deletion))
+        std::ranges::copy(waits_[row_selected_by(*deletion)], std::back_inserter(guarded));
+      guarded.push_back(std::move(operation));
+    }
+    transaction = std::move(guarded);
+  }
+
+  /// c310742 added a new port to its groups only with the changes of those groups.
+  void join_groups(Transact& transact) {
+    ovsdb::Transaction missing;
+    const Action saved = transact;
+    for (const ovsdb::Operation& operation : transact.transaction)
+      if (const auto* insert = std::get_if<ovsdb::Insert>(&operation); insert && insert->uuid)
+        for (const ovsdb::Operation& join : joins_[insert->uuid])
+          if (!covers(saved, Transact{transact.database, {join}})) missing.push_back(join);
+    std::ranges::move(missing, std::back_inserter(transact.transaction));
+  }
+
+ private:
+  using RowId = std::optional<Uuid>;
+  using Options = std::map<std::string, std::string>;
+
+  void remember(const ovsdb::Operation& operation) {
+    for_written_options(operation, [&](const RowId& row, const ovsdb::Value& value) {
+      options_[row].merge(value.as_string_map());
+    });
+    const auto add_once = [&](ovsdb::Transaction& known) {
+      if (std::ranges::count(known, operation) == 0) known.push_back(operation);
+    };
+    if (const auto* wait = std::get_if<ovsdb::Wait>(&operation)) add_once(waits_[row_selected_by(*wait)]);
+    if (const auto* mutate = std::get_if<ovsdb::Mutate>(&operation);
+        mutate && mutate->table == "Port_Group" && mutate->mutations.size() == 1)
+      if (const ovsdb::Mutation& only = mutate->mutations.front();
+          only.column == "ports" && only.mutator == "insert")
+        add_once(joins_[only.value.as_uuid()]);
+  }
+
+  std::map<RowId, Options> options_;
+  std::map<RowId, ovsdb::Transaction> waits_;
+  std::map<RowId, ovsdb::Transaction> joins_;  ///< by port
+};
+
+}  // namespace
+
+void migrate_step(Step& step, const std::vector<Step>& current, const std::vector<Change>& changes) {
+  if (const Step* counterpart = find_counterpart(step, current)) {
+    step.title = counterpart->title;
+    add_handshake_guards(step, *counterpart);
+    use_running_program(step, *counterpart);
+    add_failover_settings(step, *counterpart);
+  }
+  auto* transact = step.actions.size() == 1 ? std::get_if<Transact>(&step.actions.front()) : nullptr;
+  if (transact == nullptr) return;
+  RowMigration rows(current);
+  rows.quote_options(transact->transaction);
+  rows.join_groups(*transact);
+  rows.guard_deletions(transact->transaction);
+  if (step.resources.size() > 1) step.title = batch_title(*transact, step.resources, changes);
+}
+
+}  // namespace kiln::planner

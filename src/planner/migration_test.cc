@@ -1,0 +1,75 @@
+#include "planner/migration.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/provider.h"
+
+namespace kiln::planner::migration_test {
+namespace {
+
+Step step_with(std::vector<Action> actions) {
+  Step step;
+  step.id = "kind/name:step";
+  step.actions = std::move(actions);
+  return step;
+}
+
+Step step_writing(ovsdb::Transaction transaction) {
+  return step_with({Transact{Database::northbound, std::move(transaction)}});
+}
+
+Step after_migration(Step saved, const Step& current) {
+  migrate_step(saved, {current, current}, {});
+  return saved;
+}
+
+Uuid some_row() {
+  return Uuid::parse("00000000-0000-4000-8000-000000000001").value();
+}
+
+TEST(Migration, adds_handshakes_but_no_other_guard) {
+  Step current = step_with({});
+  current.guards = {{"n1", HandshakeSucceeds{"192.0.2.11", 6642, "ovn-controller"}}};
+  EXPECT_EQ(after_migration(step_with({}), current), current);
+  current.guards = {{"n1", QuorumKept{}}};
+  EXPECT_EQ(after_migration(step_with({}), current), step_with({}));
+}
+
+TEST(Migration, replaces_the_program_of_the_provider_but_no_other_file) {
+  const std::string path = std::string(kProviderProgramDirectory) + "/kiln";
+  EXPECT_EQ(after_migration(step_with({CopyFile{"/other", "/a", "1"}, CopyFile{path, "/a", "1"}}),
+                            step_with({CopyFile{"/other", "/b", "2"}, CopyFile{path, "/b", "2"}})),
+            step_with({CopyFile{"/other", "/a", "1"}, CopyFile{path, "/b", "2"}}));
+}
+
+TEST(Migration, adds_the_failover_settings_of_bgp_but_no_other_change) {
+  const auto loading = [](const char* text) { return step_with({ConfigureBgp{"frr", text, ""}}); };
+  const Step current = loading("router bgp 1\n bgp graceful-restart-disable\n");
+  EXPECT_EQ(after_migration(loading("router bgp 1\n"), current), current);
+  EXPECT_EQ(after_migration(loading("router bgp 2\n"), current), loading("router bgp 2\n"));
+}
+
+TEST(Migration, quotes_a_dhcp_option_but_keeps_its_value) {
+  const auto inserting = [](const char* domain) {
+    return step_writing({ovsdb::Insert{
+        "DHCP_Options", {{"options", ovsdb::Value::string_map({{"domain_name", domain}})}}, some_row(), ""}});
+  };
+  EXPECT_EQ(after_migration(inserting("a.test"), inserting("\"a.test\"")), inserting("\"a.test\""));
+  EXPECT_EQ(after_migration(inserting("a.test"), inserting("\"b.test\"")), inserting("a.test"));
+}
+
+TEST(Migration, adds_a_missing_check_once_before_the_deletion) {
+  const ovsdb::Delete deletion{"Logical_Switch", ovsdb::by_uuid(some_row())};
+  const ovsdb::Wait no_ports{deletion.table, deletion.where, {"ports"}, true, {}};
+  const ovsdb::Wait no_acls{deletion.table, deletion.where, {"acls"}, true, {}};
+  const Step current = step_writing({no_ports, no_acls, deletion});
+  EXPECT_EQ(after_migration(step_writing({no_ports, deletion}), current), current);
+  EXPECT_EQ(after_migration(current, current), current);
+}
+
+}  // namespace
+}  // namespace kiln::planner::migration_test
