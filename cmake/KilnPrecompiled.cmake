@@ -1,28 +1,23 @@
-# KILN_PRECOMPILE: the standard library's headers, and in tests GoogleTest's, are parsed once for a build. Clang takes
-# their templates from there as well, which halves the time to compile; GCC 12 gains nothing. No source may count on it:
-# the builds without it include what they use.
-set(KILN_PRECOMPILE OFF CACHE BOOL "Precompile the standard library's headers; for clang")
+# KILN_PRECOMPILE: precompiled.h is parsed, and its templates are instantiated, once for each optimisation class instead of
+# once for each unit. GCC 12 gains nothing from it. No source may depend on it: the linter compiles new files without it.
+set(KILN_PRECOMPILE OFF CACHE BOOL "Precompile the headers that most sources use; for clang")
 
-function(kiln_precompile target) # [TEST]
+function(kiln_precompile target class)
   if(NOT KILN_PRECOMPILE)
     return()
   endif()
-  set(common kiln_precompiled)
-  if("TEST" IN_LIST ARGN)
-    set(common kiln_precompiled_test)
-  endif()
+  set(common kiln_precompiled_${class})
   if(NOT TARGET ${common})
     file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/precompiled.cc" CONTENT "")
     add_library(${common} OBJECT "${PROJECT_BINARY_DIR}/precompiled.cc")
-    target_link_libraries(${common} PRIVATE kiln_warnings kiln_language)
-    # ccache(1), PRECOMPILED HEADERS: without the time in it, the same header is the same file.
-    target_compile_options(${common} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
-    target_precompile_headers(${common} PRIVATE
-      <algorithm> <chrono> <expected> <filesystem> <fstream> <functional> <map> <memory> <mutex> <optional> <ranges>
-      <set> <sstream> <string> <string_view> <thread> <utility> <variant> <vector> <fmt/format.h>)
-    if("TEST" IN_LIST ARGN)
+    target_include_directories(${common} PRIVATE "${PROJECT_SOURCE_DIR}/src")
+    target_link_libraries(${common} PRIVATE kiln_warnings kiln_language nlohmann_json::nlohmann_json)
+    target_compile_options(${common} PRIVATE ${KILN_OPTIONS_${class}})
+    # The name is relative to src/, so that it is the same in every checkout.
+    target_precompile_headers(${common} PRIVATE <../cmake/precompiled.h>)
+    if(class STREQUAL "test")
       target_link_libraries(${common} PRIVATE GTest::gtest)
-      target_precompile_headers(${common} PRIVATE <gtest/gtest.h>)
+      target_precompile_headers(${common} PRIVATE <gtest/gtest.h> <gmock/gmock.h>)
     endif()
   endif()
   target_precompile_headers(${target} REUSE_FROM ${common})

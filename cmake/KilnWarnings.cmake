@@ -6,8 +6,14 @@ target_compile_options(kiln_warnings INTERFACE
   -Wold-style-cast -Werror)
 # std::ranges::stable_sort of libstdc++ 12 calls a function that it deprecates itself; only clang says so.
 target_compile_options(kiln_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
-# What is shipped is the same wherever it was built.
-target_compile_options(kiln_warnings INTERFACE "$<$<CONFIG:Release>:-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=>")
+# GCC 12 reports false positives in the swap of two ovsdb::Values, and in std::regex under a sanitizer.
+target_compile_options(kiln_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+# Unlike Debian's GCC, clang links unused libraries too, such as that of toml++, which the package does not ship.
+target_link_options(kiln_warnings INTERFACE LINKER:--as-needed)
+# What is shipped is the same wherever it was built. Through ccache, the compiler sees relative paths.
+file(RELATIVE_PATH sources_from_build "${PROJECT_BINARY_DIR}" "${PROJECT_SOURCE_DIR}")
+target_compile_options(kiln_warnings INTERFACE
+  "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=" "-fmacro-prefix-map=${sources_from_build}=")
 
 # Sanitizers: -DKILN_SANITIZE=address,undefined or thread. Everything that is linked gets the same.
 set(KILN_SANITIZE "" CACHE STRING "Sanitizers for all of kiln, as -fsanitize takes them")
@@ -20,8 +26,6 @@ if(KILN_SANITIZE)
   if(KILN_SANITIZE MATCHES "address" AND NOT KILN_FUZZ)
     target_compile_options(kiln_warnings INTERFACE -fno-sanitize=null,alignment,vptr,object-size)
   endif()
-  # What the sanitizers put in hides from GCC that a value was set: it warns of std::regex's own states, for one.
-  target_compile_options(kiln_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   # Boost.Asio's fences, which ThreadSanitizer does not follow; its locks it does.
   if(KILN_SANITIZE MATCHES "thread")
     target_compile_options(kiln_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)

@@ -1,4 +1,4 @@
-kiln_layer(checks RANK 8 COLD
+kiln_layer(checks RANK 8
   SOURCES adapt.cc classes.cc deployment.cc expand.cc explain.cc failover.cc first_hop.cc frame.cc gateways.cc load_rows.cc
     nat_gateways.cc network.cc outage.cc probe.cc prober.cc reachability.cc reachability_groups.cc run.cc testbed.cc wire.cc workloads.cc
     matcher.cc overlaps.cc resolution.cc rules.cc traced_packet.cc variants.cc

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/source_path_for_test.h"
 #include "cli/import_text.h"
 #include "cli/world_for_test.h"
 #include "render/golden_for_test.h"
@@ -21,8 +22,8 @@ void expect_file(const std::string& golden, const std::string& text) {
 
 std::string microovn(const std::string& tree, const std::string& cluster, std::string& ca) {
   const SystemFileIo files;
-  const auto imported = survey::import_microovn(
-      std::string(KILN_SOURCE_DIR) + "/tests/golden/import/microovn/" + tree, cluster, files, ca);
+  const auto imported = survey::import_microovn(source_directory() + "/tests/golden/import/microovn/" + tree,
+                                                cluster, files, ca);
   return imported ? import_text(*imported, {}) : "error: " + imported.error().text();
 }
 

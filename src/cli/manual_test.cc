@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/source_path_for_test.h"
 #include "base/text.h"
 #include "cli/complete.h"
 #include "cli/help.h"
@@ -70,7 +71,7 @@ TEST(CommandsReference, begins_with_a_table_of_all_commands) {
 }
 
 TEST(CommandsReference, is_the_one_in_the_repository) {
-  const std::string path = KILN_SOURCE_DIR "/docs/reference/commands.md";
+  const std::string path = source_directory() + "/docs/reference/commands.md";
   if (std::getenv("KILN_ACCEPT")) {
     std::ofstream(path, std::ios::binary) << commands_reference();
     GTEST_SKIP() << "accepted";

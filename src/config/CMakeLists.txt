@@ -34,6 +34,3 @@ kiln_layer(config RANK 4
     sugar/expand_uplink_test.cc sugar/range_test.cc sugar/shorthands_test.cc sugar/workload_defaults_test.cc
     syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
     syntax/readable_test.cc syntax/chunks_test.cc partial_load_test.cc without_networks_test.cc)
-if(TARGET kiln_config_test)
-  target_compile_definitions(kiln_config_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-endif()

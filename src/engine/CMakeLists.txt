@@ -1,4 +1,4 @@
-kiln_layer(engine RANK 7 COLD
+kiln_layer(engine RANK 7
   SOURCES
     carry_out.cc converge.cc plan.cc session.cc tools.cc watch.cc
     backup/backup.cc backup/drill.cc backup/last_backup.cc backup/restore.cc
@@ -27,6 +27,3 @@ kiln_layer(engine RANK 7 COLD
     observation/pending_test.cc
     proof/propagate_test.cc proof/prove_test.cc
     safety/lease_self_test.cc safety/unattended_test.cc)
-if(TARGET kiln_engine_test)
-  target_compile_definitions(kiln_engine_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-endif()

@@ -6,5 +6,3 @@ kiln_layer(health RANK 5
   DEPENDS base ovsdb pki model match catalog rows resources
   TESTS ../pki/workbench_for_test.cc ../resources/resource_for_test.cc ../resources/operation_text_for_test.cc
     beside_test.cc host_checks_test.cc in_the_way_test.cc networks_test.cc opens_test.cc rejected_rows_test.cc works_listeners_test.cc works_test.cc)
-# As in resources/: GCC 12 reports a false positive in the swap of two ovsdb::Values.
-target_compile_options(kiln_health PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

@@ -1,5 +1,5 @@
 # workbench_for_test.cc and openssl_test.cc run the command openssl, with which hosts make their requests.
-kiln_layer(pki RANK 1 COLD
+kiln_layer(pki RANK 1
   SOURCES authority.cc anchor.cc certificate.cc chain.cc describe.cc digest.cc issue.cc openssl.cc private_key.cc request.cc subject.cc verify.cc
   DEPENDS base
   LINK OpenSSL::Crypto

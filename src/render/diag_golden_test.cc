@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/source_path_for_test.h"
 #include "config/load.h"
 #include "model/slugs.h"
 #include "render/diag.h"
@@ -17,7 +18,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-const fs::path kCases = fs::path(KILN_SOURCE_DIR) / "tests/golden/diag";
+const fs::path kCases = fs::path(source_directory()) / "tests/golden/diag";
 
 std::vector<std::string> cases() {
   std::vector<std::string> names;

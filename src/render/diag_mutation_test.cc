@@ -8,6 +8,7 @@
 #include <random>
 #include <regex>
 
+#include "base/source_path_for_test.h"
 #include "base/text.h"
 #include "config/load.h"
 
@@ -304,7 +305,7 @@ std::string large_file() {
 
 std::vector<Original> originals() {
   std::vector<std::filesystem::path> paths;
-  for (const auto& entry : std::filesystem::directory_iterator(KILN_SOURCE_DIR "/examples"))
+  for (const auto& entry : std::filesystem::directory_iterator(source_directory() + "/examples"))
     if (entry.path().extension() == ".toml") paths.push_back(entry.path());
   std::ranges::sort(paths);
   std::vector<Original> files{Original(large_file())};

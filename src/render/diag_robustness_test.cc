@@ -8,6 +8,7 @@
 #include <random>
 
 #include "base/every_for_test.h"
+#include "base/source_path_for_test.h"
 #include "config/load.h"
 #include "render/diag.h"
 
@@ -28,7 +29,7 @@ class OneFile : public FileIo {
 
 std::vector<std::filesystem::path> examples() {
   std::vector<std::filesystem::path> paths;
-  for (const auto& entry : std::filesystem::directory_iterator(KILN_SOURCE_DIR "/examples"))
+  for (const auto& entry : std::filesystem::directory_iterator(source_directory() + "/examples"))
     if (entry.path().extension() == ".toml") paths.push_back(entry.path());
   return paths;
 }

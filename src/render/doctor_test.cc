@@ -4,6 +4,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "base/source_path_for_test.h"
 #include "render/doctor_json.h"
 #include "render/doctor_text.h"
 #include "render/golden_for_test.h"
@@ -55,7 +56,7 @@ TEST(DoctorJson, troubled) {
 }
 
 TEST(DoctorGuide, tells_of_every_check) {
-  std::ifstream file(std::string(KILN_SOURCE_DIR) + "/docs/reference/doctor.md");
+  std::ifstream file(source_directory() + "/docs/reference/doctor.md");
   const std::string page(std::istreambuf_iterator<char>(file), {});
   for (const survey::DoctorCheck& check : survey::doctor_checks())
     EXPECT_NE(page.find("\n| `" + std::string(check.slug) + "` |"), std::string::npos) << check.slug;

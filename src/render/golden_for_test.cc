@@ -7,6 +7,7 @@
 #include <fstream>
 #include <optional>
 #include <sstream>
+#include "base/source_path_for_test.h"
 
 namespace kiln::render {
 namespace {
@@ -22,7 +23,7 @@ std::optional<std::string> read(const std::filesystem::path& path) {
 }  // namespace
 
 void expect_golden(const std::string& path, const std::string& text) {
-  const std::filesystem::path golden = std::filesystem::path(KILN_SOURCE_DIR) / "tests/golden" / path;
+  const std::filesystem::path golden = std::filesystem::path(source_directory()) / "tests/golden" / path;
   const std::optional<std::string> expected = read(golden);
   if (expected == text) return;
   const char* const accept = std::getenv("KILN_ACCEPT");

@@ -98,7 +98,7 @@ class Page {
 };
 
 /// The list at the top of a page. Problems come before warnings, whatever the order of the calls.
-class ProblemList {
+class HtmlProblems {
  public:
   void problem(const std::string& text) { problems_ += item("bad", "problem:", text); }
   void warning(const char* label, const std::string& text) {
@@ -124,7 +124,7 @@ class ProblemList {
 
 /// Lists each cause of a deferral once. Changes that only wait for another deferred change are left out.
 std::string plan_problems_html(const Plan& plan) {
-  ProblemList list;
+  HtmlProblems list;
   list.add(plan.troubles);
   std::map<std::string, std::vector<std::string>> deferred;  // resource ids by cause
   for (const Change& change : plan.changes)
@@ -138,7 +138,7 @@ std::string plan_problems_html(const Plan& plan) {
   return list.html();
 }
 
-void add_node_problems(const survey::NodeStatus& node, ProblemList& list) {
+void add_node_problems(const survey::NodeStatus& node, HtmlProblems& list) {
   if (!node.reachable) {
     list.problem(node.name + " is unreachable" + (node.problem.empty() ? "" : ": " + node.problem));
     return;
@@ -165,7 +165,7 @@ std::string status_problems_html(const survey::Status& status) {
     return std::ranges::any_of(
         status.nodes, [&](const survey::NodeStatus& node) { return node.name == name && !node.reachable; });
   };
-  ProblemList list;
+  HtmlProblems list;
   for (const survey::NodeStatus& node : status.nodes) add_node_problems(node, list);
   for (const survey::DatabaseClusterStatus& database : status.databases) {
     if (!database.problem.empty())
@@ -377,7 +377,7 @@ std::string status_html(const survey::Status& status, const Desired& desired, co
 }
 
 std::string test_html(const checks::TestRun& run, const std::string& made_at) {
-  ProblemList problems;
+  HtmlProblems problems;
   for (const health::RejectedRow& row : run.rejected) problems.problem(rejection_text(row));
   std::string rows;
   for (const checks::CheckResult& check : run.checks) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/source_path_for_test.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/load.h"
@@ -45,7 +46,7 @@ std::string page_of_plan(const Plan& plan) {
 }
 
 Desired bgp_example() {
-  return config::load(KILN_SOURCE_DIR "/examples/bgp.toml", SystemFileIo()).desired.value();
+  return config::load(source_directory() + "/examples/bgp.toml", SystemFileIo()).desired.value();
 }
 
 TEST(Picture, has_what_the_file_says_and_not_the_rows_that_stand_for_it) {

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "base/source_path_for_test.h"
 #include "model/plan.h"
 
 namespace kiln::render::plan_schema_test {
@@ -14,7 +15,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-const std::string kPath = KILN_SOURCE_DIR "/schemas/plan.schema.json";
+const std::string kPath = source_directory() + "/schemas/plan.schema.json";
 
 /// The visitor of model/plan_field.h that writes a schema. The value that it visits is a fresh one.
 class SchemaOut {

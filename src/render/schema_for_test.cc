@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include "base/source_path_for_test.h"
 
 namespace kiln::render {
 namespace {
@@ -69,7 +70,7 @@ class Checker {
 }  // namespace
 
 std::string schema_problems(const std::string& path, const json& value) {
-  std::ifstream file(std::string(KILN_SOURCE_DIR) + '/' + path);
+  std::ifstream file(source_directory() + '/' + path);
   const json schema = json::parse(file, nullptr, false);
   if (schema.is_discarded()) return path + " is not JSON\n";
   return Checker(schema).check(schema, value, "");

@@ -23,12 +23,4 @@ kiln_layer(resources RANK 4
     relay/relay_test.cc nb/roster_test.cc nb/deployment_test.cc
     rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc
   TEST_LINK kiln_health)
-if(TARGET kiln_resources_test)
-  target_compile_definitions(kiln_resources_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-endif()
 kiln_shell(resources bgp_links)
-# GCC 12 takes the swap of two ovsdb::Values, inlined into Boost's merge, for a read of the other alternative.
-target_compile_options(kiln_resources PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-if(TARGET kiln_resources_test)
-  target_compile_options(kiln_resources_test PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-endif()

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/source_path_for_test.h"
 #include "health/probes.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
@@ -173,7 +174,7 @@ TEST(Endpoints, are_of_every_central_in_the_order_of_the_file) {
 }
 
 TEST(Kinds, their_page_is_the_one_in_the_repository) {
-  const std::string path = KILN_SOURCE_DIR "/docs/reference/kinds.md";
+  const std::string path = source_directory() + "/docs/reference/kinds.md";
   if (std::getenv("KILN_ACCEPT")) {
     std::ofstream(path, std::ios::binary) << kinds_page();
     GTEST_SKIP() << "accepted";

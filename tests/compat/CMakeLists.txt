@@ -8,9 +8,6 @@ set_tests_properties(compat/interface compat/interface-self-test compat/guard PR
 add_executable(kiln_compat_test deployment_records_test.cc local_files_test.cc outputs_test.cc
   "${PROJECT_SOURCE_DIR}/src/render/golden_for_test.cc")
 target_include_directories(kiln_compat_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-target_compile_definitions(kiln_compat_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_link_libraries(kiln_compat_test PRIVATE
   kiln_cli nlohmann_json::nlohmann_json GTest::gmock GTest::gtest_main kiln_warnings)
-kiln_unity(kiln_compat_test)
-add_dependencies(unit_tests kiln_compat_test)
 kiln_unit_tests(kiln_compat_test "compat/")

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "base/source_path_for_test.h"
 
 /// Access to the data that released binaries stored, in samples/RELEASE (README.md).
 
@@ -18,7 +19,7 @@ inline std::vector<std::string> releases() {
 }
 
 inline std::string sample_path(const std::string& release, const std::string& name) {
-  return std::string(KILN_SOURCE_DIR) + "/tests/compat/samples/" + release + '/' + name;
+  return source_directory() + "/tests/compat/samples/" + release + '/' + name;
 }
 
 /// The names of the samples that match a glob pattern. No match fails the test.

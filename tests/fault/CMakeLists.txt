@@ -6,10 +6,8 @@ add_executable(kiln_fault_test
 # stdc++ first: else symbols that gmock leaves open would be taken from the first of kiln's archives that has a copy of
 # them, and the real transport would be linked, which no test here may reach.
 target_link_libraries(kiln_fault_test PRIVATE
-  GTest::gmock GTest::gtest_main stdc++ kiln_test_support kiln_config kiln_render kiln_warnings)
-kiln_unity(kiln_fault_test BATCH 5)
-target_compile_options(kiln_fault_test PRIVATE $<$<CONFIG:Release>:-O1>) # the time goes to what they test
-target_compile_definitions(kiln_fault_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  GTest::gmock GTest::gtest_main stdc++ kiln_test_support kiln_config kiln_render kiln_source_path kiln_warnings)
+kiln_compile(kiln_fault_test cold)
 set(timeout 120)
 if(KILN_SANITIZE OR CMAKE_CXX_FLAGS_DEBUG MATCHES "-O0")  # ten times slower, about
   set(timeout 900)

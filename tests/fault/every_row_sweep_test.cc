@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "base/source_path_for_test.h"
 #include "catalog/catalog.h"
 #include "config/load.h"
 #include "config/load_for_test.h"
@@ -48,7 +49,7 @@ RunInput without_rows() {
 
 /// The rows that the sandbox scenarios apply to real databases.
 RunInput with_every_kind() {
-  std::ifstream file(KILN_SOURCE_DIR "/tests/sandbox/drift_rows.toml");
+  std::ifstream file(source_directory() + "/tests/sandbox/drift_rows.toml");
   const config::Loaded loaded = config::in_memory::load_tables(
       "[nodes.sandbox]\naddress = \"192.0.2.11\"\n[nodes.elsewhere]\naddress = \"192.0.2.12\"\n"
       "[switches.ls1.ports.vm1]\n[switches.ls1.ports.vm2]\n" +

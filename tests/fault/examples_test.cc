@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/source_path_for_test.h"
 #include "config/load.h"
 #include "fault/story.h"
 #include "render/golden_for_test.h"
@@ -21,7 +22,7 @@ using ::testing::IsEmpty;
 
 class Example : public ::testing::TestWithParam<const char*> {
  protected:
-  void SetUp() override { std::filesystem::current_path(KILN_SOURCE_DIR); }
+  void SetUp() override { std::filesystem::current_path(source_directory()); }
 
   static RunInput load() {
     SystemFileIo files;
@@ -77,7 +78,7 @@ void expect_short_first_plan(RunInput desired, std::ptrdiff_t most) {
 /// As in ./try: three nodes with a userspace bridge each, and two workloads.
 TEST(FirstPlan, of_three_nodes_has_at_most_40_lines) {
   SystemFileIo files;
-  config::Loaded loaded = config::load(std::string(KILN_SOURCE_DIR) + "/examples/three-nodes.toml", files);
+  config::Loaded loaded = config::load(source_directory() + "/examples/three-nodes.toml", files);
   ASSERT_TRUE(loaded.desired);
   RunInput desired(*loaded.desired);
   desired.ca.dir = "/home/me/pki";

@@ -9,8 +9,6 @@ add_executable(kiln_property_test how_to_test.cc normal_forms_test.cc rows_test.
   "${PROJECT_SOURCE_DIR}/src/render/golden_for_test.cc" "${PROJECT_SOURCE_DIR}/src/pki/workbench_for_test.cc"
   "${PROJECT_SOURCE_DIR}/src/resources/resource_for_test.cc" "${PROJECT_SOURCE_DIR}/src/resources/operation_text_for_test.cc")
 target_include_directories(kiln_property_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-target_compile_definitions(kiln_property_test PRIVATE KILN_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_link_libraries(kiln_property_test PRIVATE
   kiln_config kiln_planner kiln_transport nlohmann_json::nlohmann_json GTest::gtest_main kiln_warnings)
-add_dependencies(unit_tests kiln_property_test)
 kiln_unit_tests(kiln_property_test "property/")

@@ -3,8 +3,7 @@
 add_library(kiln_test_support STATIC
   fake_act.cc fake_authority.cc end_state.cc fake_cluster.cc fake_daemon.cc fake_host.cc fake_ip.cc fake_lease.cc fake_look.cc fake_network.cc
   fake_ovsdb.cc fake_raft.cc fake_schema.cc fake_systemd.cc fake_transaction.cc faults.cc lab.cc several.cc oracle.cc)
-kiln_unity(kiln_test_support)
-target_compile_options(kiln_test_support PRIVATE $<$<CONFIG:Release>:-O1>)
+kiln_compile(kiln_test_support cold)
 target_include_directories(kiln_test_support PUBLIC "${PROJECT_SOURCE_DIR}/tests")
 # Certificates are read and verified once for each: see fake_authority.cc.
 target_link_options(kiln_test_support INTERFACE

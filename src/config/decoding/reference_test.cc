@@ -5,11 +5,12 @@
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
+#include "base/source_path_for_test.h"
 
 namespace kiln::config::reference_test {
 namespace {
 
-const std::string kPath = KILN_SOURCE_DIR "/docs/reference/configuration.md";
+const std::string kPath = source_directory() + "/docs/reference/configuration.md";
 
 TEST(Reference, is_the_one_in_the_repository) {
   if (std::getenv("KILN_ACCEPT")) {

@@ -6,11 +6,12 @@
 #include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
+#include "base/source_path_for_test.h"
 
 namespace kiln::config::schema_test {
 namespace {
 
-const std::string kPath = KILN_SOURCE_DIR "/schemas/kiln.schema.json";
+const std::string kPath = source_directory() + "/schemas/kiln.schema.json";
 
 TEST(Schema, is_the_one_in_the_repository) {
   if (std::getenv("KILN_ACCEPT")) {

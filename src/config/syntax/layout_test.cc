@@ -9,6 +9,7 @@
 #include <random>
 
 #include "base/every_for_test.h"
+#include "base/source_path_for_test.h"
 #include "config/syntax/read.h"
 #include "config/syntax/scan.h"
 
@@ -123,7 +124,7 @@ TEST(Layout, of_every_file_here_means_the_same_and_is_its_own_layout) {
   std::size_t files = 0;
   for (const char* const folder : {"examples", "tests/golden/diag", "tests/fuzz/corpus/config"})
     for (const auto& entry :
-         std::filesystem::recursive_directory_iterator(std::filesystem::path(KILN_SOURCE_DIR) / folder)) {
+         std::filesystem::recursive_directory_iterator(std::filesystem::path(source_directory()) / folder)) {
       if (!entry.is_regular_file()) continue;
       std::ifstream file(entry.path(), std::ios::binary);
       const std::string text(std::istreambuf_iterator<char>(file), {});
@@ -137,7 +138,7 @@ TEST(Layout, of_every_file_here_means_the_same_and_is_its_own_layout) {
 }
 
 TEST(Layout, of_the_examples_is_what_they_are) {
-  for (const auto& entry : std::filesystem::directory_iterator(KILN_SOURCE_DIR "/examples")) {
+  for (const auto& entry : std::filesystem::directory_iterator(source_directory() + "/examples")) {
     if (entry.path().extension() != ".toml") continue;
     std::ifstream file(entry.path(), std::ios::binary);
     const std::string text(std::istreambuf_iterator<char>(file), {});

@@ -8,6 +8,7 @@
 #include <functional>
 #include <iterator>
 
+#include "base/source_path_for_test.h"
 #include "base/text.h"
 #include "config/load.h"
 #include "config/syntax/read.h"
@@ -85,7 +86,7 @@ TEST(Readable, a_bad_range_hides_nothing) {
 
 std::vector<std::string> examples() {
   std::vector<std::string> texts;
-  for (const auto& entry : std::filesystem::directory_iterator(KILN_SOURCE_DIR "/examples")) {
+  for (const auto& entry : std::filesystem::directory_iterator(source_directory() + "/examples")) {
     if (entry.path().extension() != ".toml") continue;
     std::ifstream file(entry.path(), std::ios::binary);
     texts.emplace_back(std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>());

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <type_traits>
 #include <variant>
+#include "base/source_path_for_test.h"
 
 namespace kiln::engine::audit_test {
 namespace {
@@ -83,7 +84,7 @@ std::set<std::string> all_words() {
 
 TEST(Audit, the_how_to_lists_every_event) {
   std::ostringstream page;
-  page << std::ifstream(KILN_SOURCE_DIR "/docs/guides/hardening.md").rdbuf();
+  page << std::ifstream(source_directory() + "/docs/guides/hardening.md").rdbuf();
   for (const std::string& word : all_words())
     EXPECT_NE(page.str().find('`' + word + '`'), std::string::npos) << word;
 }

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "base/source_path_for_test.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/seen.h"
 #include "resources/resource_for_test.h"
@@ -23,7 +24,7 @@ NodeSpec speaker(const std::string& daemon) {
 }
 
 void expect_golden(const std::string& name, const std::string& text) {
-  const std::string path = KILN_SOURCE_DIR "/tests/golden/bgp/" + name + ".conf";
+  const std::string path = source_directory() + "/tests/golden/bgp/" + name + ".conf";
   if (std::getenv("KILN_ACCEPT")) std::ofstream(path) << text;
   std::ifstream file(path);
   EXPECT_EQ(text, std::string(std::istreambuf_iterator<char>(file), {})) << "KILN_ACCEPT=1 writes it anew";

@@ -27,8 +27,8 @@ class Words {
 };
 
 void read_route(const Words& words, VrfSeen& seen) {
-  constexpr const char* kOfOvn = "84";  // RTPROT_OVN
-  if (words.after("proto") == kOfOvn) {
+  constexpr const char* kOvnRouteProtocol = "84";  // RTPROT_OVN
+  if (words.after("proto") == kOvnRouteProtocol) {
     seen.advertised.insert(words[2]);  // behind its type
     return;
   }

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/source_path_for_test.h"
 #include "base/text.h"
 #include "resources/resource_for_test.h"
 
@@ -57,7 +58,7 @@ TEST(ReleaseNotes, a_fault_is_told_of_releases_that_have_it) {
 }
 
 TEST(ReleaseNotes, their_page_is_the_one_in_the_repository) {
-  const std::string path = KILN_SOURCE_DIR "/docs/guides/upgrade.md";
+  const std::string path = source_directory() + "/docs/guides/upgrade.md";
   const std::string marker = "<!-- begin release notes -->\n";
   std::ifstream file(path, std::ios::binary);
   std::string page(std::istreambuf_iterator<char>(file), {});
