@@ -6,6 +6,7 @@
 
 #include "model/database.h"
 #include "model/id.h"
+#include "model/large_variant.h"
 #include "model/plan_field.h"
 #include "ovsdb/operation.h"
 #include "pki/certificate.h"
@@ -458,13 +459,13 @@ struct RemoveProviderFiles {
   bool operator==(const RemoveProviderFiles&) const = default;
 };
 
-using Action =
+using Action = LargeVariant<
     std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
                  WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
                  RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
                  AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
                  DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate, LoadPolicy, ConfigureBgp,
-                 ReleaseBgp, SetSystemUser, WriteSecret, RemoveProviderFiles>;
+                 ReleaseBgp, SetSystemUser, WriteSecret, RemoveProviderFiles>>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

@@ -7,6 +7,7 @@
 
 #include "model/database.h"
 #include "model/id.h"
+#include "model/large_variant.h"
 #include "model/plan_field.h"
 
 /// The closed list of things that a gate can wait for. Each is judged from facts alone
@@ -326,11 +327,12 @@ struct RelayConnected {
 };
 
 using Condition =
-    std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
-                 CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone, ElectionTimer,
-                 LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted, QuorumKept, NoDatabase,
-                 PackagesFree, PortsReached, MayUpgrade, MembersUnderstand, SchemaServed, BgpEstablished,
-                 HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers, RelayConnected>;
+    LargeVariant<std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
+                              CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone,
+                              ElectionTimer, LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted,
+                              QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade,
+                              MembersUnderstand, SchemaServed, BgpEstablished, HandshakeSucceeds,
+                              PortRequested, PortBound, AddressLeased, ProviderAnswers, RelayConnected>>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/seams.h"
+#include "model/large_variant.h"
 #include "model/look.h"
 #include "ovsdb/client.h"
 
@@ -275,9 +276,10 @@ struct ReleaseSeen {
   bool operator==(const ReleaseSeen&) const = default;
 };
 
-using Seen = std::variant<FileSeen, UnitSeen, PackageSeen, HostSeen, CardSeen, DatabaseFileSeen, DatabaseSeen,
-                          RowsSeen, RaftSeen, TextSeen, NamespaceSeen, CertificateSeen, PingSeen,
-                          DatabaseLogSeen, LogSeen, ListenersSeen, FlowsSeen, ReleaseSeen>;
+using Seen =
+    LargeVariant<std::variant<FileSeen, UnitSeen, PackageSeen, HostSeen, CardSeen, DatabaseFileSeen,
+                              DatabaseSeen, RowsSeen, RaftSeen, TextSeen, NamespaceSeen, CertificateSeen,
+                              PingSeen, DatabaseLogSeen, LogSeen, ListenersSeen, FlowsSeen, ReleaseSeen>>;
 struct Absent {
   bool operator==(const Absent&) const = default;
 };

@@ -8,6 +8,7 @@
 
 #include "model/database.h"
 #include "model/id.h"
+#include "model/large_variant.h"
 
 /// The closed list of ways to look at a host. A look never changes anything. Each kind of resource compiles
 /// to these, so that quoting, the fake host and a security review exist once.
@@ -244,12 +245,13 @@ struct RelayLook {
   auto operator<=>(const RelayLook&) const = default;
 };
 
-using Look = std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
-                          RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
-                          DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook,
-                          PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook,
-                          ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook,
-                          SecretLook, HandshakeLook, ProviderLook, ProgramLook, RelayLook>;
+using Look = LargeVariant<std::variant<
+    FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook, RowsLook, RaftLook,
+    AppctlLook, NamespaceLook, ServedCertificateLook, PingLook, DatabaseLogLook, LogLook, DatabaseCheckLook,
+    ListenersLook, FlowsLook, PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook,
+    FirewallLook, ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook,
+    HandshakeLook, ProviderLook, ProgramLook, RelayLook>>;
+std::strong_ordering operator<=>(const Look& left, const Look& right);
 
 /// Where and how to look.
 struct Probe {

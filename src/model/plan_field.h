@@ -23,8 +23,8 @@ struct PlanField {
 template <typename Variant>
 void for_each_type(auto&& visit) {
   [&]<std::size_t... kIndex>(std::index_sequence<kIndex...>) {
-    (visit(std::variant_alternative_t<kIndex, Variant>{}), ...);
-  }(std::make_index_sequence<std::variant_size_v<Variant>>());
+    (visit(std::variant_alternative_t<kIndex, typename Variant::Variant>{}), ...);
+  }(std::make_index_sequence<std::variant_size_v<typename Variant::Variant>>());
 }
 
 }  // namespace kiln

@@ -150,7 +150,7 @@ TEST(Outputs, apply) {
 
 TEST(Outputs, progress) {
   std::vector<json> lines{json::parse(render::heartbeat_line({})), json::parse(render::message_line({}, ""))};
-  for_each_type<EventBody>([&](const auto& body) {
+  for_each_type<LargeVariant<EventBody>>([&](const auto& body) {
     lines.push_back(json::parse(render::event_line({{}, "n1", body}, [](const std::string&) { return ""; })));
   });
   expect_output("progress", lines);
