@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
@@ -103,6 +102,7 @@ class OpenConnection;
 struct ServerState {
   const ProviderLimits& limits;
   Service& service;
+  const Log& log;
   std::set<OpenConnection*> connections = {};
   std::map<std::string, int> by_peer = {};
   bool is_draining = false;
@@ -248,15 +248,20 @@ class HttpConnection final : public OpenConnection,
                           response.body.size());
     for (const auto& [name, value] : response.headers) out_ += fmt::format("{}: {}\r\n", name, value);
     out_ += keeps_alive_ ? "\r\n" : "Connection: close\r\n\r\n";
-    body_ = is_head_ ? std::string() : std::move(response.body);
+    // One buffer: Beast 1.81's TLS stream writes nothing if an empty buffer precedes one above 16 KiB.
+    if (!is_head_) out_ = std::move(response.body.insert(0, out_));
     restart_timer();
-    asio::async_write(
-        stream_, std::array{asio::const_buffer(asio::buffer(out_)), asio::const_buffer(asio::buffer(body_))},
-        then(&HttpConnection::on_written));
+    asio::async_write(stream_, asio::buffer(out_),
+                      [self = this->shared_from_this()](SocketError error, std::size_t bytes) {
+                        self->on_written(error, bytes);
+                      });
   }
 
-  void on_written() {
-    std::string().swap(body_);
+  void on_written(SocketError error, std::size_t bytes) {
+    if (error || bytes != out_.size())
+      return state_.log(fmt::format("sent only {} of {} bytes of a response to {}: {}", bytes, out_.size(),
+                                    peer_, error.message()));
+    std::string().swap(out_);
     if (keeps_alive_ && !state_.is_draining) return read_header();
     tcp().expires_after(kLingerTimeout);
     if constexpr (kIsTls)
@@ -279,7 +284,6 @@ class HttpConnection final : public OpenConnection,
   beast::flat_buffer buffer_{std::size_t{4} * kLargestHeader};
   std::optional<http::request_parser<http::string_body>> parser_;
   std::string out_;
-  std::string body_;
   bool keeps_alive_ = false;
   bool is_head_ = false;
 };
@@ -358,7 +362,7 @@ Result<> run_http_server(const ProviderSpec& provider, Service& service, const L
                          const std::function<void()>& on_ready) {
   TlsContexts tls(provider, log);
   if (!provider.certificate.empty()) KILN_TRY(tls.load());
-  ServerState state{.limits = provider.limits, .service = service};
+  ServerState state{.limits = provider.limits, .service = service, .log = log};
   std::list<Listener> listeners;
   for (const std::string& address : provider.listen) {
     KILN_TRY(listeners.emplace_back(state, tls, Api::networking).listen(address, provider.port));

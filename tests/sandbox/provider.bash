@@ -1,9 +1,11 @@
 # shellcheck shell=bash disable=SC2034,SC2119,SC2120,SC2154 # bats sets its own; scenarios use $api, and give `serve` arguments
 # For scenarios of `kiln serve`. Each server has a loopback address of its own, so all use the default ports.
+# Servers use TLS, as deployed ones do, unless a scenario sets $plain_http.
 
 load sandbox
 
 servers=()
+loopback=127.$((SRANDOM % 250 + 1)).$((SRANDOM % 250 + 1))
 export ADMIN_PASSWORD=secret-0 MEMBER_PASSWORD=secret-1
 export PYTHONDONTWRITEBYTECODE=1 no_proxy='*'
 
@@ -11,16 +13,26 @@ export PYTHONDONTWRITEBYTECODE=1 no_proxy='*'
 provider_configuration() {
   local user
   printf '[cluster]\nname = "cloud"\n%s\n[provider]\nphysnets = ["public"]\ngateway-nodes = ["sandbox"]\n' "$(northbound "$OVN_NB_DB")"
+  if [ -z "${plain_http:-}" ]; then
+    [ -e provider.pem ] || self_signed provider "$loopback".{1..9}
+    printf 'certificate = "provider.pem"\nprivate-key = "provider.key"\n'
+  fi
   printf '%s\n' "$@"
   printf '[provider.users.admin]\nrole = "admin"\npassword = { env = "ADMIN_PASSWORD" }\n'
   for user in alice bob; do printf '[provider.users.%s]\npassword = { env = "MEMBER_PASSWORD" }\n' "$user"; done
   printf '[provider.users.rita]\nrole = "reader"\nproject = "alice"\npassword-hash = "%s"\n' "$(openssl passwd -6 "$MEMBER_PASSWORD")"
 }
 
-# serve [ARGUMENT…]: starts a server, and sets $address, $api, $server and $log. $at repeats an earlier address.
+# serve [ARGUMENT…]: starts a server, and sets $address, $api, $identity, $server and $log. $at repeats an earlier address.
 serve() {
-  address=${at:-127.$((SRANDOM % 250 + 1)).$((SRANDOM % 250 + 1)).$((SRANDOM % 250 + 1))}
-  api=http://$address:9696
+  local scheme=http
+  unset OS_CACERT
+  if grep -qs provider.pem "$file"; then
+    scheme=https
+    export OS_CACERT=$PWD/provider.pem CURL_CA_BUNDLE=$PWD/provider.pem REQUESTS_CA_BUNDLE=$PWD/provider.pem
+  fi
+  address=${at:-$loopback.$((${#servers[@]} + 1))}
+  api=$scheme://$address:9696 identity=$scheme://$address:35357
   log=serve-${#servers[@]}.log
   : > "$log" # The shell in the background may empty an earlier server's log too late for the wait below.
   "$KILN" serve --listen "$address" "$@" > variables 2> "$log" 3>&- &
@@ -60,7 +72,7 @@ cases() {
 }
 
 as_user() { # NAME
-  export OS_AUTH_URL=http://$address:35357/v3 OS_USERNAME=$1 OS_PROJECT_NAME=$1 OS_PASSWORD=$MEMBER_PASSWORD
+  export OS_AUTH_URL=$identity/v3 OS_USERNAME=$1 OS_PROJECT_NAME=$1 OS_PASSWORD=$MEMBER_PASSWORD
   export OS_USER_DOMAIN_NAME=Default OS_PROJECT_DOMAIN_NAME=Default
   [ "$1" != admin ] || OS_PASSWORD=$ADMIN_PASSWORD
 }
@@ -71,8 +83,10 @@ verdict() {
   grep -q "\"verdict\": \"$1\"" trace.json || { cat trace.json; return 1; }
 }
 
-# self_signed NAME ADDRESS: NAME.pem and NAME.key.
+# self_signed NAME ADDRESS…: NAME.pem and NAME.key.
 self_signed() {
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -addext "subjectAltName=IP:$2" \
+  local names
+  printf -v names ',IP:%s' "${@:2}"
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -addext "subjectAltName=${names#,}" \
     -keyout "$1.key" -out "$1.pem" 2> /dev/null
 }

@@ -4,13 +4,15 @@
 
 load provider
 
+# bats test_tags=sanitizer
 @test "none of the known defects of oVirt's provider" {
   provider
   cases networking KnownDefects
 }
 
-@test "projects, roles, quotas, lists and rows, on the oldest and the newest OVN" {
-  for ovn_release in 23.03 26.03; do
+# bats test_tags=each-release
+@test "projects, roles, quotas, lists and rows, on each release" {
+  for ovn_release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$ovn_release"
     provider
     for class in Projects Lists Rows; do cases networking "$class"; done

@@ -28,6 +28,7 @@ use_dynamic_credentials = false
 test_accounts_file = accounts.yaml
 [identity]
 uri_v3 = $OS_AUTH_URL
+ca_certificates_file = $OS_CACERT
 [service_available]
 neutron = true
 nova = false
@@ -100,9 +101,13 @@ old = openstack.connection.Connection(auth_type="v2password", auth={
     "auth_url": os.environ["OS_AUTH_URL"].replace("v3", "v2.0"), "username": "alice", "password": os.environ["OS_PASSWORD"]})
 assert old.delete_network("b")
 assert network.find_network("b") is None
+list(network.create_ports([{"network_id": network.find_network("a").id}] * 100))
+assert len(list(network.ports())) == 100
 PYTHON
+  [ "$(openstack port list -f value -c ID | wc -l)" = 100 ]
 }
 
+# bats test_tags=extended
 @test "OpenTofu applies, has an empty second plan, and destroys" {
   provider
   public_network

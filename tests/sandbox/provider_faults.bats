@@ -16,6 +16,7 @@ changes_reach() { [ "$(wc -l < progress)" -ge "$1" ] || ! kill -0 "$stream"; }
 await_changes() { eventually 120 changes_reach "$(($(wc -l < progress) + 150))"; }
 has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' "$api$2")" = "$1" ]; }
 
+# bats test_tags=sanitizer
 @test "killing a server or the leader leaves no half-made object and no duplicate address" {
   tls_cluster
   OVN_NB_DB=$remotes provider_configuration > "$file"
@@ -41,9 +42,10 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   done
   touch stop
   wait "$stream" || { cat stream.log; false; }
-  grep -Ev '^kiln_provider_retries_total 0$' <(curl --silent "http://$first:9696/metrics") | grep ^kiln_provider_retries_total
+  grep -Ev '^kiln_provider_retries_total 0$' <(curl --silent "https://$first:9696/metrics") | grep ^kiln_provider_retries_total
 }
 
+# bats test_tags=sanitizer
 @test "without its database the server answers 503, and then recovers" {
   tls_cluster
   OVN_NB_DB=$remotes provider_configuration 'auth = "none"' > "$file"

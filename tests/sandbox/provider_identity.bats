@@ -1,12 +1,13 @@
 #!/usr/bin/env bats
 # Logins, TLS and the limits of HTTP in `kiln serve`.
-# shellcheck disable=SC2154 # provider.bash sets its own
+# shellcheck disable=SC2034,SC2154 # provider.bash sets and reads its own
 
 load provider
 
 status_of() { curl --silent --output body --write-out '%{http_code}' "$@"; }
 has_status() { [ "$(status_of "${@:2}")" = "$1" ]; }
 
+# bats test_tags=sanitizer
 @test "tokens expire, are revoked, and hold on every server; no secret is logged" {
   provider 'token-lifetime = "2s"'
   export OTHER_PROVIDER=$address
@@ -20,7 +21,7 @@ has_status() { [ "$(status_of "${@:2}")" = "$1" ]; }
 }
 
 sso_login() {
-  status_of "http://$address:35357/v2.0/tokens" --json "{\"auth\": {\"passwordCredentials\": {\"username\": \"$1\", \"password\": \"$2\"}}}"
+  status_of "$identity/v2.0/tokens" --json "{\"auth\": {\"passwordCredentials\": {\"username\": \"$1\", \"password\": \"$2\"}}}"
 }
 
 @test "the SSO of an oVirt engine authorises by user, by group and by role" {
@@ -48,32 +49,48 @@ sso_login() {
   has_status 502 -H "X-Auth-Token: other" "$api/v2.0/networks"
 }
 
+# bats test_tags=sanitizer
 @test "TLS needs version 1.2, and a new certificate needs no restart" {
   existing_ovn
   at=127.$((SRANDOM % 250 + 1)).0.2
-  self_signed server "$at"
+  self_signed provider "$at"
   self_signed next "$at"
-  provider_configuration 'certificate = "server.pem"' 'private-key = "server.key"' > "$file"
+  provider_configuration > "$file"
   serve
-  cp server.pem first.pem
+  cp provider.pem first.pem
   has_status 200 --cacert first.pem "https://$at:9696/"
   grep "https://$at:9696/v2.0/" body
   run ! openssl s_client -connect "$at:9696" -tls1_1 -cipher DEFAULT@SECLEVEL=0 < /dev/null
   shows "alert protocol version"
-  mv next.pem server.pem
+  mv next.pem provider.pem
   is_kept() { has_status 200 --cacert first.pem "https://$at:9696/healthz" && grep "keeping the previous certificate" "$log"; }
   eventually 30 is_kept
-  mv next.key server.key
-  eventually 30 has_status 200 --cacert server.pem "https://$at:35357/v3"
+  mv next.key provider.key
+  eventually 30 has_status 200 --cacert provider.pem "https://$at:35357/v3"
 }
 
+# serve_each_way CLASS [LINE…]: runs the cases of transport.py with TLS, and then without.
+serve_each_way() {
+  existing_ovn
+  for plain_http in '' yes; do
+    provider_configuration "${@:2}" > "$file"
+    serve
+    PROVIDER_PID=$server cases transport "$1"
+  done
+}
+
+# bats test_tags=sanitizer
 @test "HTTP has limits" {
-  provider '[provider.limits]' 'timeout-s = 3' 'body-bytes = 2000' 'connections-per-address = 20'
-  cases transport Connections
+  serve_each_way Connections '[provider.limits]' 'timeout-s = 3' 'body-bytes = 2000' 'connections-per-address = 20'
 }
 
+# bats test_tags=sanitizer
+@test "large requests and responses arrive whole" {
+  serve_each_way LargeBodies
+}
+
+# bats test_tags=sanitizer
 @test "SIGTERM drains" {
-  provider
-  PROVIDER_PID=$server cases transport Drain
-  wait "$server"
+  serve_each_way Drain
+  for server in "${servers[@]}"; do wait "$server"; done
 }

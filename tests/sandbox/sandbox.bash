@@ -4,6 +4,8 @@
 load ../lab/common
 
 export XDG_CACHE_HOME=${XDG_CACHE_HOME:-$root/build/cache}
+# For scenarios with the tag `each-release`.
+read -ra releases <<< "${KILN_OVN_RELEASES:-23.03 25.03 26.03}"
 
 own_directory() {
   cd "$BATS_TEST_TMPDIR" || return

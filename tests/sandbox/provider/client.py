@@ -1,12 +1,25 @@
-"""A small client of the provider, and the base of its test cases. $PROVIDER is the server's address."""
+"""A small client of the provider, and the base of its test cases. $PROVIDER is the server's address.
+
+With $OS_CACERT, it uses TLS and verifies the server.
+"""
 
 import http.client
 import json
 import os
 import re
+import socket
+import ssl
 import subprocess
 import unittest
 import uuid
+
+TLS = ssl.create_default_context(cafile=os.environ["OS_CACERT"]) if "OS_CACERT" in os.environ else None
+
+
+def connect(address, port=9696, source="127.0.0.1"):
+    connection = socket.create_connection((address, port), 60, (source, 0))
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return TLS.wrap_socket(connection, server_hostname=address) if TLS else connection
 
 
 def nbctl(*words):
@@ -41,7 +54,8 @@ class Client:
 
     def send(self, method, path, body=None, port=9696, headers=None):
         """Returns the status and the parsed body. A body of bytes is sent as it is."""
-        connection = http.client.HTTPConnection(self.address, port, timeout=60)
+        connection = http.client.HTTPConnection(self.address, port)
+        connection.sock = connect(self.address, port)
         try:
             data = body if body is None or isinstance(body, bytes) else json.dumps(body)
             connection.request(method, path if path.startswith("/") else "/v2.0/" + path, data,

@@ -3,11 +3,10 @@
 import concurrent.futures
 import json
 import os
-import socket
 import subprocess
 
 import jsonschema
-from client import Case, Client, all_rows, nbctl, new_id
+from client import Case, Client, all_rows, connect, nbctl, new_id
 
 PHYSICAL = {"provider:network_type": "vlan", "provider:physical_network": "public"}
 
@@ -198,7 +197,7 @@ class KnownDefects(Case):
         self.assertEqual(ip_of(self.api.port(self.api.subnet())), "10.0.0.2")
 
     def test_34_an_idle_connection_blocks_nobody(self):
-        with socket.create_connection((self.api.address, 9696)) as idle:
+        with connect(self.api.address) as idle:
             idle.sendall(b"GET /v2.0/networks HT")
             self.api.create("networks")
 

@@ -1,16 +1,19 @@
 """HTTP itself. For Connections, the limits are 3 s, a body of 2,000 bytes, and 20 connections from an address."""
 
 import contextlib
+import http.client
+import json
 import os
 import signal
-import socket
+import ssl
 
-from client import Case
+from client import Case, connect
 
 
 class RawCase(Case):
     def connect(self, source="127.0.0.1"):
-        connection = socket.create_connection((self.api.address, 9696), 30, (source, 0))
+        connection = connect(self.api.address, source=source)
+        connection.settimeout(30)
         self.addCleanup(connection.close)
         return connection
 
@@ -38,11 +41,27 @@ class Connections(RawCase):
         self.assertEqual(self.exchange(self.head("Content-Length: 9") + b"{"), b"")
 
     def test_one_address_cannot_take_all_connections(self):
-        connections = [self.connect("127.0.0.9") for _ in range(21)]
+        for _ in range(20):
+            self.connect("127.0.0.9")
         self.api.expect(200, "GET", "/healthz")
-        with contextlib.suppress(ConnectionError):
-            connections[-1].sendall(b"GET /healthz HTTP/1.1\r\n\r\n")
-            self.assertEqual(connections[-1].recv(100), b"")
+        with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+            refused = self.connect("127.0.0.9")
+            refused.sendall(b"GET /healthz HTTP/1.1\r\n\r\n")
+            self.assertEqual(refused.recv(100), b"")
+
+
+class LargeBodies(RawCase):
+    def test_the_description_of_the_api(self):
+        self.assertIn("/v2.0/ports", self.api.expect(200, "GET", "/openapi.json")["paths"])
+
+    def test_lists_of_every_size_on_one_connection(self):
+        network = self.api.subnet("10.0.0.0/20")["network_id"]
+        self.api.expect(201, "POST", "ports", {"ports": [{"network_id": network, "description": "x" * 200}] * 500})
+        connection = http.client.HTTPConnection(self.api.address, 9696)
+        connection.sock = self.connect()
+        for count in (*range(1, 80), 500, 1):
+            connection.request("GET", f"/v2.0/ports?limit={count}", headers={"X-Auth-Token": self.api.token})
+            self.assertEqual(len(json.load(connection.getresponse())["ports"]), count)
 
 
 class Drain(RawCase):
