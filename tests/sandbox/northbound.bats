@@ -145,7 +145,8 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   grep -qx 'name = "shop"' imported.toml
   grep -q 'A kiln configuration with this name already manages rows' imported.toml
   run -0 --separate-stderr kiln plan --json imported.toml
-  [[ $output != *'"verb": "delete"'* && $output != *'"verb": "create"'* ]]
+  run -0 python3 -c 'import json, sys; print(*{change["verb"] for change in json.load(sys.stdin)["changes"]} - {"unchanged"})' <<< "$output"
+  [ "$output" = update ] # the other manager's rows are adopted; nothing is created or removed
 }
 
 @test "watch reverts drift and writes metrics" {
