@@ -6,7 +6,6 @@
 
 A linter that is not installed is a failure.
 """
-import json
 import os
 import re
 import shutil
@@ -14,13 +13,14 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+from lint_cpp import clang_tidy
+from lint_jobs import Job, output_of, run_jobs
 
 BASELINE = "c31074240868e955a1cb2ee496fece3247b8ed4b"
 # Recorded inputs and outputs are not source code.
 DATA = ("tests/golden/", "tests/fuzz/corpus/", "tests/compat/samples/")
-TIDY_BUILD = "build/tidy"
 
 
 def git(*arguments: str, env: dict[str, str] | None = None) -> str:
@@ -72,51 +72,34 @@ def python_files(files: list[str]) -> list[str]:
     return written_in(files, (".py",), "python3?")
 
 
-def ruff(files: list[str]) -> list[list[str]]:
-    return [["ruff", "check", "--quiet", file] for file in python_files(files)]
+def ruff(files: list[str]) -> list[Job]:
+    return [Job(["ruff", "check", "--quiet", file], [file, "ruff.toml"], output_of("ruff", "--version"))
+            for file in python_files(files)]
 
 
-def mypy(files: list[str]) -> list[list[str]]:
+def mypy(files: list[str]) -> list[Job]:
     # The last two options keep older modules exempt when a new one imports them.
     command = ["mypy", "--strict", "--cache-dir=build/mypy-cache", "--follow-imports=silent", "--allow-untyped-calls"]
     # A script imports its neighbours, but mypy looks beside a file only if its name ends in .py.
-    return [["env", f"MYPYPATH={Path(file).parent}", *command, file]
+    return [Job(["env", f"MYPYPATH={Path(file).parent}", *command, file], [file, *map(str, Path(file).parent.glob("*.py"))],
+                output_of("mypy", "--version"))
             for file in python_files(files) if not re.search(r"^tests/|_test\.py$", file)]
 
 
-def shellcheck(files: list[str]) -> list[list[str]]:
+def shellcheck(files: list[str]) -> list[Job]:
     def options(file: str) -> list[str]:
         if file.endswith((".bats", ".bash")):  # these notes mistake each bats test for a subshell or for dead code
             return ["--shell=bash", "--exclude=SC2030,SC2031,SC2317"]
         return ["--shell=sh"] if file.startswith("src/") else []  # hosts run these with any POSIX shell
 
+    settings = git("ls-files", "--cached", "--others", "--exclude-standard", "*.shellcheckrc").splitlines()
     scripts = written_in(files, (".sh", ".bash", ".bats"), "(ba|da)?sh|bats")
-    return [["shellcheck", "--exclude=SC1091", *options(file), file] for file in scripts]
+    return [Job(["shellcheck", "--exclude=SC1091", *options(file), file], [file, *settings], output_of("shellcheck", "--version"))
+            for file in scripts]
 
 
-def clang_tidy(files: list[str]) -> list[list[str]]:
-    """Each source and header is compiled alone, with clang's flags and no precompiled header, so missing includes show."""
-    sources = [file for file in files if file.endswith((".cc", ".cpp", ".cxx"))]
-    headers = [file for file in files if file.endswith((".h", ".hpp"))]
-    if not sources and not headers:
-        return []
-    configure = ["cmake", "--fresh", "--preset", "dev", "-B", TIDY_BUILD, "-DCMAKE_CXX_COMPILER=clang++-19"]
-    if not run([*configure, "--log-level=WARNING"]):
-        sys.exit("cannot configure the build for clang-tidy")
-    built = {Path(entry["file"]).resolve() for entry in json.loads(Path(TIDY_BUILD, "compile_commands.json").read_text())}
-    if unlisted := [file for file in sources if Path(file).resolve() not in built]:
-        sys.exit(f"add these files to a target in a CMakeLists.txt: {' '.join(unlisted)}")
-    new_headers = "|".join(f"/{re.escape(file)}$" for file in headers) or "^$"
-    command = ["clang-tidy-22", "--quiet", "-p", TIDY_BUILD, f"--header-filter={new_headers}"]
-    # A header that a new source includes is linted with that source. Alone it is only compiled, which is much faster.
-    # clang-tidy refuses to run without any check, so one cheap check stays on.
-    compile_only = ["--checks=-*,clang-diagnostic-*,misc-unused-alias-decls"]
-    included = {path for file in sources for path in re.findall(r'^#include "(.*)"', Path(file).read_text(), re.M)}
-    return [[*command, *(compile_only if file.split("/", 1)[-1] in included else []), file] for file in sources + headers]
-
-
-# The program of each linter, and the function that returns its commands.
-LINTERS: dict[str, tuple[str, Callable[[list[str]], list[list[str]]]]] = {
+# The program of each linter, and the function that returns its jobs.
+LINTERS: dict[str, tuple[str, Callable[[list[str]], list[Job]]]] = {
     "clang-tidy": ("clang-tidy-22", clang_tidy),
     "mypy": ("mypy", mypy),
     "ruff": ("ruff", ruff),
@@ -124,24 +107,13 @@ LINTERS: dict[str, tuple[str, Callable[[list[str]], list[list[str]]]]] = {
 }
 
 
-def run(command: list[str]) -> bool:
-    """Runs a command, and prints its output only if it fails."""
-    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
-    if result.returncode:
-        print(f"{command[0]} failed on {command[-1]}:\n{result.stdout}", flush=True)
-    return result.returncode == 0
-
-
 def lint(linter: str, files: list[str]) -> bool:
-    program, commands = LINTERS[linter]
+    program, jobs = LINTERS[linter]
     if not shutil.which(program):
         print(f"{program} is not installed; `./check lint` installs it")
         return False
     # Parallel runs of mypy would share one cache.
-    with ThreadPoolExecutor(1 if linter == "mypy" else len(os.sched_getaffinity(0))) as pool:
-        passed = list(pool.map(run, commands(files)))
-    print(f"{linter}: {len(passed)} new files, {passed.count(False)} with findings", flush=True)
-    return all(passed)
+    return run_jobs(linter, jobs(files), 1 if linter == "mypy" else len(os.sched_getaffinity(0)))
 
 
 def main(arguments: list[str]) -> int:

@@ -19,7 +19,7 @@ target_compile_options(scratch PRIVATE -Werror $<$<CXX_COMPILER_ID:GNU>:-Wno-may
 class Lint(ScratchRepository):
     def setUp(self):
         super().setUp()
-        self.copy(".clang-tidy", "ruff.toml")
+        self.copy(".clang-tidy", "ruff.toml", ".ci/lint_cpp.py", ".ci/lint_jobs.py")
         self.write(".gitignore", "build/\n.ci/\n")
         self.write("old.py", OLD)
         self.commit()
@@ -94,6 +94,15 @@ class Lint(ScratchRepository):
         self.write("tests/script", "#!/bin/sh\nls $1\n")
         self.expect("shellcheck", "SC2086")
 
+    def test_another_checkout_reuses_passes_but_not_failures(self):
+        self.write("good", '#!/bin/sh\nls "$1"\n')
+        self.write("bad", "#!/bin/sh\nls $1\n")
+        self.commit()
+        self.expect("shellcheck", "2 jobs, 0 cached, 1 with findings")
+        self.git("clone", "--quiet", ".", "build/other")
+        shutil.copytree(self.root / ".ci", self.root / "build/other/.ci")
+        self.assertIn("2 jobs, 1 cached, 1 with findings", self.call("build/other/.ci/lint.py", "shellcheck").stdout)
+
     def test_named_files_are_linted_alone(self):
         self.write("good", '#!/bin/sh\nls "$1"\n')
         self.write("bad", "#!/bin/sh\nls $1\n")
@@ -108,10 +117,22 @@ class Lint(ScratchRepository):
         self.write("src/a_test.cc", '#include <cstddef>\n#include "a.h"\nint* none() { return nullptr; }\n')
         self.expect("clang-tidy")
         self.write("src/a.h", "#pragma once\nstd::size_t size();\n")
+        self.expect("clang-tidy", "src/a.h:2:1: error: use of undeclared identifier 'std'")
+        self.write("src/a.h", "#pragma once\n")
+        self.write("src/a_test.cc", '#include <cstddef>\nusing std::byte;\n')
+        self.expect("clang-tidy", "misc-unused-using-decls")
+        self.write("src/a.h", "#pragma once\nstd::size_t size();\n")
         self.write("src/a_test.cc", '#include <cstddef>\n#include "a.h"\nint* none() { return 0; }\n')
-        self.expect("clang-tidy", "2 new files, 2 with findings")
+        self.expect("clang-tidy", "4 jobs, 0 cached, 3 with findings")
+        self.expect("clang-tidy", "src/a_test.cc:3:22: error: use nullptr")
         self.write("src/a.h", "#pragma once\ninline int* in_header() { return 0; }\n")
         self.expect("clang-tidy", "src/a.h:2:34: error: use nullptr")
+        self.write("src/a.h", '#pragma once\n#include "b.h"\n')
+        self.write("src/b.h", "#pragma once\nusing Result = int;\n")
+        self.write("src/a_test.cc", '#include "a.h"\nResult none() { return 0; }\n')
+        self.expect("clang-tidy")
+        self.write("src/b.h", "#pragma once\nusing Result = int*;\n")
+        self.expect("clang-tidy", "src/a_test.cc:2:24: error: use nullptr")
         self.write("src/unlisted.cc", "")
         self.expect("clang-tidy", "add these files to a target")
 
