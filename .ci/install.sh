@@ -19,20 +19,41 @@ install_packages() { # FILE…
   echo "installing $(wc -w <<<"$missing") Debian packages: $(tr '\n' ' ' <<<"$missing")"
   log=$(mktemp)
   # No daemon of these packages is to start on this machine: policy-rc.d says no while they are installed
-  # (invoke-rc.d(8)); one that is there already is left alone.
-  local policy=/usr/sbin/policy-rc.d made=
-  if [ ! -e "$policy" ]; then
-    printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" && made=1
-  fi
+  # (invoke-rc.d(8)); one that is there already is left alone. apt creates it once it has the lock, so that
+  # another installation is not affected.
+  local policy=/usr/sbin/policy-rc.d code=0
+  local forbid="[ -e $policy ] || { printf '#!/bin/sh\\nexit 101 # kiln\\n' >$policy && chmod 755 $policy; }"
   # shellcheck disable=SC2086  # one word a package
-  if ! { apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends install $missing; } >"$log" 2>&1; then
+  apt_when_free "$log" update &&
+    apt_when_free "$log" -y --no-install-recommends -o "DPkg::Pre-Invoke::=$forbid" install $missing || code=1
+  if grep -qsx 'exit 101 # kiln' "$policy"; then rm "$policy"; fi
+  if [ "$code" != 0 ]; then
     tail -n 20 "$log" >&2
-    [ -z "$made" ] || rm -f "$policy"
     echo "kiln: apt-get could not install them; its output is in $log" >&2
     return 1
   fi
-  [ -z "$made" ] || rm -f "$policy"
   rm -f "$log"
+}
+
+# Waits for up to 30 minutes while another apt runs. apt's own DPkg::Lock::Timeout does not cover the locks of the package
+# lists and of the downloads.
+apt_when_free() { # LOG ARGUMENT…
+  local log=$1 deadline=$((SECONDS + 1800)) holder reported=
+  shift
+  until LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -q "$@" >"$log" 2>&1; do
+    holder=$(grep -m 1 '^E: Could not get lock' "$log") && ((SECONDS < deadline)) || return 1
+    [ "$holder" = "$reported" ] || echo "waiting for apt's ${holder#E: Could not get }"
+    reported=$holder
+    sleep 1
+  done
+}
+
+# Configures and builds, with progress. --fresh, because CMake drops a preset's settings when its compiler has changed.
+build() { # PRESET [TARGET…]
+  local preset=$1 output
+  shift
+  output=$(cmake --fresh --preset "$preset" 2>&1) || { echo "$output"; return 1; }
+  NINJA_STATUS='[%f/%t, %e s] ' cmake --build --preset "$preset" --parallel "$(nproc)" ${1:+--target "$@"}
 }
 
 # Puts a program that Debian 12 does not have on PATH. Unless it is there already, it is installed from conda-forge.
