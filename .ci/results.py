@@ -49,9 +49,12 @@ def reported(directory: Path, file: str) -> Iterator[Record]:
     if reason := read_if_present(directory / f"{stem}.skipped").strip():
         yield from not_run(reason, file)
         return
+    tap = read_if_present(directory / f"{stem}.tap")
+    if (plan := re.search(r"^1\.\.(\d+)$", tap, re.M)) and int(plan[1]) != len(names):  # tags selected some of them
+        names = [f"selected scenario {number}" for number in range(1, int(plan[1]) + 1)]
     missing = dict(enumerate(names, 1))
     failed = False
-    for not_ok, number, name, skip, reason in TAP_RESULT.findall(read_if_present(directory / f"{stem}.tap")):
+    for not_ok, number, name, skip, reason in TAP_RESULT.findall(tap):
         missing.pop(int(number), None)
         if not_ok:
             failed = True

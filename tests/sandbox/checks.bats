@@ -14,13 +14,20 @@ acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch
 line_of() { grep -nF "$1" "$file" | cut -d: -f1; }
 commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@example.org commit -qm networks; }
 
+# bats test_tags=each-release,sanitizer
 @test "the example passes on each release, and nothing is left behind" {
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -0 kiln test --ovn "$release"
     shows "nothing else reaches the database (* probes stand for * connections)*4 checks passed"
   done
-  run -0 kiln test --ovn 26.03 "$root/examples/everything.toml" # it has keys that need the newest release
+  [ -z "$(ls "$TMPDIR")" ]
+}
+
+# bats test_tags=extended
+@test "the example with every key passes on the newest release" {
+  kiln sandbox fetch --ovn 26.03
+  run -0 kiln test --ovn 26.03 "$root/examples/everything.toml"
   [ -z "$(ls "$TMPDIR")" ]
 }
 
@@ -78,12 +85,13 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows "cannot decide: it covers no traffic"
 }
 
+# bats test_tags=each-release
 @test "a row that OVN rejects fails the test without any check" {
   sed -i '/^\[\[checks/,$d' "$file"
   run -0 kiln test
   acl web unknown to-lport 10 'outport == @web && ip4.src == $elsewhere' drop
   acl db unknown to-lport 10 'outport == @db && ip4.src == $nowhere' drop
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release"
     shows "Rows that OVN rejects:*acl/web/unknown (kiln.toml:*OVN rejected 2 rows"

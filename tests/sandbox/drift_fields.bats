@@ -1,4 +1,5 @@
 # shellcheck shell=bash disable=SC2016,SC2154
+# bats file_tags=extended
 #
 # Changes every column and mark of every row kind by hand. Each edit must add exactly one attribute to the plan, and one
 # apply must revert them all. The last two scenarios fail if a field has no case, so they need the whole file to run.

@@ -56,10 +56,13 @@ life_cycle() {
   [[ $output != *kiln-o* && $output != *mac_binding_removal_limit* ]]
 }
 
+# bats test_tags=extended
 @test "every kind is applied and destroyed on OVN 23.03" { life_cycle 23.03; }
 @test "every kind is applied and destroyed on OVN 25.03" { life_cycle 25.03; }
+# bats test_tags=extended
 @test "every kind is applied and destroyed on OVN 26.03" { life_cycle 26.03; }
 
+# bats test_tags=extended
 @test "every table and column of the newest schema is supported, written by a daemon or left out" {
   every_kind 26.03
   ovsdb-client get-schema "$OVN_NB_DB" OVN_Northbound > schema.json
@@ -69,6 +72,7 @@ life_cycle() {
   shows "Logical_Switch.planted is neither"
 }
 
+# bats test_tags=extended
 @test "a table, column or value that the schema lacks is refused with its release" {
   every_kind 23.03
   converges apply
@@ -82,6 +86,7 @@ life_cycle() {
   [ "$before" = "$(logical_rows)" ]
 }
 
+# bats test_tags=extended
 @test "a saved plan creates every kind, and a restore brings every kind back" {
   every_kind 26.03
   kiln plan -o saved.plan
@@ -228,6 +233,7 @@ import_changes_only_marks() {
   no_logical_rows
 }
 
+# bats test_tags=extended
 @test "import recovers a lost configuration with every kind" {
   every_kind 26.03
   converges apply
@@ -237,6 +243,7 @@ import_changes_only_marks() {
   diff /dev/null left
 }
 
+# bats test_tags=extended
 @test "import adopts every kind and column from rows without marks" {
   every_kind 26.03
   converges apply

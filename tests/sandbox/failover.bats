@@ -17,8 +17,9 @@ has_file() { compgen -G "$TMPDIR/kiln-sandbox-*/$1"; }
 # The stopped chassis is in the directory 1, and the witness in 2.
 is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
 
+# bats test_tags=each-release,sanitizer
 @test "OVN moves the gateway on each release, and nothing is left behind" {
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -0 kiln test --ovn "$release" --down n1 --json-into result.json
     shows "Failover (*.? s): gateway port edge-public of router edge moved from n1 to n2 Checks:*4 checks passed; down: n1"
@@ -37,8 +38,9 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
   shows "Failover (*moved from n2 to n1"
 }
 
+# bats test_tags=each-release
 @test "a group without another member loses its gateway, and the failed checks name the node" {
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release" --down n1 --down n2
     lost='gateway port edge-public of router edge is lost: all its chassis are down (n1, n2)'
@@ -65,10 +67,11 @@ is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
   [[ $output != *"is lost"* ]]
 }
 
+# bats test_tags=each-release
 @test "the last chassis of a deployment does not take the gateway, but one of two does" {
   cp "$file" base.toml
   nodes 2
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release" --down n1
     shows "is lost: n1 is down, and n2 needs a BFD session with another chassis to be active*2 checks passed, 2 failed"

@@ -13,8 +13,10 @@ agrees_with() { # RELEASE
   echo "# ${lines[-1]}" >&3
 }
 
+# bats test_tags=extended
 @test "the verdicts on generated matches are those of OVN 23.03" { agrees_with 23.03; }
 
 @test "the verdicts on generated matches are those of OVN 25.03" { agrees_with 25.03; }
 
+# bats test_tags=extended
 @test "the verdicts on generated matches are those of OVN 26.03" { agrees_with 26.03; }

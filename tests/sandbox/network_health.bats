@@ -214,6 +214,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   [ "$(kiln plan --json | field impacts.0.names.0)" = ls1-busy ]
 }
 
+# bats test_tags=extended
 @test "a router port without a network is refused where the schema needs one" {
   add '[routers.r.ports.bare]'
   run -0 apply

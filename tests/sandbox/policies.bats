@@ -1,16 +1,18 @@
 #!/usr/bin/env bats
 # The verdicts of `kiln test` against an independent model. KILN_POLICIES sets the number of policies per release.
+# shellcheck disable=SC2154 # sandbox.bash sets $releases
 
 load sandbox
 
 setup() { own_directory; }
 
+# bats test_tags=each-release
 @test "random policies give the model's verdicts on each release" {
-  local release first=0 count=${KILN_POLICIES:-70}
-  for release in 23.03 25.03 26.03; do
+  local release count=${KILN_POLICIES:-70}
+  local -A first=([23.03]=0 [25.03]=$count [26.03]=$((2 * count)))
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
-    KILN=$KILN "$BATS_TEST_DIRNAME/policies.py" verdicts "$release" "$first" "$count"
-    first=$((first + count))
+    KILN=$KILN "$BATS_TEST_DIRNAME/policies.py" verdicts "$release" "${first[$release]}" "$count"
   done
 }
 

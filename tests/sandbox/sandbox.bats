@@ -118,6 +118,7 @@ install_with() {
   nothing_left
 }
 
+# bats test_tags=extended
 @test "it starts whichever daemon is slow" {
   for program in ovn-northd ovs-vswitchd ovn-controller; do
     install_with 23.03 "$program" '/bin/sleep 1'
@@ -184,8 +185,9 @@ install_with() {
   [ -z "$(ls -A cache/kiln/ovn)" ]
 }
 
-@test "OVN 23.03, 25.03 and 26.03 are fetched and work" {
-  for release in 23.03 25.03 26.03; do
+# bats test_tags=each-release
+@test "each release of OVN is fetched and works" {
+  for release in "${releases[@]}"; do
     run -0 kiln sandbox fetch --ovn "$release"
     run -0 kiln sandbox run --ovn "$release" -- \
       sh -c '"$KILN" apply --sandbox --auto-approve && "$KILN" plan --sandbox --detailed-exitcode'

@@ -13,7 +13,7 @@ teardown() {
 
 check() { printf '[[checks]]\nfrom = "%s"\nto = "%s"\n%s\nexpect = "%s"\n' "$1" "$2" "$3" "${4:-allow}" >> "$file"; }
 on_each_release() {
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     "$@" "$release"
   done
@@ -40,6 +40,7 @@ host() { "$root/tests/sandbox/host.py" "$TMPDIR/$1" "$(word_of "$1" 1)" "${@:2}"
 hexadecimal() { python3 -c 'import ipaddress, sys; print(ipaddress.ip_address(sys.argv[1]).packed.hex())' "$1"; }
 prints() { "${@:2}" | grep -x "$1"; }
 
+# bats test_tags=each-release
 @test "the examples pass on each release" {
   for example in cloud dual-stack vlan; do
     cp "$root/examples/$example.toml" "$file"
@@ -57,6 +58,7 @@ prints() { "${@:2}" | grep -x "$1"; }
   shows "db/ingress.drop*security group db*kiln.toml:$(grep -n 'tcp = 5432 }' "$file" | cut -d: -f1)"
 }
 
+# bats test_tags=each-release
 @test "security groups hold across routers and through load balancers" {
   cat > "$file" << 'TOML'
 [cluster]
@@ -107,6 +109,7 @@ TOML
   on_each_release passes
 }
 
+# bats test_tags=each-release
 @test "a port forward admits no other host through SNAT, and the uplink admits a grouped load balancer" {
   sed '/^\[\[checks/,$d; s/^ingress = \[{ from = "0.0.0.0\/0".*/ingress = [{ from = "@web", tcp = [22, 443] }, { tcp = 80 }]/' \
     "$root/examples/cloud.toml" > "$file"
@@ -135,6 +138,7 @@ services() {
   eventually 60 prints "$(hexadecimal "$(word_of web-a 3)")" host desk-c dns "$(word_of desk-c 2)" 192.0.2.53 a.shop.example 28
 }
 
+# bats test_tags=each-release
 @test "DHCP, router advertisements and DNS pass a group that allows nothing" {
   cat > "$file" << 'TOML'
 [cluster]

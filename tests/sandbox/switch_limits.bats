@@ -24,6 +24,7 @@ TOML
   shows "more steps of NAT and connection tracking*4 checks passed, 1 failed"
 }
 
+# bats test_tags=extended
 @test "a flow that Open vSwitch refuses ends the test with the reason" {
   cp "$root/examples/checks.toml" "$file"
   cat >> "$file" << 'TOML'

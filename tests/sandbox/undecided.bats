@@ -13,13 +13,14 @@ check() { printf '[[checks]]\nfrom = "%s"\nto = "%s"\n%s\nexpect = "%s"\n' "$1" 
 acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch = "%s"\naction = "%s"\n' "$@" >> "$file"; }
 named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$file" | cut -d: -f1))"; }
 
+# bats test_tags=each-release
 @test "a request that matches an allow and a drop of one priority is undecided on each release" {
   acl db ssh to-lport 1000 'outport == @db && (ip4.src == $web_ip4 || ip6.src == $web_ip6) && tcp.dst == 22' allow-related
   check web/web1 db/db1 'tcp = 22'
   check web/web1 db/db1 'tcp = 22' deny
   check db/backup db/db1 'tcp = 22' deny
   check web/web1 db/db1 'tcp = 23' deny
-  for release in 23.03 25.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release"
     shows "2 of 2 probes*cannot decide between $(named db ssh) and $(named db default): both match the request at priority 1000"
@@ -61,6 +62,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "cannot decide between $(named web all) and $(named web second)"
 }
 
+# bats test_tags=each-release
 @test "a denial is tested with each field that an allow depends on" {
   acl db port to-lport 1001 'outport == @db && udp.src == 53 && udp.dst == 53' allow-related
   acl db dscp to-lport 1001 'outport == @db && ip.dscp == 46 && tcp.dst == 1' allow-related
@@ -70,7 +72,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   acl db flags to-lport 1001 'outport == @db && tcp.flags == 0xc2 && tcp.dst == 5' allow-related
   check web/web1 db/db1 'udp = 53' deny
   for port in 1 2 3 4 5 6; do check web/web1 db/db1 "tcp = $port" deny; done
-  for release in 23.03 26.03; do
+  for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release" --json-into result.json
     shows "udp/53 with udp.src 53 allowed by $(named db port)*fd00:2::21) udp/53 with udp.src 53 allowed by $(named db port)"
