@@ -50,41 +50,43 @@ lab_named() {
   export KILN_LAB_NAME=t-${file%.bats}-$$
 }
 
-# Three hosts as `deployment` describes them, in a few seconds: thawed from what `deployed_once` has frozen.
+# lab_deployed [KIND]: deployed hosts in a few seconds, from a snapshot. KIND is a function that boots the hosts that are
+# missing and writes their configuration. The default is three hosts as `deployment` describes them.
 lab_deployed() {
   lab_named
-  deployed_once
-  lab thaw "$(deployed_image)" || { lab_collect setup_file; return 1; }
-  deployment
-  cp -a "$(deployed_files)/pki" .
+  deployed_once "$@"
+  lab thaw "$(deployed_image "$@")" || { lab_collect setup_file; return 1; }
+  "${1:-deployment}"
+  cp -a "$(deployed_files "$@")/pki" .
   awake
   assert_converged
 }
 
 # The first suite of this kiln that comes here applies the file to fresh hosts and freezes them; the others wait for it.
 # deployed_files holds what the machine that kiln runs on has of it, and its end_state.
-deployed_once() {
-  local lock new
+deployed_once() { # [KIND]
+  local lock new files
+  files=$(deployed_files "$@")
   mkdir -p "$root/build/lab"
-  exec {lock}> "$root/build/lab/deployed.lock"
+  exec {lock}> "$root/build/lab/deployed${1:+-$1}.lock"
   flock "$lock"
-  if [ ! -d "$(deployed_files)" ] || ! lab frozen "$(deployed_image)" > /dev/null 2>&1; then
-    lab up --nodes 3 || { lab_collect setup_file; return 1; }
-    deployment
+  if [ ! -d "$files" ] || ! lab frozen "${files##*/}" > /dev/null 2>&1; then
+    if [ $# = 0 ]; then lab_setup --nodes 3; else lab_deployed; fi
+    "${1:-deployment}"
     deployed
     assert_converged
     new=$BATS_FILE_TMPDIR/deployed_files
     mkdir "$new"
     cp -a pki "$new/"
     end_state > "$new/end_state"
-    lab freeze "$(deployed_image)"
-    mv -T "$new" "$(deployed_files)" 2> /dev/null || { rm -rf "$(deployed_files)"; mv -T "$new" "$(deployed_files)"; }
+    lab freeze "${files##*/}"
+    mv -T "$new" "$files" 2> /dev/null || { rm -rf "$files"; mv -T "$new" "$files"; }
     lab down
     rm -rf pki
   fi
   exec {lock}>&-
 }
-deployed_files() { echo "$root/build/lab/$(deployed_image)"; }
+deployed_files() { echo "$root/build/lab/$(deployed_image "$@")"; }
 
 # awake: the daemons have found each other after a boot of all hosts. Those that were told "not the leader" while there was
 # none wait up to 8 s before they ask again (ovsdb_cs); started anew, they ask everybody at once.
@@ -93,14 +95,15 @@ awake() {
   for node in n1 n2 n3; do eventually 60 on "$node" bash -c 'for db in nb:OVN_Northbound sb:OVN_Southbound; do
     ovn-appctl -t "/run/ovn/ovn${db%:*}_db.ctl" cluster/status "${db#*:}" | grep -Eq "^Leader: (self|[0-9a-f]{4})\$" || exit; done'; done
   for node in n1 n2 n3; do on "$node" systemctl restart ovn-northd ovn-controller & pids+=($!); done
+  if grep -q '^\[nodes.n4\]' "$file"; then on n4 systemctl restart ovn-controller & pids+=($!); fi
   for node in "${pids[@]}"; do wait "$node"; done
   eventually 120 on n1 ovn-nbctl --timeout=10 --wait=hv sync
 }
 
 # Of this checkout, this kiln, these hosts and this file.
-deployed_image() {
-  printf 't-%s-%s\n' "$(sha256sum <<< "$root" | cut -c1-8)" \
-    "$({ sha256sum < "$KILN"; cat "$root"/lab/*.sh "$root/lab/lab" "$root/tests/lab/common.bash"; } | sha256sum | cut -c1-12)"
+deployed_image() { # [KIND]
+  printf 't-%s-%s%s\n' "$(sha256sum <<< "$root" | cut -c1-8)" \
+    "$({ sha256sum < "$KILN"; cat "$root"/lab/*.sh "$root/lab/lab" "$root/tests/lab/common.bash"; } | sha256sum | cut -c1-12)" "${1:+-$1}"
 }
 
 lab_teardown() {
@@ -226,15 +229,14 @@ deployed() {
 }
 
 # four_nodes: the same with n1 to n3 as centrals and n4 a chassis alone; the file stays as base.toml too.
-four_nodes() {
+four_nodes() { lab_deployed with_chassis; }
+with_chassis() {
   local node
-  lab_deployed
   lab up --nodes 4
   deployment
   for node in n1 n2 n3; do key "$node" 'services = ["central", "chassis", "switch"]'; done
   key n4 'services = ["chassis", "switch"]'
   cp "$file" base.toml
-  deployed
 }
 
 # key NODE LINE: the node's table has this line; a line of the same key is replaced.

@@ -8,7 +8,8 @@
 load common
 
 setup_file() {
-  lab_setup --nodes 4
+  lab_deployed
+  lab up --nodes 4
   deployment
   sed -i '/^\[nodes.n4\]$/,$d' "$file"
   cat >> "$file" <<'TOML'

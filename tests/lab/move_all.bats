@@ -7,7 +7,8 @@
 load common
 
 setup_file() {
-  lab_setup --nodes 6
+  four_nodes
+  lab up --nodes 6
   deployment
   centrals n1 n2 n3
   deployed

@@ -8,8 +8,7 @@ load common
 load recovery
 
 setup_file() {
-  lab_setup --nodes 4
-  deployment
+  four_nodes
   for node in n1 n2 n3 n4; do key "$node" 'services = ["central", "chassis", "switch"]'; done
   deployed
 }
