@@ -1,4 +1,5 @@
 #!/usr/bin/env bats
+# bats file_tags=often
 # The verdicts of `kiln test` against real sockets in workloads.
 # shellcheck disable=SC2016,SC2154 # matches contain `$`; common.bash sets $file and $root
 

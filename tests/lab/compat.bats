@@ -1,4 +1,5 @@
 #!/usr/bin/env bats
+# bats file_tags=often
 # The plans that earlier releases saved are applied in their order. See tests/compat/README.md.
 # shellcheck disable=SC2154 # common.bash sets $root, and control_machine sets $as_control
 

@@ -2,16 +2,17 @@
 """Tests tests/lab/run and the closing line of ./check with tiny bats files. No lab is started and nothing is compiled."""
 import unittest
 
-from scratch_repository import ScratchRepository
+from scratch_repository import ROOT, ScratchRepository
 
 PAST, FUTURE = "1", "9999999999"
+MAIN_LABS = ["bring_up", "drift", "member_down"]
 
 
 class Runner(ScratchRepository):
     def setUp(self):
         super().setUp()
         self.copy("check", ".ci/results.py", "tests/lab/run", "tests/lab/common.bash")
-        self.write(".ci/install.sh", "install_packages() { :; }\nwhy_no_lab() { :; }\n")
+        self.install_script("why_no_lab() { :; }")
         self.write("bin/cmake", "#!/bin/sh\n")
         self.write("bin/npm", "#!/bin/sh\n")
         self.write("lab/lab", '#!/bin/sh\n[ "$1" = apart ] || exit 0\nshift\nexec "$@"\n')
@@ -22,6 +23,10 @@ class Runner(ScratchRepository):
         self.suite("usual", "true", often=True)
         self.suite("rare", "true")
         self.env["KILN_LAB_JOBS"] = "1"
+
+    def install_script(self, overrides):
+        self.write(".ci/install.sh", (ROOT / ".ci/install.sh").read_text() + "install_packages() { :; }\n"
+                   "install_from_conda() { echo conda >> build/tools; }\n" + overrides)
 
     def suite(self, name, *bodies, often=False, top=""):
         lines = ["# bats file_tags=often" if often else "", "load common", "teardown() { :; }", top]
@@ -38,7 +43,7 @@ class Runner(ScratchRepository):
     def order(self):
         return (self.root / "build/order").read_text().split()
 
-    def test_often_files_run_first_then_the_most_recently_changed(self):
+    def test_often_files_run_first_then_kernel_labs_then_the_most_recently_changed(self):
         self.write("tests/lab/often.txt", "kernel.bats\nusual.bats\n")
         self.suite("kernel", "true", often=True, top="# lab up --kernel")
         self.commit()
@@ -48,7 +53,7 @@ class Runner(ScratchRepository):
         self.commit()
         self.suite("uncommitted", "true")
         self.expect("6 passed, 0 failed, 0 skipped")
-        self.assertEqual(self.order(), ["usual", "kernel", "uncommitted", "z_recent", "a_middle", "rare"])
+        self.assertEqual(self.order(), ["kernel", "usual", "a_middle", "uncommitted", "z_recent", "rare"])
 
     def test_skips_are_listed_with_their_reason(self):
         self.suite("rare", "true", 'skip "no mirror"')
@@ -98,8 +103,9 @@ class Runner(ScratchRepository):
 
     def without_a_lab(self):
         """Replaces every tool of a full ./check by one that logs its name, on a machine that cannot run the lab."""
-        self.write(".ci/install.sh", "install_packages() { :; }\ninstall_from_conda() { :; }\n"
-                                     "why_no_lab() { echo the lab needs root; }\n")
+        self.install_script("why_no_lab() { echo the lab needs root; }")
+        for name in MAIN_LABS:
+            self.suite(name, "true")
         for tool in ("bin/clang-format-19", "bin/shellcheck", ".ci/lint.py", "packaging/deb",
                      "tests/meta/spelling.py", "tests/meta/taplo", "tests/meta/pipelines"):
             self.write(tool, f"#!/bin/sh\necho {tool} >> build/tools\n")
@@ -111,14 +117,14 @@ class Runner(ScratchRepository):
                             {"name": "asan", "configurePreset": "release"}]}""")
         self.write("build/release/CTestTestfile.cmake", "".join(
             f'add_test({label} sh -c "echo {label} >> ../tools")\nset_tests_properties({label} PROPERTIES LABELS {label})\n'
-            for label in ("meta", "fault", "unit")))
+            for label in ("meta", "fault", "unit", "lint")))
 
     def test_without_a_lab_everything_else_runs_and_the_lab_is_listed(self):
         self.without_a_lab()
         result = self.call("./check", "all", CI="")
         self.assertEqual(result.returncode, 0, result.stdout)
-        self.assertEqual(result.stdout.splitlines()[-1], "1 passed, 0 failed, 2 skipped")
-        self.assertRegex(result.stdout, r"== skipped: the lab needs root\n.*rare.bats.*\n.*usual.bats")
+        self.assertEqual(result.stdout.splitlines()[-1], "3 passed, 0 failed, 5 skipped")
+        self.assertRegex(result.stdout, r"== skipped: the lab needs root\n(.*\n){3}.*rare.bats.*\n.*usual.bats")
         tools = set((self.root / "build/tools").read_text().split())
         self.assertLessEqual({"meta", "fault", "unit", ".ci/lint.py", "packaging/deb"}, tools)
         self.assertNotIn("lab/lab", tools)
@@ -127,13 +133,49 @@ class Runner(ScratchRepository):
         self.without_a_lab()
         result = self.call("./check", "all", CI="true")
         self.assertEqual(result.returncode, 1, result.stdout)
-        self.assertIn("lab scenarios in often.txt: FAILED", result.stdout)
+        self.assertIn("lab scenarios of the main job: FAILED", result.stdout)
+
+    def test_the_default_run_needs_neither_conda_nor_npm(self):
+        self.without_a_lab()
+        self.expect("1 passed, 0 failed, 3 skipped", "./check")
+        tools = set((self.root / "build/tools").read_text().split())
+        self.assertLessEqual({"meta", "fault", "unit"}, tools)
+        self.assertEqual(tools & {"conda", "lint", "tests/meta/taplo", "tests/meta/pipelines"}, set())
+
+    def test_a_failed_part_stops_the_default_run(self):
+        self.without_a_lab()
+        self.write("tests/meta/spelling.py", "#!/bin/sh\nexit 1\n")
+        self.expect("0 passed, 1 failed, 3 skipped", "./check")
+        self.assertFalse((self.root / "build/tools").exists())
+
+    def test_ci_runs_each_lab_file_once(self):
+        working_lab = (self.root / "lab/lab").read_text()
+        self.without_a_lab()
+        self.write("lab/lab", working_lab)
+        self.copy(".ci/run")
+        self.expect("4 passed, 0 failed, 0 skipped", ".ci/run")
+        self.assertEqual(self.order(), [*MAIN_LABS, "usual", "rare"])
+
+    def sandbox_file(self, text):
+        self.copy("tests/sandbox/run")
+        self.write("tests/sandbox/a.bats", text)
+
+    def test_the_parts_of_the_sandbox_tier_cover_each_scenario_and_release_once(self):
+        self.sandbox_file("".join(f'# bats test_tags={tag}\n@test "{tag}" {{\necho {body} >> build/order\n}}\n' for tag, body in (
+            ("other", "plain"), ("extended", "extended"), ("each-release", "$KILN_OVN_RELEASES"))))
+        for part in ("--main", "--rest"):
+            self.expect("2 passed, 0 failed, 0 skipped", "tests/sandbox/run", part)
+        self.assertEqual(self.order(), ["plain", "25.03", "extended", "23.03", "26.03"])
+
+    def test_a_sanitizer_report_fails_a_file_whose_scenarios_pass(self):
+        self.sandbox_file('# bats test_tags=sanitizer\n@test "a" {\neval "$ASAN_OPTIONS"; echo overflow > "$log_path.1"\n}\n')
+        self.assertIn("overflow", self.expect("1 passed, 1 failed, 0 skipped", "tests/sandbox/run", "--sanitizer"))
 
     def test_skipped_ctest_tests_are_listed(self):
         self.write("tests/meta/spelling.py", "#!/bin/sh\n")
-        self.write("CMakePresets.json", """{"version": 6, "configurePresets": [{"name": "dev", "binaryDir": "build/dev"}],
-            "testPresets": [{"name": "dev", "configurePreset": "dev"}]}""")
-        self.write("build/dev/CTestTestfile.cmake", r"""
+        self.write("CMakePresets.json", """{"version": 6, "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
+            "testPresets": [{"name": "release", "configurePreset": "release"}]}""")
+        self.write("build/release/CTestTestfile.cmake", r"""
             add_test(shard printf "src/a_test.cc:7: Skipped\\nno tool\\n")
             add_test(script echo "NOT CHECKED: no shell")
             add_test(code sh -c "echo no counters && exit 77")
