@@ -113,8 +113,8 @@ inline constexpr OptionSpec kFolder{"--out", "DIR", "write backups to DIR (defau
 inline constexpr OptionSpec kLockTimeout{"--lock-timeout", "SPAN",
                                          "how long to wait for the lock, such as 5m (default: 0)", nullptr,
                                          take_lock_timeout};
-inline constexpr OptionSpec kPurge{"--purge", "", "also delete the archived files on nodes that are removed",
-                                   &Arguments::purge};
+inline constexpr OptionSpec kPurge{
+    "--purge", "", "also wipe the database files, archives and logs of removed nodes", &Arguments::purge};
 inline constexpr OptionSpec kDiagnostics{
     "--diagnostics", "FORM", "format of configuration errors and warnings: text, json, github or sarif",
     nullptr, take_diagnostics};

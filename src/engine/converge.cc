@@ -96,7 +96,7 @@ Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& 
     consent.asked = true;
     return !(observer.*agrees)(plan) && refuse(Refusal{Ending::refused});
   };
-  if (refuse(check_purge(plan, desired, session))) return consent;
+  if (refuse(check_purge(plan, desired, session, observer))) return consent;
   const bool loses = policy.everything_goes || (desired.options.new_database && makes_databases(plan));
   if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
   if (!policy.everything_goes) {

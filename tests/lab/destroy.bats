@@ -91,11 +91,17 @@ SCRIPT
   run -1 kiln destroy "$file" --purge # the missing confirmation would be exit code 4
   shows 'no backup of OVN_Northbound*No space left on device*omit --purge*nothing was changed'
   run -1 kiln destroy "$file" --purge --name lab
+  for node in n1 n2; do printf X | on "$node" dd of=/var/lib/ovn/ovnnb_db.db conv=notrunc; done
+  run -1 kiln destroy "$file" --purge --name lab
+  shows 'no backup of OVN_Northbound on n1*not a database*nothing was changed'
   for node in n1 n2; do on "$node" test -s /var/lib/ovn/ovnnb_db.db; done
+  for node in n1 n2; do printf O | on "$node" dd of=/var/lib/ovn/ovnnb_db.db conv=notrunc; done
   run -0 kiln destroy "$file" --name lab
   for node in n1 n2; do on "$node" rm /usr/sbin/ovsdb-tool; done
   shows 'no backup of OVN_Northbound*only OVN_Southbound is backed up, in backups/lab-'
   for node in n1 n2; do assert_nothing_left "$node"; done
+  run -4 kiln destroy "$file" --purge
+  shows 'no database to back up*the only copies'
 }
 
 @test "destroy backs up the files and finishes when the databases have lost their quorum" {

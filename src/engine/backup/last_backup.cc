@@ -54,6 +54,19 @@ struct BackupSources {
   std::vector<std::string> missing;  ///< A message for each database that cannot be copied.
 };
 
+/// A plan has no step for a file that is not readable as a database, but that file may be the only copy.
+void add_unreadable_files(const planner::Holders& leaving, Session& session, BackupSources& sources) {
+  for (const Database database : {Database::northbound, Database::southbound}) {
+    if (leaving.contains(database)) continue;
+    const DatabaseFileLook look{database};
+    for (const HostName& node : sources.of.holders)
+      if (const auto why =
+              session.seams().transport.look(node, {look}, session.limits().look_timeout).unknown(node, look))
+        sources.missing.push_back("no backup of " + std::string(schema_name(database)) + " on " + node +
+                                  ": " + *why);
+  }
+}
+
 BackupSources find_backup_sources(const Plan& plan, const Desired& desired, Session& session) {
   const bool pulls = desired.safety.left_databases == "pull";
   const planner::Holders leaving = pulls ? planner::left_databases(plan) : planner::ending_databases(plan);
@@ -65,6 +78,7 @@ BackupSources find_backup_sources(const Plan& plan, const Desired& desired, Sess
     of.databases.push_back(database);
     of.holders.insert(of.holders.end(), holders.begin(), holders.end());
   }
+  if (plans_action<RetireDatabase>(plan)) add_unreadable_files(leaving, session, sources);
   const std::vector<Database> running = served(desired, of, session.seams(), session.limits());
   for (const auto& [database, holders] : leaving) {
     if (std::ranges::find(running, database) != running.end()) continue;
@@ -120,8 +134,14 @@ Result<HostName> find_newest_file(Database database, const std::vector<HostName>
   });
 }
 
-std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session) {
+std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session,
+                                   Observer& observer) {
   if (!plans_action<RemoveKept>(plan)) return std::nullopt;
+  if (planner::ending_databases(plan).empty() &&
+      std::ranges::none_of(desired.nodes, [](const auto& node) { return node.second.stays(); }))
+    observer.tell(
+        "warning: there is no database to back up, and --purge deletes the archived files in /var/lib/ovn; "
+        "unless you have a backup, these are the only copies");
   return check_missing_backups(plan, find_backup_sources(plan, desired, session));
 }
 
@@ -147,8 +167,7 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
                                          Session& session, Observer& observer) {
   const BackupSources sources = find_backup_sources(plan, desired, session);
   if (auto refusal = check_missing_backups(plan, sources)) return refusal;
-  for (const std::string& problem : sources.missing)
-    observer.tell(problem + "; its files will be archived on the nodes");
+  for (const std::string& problem : sources.missing) observer.tell(problem + "; its files stay on the nodes");
   const BackupOf& of = sources.of;
   for (const auto& [database, node] : of.survivors)
     observer.tell(std::string(schema_name(database)) +
@@ -162,7 +181,7 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
                   backup->folder);
   else
     observer.tell("the databases are backed up in " + backup->folder +
-                  "; `kiln restore` can restore them from there");
+                  "; `kiln restore` can restore them from there into a running deployment");
   for (const std::string& text :
        dropped_by_schemas(plan, *backup, session.seams(), session.limits(), session.files()))
     observer.tell(text);

@@ -18,8 +18,9 @@ std::optional<Refusal> back_up_what_ends(const Plan& plan, const Desired& desire
                                          Session& session, Observer& observer);
 
 /// Refuses a plan that purges a database of which no backup is possible. It keeps no copy, so it can run
-/// before the confirmation.
-std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session);
+/// before the confirmation. Warns if only archived files are left.
+std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session,
+                                   Observer& observer);
 
 /// The holder whose file has the most recent rows. An error if a file cannot be inspected.
 Result<HostName> find_newest_file(Database database, const std::vector<HostName>& holders, Seams& seams,
