@@ -69,6 +69,15 @@ TEST_F(GitGuards, a_missing_included_file_is_a_warning_unless_it_asks_for_a_guar
   }
 }
 
+TEST_F(GitGuards, a_file_that_a_sparse_checkout_omits_stops_changes_but_not_renewals) {
+  write("more-a.toml", "[switches.a]\n");
+  commit(std::string("include = ['more-*.toml']\n") + kOneNode);
+  git("update-index --skip-worktree more-a.toml");
+  std::filesystem::remove(folder_ / "more-a.toml");
+  expect_refusal({"apply"}, "missing from the work tree");
+  EXPECT_NE(run({"apply", "--only", "renew"}).code, ExitCode::invalid);
+}
+
 TEST_F(GitGuards, with_a_git_table_an_unreadable_repository_stops_changes_but_not_inspection) {
   commit(std::string(kOneNode) + "[git]\n");
   std::filesystem::remove(folder_ / ".git/HEAD");

@@ -200,8 +200,11 @@ Result<> note_revision(Desired& desired, const Arguments& arguments, const Resul
     desired.revision = *revision;
     return {};
   }
+  // Without the files that a sparse checkout omits, a plan would delete their objects.
+  const bool is_incomplete =
+      revision.error().code() == ErrorCode::precondition && !works_without_networks(arguments);
   if ((arguments.command == "validate" || arguments.command == "plan" || changes_hosts(arguments)) &&
-      asks_for_git_guard(desired, arguments))
+      (is_incomplete || asks_for_git_guard(desired, arguments)))
     return std::unexpected(revision.error());
   screen.talk("warning: " + revision.error().text() + '\n');
   // With a readable HEAD, an outdated checkout is still detected.
@@ -288,8 +291,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     screen.findings(loaded.diags, loaded.sources);
   if (!good) return std::nullopt;
   if (!loaded.desired->network_errors.empty())
-    screen.talk("warning: the logical networks in " + arguments.file +
-                " have errors and are ignored; run `kiln validate`\n");
+    screen.talk("warning: the logical networks have errors and are ignored; run `kiln validate`\n");
   if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, arguments.file, world, screen))
     return std::nullopt;
   if (!scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;

@@ -62,6 +62,15 @@ bool is_staged_for_deletion(const CommitTree::Entry& entry) {
          git_index_find(nullptr, opened, entry.name.c_str()) == GIT_ENOTFOUND;
 }
 
+/// Whether the index expects the file in the work tree. A sparse checkout omits files that nobody deleted.
+bool is_expected_in_work_tree(const CommitTree::Entry& entry) {
+  git_index* opened = nullptr;
+  if (git_repository_index(&opened, entry.repository) != 0) return false;
+  const std::unique_ptr<git_index, GitFreed<git_index_free>> index(opened);
+  const git_index_entry* staged = git_index_get_bypath(opened, entry.name.c_str(), 0);
+  return staged != nullptr && (staged->flags_extended & GIT_INDEX_ENTRY_SKIP_WORKTREE) == 0;
+}
+
 /// Whether the work tree has every file that the pattern matches in the commit.
 Result<bool> has_all_matches(CommitTree& tree, const std::string& pattern,
                              const std::vector<std::string>& on_disk) {
@@ -73,7 +82,7 @@ Result<bool> has_all_matches(CommitTree& tree, const std::string& pattern,
   for (const auto& [path, entry] : *committed) {
     if (present.contains(path)) continue;
     if (!is_staged_for_deletion(entry))
-      return fail(ErrorCode::failed,
+      return fail(is_expected_in_work_tree(entry) ? ErrorCode::failed : ErrorCode::precondition,
                   in_backticks(path) + " is committed and matches the include pattern " +
                       in_backticks(pattern) +
                       ", but it is missing from the work tree: restore it with `git restore` or `git "
