@@ -196,7 +196,8 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
     why += "; to change this chassis anyway, run `kiln apply --node " + risky.begin()->first + '`';
   std::map<ResourceId, Hindrance> held;
   for (const auto& [host, changes] : risky)
-    if (is_full || !is_rollout_canary(context, host))
+    // A chassis that has lost its southbound connection must not wait for its repair.
+    if ((is_full || !is_rollout_canary(context, host)) && is_controller_connected(context, host))
       for (const ResourceId& id : changes) held.emplace(id, Hindrance(Reason::not_possible, why));
   for (const Change& change : plan.changes)
     if (held.contains(change.id) && restores_applied_values(change, plan, context)) held.erase(change.id);

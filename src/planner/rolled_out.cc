@@ -27,9 +27,7 @@ bool restores_probe_interval(const Change& change, const Plan& plan, const Desir
 }  // namespace
 
 std::string rolled_out_record(const Desired& desired) {
-  return desired.rollout.places.self.known() && !desired.chassis_digest.empty()
-             ? "1 " + desired.chassis_digest
-             : "";
+  return !desired.nodes.empty() && !desired.chassis_digest.empty() ? "1 " + desired.chassis_digest : "";
 }
 
 bool restores_applied_values(const Change& change, const Plan& plan, const resources::Context& context) {

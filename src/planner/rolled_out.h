@@ -16,7 +16,7 @@ namespace kiln::planner {
 /// A key of NB_Global: the rolled_out_record() of the last complete run. It is not part of any plan.
 inline constexpr const char* kRolledOutKey = "kiln-rolled-out";
 
-/// "1 DIGEST", or "" if the configuration has no [rollout].
+/// "1 DIGEST", or "" if the configuration has no nodes.
 std::string rolled_out_record(const Desired& desired);
 
 /// True if the deployment's records show that this change of a chassis only restores applied values.

@@ -256,6 +256,15 @@ TEST_F(RepairWithoutCanary, RestoresSettingsThatWereRolledOut) {
   EXPECT_THAT(steps_with(lab_.apply(), StepStatus::done), Contains(HasSubstr("chassis/n2")));
 }
 
+TEST_F(RepairWithoutCanary, ReconnectsChassisWithoutAnyRecord) {
+  drift("ovn-remote", "ssl:192.0.2.99:6642");
+  engine::Planned planned = lab_.plan();
+  for (const char* host : {"n1", "n2"})
+    planned.facts.set({host, resources::connection_status_look()}, Seen(TextSeen{"not connected"}));
+  const Plan plan = planner::make_plan(planned.desired, planned.facts, lab_.cluster.random()).value();
+  EXPECT_THAT(turns(plan), ElementsAre("n2 after n1"));
+}
+
 TEST_F(RepairWithoutCanary, RestoresACommitThatAnEarlierReleaseCompleted) {
   drift("ovn-encap-type", "vxlan");
   lab_.desired.revision = "aaaaaaaaaaaa";
