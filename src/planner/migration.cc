@@ -106,9 +106,7 @@ class RowMigration {
     const auto quote = [&](const RowId& row, ovsdb::Value& value) {
       Options options = value.as_string_map();
       for (auto& [key, text] : options)
-        if (const std::string& wanted = options_[row][key];
-            wanted == '"' + text + '"' || wanted == '{' + text + '}')
-          text = wanted;
+        if (const std::string& wanted = options_[row][key]; only_adds_quotes(text, wanted)) text = wanted;
       if (options != value.as_string_map()) value = ovsdb::Value::string_map(options);
     };
     for (ovsdb::Operation& operation : transaction) for_written_options(operation, quote);
@@ -163,7 +161,25 @@ class RowMigration {
   std::map<RowId, ovsdb::Transaction> joins_;  ///< by port
 };
 
+Transact* only_transaction(Step& step) {
+  return step.actions.size() == 1 ? std::get_if<Transact>(&step.actions.front()) : nullptr;
+}
+
 }  // namespace
+
+bool only_adds_quotes(const std::string& stored, const std::string& wanted) {
+  return wanted == '"' + stored + '"' || wanted == '{' + stored + '}';
+}
+
+void add_option_writes(Step& step, const std::vector<Step>& current) {
+  Transact* saved = only_transaction(step);
+  for (Step fresh : current)
+    if (const Transact* wanted = only_transaction(fresh); saved != nullptr && wanted != nullptr)
+      for (const ovsdb::Operation& operation : wanted->transaction)
+        for_written_options(operation, [&](const auto& /*row*/, const auto& /*options*/) {
+          if (std::ranges::count(saved->transaction, operation) == 0) saved->transaction.push_back(operation);
+        });
+}
 
 void migrate_step(Step& step, const std::vector<Step>& current, const std::vector<Change>& changes) {
   if (const Step* counterpart = find_counterpart(step, current)) {
@@ -172,7 +188,7 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
     use_running_program(step, *counterpart);
     add_failover_settings(step, *counterpart);
   }
-  auto* transact = step.actions.size() == 1 ? std::get_if<Transact>(&step.actions.front()) : nullptr;
+  Transact* transact = only_transaction(step);
   if (transact == nullptr) return;
   RowMigration rows(current);
   rows.quote_options(transact->transaction);

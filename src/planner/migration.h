@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "model/plan.h"
@@ -13,5 +14,11 @@ namespace kiln::planner {
 /// stays, so that recheck() refuses it. Taking `current` as a whole would run actions that nobody has
 /// reviewed.
 void migrate_step(Step& step, const std::vector<Step>& current, const std::vector<Change>& changes);
+
+/// True if `wanted` is the DHCP value `stored` with the quotes or braces that c310742 did not add.
+bool only_adds_quotes(const std::string& stored, const std::string& wanted);
+
+/// Appends the writes of DHCP or port options in `current` to the step's transaction.
+void add_option_writes(Step& step, const std::vector<Step>& current);
 
 }  // namespace kiln::planner

@@ -110,6 +110,22 @@ class Judge {
     return verdict.stale.empty() && !verdict.satisfied;
   }
 
+  /// The current form of a pending change, if all that it adds to the planned one is missing quotes.
+  const Change* with_missing_quotes(const Change& planned) const {
+    const Change& now = now_.at(planned.id);
+    const auto is_planned = [&](const AttributeChange& attribute) {
+      return std::ranges::count(planned.attributes, attribute.path, &AttributeChange::path) > 0;
+    };
+    const auto is_expected = [&](const AttributeChange& attribute) {
+      return is_planned(attribute) || (attribute.path.starts_with("options:") &&
+                                       only_adds_quotes(text_of(attribute.from), text_of(attribute.to)));
+    };
+    return !std::ranges::all_of(now.attributes, is_planned) &&
+                   std::ranges::all_of(now.attributes, is_expected)
+               ? &now
+               : nullptr;
+  }
+
   /// What planning makes of the changes that the plan shows and the step is for.
   std::vector<Step> made_for(const Step& step, const std::map<ResourceId, const Change*>& shown) const {
     std::vector<Step> made;
@@ -437,7 +453,13 @@ Plan migrated(Plan plan, const RunInput& wanted, const Facts& facts, Random& ran
   const Judge judge(plan, desired, facts, random);
   std::map<ResourceId, const Change*> shown = shown_changes(plan);
   std::erase_if(shown, [&](const auto& entry) { return !judge.is_pending(*entry.second); });
-  for (Step& step : plan.steps) migrate_step(step, judge.made_for(step, shown), plan.changes);
+  std::map<ResourceId, const Change*> unquoted;
+  for (const auto& [id, change] : shown)
+    if (const Change* now = judge.with_missing_quotes(*change)) unquoted[id] = now;
+  for (Step& step : plan.steps) {
+    add_option_writes(step, judge.made_for(step, unquoted));
+    migrate_step(step, judge.made_for(step, shown), plan.changes);
+  }
   return plan;
 }
 

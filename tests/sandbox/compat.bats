@@ -70,6 +70,27 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   done
 }
 
+@test "a plan of an earlier release also quotes the DHCP strings that it does not change" {
+  existing_ovn
+  cat > "$file" << TOML
+cluster.name = "old"
+$(northbound "$OVN_NB_DB")
+[dhcp-options.office]
+cidr = "10.2.0.0/24"
+options = { server_id = "10.2.0.1", server_mac = "02:00:00:00:02:01", lease_time = "3600", domain_name = "a.test" }
+TOML
+  apply
+  sed -i 's/"3600"/"600"/' "$file"
+  kiln plan -o old.plan
+  sed -i -E 's/("kiln_version": ?")/&old-/' old.plan
+  row=$(ovn-nbctl dhcp-options-list)
+  ovn-nbctl set DHCP_Options "$row" options:domain_name=other.test
+  run -5 kiln apply old.plan
+  ovn-nbctl set DHCP_Options "$row" options:domain_name=a.test # as c310742 stored it
+  run -0 kiln apply old.plan
+  assert_converged
+}
+
 @test "a saved plan is refused if its steps or its configuration were edited" {
   existing_ovn
   sed 's/"title":"/&just /' "$samples/sandbox/1-shorthands.plan" > edited.plan
