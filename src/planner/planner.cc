@@ -29,6 +29,7 @@
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
+#include "resources/ovs/workload_unit.h"
 #include "resources/provider/provider.h"
 #include "resources/resources.h"
 
@@ -104,6 +105,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.push_back(std::move(why));
   for (std::string& fewer : resources::shrunk_includes(desired, facts))
     plan.warnings.push_back(std::move(fewer));
+  for (std::string& warning : resources::warnings_of_workloads(desired, facts))
+    plan.warnings.push_back(std::move(warning));
   for (std::string& warning : resources::warnings_of_upgrade(context))
     plan.warnings.push_back(std::move(warning));
   for (std::string& warning : resources::warnings_of_certificates(context))

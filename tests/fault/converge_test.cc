@@ -317,7 +317,11 @@ TEST_F(ConvergeTest, a_saved_plan_creates_a_workload_with_or_without_default_add
   deploy();
   WorkloadSpec& workload = lab_.desired.workloads[addressed.name] = addressed;
   workload.ip.clear();
+  // Plans the unit as the release before default addresses wrote it.
+  lab_.desired.planning.workload_units[ResourceId{"workload", addressed.name}] =
+      "ExecStart=/usr/sbin/ip -n vm1 link set dev eth0 address 02:ac:10:ff:00:11\n";
   const Plan without_addresses = lab_.plan().plan;
+  lab_.desired.planning = {};
   workload.ip = addressed.ip;
   workload.has_default_ips = true;
   const Plan with_addresses = lab_.plan().plan;

@@ -521,4 +521,17 @@ void make_workloads(const Context& context, Resources& resources) {
   for (auto& [name, workload] : wanted) resources.push_back(std::move(workload));
 }
 
+std::vector<std::string> warnings_of_workloads(const Desired& desired, const Facts& facts) {
+  std::vector<std::string> warnings;
+  for (const auto& [name, spec] : desired.workloads) {
+    if (!spec.has_default_ips || spec.ip.empty() || spec.dhcp) continue;
+    const auto* file = facts.seen<FileSeen>(spec.node, FileLook{unit_path(workload_unit(name))});
+    if (file && predates_default_addresses(file->content))
+      warnings.push_back("workload " + name +
+                         " was created without addresses and stays as it is; set `ip = \"" + spec.ip +
+                         "\"` to recreate it with that address, or `ip = []` to keep it");
+  }
+  return warnings;
+}
+
 }  // namespace kiln::resources

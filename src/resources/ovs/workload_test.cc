@@ -1,5 +1,6 @@
 #include "resources/host/mark.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/workload_unit.h"
 #include "resources/resource_for_test.h"
 
 namespace kiln::resources::workload_test {
@@ -383,10 +384,16 @@ TEST(Workload, an_existing_namespace_is_not_recreated_for_default_addresses) {
   Bench bench = as_wanted();
   WorkloadSpec& workload = bench.desired.workloads["vm1"];
   workload.ip.clear();
+  std::string released = bench.written(kId, kUnitFile.path);
+  const std::string marker = "# The configuration gives this workload no address.\n";
   bench.put_files(kId);
   workload.ip = "172.16.255.11/24";
   workload.gateway = "172.16.255.1";
   workload.has_default_ips = true;
+  EXPECT_TRUE(bench.steps(kId).contains("restart kiln-workload-vm1.service")) << "the port got an address";
+  EXPECT_TRUE(warnings_of_workloads(bench.desired, bench.facts).empty());
+  bench.see("n1", kUnitFile, file(released.erase(released.find(marker), marker.size())));
+  EXPECT_EQ(warnings_of_workloads(bench.desired, bench.facts).size(), 1U);
   EXPECT_EQ(bench.verdict(kId), "as wanted") << "with the address added by hand";
   bench.see("n1", kNamespace, eth0("02:ac:10:ff:00:0b", 1400, {}));
   EXPECT_EQ(bench.verdict(kId), "as wanted");

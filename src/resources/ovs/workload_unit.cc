@@ -113,6 +113,8 @@ Commands stop_commands(const WorkloadSpec& spec) {
   return {kIpCommand + ("link delete " + spec.link()), delete_namespace};
 }
 
+constexpr const char* kFollowsPort = "# The configuration gives this workload no address.\n";
+
 }  // namespace
 
 std::string inner_link(const WorkloadSpec& workload) {
@@ -126,6 +128,7 @@ int outer_mtu(const WorkloadSpec& workload) {
 std::string WorkloadUnit::text() const {
   std::string lines = header + "[Unit]\nDescription=kiln: workload " + spec.name +
                       "\nAfter=network-pre.target " + kSwitchUnit + '\n';
+  if (follows_port && !spec.dhcp && spec.ips().empty()) lines += kFollowsPort;
   if (spec.is_internal()) lines += std::string("BindsTo=") + kSwitchUnit + '\n';
   lines += spec.dhcp ? "\n[Service]\nType=exec\n" : "\n[Service]\nType=oneshot\nRemainAfterExit=yes\n";
   for (const std::string& command : setup_commands(*this))
@@ -144,7 +147,8 @@ std::string WorkloadUnit::text() const {
 void WorkloadUnit::keep_defaults_of(const std::string& existing) {
   const UnitSettings settings = read_workload_unit(existing);
   if (settings.mac.empty() || settings.dhcp || spec.dhcp) return;
-  if (spec.has_default_ips && settings.ips.empty()) {
+  follows_port = !predates_default_addresses(existing);
+  if (spec.has_default_ips && !follows_port) {
     spec.set_ips({});
     spec.gateway.clear();
     spec.other_gateways.clear();
@@ -152,6 +156,11 @@ void WorkloadUnit::keep_defaults_of(const std::string& existing) {
   WorkloadUnit earlier = *this;
   earlier.skips_dad = earlier.sets_outer_mtu = false;
   if (existing != text() && existing == earlier.text()) *this = earlier;
+}
+
+bool predates_default_addresses(const std::string& text) {
+  const UnitSettings settings = read_workload_unit(text);
+  return !settings.mac.empty() && !settings.dhcp && settings.ips.empty() && !text.contains(kFollowsPort);
 }
 
 UnitSettings read_workload_unit(const std::string& text) {

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "model/fact.h"
 #include "model/spec.h"
 
 /// The systemd unit that creates a workload's namespace and interface, also after a reboot. The unit is the
@@ -24,12 +25,13 @@ struct WorkloadUnit {
   bool userspace = false;      ///< the integration bridge uses the userspace datapath
   bool skips_dad = true;       ///< false in earlier units, whose IPv6 address waits for duplicate detection
   bool sets_outer_mtu = true;  ///< false in earlier units, which leave the host's end of the veth at 1500
+  bool follows_port = true;    ///< false if the unit predates_default_addresses()
 
   /// Names, MAC and addresses hold nothing that systemd, sh(1) or ip(8) would interpret: config/ checks them.
   std::string text() const;
   /// Keeps the defaults that the `existing` unit was written with, because a new text recreates the
-  /// namespace. A namespace without addresses gets none from its port, and an earlier form of the same text
-  /// is kept.
+  /// namespace. An earlier unit without addresses gets none from its port, and an earlier form of the same
+  /// text is kept.
   void keep_defaults_of(const std::string& existing);
 };
 
@@ -41,5 +43,12 @@ struct UnitSettings {
   bool dhcp = false;
 };
 UnitSettings read_workload_unit(const std::string& text);
+
+/// True for a unit without addresses that an earlier release wrote. Its addresses may have been added by
+/// hand.
+bool predates_default_addresses(const std::string& text);
+
+/// A warning for each workload that lacks the addresses of its port for that reason.
+std::vector<std::string> warnings_of_workloads(const Desired& desired, const Facts& facts);
 
 }  // namespace kiln::resources
