@@ -20,8 +20,10 @@ TEST(LoadDespiteNetworks, keeps_the_hosts_whatever_is_wrong_with_the_networks) {
   for (const char* mistake :
        {"[switches.a]\nsubnte = 1", "[switches.a]\nsubnet = 10.0.0.0/24", "[switches.a\n",
         "[switches.a]\n[switches.a]", "[switches.a]\nsubnet = \"\"\"", "[switches.a.ports.'p[9-1]']",
-        "switches.a.router = 'none'", "[defaults.port]\nenabled = 3", "[global]\noptions = 1",
-        "[workloads.w]\nnode = 'n1'\nport = 'a/b'", "[[checks]]\nfrom = 'x'",
+        "switches.a.router = 'none'", "switches.a.router = 'none", "[global]\noptions = {",
+        "[defaults.port]\nenabled", "<<<<<<< ours\n[switches.a]\n=======\n[switches.b]\n>>>>>>> theirs",
+        "[defaults.port]\nenabled = 3", "[global]\noptions = 1", "[workloads.w]\nnode = 'n1'\nport = 'a/b'",
+        "[[checks]]\nfrom = 'x'",
         "[provider]\nshared-networks = ['a']\nauth = 'none'\n[switches.a]\nmtu = 1"}) {
     SCOPED_TRACE(mistake);
     const Loaded loaded = load_with_hosts(mistake);

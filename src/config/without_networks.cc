@@ -26,19 +26,27 @@ bool is_of_lost_table(std::string_view line) {
           !line.contains('='));
 }
 
-/// Replaces each line of the tables of logical networks.
-std::string replace_network_lines(std::string_view text, std::string_view replacement) {
-  const std::set<std::string_view> dropped = network_tables();
+/// Whether a header or a dotted key leads into one of the tables.
+bool names_one_of(std::string_view line, const std::set<std::string_view>& tables) {
+  line.remove_prefix(std::min(line.find_first_not_of("[ \t"), line.size()));
+  const std::size_t first = line.find_first_of(".] \t");
+  return tables.contains(line.substr(0, first)) ||
+         tables.contains(line.substr(0, line.find_first_of(".] \t", first + 1)));
+}
+
+/// Replaces each line of these tables.
+std::string replace_lines(std::string_view text, const std::set<std::string_view>& tables,
+                          std::string_view replacement) {
   std::string kept;
-  for (bool keeps = true; !text.empty();) {
+  for (bool keeps = true, has_header = false; !text.empty();) {
     const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
     text.remove_prefix(line.size());
     const std::string_view content = trim(line);
-    if (content.starts_with('[')) {
-      const std::string_view key =
-          content.substr(std::min(content.find_first_not_of("[ \t"), content.size()));
-      keeps = !dropped.contains(key.substr(0, key.find_first_of(".] \t")));
-    }
+    has_header = has_header || content.starts_with('[');
+    if (content.starts_with('[') || (!has_header && content.contains('=') && !content.starts_with('=')))
+      keeps = !names_one_of(content, tables);
+    // A merge conflict belongs to the table that it starts with.
+    if (content.starts_with("<<<<<<<") && names_one_of(text, tables) && text.starts_with('[')) keeps = false;
     kept += keeps || is_of_lost_table(content) ? line : replacement;
   }
   return kept;
@@ -52,11 +60,13 @@ void drop_keys(Value& table, const std::set<std::string_view>& keys) {
 
 std::optional<std::string> without_networks(std::string_view text) {
   if (text.contains(R"(""")") || text.contains("'''")) return std::nullopt;
-  return replace_network_lines(text, "");
+  return replace_lines(text, network_tables(), "");
 }
 
 std::string blank_networks(std::string_view text) {
-  return replace_network_lines(text, "\n");
+  std::set<std::string_view> tables = network_tables();
+  tables.insert({"global", "defaults.port"});
+  return replace_lines(text, tables, "\n");
 }
 
 void drop_networks(Value& root) {

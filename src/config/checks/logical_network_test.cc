@@ -568,8 +568,10 @@ TEST(Doubts, settings_that_a_release_accepted_are_errors_only_if_strict) {
       "[switches.web.other-config]\nexclude_ips = '10.0.1.2-10.0.1.9'",
       "[switches.web.other-config]\nipv6_prefix = 'fd00::/48'",
       "[switches.web.other-config]\nsubnet = 'fd00::/64'",
-      "[switches.web.ports.w1.options]\nrequested-chassis = 'n1'\n[workloads.w]\nnode = 'n2'\nport = "
-      "'web/w1'",
+      R"([switches.web.ports.w1.options]
+         requested-chassis = 'n1'
+         [workloads]
+         w = { node = 'n2', port = 'web/w1' })",
       R"([switches.web]
          load-balancers = ['a', 'b']
          [load-balancers]
