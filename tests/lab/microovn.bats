@@ -58,7 +58,8 @@ rows() {
 @test "the guide keeps the rows, the guests' ports and the clients' certificates" {
   rows snap run > before
   grep -q 'tcp.dst == 23' before
-  eval "$(step 1)"
+  run -0 eval "$(step 1)"
+  shows 'Removing the snap deletes*docs/guides/microovn.md'
   install -m 0600 ca.key pki/ca.key
   # Add the lab's SSH settings and underlay.
   sed -i '/^\[ssh\]$/,/^$/d' "$file"

@@ -180,7 +180,12 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     text += fmt::format("wrote {}\n", ca);
   }
   if (!of_tree && !imported->desired.cluster.adopt) warn_if_plan_is_not_empty(arguments, world, screen);
-  screen.result(text + '\n' + import_next_steps(imported->desired, file, world.files));
+  screen.result(text + '\n' +
+                (arguments.from == "microovn"
+                     ? "The logical networks are not imported. Removing the snap deletes them, the bridges "
+                       "and the CA.\n"
+                       "Next:\n  follow docs/guides/microovn.md, which copies them first\n"
+                     : import_next_steps(imported->desired, file, world.files)));
   return ExitCode::done;
 }
 
