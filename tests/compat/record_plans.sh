@@ -12,6 +12,7 @@ control_machine "$(realpath "$1")" "$(realpath "$3")"
 cd "$3/site"
 
 lab() { "$here/../../lab/lab" "$@"; }
+# shellcheck disable=SC2154 # control_machine sets it
 kiln() { "${as_control[@]}" "$@"; }
 add_key() { sed -i "s|^\[$1\]\$|&\n$2|" kiln.toml; }
 

@@ -15,6 +15,7 @@ control_machine "$binary" "$work"
 
 lab() { "$here/../../lab/lab" "$@"; }
 on_node() { lab exec n1 -- "$@"; }
+# shellcheck disable=SC2154 # control_machine sets it
 kiln() { "${as_control[@]}" "$@"; }
 
 # exits_with CODE COMMAND...

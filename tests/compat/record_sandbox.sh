@@ -15,6 +15,7 @@ cd "$work/site"
 unset XDG_CACHE_HOME
 export PROVIDER=127.0.96.96 TMPDIR=/tmp
 
+# shellcheck disable=SC2154 # control_machine sets it
 kiln() { "${as_control[@]}" "$@"; }
 
 start_sandbox() {
