@@ -409,6 +409,18 @@ TEST(Workload, default_addresses_that_were_assigned_stay_and_follow_the_port) {
   EXPECT_TRUE(bench.written(kId, kUnitFile.path).contains("address replace 172.16.255.12/24"));
 }
 
+TEST(Workload, sets_its_link_up_after_the_userspace_datapath_has_reopened_it) {
+  WorkloadUnit unit{.spec = as_wanted().desired.workloads["vm1"],
+                    .mac = "02:ac:10:ff:00:0b",
+                    .header = "",
+                    .userspace = true};
+  const std::string up = "ExecStartPost=/usr/sbin/ip link set dev w-vm1 up\n";
+  std::string released = unit.text();
+  ASSERT_TRUE(released.contains("type=system\n" + up));
+  unit.keep_defaults_of(released.erase(released.find(up), up.size()));
+  EXPECT_EQ(unit.text(), released) << "a namespace is not recreated for this";
+}
+
 TEST(Workload, a_released_unit_with_jumbo_frames_is_not_restarted) {
   Bench bench = as_wanted();
   bench.desired.workloads["vm1"].mtu = 8000;

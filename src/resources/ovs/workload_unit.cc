@@ -139,22 +139,24 @@ std::string WorkloadUnit::text() const {
     for (const char* type : {"none", "system"})
       lines += "ExecStartPost=-" + (kSetInterface + ("--if-exists set Interface " + spec.link())) +
                " type=" + type + '\n';
+  // If it had opened the link while that was down, closing it can set the link down again.
+  if (userspace && !spec.is_internal() && raises_link_last)
+    lines += "ExecStartPost=" + (kIpCommand + ("link set dev " + spec.link())) + " up\n";
   for (const std::string& command : stop_commands(spec))
     lines += (spec.dhcp ? "ExecStopPost=-" : "ExecStop=-") + command + '\n';
   return lines + "\n[Install]\nWantedBy=" + (spec.is_internal() ? kSwitchUnit : "multi-user.target") + '\n';
 }
 
 void WorkloadUnit::keep_defaults_of(const std::string& existing) {
-  const UnitSettings settings = read_workload_unit(existing);
-  if (settings.mac.empty() || settings.dhcp || spec.dhcp) return;
   follows_port = !predates_default_addresses(existing);
-  if (spec.has_default_ips && !follows_port) {
+  if (spec.has_default_ips && !spec.dhcp && !follows_port) {
     spec.set_ips({});
     spec.gateway.clear();
     spec.other_gateways.clear();
   }
   WorkloadUnit earlier = *this;
-  earlier.skips_dad = earlier.sets_outer_mtu = false;
+  earlier.raises_link_last = false;
+  if (existing != earlier.text()) earlier.skips_dad = earlier.sets_outer_mtu = false;
   if (existing != text() && existing == earlier.text()) *this = earlier;
 }
 

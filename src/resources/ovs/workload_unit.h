@@ -21,11 +21,12 @@ int outer_mtu(const WorkloadSpec& workload);
 struct WorkloadUnit {
   WorkloadSpec spec;
   std::string mac;
-  std::string header;          ///< file_header()
-  bool userspace = false;      ///< the integration bridge uses the userspace datapath
-  bool skips_dad = true;       ///< false in earlier units, whose IPv6 address waits for duplicate detection
-  bool sets_outer_mtu = true;  ///< false in earlier units, which leave the host's end of the veth at 1500
-  bool follows_port = true;    ///< false if the unit predates_default_addresses()
+  std::string header;            ///< file_header()
+  bool userspace = false;        ///< the integration bridge uses the userspace datapath
+  bool skips_dad = true;         ///< false in earlier units, whose IPv6 address waits for duplicate detection
+  bool sets_outer_mtu = true;    ///< false in earlier units, which leave the host's end of the veth at 1500
+  bool follows_port = true;      ///< false if the unit predates_default_addresses()
+  bool raises_link_last = true;  ///< false in earlier units, which do so only before the link is reopened
 
   /// Names, MAC and addresses hold nothing that systemd, sh(1) or ip(8) would interpret: config/ checks them.
   std::string text() const;
