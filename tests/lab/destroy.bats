@@ -37,8 +37,8 @@ assert_nothing_left() { # NODE
 @test "what is protected stays, and what it needs" {
   sed -i 's/^\[workloads.vm2\]$/&\nprotect = true/' "$file"
   run -0 apply
-  run -7 kiln destroy "$file" --name lab --out partial
-  grep -q ls1-vm1 partial/lab-*/OVN_Northbound.db # the database stays, but this row is deleted
+  run -7 kiln destroy "$file" --name lab
+  dumped n2 nb OVN_Northbound Logical_Switch_Port name | grep -q ls1-vm1 # no row is deleted without a backup
   on n2 ip netns exec vm2 true
   on n2 systemctl is-active ovs-vswitchd
   ping_fails n2 vm2 172.16.255.11 # that one was not protected
@@ -112,6 +112,9 @@ SCRIPT
   done
   eventually 60 on n2 sh -c 'for db in nb:OVN_Northbound sb:OVN_Southbound; do
     ovn-appctl -t "/run/ovn/ovn${db%:*}_db.ctl" cluster/status "${db#*:}" | grep -q "^Leader: unknown" || exit; done'
+  for db in nb sb; do # a candidate serves reads until its first election has failed
+    eventually 60 on n2 sh -c "ovsdb-client dump unix:/run/ovn/ovn${db}_db.sock _Server Database connected | grep -q false"
+  done
   run -0 kiln destroy "$file" --name lab --purge --out last
   shows 'OVN_Northbound is stopped or has no quorum; backing up its file on n2'
   grep -q ls1-vm1 last/lab-*/OVN_Northbound.db
