@@ -240,6 +240,7 @@ TEST(Layout, of_random_toml_means_the_same_and_is_its_own_layout) {
 
 TEST(Layout, a_file_that_would_grow_too_large_to_be_read_stays_as_it_is) {
   std::string text = "a = [";
+  while (text.size() < kLargestFile - 4096) text += '"' + std::string(1000, 'x') + "\",";
   while (text.size() < kLargestFile - 64) text += "1,";  // and a space and a comma behind each
   text += "1]\n";
   EXPECT_EQ(laid_out(text), text);
