@@ -44,7 +44,9 @@ class Connections(RawCase):
         for _ in range(20):
             self.connect("127.0.0.9")
         self.api.expect(200, "GET", "/healthz")
-        with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+        # The server resets the connection if data has arrived, and closes it otherwise. Python versions differ in the
+        # exception for a close during the handshake.
+        with contextlib.suppress(ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
             refused = self.connect("127.0.0.9")
             refused.sendall(b"GET /healthz HTTP/1.1\r\n\r\n")
             self.assertEqual(refused.recv(100), b"")
