@@ -2,6 +2,8 @@
 
 #include <git2.h>
 
+#include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -53,22 +55,23 @@ bool has_committed_content(const CommitTree::Entry& entry, const std::string& pa
          git_oid_equal(&filtered, &entry.id) != 0;
 }
 
-/// Whether `git rm` or `git mv` removed the file. An index that is missing or unreadable proves nothing.
-bool is_staged_for_deletion(const CommitTree::Entry& entry) {
-  git_index* opened = nullptr;
-  if (git_repository_index(&opened, entry.repository) != 0) return false;
-  const std::unique_ptr<git_index, GitFreed<git_index_free>> index(opened);
-  return git_index_entrycount(opened) > 0 &&
-         git_index_find(nullptr, opened, entry.name.c_str()) == GIT_ENOTFOUND;
-}
+/// What the index says about a committed file.
+enum class IndexState : std::uint8_t {
+  checked_out,
+  deleted,  ///< by `git rm` or `git mv`
+  unknown,  ///< a sparse checkout omits the file, or the index is missing or unreadable
+};
 
-/// Whether the index expects the file in the work tree. A sparse checkout omits files that nobody deleted.
-bool is_expected_in_work_tree(const CommitTree::Entry& entry) {
+IndexState index_state(const CommitTree::Entry& entry) {
   git_index* opened = nullptr;
-  if (git_repository_index(&opened, entry.repository) != 0) return false;
+  if (git_repository_index(&opened, entry.repository) != 0) return IndexState::unknown;
   const std::unique_ptr<git_index, GitFreed<git_index_free>> index(opened);
-  const git_index_entry* staged = git_index_get_bypath(opened, entry.name.c_str(), 0);
-  return staged != nullptr && (staged->flags_extended & GIT_INDEX_ENTRY_SKIP_WORKTREE) == 0;
+  std::size_t position = 0;
+  if (git_index_find(&position, opened, entry.name.c_str()) != 0)
+    return git_index_entrycount(opened) > 0 ? IndexState::deleted : IndexState::unknown;
+  const bool is_omitted =
+      (git_index_get_byindex(opened, position)->flags_extended & GIT_INDEX_ENTRY_SKIP_WORKTREE) != 0;
+  return is_omitted ? IndexState::unknown : IndexState::checked_out;
 }
 
 /// Whether the work tree has every file that the pattern matches in the commit.
@@ -81,8 +84,8 @@ Result<bool> has_all_matches(CommitTree& tree, const std::string& pattern,
   bool all = true;
   for (const auto& [path, entry] : *committed) {
     if (present.contains(path)) continue;
-    if (!is_staged_for_deletion(entry))
-      return fail(is_expected_in_work_tree(entry) ? ErrorCode::failed : ErrorCode::precondition,
+    if (const IndexState state = index_state(entry); state != IndexState::deleted)
+      return fail(state == IndexState::checked_out ? ErrorCode::failed : ErrorCode::precondition,
                   in_backticks(path) + " is committed and matches the include pattern " +
                       in_backticks(pattern) +
                       ", but it is missing from the work tree: restore it with `git restore` or `git "
