@@ -78,10 +78,15 @@ std::string how_to_bury(const NodeSpec& node) {
   return dead + ": [nodes." + node.name + "] address = \"" + node.address + "\", state = \"dead\"";
 }
 
-/// Without their configuration, the resources of these kinds would all look unwanted.
-bool is_unknown_kind(const Kind& kind, const Desired& desired) {
-  return !desired.network_errors.empty() &&
-         (catalog::find_row_kind(kind.name) || kind.name == kWorkloadKind || kind.name == "global-options");
+/// If the logical networks have errors, their kinds are left out: all of their resources would look unwanted.
+Resources make_known_kinds(const Context& context, const Desired& desired) {
+  Resources resources;
+  for (const Kind& kind : kinds()) {
+    const bool needs_networks =
+        catalog::find_row_kind(kind.name) || kind.name == kWorkloadKind || kind.name == "global-options";
+    if (!needs_networks || desired.network_errors.empty()) kind.make(context, resources);
+  }
+  return resources;
 }
 
 enum class Which { all, not_seen_by_marks };
@@ -153,10 +158,7 @@ std::vector<Probe> probes_of_marks_on(const HostName& node) {
 
 Resources make_resources(const RunInput& desired, const Placement& placement, const Facts& facts) {
   const Context context(desired, placement, facts);
-  Resources resources;
-  for (const Kind& kind : kinds())
-    if (!is_unknown_kind(kind, desired)) kind.make(context, resources);
-  return resources;
+  return make_known_kinds(context, desired);
 }
 
 ResourcesToPlan make_resources_to_plan(const RunInput& desired, const Placement& placement,
@@ -165,8 +167,7 @@ ResourcesToPlan make_resources_to_plan(const RunInput& desired, const Placement&
   Context context(desired, placement, facts);
   context.unchanged_rows = &unchanged;
   ResourcesToPlan made;
-  for (const Kind& kind : kinds())
-    if (!is_unknown_kind(kind, desired)) kind.make(context, made.resources);
+  made.resources = make_known_kinds(context, desired);
   made.omitted_rows = std::move(unchanged).add_needed(made.resources);
   return made;
 }
