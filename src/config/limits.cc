@@ -113,7 +113,7 @@ bool check_inherited_size(const Value& root, Diags& diags) {
   const InheritedTable& largest = *std::ranges::max_element(tables, {}, &InheritedTable::bytes);
   Diag& diag = diags.error(
       "expansion-too-large", largest.entry->place(),
-      fmt::format("[{}] is copied to {} {}, so inherited settings take {} MiB; at most {} MiB are allowed",
+      fmt::format("[{}] is copied to {} {}, so inherited settings take {} MiB; the limit is {} MiB",
                   largest.name, largest.copies, largest.heirs, ((total - 1) >> 20U) + 1,
                   kMostInheritedBytes >> 20U));
   diag.help = fmt::format("set large values only in the {} that need them", largest.heirs);

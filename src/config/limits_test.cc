@@ -27,7 +27,7 @@ TEST(Limits, port_defaults_times_ports_are_refused_before_they_are_copied) {
                                     std::string(50'000, 'x') + "\" }\n[switches.ls1.ports.\"p[1-99999]\"]\n");
   EXPECT_EQ(findings(loaded),
             Findings{"expansion-too-large: [defaults.port] is copied to 99999 ports, so inherited "
-                     "settings take 4825 MiB; at most 128 MiB are allowed"});
+                     "settings take 4825 MiB; the limit is 128 MiB"});
   EXPECT_EQ(loaded.diags.all().at(0).span.line, 7);
 }
 
