@@ -18,12 +18,31 @@ Loaded load_with_hosts(const std::string& tables) {
 
 TEST(LoadDespiteNetworks, keeps_the_hosts_whatever_is_wrong_with_the_networks) {
   for (const char* mistake :
-       {"[switches.a]\nsubnte = 1", "[switches.a]\nsubnet = 10.0.0.0/24", "[switches.a\n",
-        "[switches.a]\n[switches.a]", "[switches.a]\nsubnet = \"\"\"", "[switches.a.ports.'p[9-1]']",
-        "switches.a.router = 'none'", "switches.a.router = 'none", "[global]\noptions = {",
-        "[defaults.port]\nenabled", "<<<<<<< ours\n[switches.a]\n=======\n[switches.b]\n>>>>>>> theirs",
-        "[defaults.port]\nenabled = 3", "[global]\noptions = 1", "[workloads.w]\nnode = 'n1'\nport = 'a/b'",
+       {"[switches.a]\nsubnte = 1",
+        "[switches.a]\nsubnet = 10.0.0.0/24",
+        "[switches.a\n",
+        "[switches.a]\n[switches.a]",
+        "[switches.a]\nsubnet = \"\"\"",
+        "[switches.a.ports.'p[9-1]']",
+        "switches.a.router = 'none'",
+        "switches.a.router = 'none",
+        "[global]\noptions = {",
+        "[defaults.port]\nenabled",
+        "<<<<<<< ours\n[switches.a]\n=======\n[switches.b]\n>>>>>>> theirs",
+        "[defaults.port]\nenabled = 3",
+        "[global]\noptions = 1",
+        "[workloads.w]\nnode = 'n1'\nport = 'a/b'",
         "[[checks]]\nfrom = 'x'",
+        "[switches.a.ports.p]\naddresses ['unknown']",
+        "[switches.a.ports.p]\naddresses: ['unknown']",
+        "[switches.a]\ndns-servers = [\n  a,\n  b]",
+        "[address-sets.a]\naddresses = [\n  ['10.0.0.1'],\n  [1]\n]",
+        "['switches'.a]\nx = ",
+        "[switch.a]",
+        "[switches.a]\nswitches.b]",
+        "<<<<<<< ours\n\n# web\n[switches.a]\n=======\n>>>>>>> theirs",
+        "<<<<<<< ours\n=======\n[switches.b]\n>>>>>>> theirs",
+        "<<<<<<< ours\nswitches.a.mtu = 1400\n=======\nswitches.a.mtu = 1300\n>>>>>>> theirs",
         "[provider]\nshared-networks = ['a']\nauth = 'none'\n[switches.a]\nmtu = 1"}) {
     SCOPED_TRACE(mistake);
     const Loaded loaded = load_with_hosts(mistake);
@@ -43,7 +62,9 @@ TEST(LoadDespiteNetworks, loads_valid_networks) {
 
 TEST(LoadDespiteNetworks, refuses_other_errors_and_tables_that_lost_their_header) {
   for (const char* mistake : {"[nodes.n2]\naddress = 1", "[switches.a]\nnodes.n2]\naddress = '192.0.2.12'",
-                              "[switches.a]\nallowed-signers = 'signers'"}) {
+                              "[switches.a]\nallowed-signers = 'signers'", "[switches.a]\n[node.n2]",
+                              "[switches.a]\n['nodes'.n2]\naddress = 1", "[switches.a]\n[unheard-of]",
+                              "[switches.a]\n<<<<<<< ours\n[nodes.n2]\n=======\n>>>>>>> theirs"}) {
     const Loaded loaded = load_with_hosts(mistake);
     EXPECT_FALSE(loaded.desired) << mistake;
     EXPECT_TRUE(loaded.diags.has_errors()) << mistake;
