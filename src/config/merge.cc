@@ -36,9 +36,11 @@ struct SharedTable {
 /// The visitor of model/describe.h that finds the shared tables.
 struct SharedTableFinder {
   SharedTable found;
+  bool has_settings = false;
 
   template <typename Member>
   void operator()(const Field& field, const Member& /*member*/) {
+    has_settings = true;
     if constexpr (std::is_same_v<Member, TextMap>) found.inner.push_back({std::string(field.name), true, {}});
   }
   template <typename Spec>
@@ -48,7 +50,10 @@ struct SharedTableFinder {
     // Files may also divide the settings of a top-level row with children, such as a switch.
     if constexpr (std::is_same_v<std::remove_cvref_t<Spec>, RowSpec>)
       finder.found.merges_all_keys = !spec.kind->parent && !spec.blocks.empty();
-    if (!finder.found.inner.empty()) found.inner.push_back(std::move(finder.found));
+    // A table such as [logging] has only tables, each for one daemon.
+    const bool has_only_tables = !field.name.empty() && !finder.has_settings;
+    finder.found.merges_all_keys |= has_only_tables;
+    if (has_only_tables || !finder.found.inner.empty()) found.inner.push_back(std::move(finder.found));
   }
   template <typename Spec>
   void map(const Field& field, std::map<std::string, Spec>& /*specs*/, const Spec& fresh) {

@@ -87,6 +87,12 @@ TEST(Merge, the_settings_of_an_object_stay_in_one_file) {
               ElementsAre("[switches.s.ports.a] is defined in two files"));
 }
 
+TEST(Merge, each_daemon_may_have_its_log_settings_in_another_file) {
+  EXPECT_THAT(merged("logging", "[logging.nb]", "[logging.sb]"), ElementsAre("nb", "sb"));
+  EXPECT_THAT(merged("logging", "[logging.nb]", "[logging.nb]"),
+              ElementsAre("[logging.nb] is defined in two files"));
+}
+
 TEST(Merge, the_settings_of_a_switch_may_be_divided) {
   EXPECT_THAT(merged("switches.s", "switches.s.protect = true", "switches.s.subnet = '10.0.0.0/24'"),
               ElementsAre("protect", "subnet"));
