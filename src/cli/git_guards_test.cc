@@ -78,6 +78,14 @@ TEST_F(GitGuards, a_file_that_a_sparse_checkout_omits_stops_changes_but_not_rene
   EXPECT_NE(run({"apply", "--only", "renew"}).code, ExitCode::invalid);
 }
 
+TEST_F(GitGuards, a_deleted_file_does_not_hide_one_that_a_sparse_checkout_omits) {
+  for (const char* name : {"a-1.toml", "b-1.toml", "b-2.toml"}) write(name, "# empty\n");
+  commit(std::string("include = ['a-*.toml', 'b-*.toml']\n") + kOneNode);
+  git("update-index --skip-worktree b-2.toml");
+  for (const char* name : {"a-1.toml", "b-1.toml", "b-2.toml"}) std::filesystem::remove(folder_ / name);
+  expect_refusal({"apply"}, "b-2.toml` is committed");
+}
+
 TEST_F(GitGuards, with_a_git_table_an_unreadable_repository_stops_changes_but_not_inspection) {
   commit(std::string(kOneNode) + "[git]\n");
   std::filesystem::remove(folder_ / ".git/HEAD");

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <set>
 #include <string_view>
@@ -74,23 +75,30 @@ IndexState index_state(const CommitTree::Entry& entry) {
   return is_omitted ? IndexState::unknown : IndexState::checked_out;
 }
 
-/// Whether the work tree has every file that the pattern matches in the commit.
-Result<bool> has_all_matches(CommitTree& tree, const std::string& pattern,
-                             const std::vector<std::string>& on_disk) {
-  const auto committed = tree.match(pattern);
-  if (!committed && committed.error().code() == ErrorCode::denied) return on_disk.empty();
-  if (!committed) return std::unexpected(committed.error());
-  const std::set<std::string_view> present(on_disk.begin(), on_disk.end());
-  bool all = true;
-  for (const auto& [path, entry] : *committed) {
-    if (present.contains(path)) continue;
-    if (const IndexState state = index_state(entry); state != IndexState::deleted)
-      return fail(state == IndexState::checked_out ? ErrorCode::failed : ErrorCode::precondition,
-                  in_backticks(path) + " is committed and matches the include pattern " +
-                      in_backticks(pattern) +
-                      ", but it is missing from the work tree: restore it with `git restore` or `git "
-                      "sparse-checkout add`, or delete it with `git rm` and commit");
-    all = false;
+/// Whether the work tree has every file that the patterns match in the commit. An omitted file is reported in
+/// preference to one that was deleted by hand, because only the former stops a plan.
+Result<bool> has_all_matches(CommitTree& tree,
+                             const std::map<std::string, std::vector<std::string>>& matches) {
+  Result<bool> all = true;
+  for (const auto& [pattern, on_disk] : matches) {
+    const auto committed = tree.match(pattern);
+    if (!committed && committed.error().code() != ErrorCode::denied)
+      return std::unexpected(committed.error());
+    if (!committed) {
+      if (all && !on_disk.empty()) all = false;
+      continue;
+    }
+    const std::set<std::string_view> present(on_disk.begin(), on_disk.end());
+    for (const auto& [path, entry] : *committed) {
+      if (present.contains(path)) continue;
+      const std::string problem =
+          in_backticks(path) + " is committed and matches the include pattern " + in_backticks(pattern) +
+          ", but it is missing from the work tree: restore it with `git restore` or `git "
+          "sparse-checkout add`, or delete it with `git rm` and commit";
+      const IndexState state = index_state(entry);
+      if (state == IndexState::unknown) return fail(ErrorCode::precondition, problem);
+      if (all) all = state == IndexState::deleted ? Result<bool>(false) : fail(ErrorCode::failed, problem);
+    }
   }
   return all;
 }
@@ -136,11 +144,8 @@ Result<std::string> Checkout::revision() const {
     if (!entry && path == main_file && git_ignores(repository.get(), path)) return "";
     clean = clean && entry && has_committed_content(*entry, path, text);
   }
-  for (const auto& [pattern, on_disk] : matches_) {
-    KILN_TRY_ASSIGN(const bool all, has_all_matches(tree, pattern, on_disk));
-    clean = clean && all;
-  }
-  return id_of(head) + (clean ? "" : "-dirty");
+  KILN_TRY_ASSIGN(const bool all, has_all_matches(tree, matches_));
+  return id_of(head) + (clean && all ? "" : "-dirty");
 }
 
 }  // namespace kiln::config
