@@ -96,6 +96,10 @@ SCRIPT
   shows 'no backup of OVN_Northbound on n1*not a database*nothing was changed'
   for node in n1 n2; do on "$node" test -s /var/lib/ovn/ovnnb_db.db; done
   for node in n1 n2; do printf O | on "$node" dd of=/var/lib/ovn/ovnnb_db.db conv=notrunc; done
+  for node in n1 n2; do on "$node" mv /var/lib/ovn/ovnnb_db.db /root/; done # as after an interrupted destroy
+  run -4 kiln destroy "$file" --purge
+  shows 'no OVN_Northbound to back up*the only copies'
+  for node in n1 n2; do on "$node" mv /root/ovnnb_db.db /var/lib/ovn/; done
   run -0 kiln destroy "$file" --name lab
   for node in n1 n2; do on "$node" rm /usr/sbin/ovsdb-tool; done
   shows 'no backup of OVN_Northbound*only OVN_Southbound is backed up, in backups/lab-'

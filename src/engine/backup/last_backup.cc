@@ -137,11 +137,14 @@ Result<HostName> find_newest_file(Database database, const std::vector<HostName>
 std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session,
                                    Observer& observer) {
   if (!plans_action<RemoveKept>(plan)) return std::nullopt;
-  if (planner::ending_databases(plan).empty() &&
-      std::ranges::none_of(desired.nodes, [](const auto& node) { return node.second.stays(); }))
-    observer.tell(
-        "warning: there is no database to back up, and --purge deletes the archived files in /var/lib/ovn; "
-        "unless you have a backup, these are the only copies");
+  const planner::Holders ending = planner::ending_databases(plan);
+  if (ending.size() < 2 &&
+      std::ranges::none_of(desired.nodes, [](const auto& node) { return node.second.stays(); })) {
+    const Database gone = ending.contains(Database::northbound) ? Database::southbound : Database::northbound;
+    observer.tell("warning: there is no " + std::string(ending.empty() ? "database" : schema_name(gone)) +
+                  " to back up, and --purge deletes the archived files in /var/lib/ovn; "
+                  "unless you have a backup, these are the only copies");
+  }
   return check_missing_backups(plan, find_backup_sources(plan, desired, session));
 }
 
