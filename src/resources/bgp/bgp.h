@@ -60,7 +60,7 @@ std::string bgp_configuration(const std::string& cluster, const NodeSpec& node, 
                               const std::string& version);
 
 /// `text` without the line that turns off the helper mode of graceful restart, if kiln last loaded a
-/// configuration without such a line and `graceful-restart` is not set. Adding the line resets the sessions.
+/// configuration without such a line. Adding the line resets the sessions.
 std::string keep_helper_mode(std::string text, const BgpSpec& bgp, const std::string& last_loaded);
 
 /// The other way: what such a text tells of `node.bgp`, whose daemon and interfaces are known.

@@ -58,7 +58,7 @@ TEST(Bgp, graceful_restart_is_read_back_as_off_by_default) {
   }
 }
 
-TEST(Bgp, a_released_configuration_keeps_its_helper_mode_until_the_key_is_set) {
+TEST(Bgp, a_released_configuration_keeps_its_helper_mode_until_graceful_restart_was_on) {
   for (const char* daemon : kBgpDaemons) {
     NodeSpec node = speaker(daemon);
     const std::string text = bgp_configuration("edge", node, 65001, "10.3");
@@ -68,7 +68,9 @@ TEST(Bgp, a_released_configuration_keeps_its_helper_mode_until_the_key_is_set) {
     EXPECT_EQ(keep_helper_mode(text, node.bgp, released), released);
     EXPECT_EQ(keep_helper_mode(text, node.bgp, text), text);
     node.bgp.places.keys["graceful-restart"].line = 1;
-    EXPECT_EQ(keep_helper_mode(text, node.bgp, released), text);
+    EXPECT_EQ(keep_helper_mode(text, node.bgp, released), released) << "that release had the key too";
+    node.bgp.graceful_restart = true;
+    EXPECT_EQ(keep_helper_mode(text, node.bgp, bgp_configuration("edge", node, 65001, "10.3")), text);
   }
 }
 

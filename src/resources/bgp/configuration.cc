@@ -171,8 +171,7 @@ void read_configured(const std::string& line, const std::vector<BgpLink>& links,
 }  // namespace
 
 std::string keep_helper_mode(std::string text, const BgpSpec& bgp, const std::string& last_loaded) {
-  if (bgp.places.has("graceful-restart") || last_loaded.empty() || last_loaded.contains(" graceful"))
-    return text;
+  if (last_loaded.empty() || last_loaded.contains(" graceful")) return text;
   const std::string_view line = bgp.daemon == "frr" ? kFrrNoHelper : kBirdNoHelper;
   if (const std::size_t at = text.find(line); at != std::string::npos) text.erase(at, line.size());
   return text;
