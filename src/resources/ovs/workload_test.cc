@@ -421,6 +421,15 @@ TEST(Workload, sets_its_link_up_after_the_userspace_datapath_has_reopened_it) {
   EXPECT_EQ(unit.text(), released) << "a namespace is not recreated for this";
 }
 
+TEST(Workload, a_released_unit_with_a_route_through_its_own_address_is_kept) {
+  WorkloadUnit unit{.spec = as_wanted().desired.workloads["vm1"], .mac = "02:ac:10:ff:00:0b", .header = ""};
+  unit.spec.gateway = "172.16.255.11";
+  const std::string released = unit.text();
+  unit.spec.gateway.clear();
+  unit.keep_defaults_of(released);
+  EXPECT_EQ(unit.text(), released);
+}
+
 TEST(Workload, a_released_unit_with_jumbo_frames_is_not_restarted) {
   Bench bench = as_wanted();
   bench.desired.workloads["vm1"].mtu = 8000;

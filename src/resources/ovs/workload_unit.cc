@@ -155,6 +155,10 @@ void WorkloadUnit::keep_defaults_of(const std::string& existing) {
     spec.other_gateways.clear();
   }
   WorkloadUnit earlier = *this;
+  // c310742 gave a workload with the address of its router a default route through itself.
+  if (const std::string own = spec.ip.substr(0, spec.ip.find('/'));
+      existing.contains("route add default via " + own + '\n'))
+    earlier.spec.gateway = own;
   earlier.raises_link_last = false;
   if (existing != earlier.text()) earlier.skips_dad = earlier.sets_outer_mtu = false;
   if (existing != text() && existing == earlier.text()) *this = earlier;
