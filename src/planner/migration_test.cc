@@ -2,10 +2,14 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+#include <sstream>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
+#include "base/source_path_for_test.h"
 #include "model/provider.h"
 
 namespace kiln::planner::migration_test {
@@ -51,6 +55,20 @@ TEST(Migration, adds_the_failover_settings_of_bgp_but_no_other_change) {
   const Step current = loading("router bgp 1\n bgp graceful-restart-disable\n");
   EXPECT_EQ(after_migration(loading("router bgp 1\n"), current), current);
   EXPECT_EQ(after_migration(loading("router bgp 2\n"), current), loading("router bgp 2\n"));
+}
+
+TEST(Migration, adds_the_failover_settings_to_the_configurations_that_c310742_wrote) {
+  for (const std::string name : {"bird-2.0.12", "bird-2.17.1", "bird-defaults", "frr-10.3", "frr-defaults"}) {
+    const auto loading = [&](const std::string& directory) {
+      std::ostringstream text;
+      text << std::ifstream(source_directory() + directory + name + ".conf").rdbuf();
+      return step_with({ConfigureBgp{name.substr(0, name.find('-')), text.str(), ""}});
+    };
+    const Step saved = loading("/tests/compat/samples/c310742/bgp/");
+    const Step current = loading("/tests/golden/bgp/");
+    EXPECT_FALSE(std::get<ConfigureBgp>(saved.actions.front()).content.empty()) << name;
+    EXPECT_EQ(after_migration(saved, current), current) << name;
+  }
 }
 
 TEST(Migration, quotes_a_dhcp_option_but_keeps_its_value) {
