@@ -192,8 +192,8 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
   else if (!why.empty())
     why = "the `canary` nodes in [rollout] must be healthy before other chassis change, but " + why;
   if (why.empty()) return {};
-  if (is_single)
-    why += "; to change this chassis anyway, run `kiln apply --node " + risky.begin()->first + '`';
+  why += is_single ? "; to change this chassis anyway, run `kiln apply --node " + risky.begin()->first + '`'
+                   : "; to change one chassis anyway, run `kiln apply --node NAME`";
   std::map<ResourceId, Hindrance> held;
   for (const auto& [host, changes] : risky)
     // A chassis that has lost its southbound connection must not wait for its repair.

@@ -30,6 +30,15 @@ std::string rolled_out_record(const Desired& desired) {
   return !desired.nodes.empty() && !desired.chassis_digest.empty() ? "1 " + desired.chassis_digest : "";
 }
 
+bool completes_rollout(const Plan& plan, const Desired& desired) {
+  const auto is_missing_elsewhere = [&](const Change& change) {
+    return change.verb == Verb::defer && desired.nodes.contains(change.host) &&
+           std::ranges::count(desired.rollout.canary, change.host) == 0;
+  };
+  return plan.left_out == 0 && !plan.goes_on && desired.network_errors.empty() &&
+         std::ranges::none_of(plan.changes, is_missing_elsewhere);
+}
+
 bool restores_applied_values(const Change& change, const Plan& plan, const resources::Context& context) {
   const Desired& desired = context.desired;
   const std::string record = deployment_key(context, kRolledOutKey);

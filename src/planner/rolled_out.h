@@ -13,11 +13,15 @@ struct Context;
 
 namespace kiln::planner {
 
-/// A key of NB_Global: the rolled_out_record() of the last complete run. It is not part of any plan.
+/// A key of NB_Global: the rolled_out_record() of the last run that completed a rollout. It is not part of
+/// any plan.
 inline constexpr const char* kRolledOutKey = "kiln-rolled-out";
 
 /// "1 DIGEST", or "" if the configuration has no nodes.
 std::string rolled_out_record(const Desired& desired);
+
+/// True if the plan brings the settings to every node that is not a canary.
+bool completes_rollout(const Plan& plan, const Desired& desired);
 
 /// True if the deployment's records show that this change of a chassis only restores applied values.
 bool restores_applied_values(const Change& change, const Plan& plan, const resources::Context& context);

@@ -105,7 +105,7 @@ class Witness : public engine::Observer {
 
 class ConvergeTest : public testing::Test {
  protected:
-  ConvergeTest() : lab_(deployment(1)) {
+  explicit ConvergeTest(int nodes = 1) : lab_(deployment(nodes)) {
     lab_.desired.ca.passphrase = {SecretReference::Source::file, "/passphrase"};
     lab_.cluster.oracle().expect_several();
   }
@@ -309,6 +309,33 @@ TEST_F(ConvergeTest, only_a_complete_run_records_its_settings_as_rolled_out) {
   EXPECT_EQ(record_after_run(), "");
   lab_.desired.options.scope = {};
   EXPECT_EQ(record_after_run(), "1 abc");
+}
+
+class ConvergeThreeNodes : public ConvergeTest {
+ protected:
+  ConvergeThreeNodes() : ConvergeTest(3) {}
+};
+
+TEST_F(ConvergeThreeNodes, a_run_that_misses_only_a_canary_records_its_settings_as_rolled_out) {
+  deploy();
+  lab_.desired.checks.clear();
+  lab_.desired.rollout.places.self.line = 1;
+  lab_.desired.chassis_digest = "abc";
+  lab_.cluster.host("n3").reachable = false;
+  const auto record_after_run = [&](const char* canary) {
+    lab_.desired.rollout.canary = {canary};
+    lab_.cluster.edit(Database::northbound,
+                      {ovsdb::Update{"Logical_Switch_Port", {}, {{"addresses", ovsdb::Value("unknown")}}}});
+    engine::Observer nobody;
+    run({.approved = true}, nobody);
+    const Facts facts = lab_.plan().facts;
+    return resources::global_ids(facts)->at("kiln-rolled-out").value_or("");
+  };
+  EXPECT_EQ(record_after_run("n1"), "") << "n3 may not have the settings";
+  lab_.desired.central.inactivity_probe_ms += 1000;
+  EXPECT_EQ(record_after_run("n3"), "") << "the other chassis wait for the canary";
+  lab_.desired.central.inactivity_probe_ms -= 1000;
+  EXPECT_EQ(record_after_run("n3"), "1 abc");
 }
 
 TEST_F(ConvergeTest, a_saved_plan_creates_a_workload_with_or_without_default_addresses) {

@@ -45,7 +45,8 @@ Result<> record_in_northbound(const RunRecord& record, const Plan& plan, const D
       KILN_TRY(keys.swap(resources::kCommitPatchesKey, stored, patches));
   }
   if (const std::string rolled_out = planner::rolled_out_record(desired);
-      record.result == "complete" && !plan.goes_on && !rolled_out.empty() &&
+      (record.result == "complete" || record.result == "partial") &&
+      planner::completes_rollout(plan, desired) && !rolled_out.empty() &&
       rolled_out != now[planner::kRolledOutKey])
     KILN_TRY(keys.swap(planner::kRolledOutKey, now[planner::kRolledOutKey], rolled_out));
   std::vector<std::string> lines{record.text()};
