@@ -51,13 +51,13 @@ function(kiln_layer_sources name) # SOURCE…
   endif()
 endfunction()
 
-# Each test is one of CTest's, and a process: they may not count on each other. With sanitizers, which take long to begin
-# and to end, some share a process.
+# In the dev preset, each test is a process and has its name in CTest. Elsewhere the tests of a layer share four processes,
+# because many take less time than a process needs to start and to create the test CA.
 function(kiln_unit_tests target prefix)
   kiln_compile(${target} test)
   target_link_libraries(${target} PRIVATE kiln_source_path)
   add_dependencies(unit_tests ${target})
-  if(NOT KILN_SANITIZE)
+  if(NOT KILN_UNITY)
     gtest_discover_tests(${target} TEST_PREFIX "${prefix}" DISCOVERY_TIMEOUT 60 PROPERTIES LABELS unit)
     return()
   endif()
