@@ -8,6 +8,9 @@ load common
 
 setup_file() {
   lab_deployed
+  # A chassis that is connected to the lost member moves on after two of these intervals.
+  sed -i 's/^election-timer-ms = .*/&\ninactivity-probe-ms = 10000/' "$file"
+  deployed
 }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
