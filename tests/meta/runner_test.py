@@ -55,6 +55,13 @@ class Runner(ScratchRepository):
         self.expect("6 passed, 0 failed, 0 skipped")
         self.assertEqual(self.order(), ["kernel", "usual", "a_middle", "uncommitted", "z_recent", "rare"])
 
+    def test_other_files_run_beside_a_file_that_needs_a_core_before_a_second_one_does(self):
+        self.write("bin/nproc", "#!/bin/sh\necho 2\n")
+        self.write("tests/lab/often.txt", "first.bats\nsecond.bats\nusual.bats\n")
+        self.suite("first", 'eventually 60 grep -x rare "$root/build/order"', often=True, top="# lab up --kernel")
+        self.suite("second", 'grep -x rare "$root/build/order"', often=True, top="# lab up --kernel")
+        self.expect("4 passed, 0 failed, 0 skipped", KILN_LAB_JOBS="2")
+
     def test_skips_are_listed_with_their_reason(self):
         self.suite("rare", "true", 'skip "no mirror"')
         output = self.expect("2 passed, 0 failed, 1 skipped")
