@@ -155,6 +155,25 @@ class Runner(ScratchRepository):
         self.expect("0 passed, 1 failed, 3 skipped", "./check")
         self.assertFalse((self.root / "build/tools").exists())
 
+    def test_a_build_that_fails_in_the_background_stops_the_default_run(self):
+        self.without_a_lab()
+        self.write("bin/cmake", "#!/bin/sh\necho no compiler\nexit 1\n")
+        output = self.expect("0 passed, 1 failed, 3 skipped", "./check")
+        self.assertIn("no compiler", output)
+        self.assertNotIn("unit and golden tests", output)
+
+    def test_a_failed_part_ends_the_build_in_the_background(self):
+        self.without_a_lab()
+        self.write("bin/cmake", "#!/bin/sh\nexec flock build/building sh -c ': > build/began; exec sleep 600'\n")
+        self.write("tests/meta/spelling.py", "#!/bin/sh\nuntil [ -e build/began ]; do sleep 0.1; done\nexit 1\n")
+        self.expect("0 passed, 1 failed, 3 skipped", "./check")
+        self.assertEqual(self.call("flock", "--wait", "60", "build/building", "true").returncode, 0)
+
+    def test_a_sandbox_run_that_fails_in_the_background_fails_the_default_run(self):
+        self.without_a_lab()
+        self.write("tests/sandbox/run", "#!/bin/sh\nexit 1\n")
+        self.assertIn("sandbox scenarios on one release: FAILED", self.expect("0 passed, 1 failed, 3 skipped", "./check"))
+
     def test_ci_runs_each_lab_file_once(self):
         working_lab = (self.root / "lab/lab").read_text()
         self.without_a_lab()
