@@ -103,6 +103,8 @@ struct DatabaseLogSeen {
   std::set<std::string> members;   ///< addresses of the servers, as the log lists them last
   std::set<std::string> replaced;  ///< ids of the clusters whose files RecreateDatabase has put aside here
   std::map<std::string, std::string> ids = {};  ///< of the members, four hexadecimal digits, by address
+  /// Records that cannot be read. One is the torn end that a crash leaves; more follow a damaged record.
+  std::int64_t unread = 0;
   bool operator==(const DatabaseLogSeen&) const = default;
 };
 using DatabaseSeen = ovsdb::DatabaseStatus;

@@ -98,6 +98,7 @@ Result<DatabaseLogSeen> parse_log(const std::string& text) {
       for (const auto& [address, id] : seen.ids) seen.members.insert(address);
     }
     if (key == "commit_index") seen.committed = integer(value);
+    if (key == "unread") seen.unread = integer(value);
     if (key != "index") continue;
     // An entry that others replaced is followed by theirs, under the same index: what comes last holds.
     seen.index = integer(value);

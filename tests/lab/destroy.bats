@@ -96,7 +96,11 @@ SCRIPT
   shows 'no backup of OVN_Northbound on n1*not a database*nothing was changed'
   for node in n1 n2; do on "$node" test -s /var/lib/ovn/ovnnb_db.db; done
   for node in n1 n2; do printf O | on "$node" dd of=/var/lib/ovn/ovnnb_db.db conv=notrunc; done
-  for node in n1 n2; do on "$node" mv /var/lib/ovn/ovnnb_db.db /root/; done # as after an interrupted destroy
+  for node in n1 n2; do on "$node" cp -p /var/lib/ovn/ovnnb_db.db /root/; done
+  on n1 sed -i '8s/{/[/' /var/lib/ovn/ovnnb_db.db
+  run -1 kiln destroy "$file" --purge --name lab
+  shows 'no backup of OVN_Northbound*damaged on n1, and may have newer rows*nothing was changed'
+  for node in n1 n2; do on "$node" rm /var/lib/ovn/ovnnb_db.db; done # as after an interrupted destroy
   run -4 kiln destroy "$file" --purge
   shows 'no OVN_Northbound to back up*the only copies'
   for node in n1 n2; do on "$node" mv /root/ovnnb_db.db /var/lib/ovn/; done

@@ -49,6 +49,30 @@ Result<HostName> find_survivor(Database database, const std::vector<HostName>& h
   return node;
 }
 
+/// A log seems to end at a damaged record, so it may be newer than it seems. That is harmless if a majority
+/// of the members is intact, because one of those has every committed row.
+Result<> check_damaged_logs(const DatabaseLogLook& look, const std::vector<HostName>& nodes,
+                            const HostName& newest, const Facts& facts) {
+  const auto file_on = [&](const HostName& node) {
+    return facts.seen<DatabaseFileSeen>(node, DatabaseFileLook{look.database});
+  };
+  std::vector<HostName> damaged;
+  std::size_t intact = 0;
+  for (const HostName& node : nodes) {
+    const auto* log = facts.seen<DatabaseLogSeen>(node, look);
+    if (log == nullptr || file_on(node)->cluster_id != file_on(newest)->cluster_id) continue;
+    if (log->unread > 1)
+      damaged.push_back(node);
+    else
+      ++intact;
+  }
+  const auto* log = facts.seen<DatabaseLogSeen>(newest, look);
+  if (damaged.empty() || (log && 2 * intact > log->members.size())) return {};
+  return fail(ErrorCode::failed, "it is damaged on " + join(damaged, ", ") +
+                                     ", and may have newer rows behind the damage (`kiln backup --survivor " +
+                                     newest + "` copies the readable rows)");
+}
+
 struct BackupSources {
   BackupOf of;
   std::vector<std::string> missing;  ///< A message for each database that cannot be copied.
@@ -126,12 +150,14 @@ Result<HostName> find_newest_file(Database database, const std::vector<HostName>
     candidates.push_back(node);
   }
   if (candidates.empty()) return fail(ErrorCode::not_found, "no node has the file");
-  return std::ranges::max(candidates, {}, [&](const HostName& node) {
+  const HostName newest = std::ranges::max(candidates, {}, [&](const HostName& node) {
     const auto* file = facts.seen<DatabaseFileSeen>(node, file_look);
     const auto* log = facts.seen<DatabaseLogSeen>(node, log_look);
     return std::tuple(file->used, !replaced.contains(file->cluster_id), log ? log->term : 0,
                       log ? log->index : 0);
   });
+  KILN_TRY(check_damaged_logs(log_look, candidates, newest, facts));
+  return newest;
 }
 
 std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session,

@@ -83,8 +83,31 @@ TEST(NewestFile, is_the_most_recent_log_of_the_current_cluster) {
   EXPECT_EQ(newest(), "n2");
   holds("n3", "recovered", 1, 4);
   EXPECT_EQ(newest(), "n3");
+  bench.transport.answers[{"n3", DatabaseLogLook{kNorthbound}}] =
+      Seen{DatabaseLogSeen{.members = {"n3"}, .replaced = {}, .unread = 9}};
+  EXPECT_EQ(newest(), "unknown") << "the files of the replaced cluster do not have its rows";
+  holds("n3", "recovered", 1, 4);
   bench.transport.answers[{"n1", DatabaseLogLook{kNorthbound}}] = Unknown{"timed out"};
   EXPECT_EQ(newest(), "unknown");
+}
+
+TEST(NewestFile, is_unknown_if_a_damaged_log_may_hide_committed_rows) {
+  Bench bench;
+  const auto newest = [&](const std::vector<int>& unread) {
+    const std::vector<HostName> nodes{"n1", "n2", "n3"};
+    for (std::size_t at = 0; at < nodes.size(); ++at) {
+      bench.transport.answers[{nodes[at], DatabaseFileLook{Database::northbound}}] = Seen{DatabaseFileSeen{}};
+      bench.transport.answers[{nodes[at], DatabaseLogLook{Database::northbound}}] =
+          Seen{DatabaseLogSeen{.index = 50 - unread[at],
+                               .members = {nodes.begin(), nodes.end()},
+                               .replaced = {},
+                               .unread = unread[at]}};
+    }
+    return find_newest_file(Database::northbound, nodes, bench.seams, bench.limits).value_or("unknown");
+  };
+  EXPECT_EQ(newest({1, 1, 0}), "n3") << "a crash leaves one torn record";
+  EXPECT_EQ(newest({9, 0, 1}), "n2");
+  EXPECT_EQ(newest({9, 9, 0}), "unknown");
 }
 
 }  // namespace

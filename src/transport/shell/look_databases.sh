@@ -85,13 +85,16 @@ tell_rows() {
 #      term: …
 #      index: …
 #      commit_index: …
+#      unread: …                     the number of records from the first damaged one on
 #     replaced=CLUSTER-ID            of files that kiln recover has put aside
 look_at_database_log() {
   f=$1
   [ -e "$f" ] || return 44
   command -v ovsdb-tool >/dev/null || { echo 'ovsdb-tool is missing'; return 1; }
   ovsdb-tool db-is-clustered "$f" 2>/dev/null || return 44
-  ovsdb-tool show-log "$f" | awk '
+  records=$(grep -acE 'OVSDB CLUSTER [0-9]+ [0-9a-f]{40}$' -- "$f") || true
+  ovsdb-tool show-log "$f" | awk -v records="$records" '
+    /^record [0-9]+:/ { records-- }
     /^ prev_(index|term|servers): / { print }
     /^ term: / { term = $0 }
     /^ index: / { of = term; index_ = $0 }
@@ -101,6 +104,7 @@ look_at_database_log() {
       if (servers) print servers
       if (index_) { print of; print index_ }
       if (committed) print committed
+      if (records > 0) print " unread: " records
     }'
   own=$(ovsdb-tool db-cid "$f" 2>/dev/null)
   for old in "${f%/*}"/kiln-recover-*/"${f##*/}"; do
