@@ -1,7 +1,6 @@
 #include "config/without_networks.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <set>
 #include <string>
@@ -41,8 +40,11 @@ const std::vector<std::string>& top_level_keys() {
   return kNames;
 }
 
-bool is_top_level_key(std::string_view name) {
-  return std::ranges::count(top_level_keys(), name) > 0;
+/// The top-level key that has this name or, if it is misspelt, the nearest name. Empty if there is none.
+std::string intended_key(std::string_view name) {
+  if (std::ranges::count(top_level_keys(), name) > 0) return std::string(name);
+  const std::vector<std::string> near = near_names(name, top_level_keys());
+  return near.empty() ? "" : near.front();
 }
 
 /// Removes the first part of a header or a dotted key from the line, and returns it without its quotes.
@@ -53,65 +55,76 @@ std::string_view take_key(std::string_view& line) {
   return key;
 }
 
-/// Whether a header or a dotted key leads into one of the tables. A misspelt name stands for the nearest one.
+/// Whether a header or a dotted key leads into one of the tables.
 bool names_one_of(std::string_view line, const std::set<std::string_view>& tables) {
-  const std::string_view first = take_key(line);
-  if (tables.contains(first)) return true;
-  if (is_top_level_key(first)) return tables.contains(std::string(first) + '.' + std::string(take_key(line)));
-  const std::vector<std::string> meant = near_names(first, top_level_keys());
-  return !meant.empty() && tables.contains(meant.front());
+  const std::string first = intended_key(take_key(line));
+  return tables.contains(first) || tables.contains(first + '.' + std::string(take_key(line)));
 }
 
-/// A line of a nested list also starts with a bracket.
+/// Also true for a header that has lost a bracket, and false for a line of a nested list.
 bool is_header(std::string_view line) {
-  if (!line.starts_with('[')) return false;
-  line = trim(line.substr(std::min(line.find_first_not_of('['), line.size())));
-  if (line.starts_with('"') || line.starts_with('\'')) return is_top_level_key(take_key(line));
-  return !line.empty() && std::isdigit(static_cast<unsigned char>(line.front())) == 0 && line.front() != '{';
+  if (!line.starts_with('[')) {
+    line = trim(line.substr(0, line.find('#')));
+    return line.ends_with(']') && !line.contains('=') &&
+           !intended_key(line.substr(0, line.find_first_of(".]"))).empty();
+  }
+  const std::string_view name = trim(line.substr(std::min(line.find_first_not_of('['), line.size())));
+  if (name.empty()) return false;
+  const bool may_be_value = std::string_view("0123456789{\"'").contains(name.front());
+  return !may_be_value || !intended_key(take_key(line)).empty();
 }
 
-/// True if the line shows that a header is damaged or missing. Nodes and signers must not vanish with the
-/// table before them.
-bool is_of_lost_table(std::string_view line, const std::set<std::string_view>& tables) {
-  if (line.starts_with("allowed-signers") || line.starts_with("gpg-keyring")) return true;
-  const std::string_view first = line.substr(0, line.find_first_of(".]"));
-  return line.ends_with(']') && !line.contains('=') && is_top_level_key(first) && !names_one_of(line, tables);
+/// If the header of [git] is missing, its signers must not vanish with the table before them.
+bool names_signers(std::string_view line) {
+  return line.starts_with("allowed-signers") || line.starts_with("gpg-keyring");
 }
 
-std::string_view take_line(std::string_view& text) {
-  const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
-  text.remove_prefix(line.size());
-  return line;
-}
+/// Follows the markers of merge conflicts. Each side continues the table before the conflict.
+class ConflictTracker {
+ public:
+  /// If the line is a marker, sets whether the lines after it are kept, and returns true.
+  bool read_marker(std::string_view line, bool& keeps) {
+    if (line.starts_with("<<<<<<<")) {
+      is_open_ = true;
+      keeps_before_ = keeps;
+      any_side_keeps_ = false;
+      return true;
+    }
+    const bool ends = line.starts_with(">>>>>>>");
+    if (!is_open_ || !(ends || line.starts_with("=======") || line.starts_with("|||||||"))) return false;
+    any_side_keeps_ = any_side_keeps_ || keeps;
+    keeps = ends ? any_side_keeps_ : keeps_before_;
+    is_open_ = !ends;
+    return true;
+  }
+  bool is_open() const { return is_open_; }
 
-/// The first line that is not empty, a comment or the marker of a merge conflict.
-std::string_view first_statement(std::string_view text) {
-  while (!text.empty())
-    if (const std::string_view line = trim(take_line(text));
-        !line.empty() && !std::string_view("#<|=>").contains(line.front()))
-      return line;
-  return {};
-}
+ private:
+  bool is_open_ = false;
+  bool keeps_before_ = true;
+  bool any_side_keeps_ = false;
+};
 
-/// Replaces each line of these tables.
+/// Replaces each line of these tables, and the markers of conflicts that concern no other table.
 std::string replace_lines(std::string_view text, const std::set<std::string_view>& tables,
                           std::string_view replacement) {
   std::string kept;
-  bool has_header = false;
-  const auto selects_table = [&](std::string_view line) {
-    return is_header(line) ||
-           (!has_header && line.contains('=') && !line.starts_with('=') && !line.starts_with('#'));
-  };
-  for (bool keeps = true; !text.empty();) {
-    const std::string_view line = take_line(text);
+  ConflictTracker conflict;
+  for (bool keeps = true, has_header = false; !text.empty();) {
+    const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
+    text.remove_prefix(line.size());
     const std::string_view content = trim(line);
-    has_header = has_header || is_header(content);
-    if (selects_table(content)) keeps = !names_one_of(content, tables);
-    // A merge conflict belongs to the table that it starts with.
-    if (content.starts_with("<<<<<<<"))
-      if (const std::string_view next = first_statement(text); selects_table(next))
-        keeps = !names_one_of(next, tables);
-    kept += keeps || is_of_lost_table(content, tables) ? line : replacement;
+    if (conflict.read_marker(content, keeps)) {
+      kept += replacement;
+      continue;
+    }
+    const bool is_statement = !content.empty() && !content.starts_with('#');
+    const bool starts_table = is_header(content);
+    has_header = has_header || starts_table;
+    if (starts_table || (!has_header && is_statement && content.contains('=') && !content.starts_with('=')))
+      keeps = !names_one_of(content, tables);
+    if (keeps && is_statement && conflict.is_open()) kept += "<<<<<<< ";  // stays an error
+    kept += keeps || names_signers(content) ? line : replacement;
   }
   return kept;
 }
