@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cstddef>
+#include <initializer_list>
 #include <map>
 #include <string>
 #include <string_view>
@@ -21,16 +23,35 @@ void append_canonical(std::string_view key, const Value& value, std::string& tex
   text += ')';
 }
 
-}  // namespace
-
-std::string chassis_digest(const Value& root) {
+/// The named top-level tables, and [defaults.node].
+std::string canonical_tables(const Value& root, std::initializer_list<const char*> keys) {
   std::string text;
   const auto add = [&](const Value& table, const char* key) {
     if (const Entry* entry = table.find(key)) append_canonical(key, entry->value, text);
   };
-  for (const char* key : {"bgp", "central", "cluster", "nodes", "packages"}) add(root, key);
+  for (const char* key : keys) add(root, key);
   if (const Entry* defaults = root.find("defaults")) add(defaults->value, "node");
-  return pki::sha256(text);
+  return text;
+}
+
+}  // namespace
+
+std::string chassis_digest(const Value& root) {
+  return pki::sha256(canonical_tables(root, {"bgp", "central", "cluster", "nodes", "packages"}));
+}
+
+std::map<std::string, std::string> node_digests(const Value& root) {
+  constexpr std::size_t kDigestLength = 16;
+  std::map<std::string, std::string> digests;
+  const Entry* nodes = root.find("nodes");
+  if (nodes == nullptr) return digests;
+  const std::string shared = canonical_tables(root, {"bgp", "central", "cluster", "packages"});
+  for (const Entry& node : nodes->value.entries) {
+    std::string text = shared;
+    append_canonical(node.key, node.value, text);
+    digests[node.key] = pki::sha256(text).substr(0, kDigestLength);
+  }
+  return digests;
 }
 
 }  // namespace kiln::config

@@ -86,6 +86,7 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
       desired.provider.files = provider_files(desired);
     // What keys stand for is there as rows and bridges.
     desired.chassis_digest = chassis_digest(*document.root);
+    desired.node_digests = node_digests(*document.root);
     desired.files = document.files;
     desired.includes = document.includes;
     std::erase_if(desired.nodes, [&](const auto& named) {

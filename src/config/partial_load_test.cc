@@ -39,6 +39,7 @@ TEST(LoadDespiteNetworks, keeps_the_hosts_whatever_is_wrong_with_the_networks) {
         "[address-sets.a]\naddresses = [\n  ['10.0.0.1'],\n  [1]\n]",
         "['switches'.a]\nx = ",
         "[switch.a]",
+        "switches.a]\nmtu = 1400",
         "[switches.a]\nswitches.b]",
         "<<<<<<< ours\n\n# web\n[switches.a]\n=======\n>>>>>>> theirs",
         "<<<<<<< ours\n=======\n[switches.b]\n>>>>>>> theirs",
@@ -64,6 +65,9 @@ TEST(LoadDespiteNetworks, refuses_other_errors_and_tables_that_lost_their_header
   for (const char* mistake : {"[nodes.n2]\naddress = 1", "[switches.a]\nnodes.n2]\naddress = '192.0.2.12'",
                               "[switches.a]\nallowed-signers = 'signers'", "[switches.a]\n[node.n2]",
                               "[switches.a]\n['nodes'.n2]\naddress = 1", "[switches.a]\n[unheard-of]",
+                              "[switches.a]\n['node'.'n2']", "[switches.a]\nnode.n2]",
+                              "[switches.a]\n[1nodes.n2]", "[switches.a]\nnodes.n2] # second",
+                              "[ssh]\n<<<<<<< ours\n[switches.a]\n=======\nport = 2222\n>>>>>>> theirs",
                               "[switches.a]\n<<<<<<< ours\n[nodes.n2]\n=======\n>>>>>>> theirs"}) {
     const Loaded loaded = load_with_hosts(mistake);
     EXPECT_FALSE(loaded.desired) << mistake;
@@ -81,6 +85,17 @@ TEST(ChassisDigest, follows_only_the_settings_of_hosts) {
             digest(""));
   EXPECT_NE(digest("central.inactivity-probe-ms = 10000"), digest("central.inactivity-probe-ms = 20000"));
   EXPECT_NE(digest("defaults.node.datapath = 'netdev'"), digest("defaults.node.datapath = 'system'"));
+}
+
+TEST(NodeDigests, follow_the_shared_tables_but_not_other_nodes) {
+  const auto digests = [](const char* tables) {
+    return load_with_hosts(tables).desired.value_or(Desired{}).node_digests;
+  };
+  const TextMap with_more = digests("[nodes.'m[1-2]']\naddress = '192.0.2.{n+20}'");
+  EXPECT_TRUE(with_more.contains("m1") && with_more.contains("m2"));
+  EXPECT_EQ(with_more.at("n1"), digests("").at("n1"));
+  EXPECT_NE(digests("central.inactivity-probe-ms = 10000").at("n1"), with_more.at("n1"));
+  EXPECT_NE(digests("[nodes.m1]\naddress = '192.0.2.21'\nzone = 'a'").at("m1"), with_more.at("m1"));
 }
 
 }  // namespace

@@ -424,6 +424,7 @@ struct Desired {
   TextMap digests;  ///< SHA-256 of `files`, by path
   /// SHA-256 of the tables that configure chassis. Comments, order and logical networks do not affect it.
   std::string chassis_digest;
+  TextMap node_digests;  ///< The same for each node, without the tables of other nodes.
   /// If there are any, the logical networks, workloads and checks were not loaded. They are then unknown, not
   /// absent, and no plan changes them.
   std::vector<Diag> network_errors;

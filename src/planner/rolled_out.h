@@ -17,10 +17,10 @@ namespace kiln::planner {
 /// any plan.
 inline constexpr const char* kRolledOutKey = "kiln-rolled-out";
 
-/// "1 DIGEST", or "" if the configuration has no nodes.
+/// "2 DIGEST NODE=DIGEST…", or "" if the configuration has no nodes.
 std::string rolled_out_record(const Desired& desired);
 
-/// True if the plan brings the settings to every node that is not a canary.
+/// True if the plan brings the settings to every node, except to unreachable canaries.
 bool completes_rollout(const Plan& plan, const Desired& desired);
 
 /// True if the deployment's records show that this change of a chassis only restores applied values.

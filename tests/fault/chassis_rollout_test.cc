@@ -9,6 +9,7 @@
 #include "fault/story.h"
 #include "model/run_record.h"
 #include "planner/planner.h"
+#include "planner/rolled_out.h"
 #include "resources/daemon_status.h"
 
 // Risky changes to several chassis, with and without [rollout].
@@ -254,6 +255,25 @@ TEST_F(RepairWithoutCanary, RestoresSettingsThatWereRolledOut) {
   EXPECT_THAT(repaired(), ElementsAre("n1", "n2"));
   EXPECT_THAT(turns(lab_.plan().plan), ElementsAre("n2 after n1"));
   EXPECT_THAT(steps_with(lab_.apply(), StepStatus::done), Contains(HasSubstr("chassis/n2")));
+}
+
+TEST_F(RepairWithoutCanary, RestoresANodeWhileAnotherHasNewSettings) {
+  drift("ovn-encap-type", "vxlan");
+  lab_.desired.node_digests = {{"n1", "aaaa"}, {"n2", "bbbb"}, {"n3", "cccc"}};
+  record("kiln-rolled-out", planner::rolled_out_record(lab_.desired));
+  lab_.desired.chassis_digest = "edited";
+  lab_.desired.node_digests["n1"] = "dddd";
+  EXPECT_THAT(repaired(), ElementsAre("n2"));
+  drift("ovn-remote", "ssl:192.0.2.11:6642");
+  EXPECT_THAT(repaired(), IsEmpty()) << "the edit may have changed the addresses of the databases";
+}
+
+TEST_F(RepairWithoutCanary, DoesNotCountCanariesThatMaxUnavailableHoldsAsRolledOut) {
+  lab_.desired.rollout.canary = {"n1", "n2", "n3"};
+  EXPECT_TRUE(planner::completes_rollout(lab_.plan().plan, lab_.desired));
+  lab_.desired.rollout.max_unavailable = 1;
+  lab_.desired.central.inactivity_probe_ms = 180000;
+  EXPECT_FALSE(planner::completes_rollout(lab_.plan().plan, lab_.desired));
 }
 
 TEST_F(RepairWithoutCanary, ReconnectsChassisWithoutAnyRecord) {

@@ -308,7 +308,7 @@ TEST_F(ConvergeTest, only_a_complete_run_records_its_settings_as_rolled_out) {
   lab_.desired.options.scope.but = {"chassis/n1"};
   EXPECT_EQ(record_after_run(), "");
   lab_.desired.options.scope = {};
-  EXPECT_EQ(record_after_run(), "1 abc");
+  EXPECT_EQ(record_after_run(), "2 abc");
 }
 
 class ConvergeThreeNodes : public ConvergeTest {
@@ -335,7 +335,7 @@ TEST_F(ConvergeThreeNodes, a_run_that_misses_only_a_canary_records_its_settings_
   lab_.desired.central.inactivity_probe_ms += 1000;
   EXPECT_EQ(record_after_run("n3"), "") << "the other chassis wait for the canary";
   lab_.desired.central.inactivity_probe_ms -= 1000;
-  EXPECT_EQ(record_after_run("n3"), "1 abc");
+  EXPECT_EQ(record_after_run("n3"), "2 abc");
 }
 
 TEST_F(ConvergeTest, a_saved_plan_creates_a_workload_with_or_without_default_addresses) {
