@@ -69,7 +69,10 @@ def file_including(names: list[str]) -> str:
 
 
 def versions() -> str:
-    return output_of(TIDY, "--version").partition("Host CPU")[0] + output_of("dpkg-query", "--show", "clang-19", "*-dev")
+    """dpkg also lists packages that others merely mention, so any installation would change its whole answer."""
+    packages = output_of("dpkg-query", "--show", "--showformat=${Package} ${Version}\n", "clang-19", "*-dev").splitlines()
+    installed = [package for package in packages if not package.endswith(" ")]
+    return "\n".join([output_of(TIDY, "--version").partition("Host CPU")[0], *installed])
 
 
 def language_of(file: str) -> list[str]:

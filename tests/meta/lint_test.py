@@ -109,6 +109,23 @@ class Lint(ScratchRepository):
         for file, status in [("good", 0), ("bad", 1), ("misspelt", 64)]:
             self.assertEqual(self.call(".ci/lint.py", "shellcheck", file).returncode, status, file)
 
+    def test_only_installed_libraries_affect_the_cache_of_clang_tidy(self):
+        def install(packages):
+            self.write("build/dpkg/status", "".join(
+                f"Package: {name}\nStatus: install ok installed\nArchitecture: all\nMaintainer: x\nDescription: x\n{fields}\n\n"
+                for name, fields in {"clang-19": "Version: 1", **packages}.items()))
+
+        self.need("clang-tidy-22")
+        self.write("bin/dpkg-query", '#!/bin/sh\nexec /usr/bin/dpkg-query --admindir=build/dpkg "$@"\n')
+        self.write("CMakeLists.txt", PROJECT)
+        self.write("CMakePresets.json", '{"version": 6, "configurePresets": [{"name": "dev", "generator": "Ninja"}]}')
+        self.write("src/a_test.cc", "int* none() { return nullptr; }\n")
+        for packages, cached in [({"a-dev": "Version: 1"}, 0),
+                                 ({"a-dev": "Version: 1", "browser": "Version: 1\nSuggests: b-dev"}, 2),
+                                 ({"a-dev": "Version: 2"}, 0)]:
+            install(packages)
+            self.assertIn(f"2 jobs, {cached} cached", self.call(".ci/lint.py", "clang-tidy").stdout)
+
     def test_clang_tidy(self):
         self.need("clang-tidy-22")
         self.write("CMakeLists.txt", PROJECT)
