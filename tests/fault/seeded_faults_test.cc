@@ -43,7 +43,8 @@ TEST_P(SeededFaults, EverySeedConverges) {
   EXPECT_THAT(wrong, IsEmpty());
 }
 
-INSTANTIATE_TEST_SUITE_P(Shards, SeededFaults, ::testing::Range<std::uint64_t>(0, 20));
+INSTANTIATE_TEST_SUITE_P(Shards, SeededFaults, ::testing::Range<std::uint64_t>(0, 4));
+INSTANTIATE_TEST_SUITE_P(Extended, SeededFaults, ::testing::Range<std::uint64_t>(4, 20));
 
 TEST(OneFault, AHostThatIsGoneInTheMiddleOfARun) {
   for (std::size_t at = 5; at < 135; at += 10) {

@@ -124,7 +124,7 @@ class Runner(ScratchRepository):
                             {"name": "asan", "configurePreset": "release"}]}""")
         self.write("build/release/CTestTestfile.cmake", "".join(
             f'add_test({label} sh -c "echo {label} >> ../tools")\nset_tests_properties({label} PROPERTIES LABELS {label})\n'
-            for label in ("meta", "fault", "unit", "lint")))
+            for label in ("meta", "fault", "unit", "lint", "extended")))
 
     def test_without_a_lab_everything_else_runs_and_the_lab_is_listed(self):
         self.without_a_lab()
@@ -133,7 +133,7 @@ class Runner(ScratchRepository):
         self.assertEqual(result.stdout.splitlines()[-1], "3 passed, 0 failed, 5 skipped")
         self.assertRegex(result.stdout, r"== skipped: the lab needs root\n(.*\n){3}.*rare.bats.*\n.*usual.bats")
         tools = set((self.root / "build/tools").read_text().split())
-        self.assertLessEqual({"meta", "fault", "unit", ".ci/lint.py", "packaging/deb"}, tools)
+        self.assertLessEqual({"meta", "fault", "extended", "unit", ".ci/lint.py", "packaging/deb"}, tools)
         self.assertNotIn("lab/lab", tools)
 
     def test_without_a_lab_ci_fails(self):
