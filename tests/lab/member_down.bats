@@ -68,7 +68,8 @@ whole() { on n3 sh -c 'systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb &&
   shows "has had no reply from this member for"
   shows "disk/n3 on n3: only 0 MiB are free in /var/lib/ovn"
   on n3 rm /var/lib/ovn/filler
-  # The server may need a moment to write behind the gap that its failed writes left.
+  # The file is damaged only once the server writes behind the gap that its failed writes left.
+  on "$leader" ovn-nbctl set NB_Global . external_ids:somebody=after
   is_damaged() { kiln doctor "$file" > doctor.log 2>&1 || true; grep -q check-cluster doctor.log; }
   eventually 30 is_damaged
   run ! kiln doctor "$file"
