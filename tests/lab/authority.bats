@@ -95,7 +95,8 @@ logged() { grep -qE "$1" "$2"; }
   assert_converged
 }
 
-served() { { openssl s_client -connect "$(address "$1"):$2" < /dev/null 2> /dev/null || true; } | openssl x509 -noout -serial | tr 'A-F' 'a-f'; }
+# openssl pads a serial number to whole octets. kiln prints it without leading zeros.
+served() { { openssl s_client -connect "$(address "$1"):$2" < /dev/null 2> /dev/null || true; } | openssl x509 -noout -serial | tr 'A-F' 'a-f' | sed 's/=0*/=/'; }
 fingerprints() { for node in n1 n2 n3; do on "$node" sh -c 'sha256sum $(find /etc/kiln/pki -type l | sort | sed s,$,/cert.pem,)'; done; }
 
 @test "certificates are listed with what is served, and those that are named are issued anew, and nothing else" {
