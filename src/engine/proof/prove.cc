@@ -40,11 +40,17 @@ std::string text_of(const Change& change) {
   return where + (attributes.empty() ? std::string(to_string(change.verb)) : join(attributes, "; "));
 }
 
+bool has_member_apart(const Plan& plan) {
+  return std::ranges::any_of(plan.troubles, [](const Trouble& trouble) {
+    return trouble.resource.kind == kDatabaseKind && trouble.passing == Passing::soon;
+  });
+}
+
 /// A fresh observation: what it differs in, and what does not work, is what remains. Daemons that were just
 /// started may still be about to.
 Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, Waiter& waiter,
                    Report& report) {
-  const Duration start = seams.clock.monotonic();
+  RecoveryTimer timer(seams.clock.monotonic());
   for (;;) {
     Result<Planned> planned = plan(desired, seams, limits);
     if (!planned) {
@@ -63,7 +69,8 @@ Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, 
     const bool may_work_soon =
         planned->plan.empty() && report.remaining.size() == planned->plan.troubles.size();
     if (report.remaining.empty() || !may_work_soon ||
-        seams.clock.monotonic() - start >= patience(planned->plan, desired, report.steps))
+        timer.elapsed(planned->plan, seams.clock.monotonic()) >=
+            patience(planned->plan, desired, report.steps))
       return std::move(*planned);
     waiter.sleep(kLookAgainAfter);
   }
@@ -127,22 +134,27 @@ Duration patience(const Plan& plan, const Desired& desired, const std::vector<St
          Duration{electing ? std::int64_t{kElections} * desired.central.election_timer_ms : 0};
 }
 
+Duration RecoveryTimer::elapsed(const Plan& plan, Duration now) {
+  if (has_member_apart(plan)) {
+    saw_member_apart_ = true;
+  } else if (saw_member_apart_ && !restarted_) {
+    start_ = now;
+    restarted_ = true;
+  }
+  return now - start_;
+}
+
 void await_renewed_members(const Planned& done, Seams& seams, const Limits& limits,
                            const std::function<bool()>& interrupted) {
-  const auto is_apart = [](const Plan& of) {
-    return std::ranges::any_of(of.troubles, [](const Trouble& trouble) {
-      return trouble.resource.kind == kDatabaseKind && trouble.passing == Passing::soon;
-    });
-  };
   const auto renews = [](const Change& change) {
     return change.verb == Verb::update && change.touches(kRenewal);
   };
-  if (!is_apart(done.plan) || std::ranges::none_of(done.plan.changes, renews)) return;
+  if (!has_member_apart(done.plan) || std::ranges::none_of(done.plan.changes, renews)) return;
   ThreadWaiter waiter;
   for (Duration waited{0}; waited < kWorksAfterSteps && !interrupted(); waited += kLookAgainAfter) {
     waiter.sleep(kLookAgainAfter);
     const Result<Planned> now = plan(done.desired, seams, limits);
-    if (!now || !is_apart(now->plan)) return;
+    if (!now || !has_member_apart(now->plan)) return;
   }
 }
 

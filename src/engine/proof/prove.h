@@ -24,6 +24,22 @@ void set_put_off(const Planned& planned, Report& report);
 /// ends it. Once there is a leader again members and ovn-northd find it.
 Duration patience(const Plan& plan, const Desired& desired, const std::vector<StepReport>& steps);
 
+/// Measures the wait that patience() limits. Clients can reconnect only after the database members have a
+/// leader again, so the timer restarts then. It restarts once, so that a flapping cluster cannot hold the
+/// run.
+class RecoveryTimer {
+ public:
+  explicit RecoveryTimer(Duration start) : start_(start) {}
+
+  /// Call this with each new plan.
+  Duration elapsed(const Plan& plan, Duration now);
+
+ private:
+  Duration start_;
+  bool saw_member_apart_ = false;
+  bool restarted_ = false;
+};
+
 /// After `done` was carried out. If it has renewed certificates while databases did not work, which may be
 /// why: until they do, for a minute at most.
 void await_renewed_members(const Planned& done, Seams& seams, const Limits& limits,

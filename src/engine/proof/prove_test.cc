@@ -69,6 +69,36 @@ TEST(Prove, waits_for_what_may_pass_and_for_nothing_else) {
   EXPECT_EQ(waits(Passing::soon, chassis, step_on("n2")), 60000);
 }
 
+std::int64_t seconds_waited(RecoveryTimer& timer, const char* unhealthy_kind, int now_s) {
+  Plan plan;
+  plan.troubles = {{{unhealthy_kind, "n1"}, "n1", "it is unhealthy", "wait", Passing::soon}};
+  return timer.elapsed(plan, std::chrono::seconds(now_s)) / std::chrono::seconds(1);
+}
+
+TEST(RecoveryTimer, gives_clients_their_whole_wait_after_an_election) {
+  for (const char* client : {"northd", "chassis"}) {
+    RecoveryTimer timer(std::chrono::seconds(100));
+    EXPECT_EQ(seconds_waited(timer, "database", 101), 1);
+    EXPECT_EQ(seconds_waited(timer, "database", 116), 16);
+    EXPECT_EQ(seconds_waited(timer, client, 120), 0) << client;
+    EXPECT_EQ(seconds_waited(timer, client, 133), 13) << client;
+  }
+}
+
+TEST(RecoveryTimer, keeps_running_without_an_election) {
+  RecoveryTimer timer(Duration{0});
+  EXPECT_EQ(seconds_waited(timer, "chassis", 5), 5);
+  EXPECT_EQ(seconds_waited(timer, "northd", 20), 20);
+}
+
+TEST(RecoveryTimer, restarts_only_once_for_a_flapping_cluster) {
+  RecoveryTimer timer(Duration{0});
+  EXPECT_EQ(seconds_waited(timer, "database", 2), 2);
+  EXPECT_EQ(seconds_waited(timer, "northd", 10), 0);
+  EXPECT_EQ(seconds_waited(timer, "database", 15), 5);
+  EXPECT_EQ(seconds_waited(timer, "northd", 30), 20);
+}
+
 RunInput with_checks() {
   RunInput desired = centrals(2);
   desired.workloads["vm1"] = {
