@@ -18,6 +18,8 @@ from xml.etree import ElementTree
 
 OFTEN = Path(__file__).resolve().parents[1] / "tests/lab/often.txt"
 TAP_RESULT = re.compile(r"^(not )?ok (\d+) (.*?)(?: in \d+ms)?(?: (# skip) ?(.*))?$", re.M)
+# What bats prints below a failed scenario: the place and the command.
+TAP_FAILURE = re.compile(r"^not ok (\d+) .*\n(?:#.*\n)*?#.*in test file \S+, (line \d+)\)\n#\s+(.*)", re.M)
 # What GoogleTest prints for GTEST_SKIP, and what scripts print for a check that they leave out.
 SKIP_NOTE = re.compile(r"^(?:(\S+:\d+): Skipped\n|NOT CHECKED: )(.*)", re.M)
 
@@ -54,11 +56,12 @@ def reported(directory: Path, file: str) -> Iterator[Record]:
         names = [f"selected scenario {number}" for number in range(1, int(plan[1]) + 1)]
     missing = dict(enumerate(names, 1))
     failed = False
+    causes = {number: f"{line}: {command}" for number, line, command in TAP_FAILURE.findall(tap)}
     for not_ok, number, name, skip, reason in TAP_RESULT.findall(tap):
         missing.pop(int(number), None)
         if not_ok:
             failed = True
-            yield Record("failed", "scenario", file, name)
+            yield Record("failed", "scenario", file, name, causes.get(number, ""))
         else:
             yield Record("skipped" if skip else "passed", "scenario", file, name, reason)
     for name in missing.values():

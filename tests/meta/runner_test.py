@@ -67,6 +67,13 @@ class Runner(ScratchRepository):
         output = self.expect("2 passed, 0 failed, 1 skipped")
         self.assertIn("== skipped: no mirror\n  tests/lab/rare.bats: scenario 2\n", output)
 
+    def test_failures_are_listed_with_their_line_and_command(self):
+        self.suite("rare", "[ 1 = 2 ]", "true", "helper 3", "run -0 false", top="helper() { false; }")
+        failed = self.expect("2 passed, 3 failed, 0 skipped").split("== failed")[-1]
+        self.assertIn("scenario 1: line 7: `[ 1 = 2 ]' failed\n", failed)
+        self.assertIn("scenario 3: line 13: `helper 3' failed\n", failed)
+        self.assertIn("scenario 4: line 16: `run -0 false' failed, expected exit code 0, got 1\n", failed)
+
     def test_often_files_have_their_own_time_limit(self):
         output = self.expect("1 passed, 0 failed, 1 skipped", KILN_LAB_UNTIL=PAST, KILN_LAB_OFTEN_UNTIL=FUTURE)
         self.assertIn("== skipped: no time was left\n  tests/lab/rare.bats", output)
