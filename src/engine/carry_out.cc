@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "engine/history/record.h"
-#include "engine/safety/recheck.h"
 
 namespace kiln::engine {
 namespace {
@@ -39,12 +38,9 @@ Report carry_out(const Plan& plan, const RunInput& desired, const std::string& c
                  Session& session, Observer& observer, Report rounds) {
   Report report = joined(std::move(rounds), run_steps(plan, desired, command, session, observer));
   // What is not complete needs no proof, and waiting for its checks would only take time.
-  if (all_done(report.steps) && !report.interrupted) {
+  if (all_done(report.steps) && !report.interrupted && !proof.later) {
     Seams under_lease = session.under_lease();
-    if (proof == Proof::whole_file)
-      prove(desired, under_lease, session.limits(), report);
-    else if (proof == Proof::this_plan)
-      prove_plan(plan, desired, session.seams(), session.limits(), report);
+    prove(desired, under_lease, session.limits(), report, proof.saved);
   }
   // A step that only waited when it happened does not say so.
   if (HeldLease* const lease = session.lease()) {

@@ -8,9 +8,11 @@
 
 namespace kiln::engine {
 
-/// Whether the steps are proven by the whole file, or only for what the plan is about, or by a round that
-/// follows.
-enum class Proof { whole_file, this_plan, later };
+/// How the steps of a round are verified.
+struct Proof {
+  bool later = false;           ///< by the round that follows
+  const Plan* saved = nullptr;  ///< for prove()
+};
 
 /// The steps alone, with a journal, which says that `command` was run.
 Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,

@@ -21,7 +21,8 @@ namespace {
 
 /// No step: the observation that says so is the proof of the `rounds` before. Where nothing was put off only
 /// the checks are left.
-Report only_checks(const Planned& planned, const RunInput& desired, Session& session, Report rounds) {
+Report only_checks(const Planned& planned, const RunInput& desired, Session& session, Report rounds,
+                   const Plan* saved) {
   const Plan& plan = planned.plan;
   const Clock& clock = session.seams().clock;
   Report report = std::move(rounds);
@@ -29,9 +30,9 @@ Report only_checks(const Planned& planned, const RunInput& desired, Session& ses
   const Duration started = clock.monotonic();
   set_put_off(planned, report);
   // It may be about to work: that takes another look.
-  if (report.wrote_northbound || (plan.empty() && !plan.troubles.empty())) {
+  if (report.wrote_northbound || (plan.deferred() == 0 && !plan.troubles.empty())) {
     Seams under_lease = session.under_lease();
-    prove(desired, under_lease, session.limits(), report);
+    prove(desired, under_lease, session.limits(), report, saved);
   } else if (report.remaining.empty()) {
     report.checks = verify(desired, session.seams(), session.limits());
   }
@@ -83,8 +84,14 @@ Ending ending_of_round(const Plan& plan, const Report& report) {
   return all_went && waits_for_members(plan) ? Ending::waits : Ending::partly;
 }
 
-}  // namespace
+/// Whether a plan that has been shown may begin.
+struct Consent {
+  std::optional<Refusal> refusal = {};
+  bool asked = false;  ///< which took as long as it took
+};
 
+/// Everything that must hold before the first change of any plan, in order: the safety checks, the approval,
+/// the backup of databases that the plan ends, and the lock.
 Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& facts, const Policy& policy,
                         Session& session, Observer& observer) {
   Consent consent;
@@ -118,13 +125,37 @@ Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& 
   return consent;
 }
 
-std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& session, Observer& observer) {
-  const auto look = [&] { return plan(desired, session.seams(), session.limits()); };
+/// The steps of a saved plan that are still to be done. Sets `stale` if the plan no longer fits.
+Plan pending_part(const SavedPlan& saved, const RunInput& desired, Session& session, Observer& observer,
+                  std::vector<planner::Stale>& stale) {
+  Plan plan =
+      saved.of_other_version ? migrated(saved.plan, desired, session.seams(), session.limits()) : saved.plan;
+  if (saved.of_other_version && plan.steps != saved.plan.steps)
+    observer.tell("another version of kiln saved this plan; its steps were updated for this version");
+  planner::Recheck now = recheck(plan, desired, session.seams(), session.limits());
+  stale = std::move(now.stale);
+  if (!stale.empty()) return {};
+  plan.troubles.clear();
+  return planner::without(std::move(plan), now.satisfied);
+}
+
+}  // namespace
+
+std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& session, Observer& observer,
+                                         const SavedPlan* saved) {
+  std::vector<planner::Stale> stale = saved ? planner::edited(saved->plan) : std::vector<planner::Stale>();
+  if (!stale.empty()) return std::unexpected(Refusal{.ending = Ending::stale, .stale = std::move(stale)});
+  PlanSource source;
+  if (saved)
+    source = [&](const RunInput& now) { return pending_part(*saved, now, session, observer, stale); };
+  const auto look = [&] { return plan(desired, session.seams(), session.limits(), source); };
   Result<Planned> planned = look();
-  if (planned && session.ask_for_ways(planned->desired, observer)) planned = look();
+  if (planned && !saved && session.ask_for_ways(planned->desired, observer)) planned = look();
   if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
+  if (!stale.empty()) return std::unexpected(Refusal{.ending = Ending::stale, .stale = std::move(stale)});
+  if (saved) planned->plan.later = {};
   planned->plan.revision = desired.revision;
-  planned->plan.digests = desired.digests;
+  if (!saved) planned->plan.digests = desired.digests;
   observer.confirmed(planned->confirmed);
   observer.found(planned->diags);
   if (planned->diags.has_errors()) {
@@ -149,11 +180,13 @@ Ending ending_of(const Report& report) {
   return complete && all_done(report.checks) ? Ending::done : Ending::failed;
 }
 
-Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer) {
+Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer,
+                   const SavedPlan* saved) {
+  const Plan* const limit = saved ? &saved->plan : nullptr;
   Converged run;
   std::set<ResourceId> shown;  // what the rounds before this one have put off
   for (int round = 1;; ++round) {
-    auto planned = plan_for(desired, session, observer);
+    auto planned = plan_for(desired, session, observer, saved);
     const auto stop = [&](Refusal why) {
       run.ending = run.report ? Ending::partly : why.ending;  // what the rounds before this one did stays
       run.refusal = std::move(why);
@@ -192,15 +225,15 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
                    .state = "no step of this plan was started",
                    .stopped = true});
     // From here hosts are changed, by the steps of this plan and nothing else.
-    const bool leads =
-        round < planner::kMostRounds && planner::has_next_round(plan, planned->desired, planned->facts);
+    const bool leads = !saved && round < planner::kMostRounds &&
+                       planner::has_next_round(plan, planned->desired, planned->facts);
     // The verification updates the rows that were read, and must copy them if these facts still share them.
     if (!leads && !plan.steps.empty()) planned->facts = {};
     Report before = std::move(run.report).value_or(Report{});
-    run.report = plan.steps.empty() ? only_checks(*planned, desired, session, std::move(before))
-                                    : carry_out(left, planned->desired, policy.command,
-                                                leads ? Proof::later : Proof::whole_file, session, observer,
-                                                std::move(before));
+    run.report = plan.steps.empty()
+                     ? only_checks(*planned, desired, session, std::move(before), limit)
+                     : carry_out(left, planned->desired, policy.command, {.later = leads, .saved = limit},
+                                 session, observer, std::move(before));
     if (leads && all_done(run.report->steps) && !run.report->interrupted) {
       shown.clear();
       for (const Change& change : plan.changes)

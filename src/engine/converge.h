@@ -19,26 +19,22 @@ struct Converged {
   Plan plan = {};                       ///< of the last round: what it has put off
 };
 
+/// A plan that `kiln plan -o` wrote.
+struct SavedPlan {
+  Plan plan;
+  bool of_other_version = false;  ///< another version of kiln wrote it
+};
+
 /// Plan, show, ask, carry out and prove, again where what was put off may be known by then. Where somebody
 /// was asked, or another run was at work, what the plan rests on is looked at again before anything is done:
-/// Ending::stale if it changed.
-Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer);
+/// Ending::stale if it changed. With `saved`, its pending steps take the place of a new plan, in one round.
+Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer,
+                   const SavedPlan* saved = nullptr);
 
 /// The first half of a round: looks at the hosts and plans, and has the observer told what was found. The
 /// plan may be shown and carried out.
-std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& session, Observer& observer);
-
-/// Whether a plan that has been shown may begin.
-struct Consent {
-  std::optional<Refusal> refusal = {};
-  bool asked = false;  ///< which took as long as it took
-};
-
-/// Everything that must hold before the first change of any plan, in order: the safety checks, the approval,
-/// the backup of databases that the plan ends, and the lock. `facts` are needed only with
-/// Policy::in_pipeline.
-Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& facts, const Policy& policy,
-                        Session& session, Observer& observer);
+std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& session, Observer& observer,
+                                         const SavedPlan* saved = nullptr);
 
 /// How a run ended that has this report, and put nothing off.
 Ending ending_of(const Report& report);

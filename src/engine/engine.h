@@ -54,7 +54,10 @@ struct Planned {
   /// The places of names that validation warned about, and that exist in the deployment.
   std::vector<Span> confirmed = {};
 };
-Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits);
+/// Supplies the plan in place of the planner.
+using PlanSource = std::function<Plan(const RunInput& desired)>;
+Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits,
+                     const PlanSource& source = {});
 
 /// Carries out a plan: starts every step whose needs are done (one at a time in a pool), waits for one,
 /// again. A failed step stops what needs it and nothing else. `interrupted` set: what runs is finished,
@@ -65,8 +68,9 @@ Report execute(const Plan& plan, const Desired& desired, Seams& seams, const Lim
 
 /// After the steps: a fresh observation must differ in nothing (Report::remaining), OVN takes up what was
 /// written (Report::wrote_northbound), then every [[checks]] entry is proven within its deadline
-/// (Report::checks).
-void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report);
+/// (Report::checks). A difference that `saved` was not meant to remove does not remain; health always counts.
+void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report,
+           const Plan* saved = nullptr);
 
 /// Only the checks: `kiln verify`.
 std::vector<StepReport> verify(const RunInput& desired, Seams& seams, const Limits& limits);

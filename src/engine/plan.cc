@@ -40,7 +40,7 @@ std::launch launch_of_checks(const Desired& desired) {
 
 }  // namespace
 
-Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits) {
+Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits, const PlanSource& source) {
   Planned planned;
   std::tie(planned.desired, planned.facts) = with_all_nodes(desired, seams, [&](const RunInput& nodes) {
     return observe(nodes, plan_probes(nodes), seams, limits);
@@ -64,7 +64,8 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
     return find();
   });
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
-  KILN_TRY_ASSIGN(planned.plan, planner::make_plan(planned.desired, planned.facts, seams.random));
+  KILN_TRY_ASSIGN(planned.plan, source ? source(planned.desired)
+                                       : planner::make_plan(planned.desired, planned.facts, seams.random));
   planner::Findings findings = checks.get();
   if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts, std::move(findings));

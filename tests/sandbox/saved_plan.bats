@@ -33,6 +33,28 @@ address_of() { ovn-nbctl lsp-get-addresses "ls1-$1" | cut -d' ' -f2; }
   assert_converged
 }
 
+@test "a saved plan runs the health checks, and ends as a direct apply does" {
+  printf '%s\n' '[routers.edge]' 'options = { chassis = "nowhere" }' '[routers.edge.ports.in]' 'switch = "ls1"' 'networks = ["172.16.255.1/24"]' \
+    '[southbound]' "remote = \"$OVN_SB_DB\"" >> "$file"
+  kiln plan -o gateway.plan
+  run -7 kiln apply gateway.plan
+  shows "the gateway is unbound"
+  run -1 kiln apply gateway.plan
+  shows "the gateway is unbound"
+  run -1 apply
+}
+
+@test "a saved plan does not write an address that another port has taken since" {
+  printf '%s\n' '[switches.web]' 'subnet = "10.0.1.0/24"' >> "$file"
+  apply
+  printf '%s\n' '[switches.web.ports.new]' 'ip = "10.0.1.6"' >> "$file"
+  kiln plan -o new.plan
+  ovn-nbctl lsp-add web theirs -- lsp-set-addresses theirs '02:00:00:00:00:99 10.0.1.6'
+  run -3 kiln apply new.plan
+  shows duplicate-ip
+  run ! ovn-nbctl get Logical_Switch_Port web-new name
+}
+
 @test "an edited plan is refused" {
   python3 - << 'PY'
 import json, os

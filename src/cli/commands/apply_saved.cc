@@ -7,11 +7,7 @@
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "cli/version.h"
-#include "engine/carry_out.h"
 #include "engine/converge.h"
-#include "engine/observation/addresses.h"
-#include "engine/observation/former_nodes.h"
-#include "engine/safety/recheck.h"
 #include "render/json_text.h"
 #include "render/plan_text.h"
 #include "render/stale.h"
@@ -37,6 +33,24 @@ ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string
                 [&] { return render::json_text(render::stale_json(saved.plan.id, {format})); });
   return ExitCode::stale;
 }
+
+/// The plan was the result of an earlier command, so it is not part of this one's.
+class SavedPlanTerminal : public Terminal {
+ public:
+  SavedPlanTerminal(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen)
+      : Terminal(wanted, arguments, world, screen), arguments_(arguments), screen_(screen) {}
+
+  void show(const engine::Planned& planned) override {
+    if (planned.plan.steps.empty() && planned.plan.troubles.empty()) return;
+    screen_.talk(render::plan_text(planned.plan, answers_of(planned.desired, planned.facts),
+                                   screen_.err_style(), arguments_.verbose, arguments_.full) +
+                 '\n');
+  }
+
+ private:
+  const Arguments& arguments_;
+  Screen& screen_;
+};
 
 }  // namespace
 
@@ -76,50 +90,23 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
     return ExitCode::failed;
   Session session(wanted->desired, world, arguments, screen);
-  Terminal terminal(*wanted, arguments, world, screen);
+  SavedPlanTerminal terminal(*wanted, arguments, world, screen);
   if (!saved->sandbox)
     if (const auto closed = check_saved_commit(wanted->desired, arguments, world, session, screen))
       return terminal.end(*closed);
   engine::Policy policy = policy_of(arguments, wanted->desired, "apply");
   policy.approved = true;  // the user saw the plan when saving it
-  const auto refuse = [&](const std::vector<planner::Stale>& stale) {
-    terminal.show_stale(saved->plan.id, stale, true);
+  const engine::SavedPlan source{std::move(saved->plan), saved->kiln_version != kiln_version()};
+  const engine::Converged run = engine::converge(wanted->desired, session, policy, terminal, &source);
+  if (run.ending == engine::Ending::stale) {
+    terminal.show_stale(source.plan.id, run.refusal->stale, true);
     screen.talk(advice_to_plan_again(*saved, arguments.file));
     return ExitCode::stale;
-  };
-  if (const auto edited = planner::edited(saved->plan); !edited.empty()) return refuse(edited);
-  const RunInput desired = engine::with_kept_addresses(
-      engine::find_former_nodes(wanted->desired, session.seams(), session.limits()), session.seams(),
-      session.limits());
-  if (saved->kiln_version != kiln_version()) {
-    Plan current = engine::migrated(saved->plan, desired, session.seams(), session.limits());
-    if (current.steps != saved->plan.steps)
-      screen.talk("another version of kiln saved this plan; its steps were updated for this version\n");
-    saved->plan = std::move(current);
   }
-  // The plan may be about nodes that the file no longer has: they can be reached.
-  const planner::Recheck now = engine::recheck(saved->plan, desired, session.seams(), session.limits());
-  if (!now.stale.empty()) return refuse(now.stale);
-  // From here every fact that the plan rests on is as it was, or already as it is to become.
-  Plan plan = planner::without(saved->plan, now.satisfied);
-  const std::string shown =
-      render::plan_text(plan, saved->answers, screen.err_style(), arguments.verbose, arguments.full);
-  if (!plan.steps.empty()) screen.talk(shown + '\n');
-  if (const auto closed = engine::pass_safeguards(plan, desired, {}, policy, session, terminal).refusal)
-    return terminal.end(*closed);
-  if (!plan.steps.empty()) {
-    // Another run may have been quicker with the lease.
-    const planner::Recheck again = engine::recheck(plan, desired, session.seams(), session.limits());
-    if (!again.stale.empty()) return refuse(again.stale);
-    plan = planner::without(plan, again.satisfied);
-  }
-  // From here hosts are changed, by its steps alone.
-  const Report report =
-      engine::carry_out(plan, desired, policy.command, engine::Proof::this_plan, session, terminal);
-  const ExitCode code = terminal.end(report);
-  if (code != ExitCode::done || plan.deferred() == 0) return code;
-  screen.talk("Run `kiln plan` again: more steps may be needed. When this plan was saved, ");
-  return terminal.end_put_off(plan, code);
+  const ExitCode code = terminal.end(run);
+  if (run.report && (run.plan.deferred() > 0 || run.plan.goes_on))
+    screen.talk("Run `kiln plan` again: more steps may be needed.\n");
+  return code;
 }
 
 }  // namespace kiln::cli

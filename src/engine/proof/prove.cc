@@ -46,10 +46,22 @@ bool has_member_apart(const Plan& plan) {
   });
 }
 
+/// Leaves in `now` the changes that `saved` has made or deferred, and that are still needed.
+void keep_changes_of(const Plan& saved, Plan& now) {
+  std::erase_if(now.changes, [&](const Change& change) {
+    const auto planned = std::ranges::lower_bound(saved.changes, change.id, {}, &Change::id);
+    if (planned == saved.changes.end() || planned->id != change.id) return true;
+    return change.verb == Verb::update && planned->verb == Verb::update &&
+           std::ranges::none_of(change.attributes,
+                                [&](const AttributeChange& one) { return planned->touches(one.path); });
+  });
+  now.steps.clear();
+}
+
 /// A fresh observation: what it differs in, and what does not work, is what remains. Daemons that were just
 /// started may still be about to.
 Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, Waiter& waiter,
-                   Report& report) {
+                   Report& report, const Plan* saved) {
   RecoveryTimer timer(seams.clock.monotonic());
   for (;;) {
     Result<Planned> planned = plan(desired, seams, limits);
@@ -58,6 +70,7 @@ Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, 
       report.remaining = {planned.error().text()};
       return {};
     }
+    if (saved) keep_changes_of(*saved, planned->plan);
     set_remaining(planned->plan, report);
     const std::set<HostName> silent = silent_hosts(planned->desired, planned->facts);
     report.silent.assign(silent.begin(), silent.end());
@@ -212,29 +225,23 @@ std::vector<StepReport> verify(const RunInput& configured, Seams& seams, const L
   return verify_with(desired, seams, limits, runner, waiter, kCheckDeadline, silent_nodes(desired, facts));
 }
 
-void add_checks(const RunInput& desired, const Facts& facts, Seams& seams, const Limits& limits,
-                Duration start, Report& report) {
-  ThreadRunner runner;
-  ThreadWaiter waiter;
-  report.checks = verify_with(desired, seams, limits, runner, waiter,
-                              report.remaining.empty() ? kCheckDeadline : kUnfinishedCheckDeadline,
-                              silent_nodes(desired, facts));
-  const Duration took = seams.clock.monotonic() - start;
-  report.took += took;
-  report.waited_for_hosts += took;
-}
-
-void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report) {
+void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report, const Plan* saved) {
   const Duration start = seams.clock.monotonic();
   ThreadWaiter waiter;
-  Planned looked = look_again(desired, seams, limits, waiter, report);
+  Planned looked = look_again(desired, seams, limits, waiter, report, saved);
   // The hosts differ in nothing from the file, or it is said in what.
   if (report.wrote_northbound)
     for (std::string& line : propagate_to_all(looked.desired, looked.facts, seams, limits, waiter))
       report.remaining.push_back(std::move(line));
   if (report.wrote_northbound) add_late_rejections(looked, seams, limits, report);
   // What was written is in the flows of every chassis that works, or it is said where not.
-  add_checks(looked.desired, looked.facts, seams, limits, start, report);
+  ThreadRunner runner;
+  report.checks = verify_with(looked.desired, seams, limits, runner, waiter,
+                              report.remaining.empty() ? kCheckDeadline : kUnfinishedCheckDeadline,
+                              silent_nodes(looked.desired, looked.facts));
+  const Duration took = seams.clock.monotonic() - start;
+  report.took += took;
+  report.waited_for_hosts += took;
   if (seams.discard) seams.discard(std::make_shared<const Planned>(std::move(looked)));
 }
 

@@ -45,11 +45,6 @@ class RecoveryTimer {
 void await_renewed_members(const Planned& done, Seams& seams, const Limits& limits,
                            const std::function<bool()>& interrupted);
 
-/// Ends a proof that began at `start`: the checks, with little patience where the hosts differ from the file,
-/// and the time that it took.
-void add_checks(const RunInput& desired, const Facts& facts, Seams& seams, const Limits& limits,
-                Duration start, Report& report);
-
 /// As verify(), with the threads and the sleep of the caller: tests bring their own. Who is `silent` is told.
 std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const Limits& limits,
                                     Runner& runner, Waiter& waiter, Duration deadline,
