@@ -32,10 +32,14 @@ Number from_bytes(std::string_view bytes) {
 }
 
 std::optional<Mac> parse_mac(std::string_view text) {
-  std::optional<std::string> digits = normal_mac(text);
-  if (!digits) return std::nullopt;
-  std::erase(*digits, ':');
-  return number_in<Mac>(*digits, 16);
+  if (text.size() != 17) return std::nullopt;
+  Mac mac = 0;
+  for (std::size_t at = 0; at < text.size(); at += 3) {
+    const auto octet = number_in<Mac>(text.substr(at, 2), 16);
+    if (!octet || (at > 0 && text[at - 1] != ':')) return std::nullopt;
+    mac = mac << 8 | *octet;
+  }
+  return mac;
 }
 
 std::string mac_text(Mac mac) {

@@ -89,6 +89,14 @@ std::vector<std::string> near_names(std::string_view name, const std::vector<std
   return result;
 }
 
+std::string names_in_short(std::vector<std::string> names) {
+  constexpr std::size_t kMostNamed = 10;
+  if (names.size() <= kMostNamed) return join(names, ", ");
+  const std::size_t others = names.size() - kMostNamed;
+  names.resize(kMostNamed);
+  return join(names, ", ") + " and " + std::to_string(others) + " more";
+}
+
 std::string count_of(std::size_t count, std::string_view singular, std::string_view plural) {
   return std::to_string(count) + ' ' + std::string(count == 1 ? singular : plural);
 }

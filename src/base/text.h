@@ -28,6 +28,9 @@ std::vector<std::string> near_names(std::string_view name, const std::vector<std
 /// "vm2" before "vm10": runs of digits compare by length first.
 bool natural_less(std::string_view left, std::string_view right);
 
+/// The names, or the first of them and the number of the others.
+std::string names_in_short(std::vector<std::string> names);
+
 /// "1 step", "3 steps".
 std::string count_of(std::size_t count, std::string_view singular, std::string_view plural);
 

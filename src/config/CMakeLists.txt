@@ -1,4 +1,4 @@
-kiln_layer(config RANK 4
+kiln_layer(config RANK 5
   SOURCES
     include.cc leaving.cc limits.cc load.cc merge.cc paths.cc provider_files.cc provider_networks.cc
     checks/anchors.cc checks/check.cc checks/check_bgp.cc checks/check_central.cc checks/check_encap.cc
@@ -12,7 +12,7 @@ kiln_layer(config RANK 4
     checks/check_relays.cc checks/check_table_limits.cc
     checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
     checks/check_host_network.cc checks/check_physnets.cc checks/check_pings.cc
-    checks/identities.cc checks/network_index.cc checks/package_files.cc checks/remotes.cc
+    checks/identities.cc checks/package_files.cc checks/remotes.cc
     decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
@@ -23,7 +23,7 @@ kiln_layer(config RANK 4
     syntax/chunks.cc syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
     chassis_digest.cc without_networks.cc
-  DEPENDS base ovsdb pki model match catalog rows
+  DEPENDS base ovsdb pki model match catalog rows network
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TEST_LINK GTest::gmock
   TESTS

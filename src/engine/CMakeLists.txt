@@ -1,4 +1,4 @@
-kiln_layer(engine RANK 7
+kiln_layer(engine RANK 8
   SOURCES
     carry_out.cc converge.cc plan.cc session.cc tools.cc watch.cc
     backup/backup.cc backup/drill.cc backup/last_backup.cc backup/restore.cc
@@ -14,7 +14,7 @@ kiln_layer(engine RANK 7
     proof/checks.cc proof/propagate.cc proof/prove.cc
     safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
     safety/turn.cc safety/unattended.cc
-  DEPENDS base ovsdb pki model catalog resources health transport config planner
+  DEPENDS base ovsdb pki model catalog network resources health transport config planner
   LINK nlohmann_json::nlohmann_json
   TESTS
     ../pki/workbench_for_test.cc

@@ -110,14 +110,6 @@ std::string why_no_southbound(const Context& context) {
 
 }  // namespace
 
-std::string names_in_short(std::vector<std::string> names) {
-  constexpr std::size_t kMostNamed = 10;
-  if (names.size() <= kMostNamed) return join(names, ", ");
-  const std::size_t others = names.size() - kMostNamed;
-  names.resize(kMostNamed);
-  return join(names, ", ") + " and " + std::to_string(others) + " more";
-}
-
 std::vector<Probe> rejection_log_probes(const Desired& desired, const resources::Placement& placement) {
   std::vector<Probe> probes;
   if (!manages_rows(desired, placement) || !has_free_text(desired)) return probes;

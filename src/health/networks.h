@@ -32,7 +32,4 @@ std::vector<Probe> rejection_log_probes(const Desired& desired, const resources:
 /// The rows that those logs name and that still have the rejected value.
 std::vector<Trouble> logged_rejections(const resources::Context& context);
 
-/// The names, or the first of them and the number of the others.
-std::string names_in_short(std::vector<std::string> names);
-
 }  // namespace kiln::health

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "base/text.h"
-#include "health/networks.h"
 #include "render/table.h"
 #include "survey/status.h"
 
@@ -16,7 +15,7 @@ namespace kiln::render {
 std::vector<NetworkTable> network_tables(const survey::NetworkStatus& networks, bool all) {
   constexpr std::size_t kMostLines = 20;
   const auto listed = [all](const std::vector<std::string>& names) {
-    return or_dash(all ? join(names, ", ") : health::names_in_short(names));
+    return or_dash(all ? join(names, ", ") : names_in_short(names));
   };
   NetworkTable routers{"Routers", {"router", "gateway port", "active gateway", "candidates"}, {}};
   for (const survey::RouterStatus& router : networks.routers) {

@@ -1,5 +1,5 @@
 # pki's workbench makes the certificates that certificate_test.cc and trust_test.cc show to the resources.
-kiln_layer(resources RANK 4
+kiln_layer(resources RANK 5
   SOURCES
     barrier.cc context.cc daemon.cc ids.cc kinds.cc kinds_page.cc placement.cc resources.cc steps.cc trusted.cc
     host/apt.cc host/guard.cc host/openvswitch_package.cc host/package_files.cc host/packages.cc host/authority.cc host/holders.cc host/mark.cc host/modes.cc host/own_certificate.cc host/trust.cc host/certificate.cc host/logging.cc host/tls_checks.cc
@@ -12,7 +12,7 @@ kiln_layer(resources RANK 4
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
     rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc rows/row_comparer.cc rows/unchanged_rows.cc
-  DEPENDS base ovsdb pki model catalog rows
+  DEPENDS base ovsdb pki model catalog rows network
   TESTS
     ../pki/workbench_for_test.cc resource_for_test.cc operation_text_for_test.cc kinds_test.cc maintenance_test.cc placement_test.cc
     bgp/bgp_test.cc

@@ -1,4 +1,4 @@
-kiln_layer(serve RANK 8
+kiln_layer(serve RANK 9
   SOURCES call.cc http_server.cc northbound.cc ovirt_engine.cc provider.cc service.cc settings.cc writer.cc
     api/attribute.cc api/fault.cc api/openapi.cc api/query.cc api/resources.cc
     identity/accounts.cc identity/identity.cc identity/ovirt_sso.cc identity/secrets.cc
@@ -7,7 +7,7 @@ kiln_layer(serve RANK 8
     networking/router_interfaces.cc networking/routers.cc networking/routes.cc networking/security_groups.cc
     networking/security_rules.cc networking/subnets.cc
     store/address_index.cc store/draft.cc store/object.cc store/other_rows.cc store/port_text.cc store/row_set.cc store/store.cc
-  DEPENDS base ovsdb model catalog rows resources transport config
+  DEPENDS base ovsdb model catalog rows network resources transport config
   LINK nlohmann_json::nlohmann_json OpenSSL::SSL Boost::headers crypt)
 # Boost.Beast takes as long to compile as all the rest.
 set_source_files_properties(http_server.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

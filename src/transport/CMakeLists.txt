@@ -1,4 +1,4 @@
-kiln_layer(transport RANK 4
+kiln_layer(transport RANK 5
   SOURCES action_script.cc child.cc connection.cc greeting.cc guard.cc host_link.cc lease_rows.cc lease_script.cc login_throttle.cc look_script.cc no_link.cc parse.cc parse_card.cc parse_files.cc parse_log.cc parse_raft.cc pinned_host_key.cc private_directory.cc process.cc refusal.cc run_script.cc ssh_options.cc
     ssh_transport.cc unreached.cc database_link.cc remote_transport.cc own_program.cc connection_pool.cc prefetched.cc new_ports.cc
   DEPENDS base ovsdb pki model catalog

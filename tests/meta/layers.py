@@ -15,9 +15,9 @@ import re
 import sys
 import tempfile
 
-RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "match": 2, "catalog": 3, "rows": 3, "resources": 4,
-         "transport": 4, "config": 4, "health": 5, "planner": 6, "engine": 7, "survey": 8, "sandbox": 5, "checks": 8,
-         "serve": 8, "render": 9, "cli": 10}
+RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "match": 2, "catalog": 3, "rows": 3, "network": 4, "resources": 5,
+         "transport": 5, "config": 5, "health": 6, "planner": 7, "engine": 8, "survey": 9, "sandbox": 6, "checks": 9,
+         "serve": 9, "render": 10, "cli": 11}
 PRINTERS = {"render", "cli"}
 # assert.cc prints because kiln is about to abort.
 MAY_PRINT = {"base/assert.cc"}

@@ -9,10 +9,10 @@
 #include "base/diag.h"
 #include "catalog/catalog.h"
 #include "config/checks/logical_network.h"
-#include "config/checks/network_index.h"
 #include "config/checks/topology.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/network_index.h"
 
 // NAT rules and load balancers of a router work only on a gateway: a router that is bound to one chassis, or
 // a router port with an HA chassis group.
@@ -93,7 +93,7 @@ void check_gateway_choice(const std::vector<const RowSpec*>& gateways,
   std::vector<IpInterface> networks;
   for (const RowSpec* port : gateways)
     for (const IpInterface& network : networks_of(*port)) networks.push_back(network);
-  const NetworkIndex index(std::move(networks));
+  const network::NetworkIndex index(std::move(networks));
   for (const RowSpec* rule : rules)
     if (rule->text("gateway-port").empty() &&
         !index.first_containing(*IpAddress::parse(rule->text("external-ip"))))

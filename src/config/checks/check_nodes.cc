@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "config/checks/check.h"
 #include "config/checks/first_use.h"
-#include "config/checks/network_index.h"
+#include "network/network_index.h"
 
 // Addresses, bridges and services of the nodes.
 
@@ -86,7 +86,7 @@ void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
   std::vector<IpInterface> listed;
   for (const std::string& ip : node.encap_ips())
     if (const auto endpoint = IpAddress::parse(ip)) listed.push_back({*endpoint, endpoint->v6 ? 128 : 32});
-  NetworkIndex endpoints(std::move(listed));
+  network::NetworkIndex endpoints(std::move(listed));
   for (const BridgeSpec* spec : in_file_order(node.bridges)) {
     const BridgeSpec& bridge = *spec;
     const std::string whole_name = node.name + "/" + bridge.name;

@@ -11,10 +11,10 @@
 #include "catalog/catalog.h"
 #include "config/checks/first_use.h"
 #include "config/checks/logical_network.h"
-#include "config/checks/network_index.h"
 #include "config/checks/topology.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/network_index.h"
 
 // A router answers ARP and neighbour solicitations for the addresses of its ports and NAT rules. No other
 // router or port on the same switch may use them.
@@ -42,7 +42,7 @@ class RouterAddressChecker {
         links.push_back(switch_port);
       }
     }
-    const NetworkIndex index(std::move(networks));
+    const network::NetworkIndex index(std::move(networks));
     for (const RowSpec* rule : rules) {
       const auto position = index.first_containing(*IpAddress::parse(rule->text("external-ip")));
       if (!position) continue;

@@ -6,7 +6,7 @@
 #include "config/checks/check.h"
 #include "config/checks/first_use.h"
 #include "config/checks/logical_network.h"
-#include "config/checks/network_index.h"
+#include "network/network_index.h"
 
 // Routers and load balancers: what OVN would take, and do nothing with.
 
@@ -82,7 +82,7 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
 
 /// ovn-northd leaves a route out, with a line in its log, whose next hop is on no port.
 void check_next_hop(const Desired& desired, const RowSpec& router, const RowSpec& route,
-                    const NetworkIndex& networks, Diags& diags) {
+                    const network::NetworkIndex& networks, Diags& diags) {
   const auto hop = IpAddress::parse(route.text("nexthop"));
   if (!hop || !route.text("output-port").empty() || networks.first_containing(*hop)) return;
   report_unreachable_hop(router, may_have_unmanaged_parts(desired, router), route.places.at("nexthop"),
@@ -110,7 +110,7 @@ void check_routers(const Desired& desired, Diags& diags) {
     for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
       for (const std::string& network : port->texts("networks"))
         connected.push_back(*IpInterface::parse(network));
-    const NetworkIndex networks(std::move(connected));
+    const network::NetworkIndex networks(std::move(connected));
     for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
       check_next_hop(desired, router, *route, networks, diags);
   }

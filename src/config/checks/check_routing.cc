@@ -9,10 +9,10 @@
 #include "base/diag.h"
 #include "catalog/catalog.h"
 #include "config/checks/logical_network.h"
-#include "config/checks/network_index.h"
 #include "config/checks/topology.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/network_index.h"
 
 // The networks of a router's ports, and the next hops of its policies.
 
@@ -20,7 +20,7 @@ namespace kiln::config {
 namespace {
 
 void check_policy(const Desired& desired, const RowSpec& router, const RowSpec& policy,
-                  const NetworkIndex& networks, Diags& diags) {
+                  const network::NetworkIndex& networks, Diags& diags) {
   const std::vector<std::string>& hops = policy.texts("nexthops");
   const Span& place = policy.places.at("nexthops");
   if ((policy.text("action") == "reroute") == hops.empty()) {
@@ -62,7 +62,7 @@ void check_overlaps(const std::vector<const RowSpec*>& ports, Diags& diags) {
   std::ranges::stable_sort(owned, {}, [](const auto& entry) { return entry.first.prefix_length; });
   std::vector<IpInterface> networks;
   for (const auto& [network, port] : owned) networks.push_back(network);
-  const NetworkIndex index(std::move(networks));
+  const network::NetworkIndex index(std::move(networks));
   for (const auto& [network, port] : owned) {
     const auto& [widest, other] = owned[*index.first_containing(network.address)];
     if (other == port) continue;
@@ -107,7 +107,7 @@ void check_routing(const Desired& desired, Diags& diags) {
     std::vector<IpInterface> connected;
     for (const RowSpec* port : ports)
       for (const IpInterface& network : networks_of(*port)) connected.push_back(network);
-    const NetworkIndex networks(std::move(connected));
+    const network::NetworkIndex networks(std::move(connected));
     for (const RowSpec* policy : desired.rows_in(router, catalog::router_policy()))
       if (policy->places.has("action")) check_policy(desired, router, *policy, networks, diags);
   }

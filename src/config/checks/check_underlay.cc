@@ -9,7 +9,7 @@
 #include "config/checks/check.h"
 #include "config/checks/check_encap.h"
 #include "config/checks/first_use.h"
-#include "config/checks/network_index.h"
+#include "network/network_index.h"
 
 // Can the nodes reach each other, and can one host have all that the file gives it?
 
@@ -105,7 +105,7 @@ void check_networks(const NodeSpec& node, Diags& diags) {
       bridges.push_back(bridge);
       addresses.push_back(*address);
     }
-  NetworkIndex networks(std::move(addresses));
+  network::NetworkIndex networks(std::move(addresses));
   for (std::size_t at = 0; at < bridges.size(); ++at) {
     const BridgeSpec* bridge = bridges[at];
     const IpInterface* address = &networks.at(at);

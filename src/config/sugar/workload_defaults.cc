@@ -8,10 +8,10 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/checks/network_index.h"
 #include "config/sugar/expand.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/network_index.h"
 
 // What a workload takes from its port and its switch: addresses, gateways and the MTU.
 
@@ -20,8 +20,8 @@ namespace {
 
 /// The networks of one switch.
 struct SwitchNetworks {
-  NetworkIndex subnets;
-  NetworkIndex routers;  ///< the addresses of the router ports on it, or else its `gateway`
+  network::NetworkIndex subnets;
+  network::NetworkIndex routers;  ///< the addresses of the router ports on it, or else its `gateway`
 };
 
 std::vector<IpInterface> parse_networks(const std::vector<std::string>& texts) {
@@ -55,7 +55,7 @@ std::map<std::string, std::vector<std::string>> router_addresses(const Desired& 
 
 std::optional<int> find_prefix_length(const IpAddress& address, const SwitchNetworks& networks,
                                       const RowSpec* dhcp_options) {
-  for (const NetworkIndex* index : {&networks.subnets, &networks.routers})
+  for (const network::NetworkIndex* index : {&networks.subnets, &networks.routers})
     if (const auto found = index->first_containing(address)) return index->at(*found).prefix_length;
   const auto cidr = dhcp_options == nullptr ? std::nullopt : IpInterface::parse(dhcp_options->text("cidr"));
   return cidr && cidr->contains(address) ? std::optional(cidr->prefix_length) : std::nullopt;
@@ -80,7 +80,7 @@ std::vector<std::string> default_ips(const Desired& desired, const RowSpec& port
   return ips;
 }
 
-std::string find_gateway(const std::string& ip, NetworkIndex& routers) {
+std::string find_gateway(const std::string& ip, network::NetworkIndex& routers) {
   const auto own = IpInterface::parse(ip);
   if (!own) return {};
   const auto& inside = routers.inside(*own);
@@ -103,8 +103,8 @@ void complete_workloads(Desired& desired) {
     if (!by_switch.contains(on->name))
       by_switch.emplace(
           on->name,
-          SwitchNetworks{.subnets = NetworkIndex(parse_networks(on->texts("subnet"))),
-                         .routers = NetworkIndex(parse_networks(
+          SwitchNetworks{.subnets = network::NetworkIndex(parse_networks(on->texts("subnet"))),
+                         .routers = network::NetworkIndex(parse_networks(
                              routers.contains(on->name) ? routers.at(on->name) : on->texts("gateway")))});
     SwitchNetworks& networks = by_switch.at(on->name);
     if (!workload.places.has("mtu"))

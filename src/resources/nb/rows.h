@@ -8,6 +8,7 @@
 #include "catalog/catalog.h"
 #include "model/fact.h"
 #include "model/state.h"
+#include "network/ports.h"
 #include "ovsdb/operation.h"
 
 /// What all that writes rows with a mark of kiln's has in common.
@@ -17,8 +18,7 @@ namespace kiln::resources {
 /// The pool of steps that the planner may merge into batches (planner::kRowsPool).
 inline constexpr const char* kRows = "rows";
 
-/// external_ids:kiln-allocated-ips of a switch port: the addresses that kiln allocated, separated by spaces.
-inline constexpr const char* kAllocatedKey = "kiln-allocated-ips";
+using network::kAllocatedKey;
 
 /// The one look at all rows of a kind.
 const RowsLook& look_of(const RowKind& kind);

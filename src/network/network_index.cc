@@ -1,4 +1,4 @@
-#include "config/checks/network_index.h"
+#include "network/network_index.h"
 
 #include <cstddef>
 #include <optional>
@@ -7,7 +7,7 @@
 
 #include "base/address.h"
 
-namespace kiln::config {
+namespace kiln::network {
 namespace {
 
 IpInterface enclosing_network(const IpAddress& address, int prefix_length) {
@@ -15,7 +15,15 @@ IpInterface enclosing_network(const IpAddress& address, int prefix_length) {
           .prefix_length = prefix_length};
 }
 
+std::vector<IpInterface> as_interfaces(const std::vector<Prefix>& prefixes) {
+  std::vector<IpInterface> interfaces;
+  for (const auto& [ip, length] : prefixes) interfaces.push_back({{ip.text(), ip.v6}, length});
+  return interfaces;
+}
+
 }  // namespace
+
+NetworkIndex::NetworkIndex(const std::vector<Prefix>& entries) : NetworkIndex(as_interfaces(entries)) {}
 
 NetworkIndex::NetworkIndex(std::vector<IpInterface> entries) : entries_(std::move(entries)) {
   for (std::size_t position = 0; position < entries_.size(); ++position) {
@@ -43,4 +51,4 @@ std::optional<std::size_t> NetworkIndex::first_containing(const IpAddress& addre
   return first;
 }
 
-}  // namespace kiln::config
+}  // namespace kiln::network

@@ -8,8 +8,9 @@
 #include <vector>
 
 #include "base/address.h"
+#include "base/ip.h"
 
-namespace kiln::config {
+namespace kiln::network {
 
 /// Finds addresses by a network, or networks by an address, without comparing every pair. The index for a
 /// prefix length is built when it is first needed, so a query costs a few map look-ups.
@@ -17,12 +18,16 @@ class NetworkIndex {
  public:
   /// Entries are identified by their position in `entries`.
   explicit NetworkIndex(std::vector<IpInterface> entries);
+  explicit NetworkIndex(const std::vector<Prefix>& entries);
 
   const IpInterface& at(std::size_t position) const { return entries_.at(position); }
   /// The positions of the entries whose address is in `network`, in ascending order.
   const std::vector<std::size_t>& inside(const IpInterface& network);
   /// The position of the first entry whose network contains `address`, or nothing.
   std::optional<std::size_t> first_containing(const IpAddress& address) const;
+  std::optional<std::size_t> first_containing(const Ip& ip) const {
+    return first_containing(IpAddress{ip.text(), ip.v6});
+  }
 
  private:
   using Length = std::pair<bool, int>;  ///< whether it is IPv6, and the prefix length
@@ -33,4 +38,4 @@ class NetworkIndex {
   std::map<Length, std::map<IpInterface, std::vector<std::size_t>>> members_;
 };
 
-}  // namespace kiln::config
+}  // namespace kiln::network

@@ -1,0 +1,79 @@
+#include "network/address_owners.h"
+
+#include <algorithm>
+#include <map>
+
+#include "catalog/catalog.h"
+#include "network/ports.h"
+
+namespace kiln::network {
+namespace {
+
+struct AddressUses {
+  std::vector<AddressUse> all;
+
+  void add(const Ip& ip, const Row& row, const char* key, const Row* owner) {
+    all.push_back({ip.value, ip.v6 ? AddressUse::Family::ipv6 : AddressUse::Family::ipv4, &row, key, owner});
+  }
+  void add(std::string_view word, const Row& row, const char* key, const Row* owner) {
+    if (const auto mac = parse_mac(word))
+      all.push_back({*mac, AddressUse::Family::mac, &row, key, owner});
+    else if (const auto ip = Prefix::parse(word))
+      add(ip->address, row, key, owner);
+  }
+
+  void add_router(const Model& model, const Link& link) {
+    const Row& router = link.router();
+    const std::vector<Prefix> networks = networks_of(*link.router_port);
+    add(link.router_port->text("mac"), *link.router_port, "mac", &router);
+    for (const Prefix& network : networks) add(network.address, *link.router_port, "networks", &router);
+    for (const Row& rule : model.children(router, catalog::nat())) {
+      const std::optional<Ip> ip = Ip::parse(rule.text("external-ip"));
+      if (!ip || std::ranges::none_of(networks, [&](const Prefix& own) { return own.contains(*ip); }))
+        continue;
+      add(*ip, rule, "external-ip", &router);
+      if (rule.text("external-mac").empty() || rule.text("logical-port").empty()) continue;
+      // The rules of one port are on the same chassis, so they can share a MAC address.
+      add(rule.text("external-mac"), rule, "external-mac",
+          rules_by_port.emplace(rule.text("logical-port"), &rule).first->second);
+    }
+  }
+
+  void add_port(const Row& port, const Row* owner) {
+    const Manager manager = port.manager();
+    const bool has_several = manager != Manager::configuration && port.value("addresses").atoms().size() > 1;
+    const auto add_words = [&](const std::string& entry) {
+      // Neutron and the provider list the MAC of an allowed address pair alone, and several ports share it.
+      if (has_several && parse_mac(entry)) return;
+      for_each_word(entry, [&](std::string_view word) { add(word, port, "addresses", owner); });
+    };
+    port.for_each("addresses", add_words);
+    if (const std::string* assigned = port.column("dynamic_addresses").only_string()) add_words(*assigned);
+    if (manager == Manager::provider)
+      for (const Ip& ip : allocated_ips(port)) add(ip, port, kAllocatedKey, owner);
+  }
+
+  std::map<std::string, const Row*> rules_by_port = {};
+};
+
+}  // namespace
+
+std::vector<AddressUse> address_owners(const Model& model, const Row& on) {
+  AddressUses uses{};
+  std::map<const Row*, const Row*> routers;  // by switch port, which may repeat the addresses of its router
+  for (const Link& link : model.links_of(on)) {
+    routers.emplace(link.switch_port, &link.router());
+    if (link.router().flag("enabled") && link.router_port->flag("enabled") &&
+        (link.switch_port == nullptr || link.switch_port->flag("enabled")))
+      uses.add_router(model, link);
+  }
+  for (const Row& port : model.children(on, catalog::logical_switch_port())) {
+    const auto router = routers.find(&port);
+    uses.add_port(port, router == routers.end() ? &port : router->second);
+  }
+  std::ranges::stable_sort(uses.all, {},
+                           [](const AddressUse& use) { return std::pair(use.family, use.value); });
+  return std::move(uses.all);
+}
+
+}  // namespace kiln::network

@@ -1,0 +1,60 @@
+#include "network/gateways.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "catalog/catalog.h"
+#include "network/ports.h"
+
+namespace kiln::network {
+
+bool Candidate::outranks(const Candidate& other) const {
+  return std::tie(priority, chassis) > std::tie(other.priority, other.chassis);
+}
+
+std::vector<Candidate> members_of(const Model& model, const Row& holder) {
+  const bool is_group = holder.kind == &catalog::ha_chassis_group();
+  std::vector<Candidate> members;
+  for (const Row& row : model.children(holder, is_group ? catalog::ha_chassis() : catalog::gateway_chassis()))
+    members.push_back({row.text("chassis-name"), row.number("priority").value_or(0), &row});
+  std::ranges::sort(members, &Candidate::outranks);
+  return members;
+}
+
+bool is_gateway_port(const Model& model, const Row& port) {
+  return port.is_set("ha-chassis-group") || !model.children(port, catalog::gateway_chassis()).empty();
+}
+
+std::vector<Gateway> gateways_of(const Model& model, const Row& router) {
+  if (const std::string& chassis = router.option("chassis"); !chassis.empty())
+    return {{&router, nullptr, {{chassis, 0, &router}}}};
+  std::vector<Gateway> gateways;
+  for (const Row& port : model.children(router, catalog::logical_router_port())) {
+    if (!is_gateway_port(model, port)) continue;
+    const Row* group = model.reference(port, "ha-chassis-group");
+    gateways.push_back({&router, &port, members_of(model, group == nullptr ? port : *group)});
+  }
+  return gateways;
+}
+
+std::set<std::string> inner_switches(const Model& model, const Row& router) {
+  std::set<std::string> switches;
+  for (const Link& link : model.links_of(router))
+    if (!is_gateway_port(model, *link.router_port)) switches.insert(link.on->label());
+  return switches;
+}
+
+std::set<Prefix> networks_behind(const Model& model, const Row& router) {
+  // A gateway router has no gateway port. Its outside is where a physical network is.
+  std::set<const Row*> outside;
+  if (!router.option("chassis").empty())
+    for (const Link& link : model.links_of(router))
+      if (!model.localnets_of(*link.on).empty()) outside.insert(link.router_port);
+  std::set<Prefix> networks;
+  for (const Row& port : model.children(router, catalog::logical_router_port()))
+    if (!is_gateway_port(model, port) && peer_of(port).empty() && !outside.contains(&port))
+      for (const Prefix& network : networks_of(port)) networks.insert(network.network());
+  return networks;
+}
+
+}  // namespace kiln::network

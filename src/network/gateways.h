@@ -1,0 +1,46 @@
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/ip.h"
+#include "network/model.h"
+
+/// OVN has three ways to write a gateway: options:chassis of a router, and `ha_chassis_group` or
+/// `gateway_chassis` of a router port. Each overrides the next.
+
+namespace kiln::network {
+
+/// A chassis that a gateway can run on.
+struct Candidate {
+  std::string chassis;
+  std::int64_t priority = 0;
+  const Row* row = nullptr;  ///< the row that names it
+
+  /// Of two with the same priority, OVN prefers the greater name.
+  bool outranks(const Candidate& other) const;
+};
+
+/// A gateway router, or a distributed gateway port.
+struct Gateway {
+  const Row* router;
+  const Row* port;                    ///< null for a gateway router
+  std::vector<Candidate> candidates;  ///< the preferred one first
+
+  const Row& row() const { return port == nullptr ? *router : *port; }
+};
+
+std::vector<Gateway> gateways_of(const Model& model, const Row& router);
+/// The members of an HA chassis group, or the `gateway_chassis` of a router port, the preferred one first.
+std::vector<Candidate> members_of(const Model& model, const Row& holder);
+/// True if the router port has an HA chassis group or gateway chassis.
+bool is_gateway_port(const Model& model, const Row& port);
+
+/// The switches of a router, except those behind its gateway ports.
+std::set<std::string> inner_switches(const Model& model, const Row& router);
+/// The networks of a router's ports, except its links to peers and to the outside.
+std::set<Prefix> networks_behind(const Model& model, const Row& router);
+
+}  // namespace kiln::network

@@ -1,0 +1,81 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "network/row.h"
+#include "rows/overlay.h"
+
+namespace kiln::network {
+
+/// A router port that is attached to a switch.
+struct Link {
+  const Row* router_port;
+  const Row* on;           ///< the switch
+  const Row* switch_port;  ///< null until the key `switch` is expanded
+
+  const Row& router() const { return *router_port->parent; }
+};
+
+/// The logical network: northbound rows, and how they are connected. It points into its source, which must
+/// outlive it. Indexes are built on first use, so use it from one thread. A reference to a missing row is
+/// left out.
+class Model {
+ public:
+  /// The rows of a configuration. Rows that are added to it later may or may not be seen.
+  explicit Model(const Desired& desired);
+  /// The rows of a database. `desired` may be null.
+  explicit Model(rows::Overlay rows, const Desired* desired = nullptr);
+  Model(const Model&) = delete;
+  Model& operator=(const Model&) = delete;
+  ~Model();
+
+  /// True for a database. A configuration does not show the rows that others manage.
+  bool is_complete() const { return is_complete_; }
+  const Desired* desired() const { return desired_; }
+
+  /// A row that several parents hold is listed once for each.
+  std::span<const Row> all(const RowKind& kind) const;
+  std::span<const Row> children(const Row& parent, const RowKind& kind) const;
+  /// The rows that a key refers to.
+  std::vector<const Row*> references(const Row& row, std::string_view key) const;
+  const Row* reference(const Row& row, std::string_view key) const;
+  /// Each of these returns null if there is no such row. `key` is the one in the configuration.
+  const Row* find(const RowKind& kind, std::string_view key) const;
+  const Row* find(const RowKind& kind, const Uuid& uuid) const;
+  const Row* named(const RowKind& kind, const std::string& name) const;
+  /// A router port or a switch port.
+  const Row* port_named(const std::string& name) const;
+  /// A key of NB_Global.options, or "".
+  std::string global_option(const std::string& name) const;
+
+  /// The switch ports that have a type, options, a dynamic address or another setting that few ports have.
+  const std::vector<const Row*>& special_ports() const;
+  /// The links of a switch or a router.
+  const std::vector<Link>& links_of(const Row& row) const;
+  /// The localnet ports of a switch.
+  const std::vector<const Row*>& localnets_of(const Row& on) const;
+  /// The switches on which a port group has a port, in the order of all().
+  const std::set<const Row*>& switches_of(const Row& group) const;
+  /// The load balancers of a switch or router, including those in its groups.
+  std::vector<const Row*> load_balancers_of(const Row& holder) const;
+
+ private:
+  struct Table;
+  struct Indexes;
+  Table& table(const RowKind& kind) const;
+  void read_configured(const RowKind& kind, Table& table) const;
+  void read_live(const RowKind& kind, Table& table) const;
+
+  bool is_complete_;
+  const Desired* desired_;
+  rows::Overlay live_;
+  std::unique_ptr<Indexes> indexes_;
+};
+
+}  // namespace kiln::network

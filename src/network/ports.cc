@@ -1,0 +1,101 @@
+#include "network/ports.h"
+
+#include <algorithm>
+
+#include "catalog/catalog.h"
+
+namespace kiln::network {
+
+std::vector<PortAddress> addresses_of(const Row& port) {
+  if (port.kind == &catalog::logical_router_port()) return {{parse_mac(port.text("mac")), networks_of(port)}};
+  std::vector<PortAddress> addresses;
+  const auto add = [&](const std::string& entry) {
+    PortAddress address;
+    for_each_word(entry, [&](std::string_view word) {
+      if (const auto mac = parse_mac(word))
+        address.mac = mac;
+      else if (const auto ip = Prefix::parse(word))
+        address.ips.push_back(*ip);
+    });
+    if (address.mac || !address.ips.empty()) addresses.push_back(std::move(address));
+  };
+  port.for_each("addresses", add);
+  if (const std::string* assigned = port.column("dynamic_addresses").only_string()) add(*assigned);
+  return addresses;
+}
+
+std::vector<Ip> ips_of(const Row& port) {
+  std::vector<Ip> ips;
+  for (const PortAddress& address : addresses_of(port))
+    for (const Prefix& ip : address.ips) ips.push_back(ip.address);
+  return ips;
+}
+
+std::optional<Ip> first_ip(const Row& port, bool v6) {
+  const std::vector<Ip> ips = ips_of(port);
+  const auto found = std::ranges::find(ips, v6, &Ip::v6);
+  return found == ips.end() ? std::nullopt : std::optional(*found);
+}
+
+std::string mac_of(const Row& port) {
+  for (const PortAddress& address : addresses_of(port))
+    if (address.mac) return mac_text(*address.mac);
+  return {};
+}
+
+bool is_dynamic(const Row& port) {
+  bool found = false;
+  port.for_each("addresses", [&](const std::string& entry) { found = found || entry.contains("dynamic"); });
+  return found;
+}
+
+std::vector<Ip> allocated_ips(const Row& port) {
+  std::vector<Ip> ips;
+  for_each_word(port.column("external_ids").at(kAllocatedKey).value_or(""), [&](std::string_view word) {
+    if (const auto ip = Ip::parse(word)) ips.push_back(*ip);
+  });
+  return ips;
+}
+
+std::vector<Prefix> networks_of(const Row& router_port) {
+  std::vector<Prefix> networks;
+  router_port.for_each("networks", [&](const std::string& text) {
+    if (const auto network = Prefix::parse(text)) networks.push_back(*network);
+  });
+  return networks;
+}
+
+const std::string& peer_of(const Row& port) {
+  static const std::string kNone;
+  if (port.kind == &catalog::logical_router_port()) return port.text("peer");
+  return port.text("type") == "router" ? port.option("router-port") : kNone;
+}
+
+bool is_host_port(const Row& port) {
+  const std::string& type = port.text("type");
+  return type.empty() || type == "localport" || type == "external" || type == "virtual";
+}
+
+std::string physnet_of(const Row& port) {
+  return port.text("type") == "localnet" ? port.option("network_name") : "";
+}
+
+int vlan_of(const Row& port) {
+  const std::int64_t requested = port.number("tag-request").value_or(0);
+  return static_cast<int>(requested != 0 ? requested : port.column("tag").as_integer().value_or(0));
+}
+
+BackendMapping read_backend_mapping(const std::string& text) {
+  const std::size_t colon = text.find(':');
+  BackendMapping mapping{.port = text.substr(0, colon)};
+  if (colon == std::string::npos) return mapping;
+  const std::string rest = text.substr(colon + 1);
+  const bool v6 = rest.starts_with('[');
+  const std::size_t end = rest.find(':', v6 ? rest.find(']') : 0);
+  const std::string source = rest.substr(0, end);
+  mapping.source = Ip::parse(v6 && source.ends_with(']') ? source.substr(1, source.size() - 2) : source);
+  mapping.is_remote = end != std::string::npos;
+  return mapping;
+}
+
+}  // namespace kiln::network

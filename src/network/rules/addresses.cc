@@ -1,0 +1,171 @@
+#include <algorithm>
+#include <unordered_map>
+
+#include "network/address_owners.h"
+#include "network/rules.h"
+
+// The addresses on a switch, and the names of ports, must be unique.
+
+namespace kiln::network {
+namespace {
+
+bool is_of_router(const AddressUse& use) {
+  return use.owner != use.row || use.row->kind != &catalog::logical_switch_port();
+}
+
+/// The provider keeps a floating IP in a port, and also in a NAT rule.
+bool is_one_floating_ip(const AddressUse& one, const AddressUse& other) {
+  return one.row->manager() == Manager::provider && other.row->manager() == Manager::provider &&
+         one.row->kind == &catalog::nat() && std::string_view(other.key) == kAllocatedKey;
+}
+
+void report_duplicate(Report& report, const Row& on, const AddressUse& first, const AddressUse& second) {
+  const char* const called = first.is_mac() ? "MAC" : "IP";
+  const bool of_ports = !is_of_router(first) && !is_of_router(second);
+  Finding& finding =
+      report.error(first.is_mac() ? "duplicate-mac" : "duplicate-ip", *second.row, second.key,
+                   of_ports && !report.model.is_complete()
+                       ? fmt::format("ports `{}` and `{}` have the same {} {}", first.row->label(),
+                                     second.row->label(), called, first.text())
+                       : fmt::format("{} and {} have the same {} {} on switch `{}`", first.row->subject(),
+                                     second.row->subject(), called, first.text(), on.label()));
+  finding.about(first.text()).note("first used here, by `" + first.row->label() + '`', *first.row, first.key);
+  finding.is_doubt = !of_ports;
+  if (!of_ports || report.model.is_complete()) finding.advise("give one of them another address");
+  if (first.row->manager() != second.row->manager()) {
+    const Row& theirs = first.row->manager() == Manager::configuration ? *second.row : *first.row;
+    finding.unhealthy(fmt::format("unmanaged {} {} on the same switch also has the address {}",
+                                  theirs.kind->one, theirs.label(), first.text()));
+  } else if (of_ports && first.row->manager() == Manager::other &&
+             !(first.row->flag("enabled") && second.row->flag("enabled"))) {
+    finding.severity = Severity::warning;  // KubeVirt does this while it migrates a VM
+  }
+}
+
+/// Reports the conflicts that involve a router, or else the others.
+void check_duplicates(Report& report, const Row& on, bool of_routers) {
+  // Inherited addresses repeat in every port, which could give millions of findings.
+  constexpr std::size_t kMostFindings = 20'000;
+  std::vector<AddressUse> uses = address_owners(report.model, on);
+  for (auto first = uses.begin(), end = first; first != uses.end(); first = end) {
+    end = std::find_if(first, uses.end(), [&](const AddressUse& use) {
+      return use.value != first->value || use.family != first->family;
+    });
+    if (end - first == 1) continue;
+    const auto ports = std::stable_partition(first, end, is_of_router);
+    if (!report.model.is_complete())
+      std::ranges::stable_sort(ports, end, {}, [](const AddressUse& use) { return use.row->place(); });
+    const auto holder = of_routers ? first : ports;
+    if (holder == end || is_of_router(*holder) != of_routers) continue;
+    for (auto use = holder + 1; use != end; ++use)
+      if (use->owner != holder->owner && use->row != (use - 1)->row && !is_one_floating_ip(*holder, *use) &&
+          (report.model.is_complete() || report.findings.size() < kMostFindings))
+        report_duplicate(report, on, *holder, *use);
+  }
+}
+
+/// An external address can be translated to only one logical address.
+void check_translations(Report& report, const Row& router) {
+  std::map<std::optional<Ip>, const Row*> inbound;
+  for (const Row& rule : report.model.children(router, catalog::nat())) {
+    // Rules that apply only to some traffic may share an address.
+    if (rule.text("type") == "snat" || rule.is_set("match") || rule.is_set("allowed-ext-ips") ||
+        rule.is_set("exempted-ext-ips") || rule.is_set("gateway-port"))
+      continue;
+    const std::string& external = rule.text("external-ip");
+    const Row& first = *inbound.emplace(Ip::parse(external), &rule).first->second;
+    if (Prefix::parse(first.text("logical-ip")) == Prefix::parse(rule.text("logical-ip"))) continue;
+    report
+        .doubt("duplicate-ip", rule, "external-ip",
+               fmt::format("NAT rules `{}` and `{}` translate the same external IP {} to different addresses",
+                           first.label(), rule.label(), external))
+        .about(external)
+        .note("first used here, by `" + first.label() + '`', first, "external-ip")
+        .advise(
+            "give each rule its own `external-ip`; a load balancer can forward single ports of one address");
+  }
+}
+
+Finding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
+  return report
+      .error("duplicate-port-name", second, "name",
+             fmt::format("ports `{}` and `{}` {} named `{}`{}", first.label(), second.label(),
+                         report.model.is_complete() ? "are both" : "would both be", first.name(), why))
+      .note("first used here, by `" + first.label() + '`', first, "name")
+      .advise("set a different `name` on one of them");
+}
+
+}  // namespace
+
+void check_port_addresses(Report& report) {
+  for (const Row& on : report.model.all(catalog::logical_switch())) check_duplicates(report, on, false);
+}
+
+void check_router_addresses(Report& report) {
+  for (const Row& router : report.model.all(catalog::logical_router())) check_translations(report, router);
+  for (const Row& on : report.model.all(catalog::logical_switch()))
+    if (!report.model.links_of(on).empty()) check_duplicates(report, on, true);
+}
+
+/// A port without a gateway is not wrong in itself. The finding matters only where a plan introduces it.
+void check_orphaned_ports(Report& report) {
+  if (!report.model.is_complete()) return;
+  for (const Row& on : report.model.all(catalog::logical_switch())) {
+    if (on.manager() != Manager::configuration) continue;
+    std::vector<Prefix> networks;
+    for (const Link& link : report.model.links_of(on))
+      std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
+    for (const Row& port : report.model.children(on, catalog::logical_switch_port()))
+      if (port.manager() == Manager::provider && is_host_port(port))
+        for (const Ip& ip : ips_of(port))
+          if (std::ranges::none_of(networks, [&](const Prefix& network) { return network.contains(ip); }))
+            report
+                .error(
+                    "port-loses-gateway", port, "addresses",
+                    fmt::format("port `{}` of the provider would lose its gateway: no router on switch `{}` "
+                                "would have a network with {}",
+                                port.label(), on.label(), ip.text()))
+                .about(ip.text())
+                .note("the switch is defined here", on, "subnet")
+                .advise("delete the port through the API first, or keep the subnet and its router");
+  }
+}
+
+/// The database has an index on this column. Comparing hashes first is much cheaper than keeping the names.
+void check_switch_port_names(Report& report) {
+  if (report.model.is_complete()) return;
+  std::vector<std::size_t> hashes;
+  std::vector<const Row*> ports;
+  for (const Row& port : report.model.all(catalog::logical_switch_port())) {
+    hashes.push_back(std::hash<std::string>()(port.name()));
+    ports.push_back(&port);
+  }
+  std::ranges::sort(hashes);
+  if (std::ranges::adjacent_find(hashes) == hashes.end()) return;
+  std::ranges::stable_sort(ports, {},
+                           [](const Row* port) -> const Span& { return port->spec()->places.self; });
+  std::unordered_map<std::string, const Row*> names;
+  for (const Row* port : ports)
+    if (const Row* first = names.emplace(port->name(), port).first->second; first != port)
+      report_same_name(report, *first, *port, " in the northbound database, where port names must be unique");
+}
+
+/// Switch ports and router ports share one namespace in the southbound database.
+void check_port_names(Report& report) {
+  const RowKind& kind = catalog::logical_router_port();
+  const auto check = [&](const Row& port, const Row* other) {
+    if (other == nullptr || other == &port) return;
+    const bool is_later = port.kind == &kind;
+    Finding& finding = report_same_name(report, is_later ? *other : port, is_later ? port : *other,
+                                        "; switch ports and router ports cannot have the same name");
+    const Row& theirs = port.manager() == Manager::configuration ? *other : port;
+    finding.unhealthy(fmt::format("an unmanaged {} is also named `{}`, so ovn-northd ignores one of them",
+                                  theirs.kind->called, port.name()),
+                      "set another `name`");
+  };
+  if (report.model.all(kind).empty()) return;
+  for (const RowKind* each : {&catalog::logical_switch_port(), &kind})
+    for (const Row& port : report.model.all(*each)) check(port, report.model.named(kind, port.name()));
+}
+
+}  // namespace kiln::network
