@@ -5,13 +5,11 @@ kiln_layer(config RANK 5
     checks/check_filters.cc checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc
     checks/check_nodes.cc checks/check_packages.cc checks/check_references.cc checks/check_routers.cc
     checks/check_trust.cc checks/check_unattended.cc checks/check_underlay.cc checks/check_workloads.cc
-    checks/check_chassis_names.cc checks/check_dhcp.cc checks/check_gateways.cc checks/check_ipam.cc
-    checks/check_load_balancers.cc checks/check_match_ports.cc checks/check_matches.cc checks/check_port_references.cc
-    checks/check_router_addresses.cc checks/check_routing.cc checks/check_switch_ports.cc checks/check_tunnel_keys.cc
-    checks/check_dns.cc checks/check_health_checks.cc checks/check_rate_limits.cc checks/check_row_settings.cc
+   
+   
     checks/check_relays.cc checks/check_table_limits.cc
-    checks/check_traffic.cc checks/check_virtual_addresses.cc checks/logical_network.cc checks/topology.cc
-    checks/check_host_network.cc checks/check_physnets.cc checks/check_pings.cc
+    checks/check_traffic.cc checks/logical_network.cc checks/topology.cc
+    checks/check_host_network.cc checks/check_pings.cc
     checks/identities.cc checks/package_files.cc checks/remotes.cc
     decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc

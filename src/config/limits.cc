@@ -16,6 +16,7 @@
 #include "config/syntax/value.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/ports.h"
 
 namespace kiln::config {
 namespace {
@@ -60,7 +61,7 @@ std::size_t uplink_rows(const RowSpec& router, const BgpSpec& bgp, const Desired
   std::size_t rows = kRowsPerGateway;
   if (bgp.advertises("connected"))
     for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
-      rows += port->texts("networks").size();
+      rows += network::networks_of(*port).size();
   if (bgp.advertises("nat")) rows += desired.rows_in(router, catalog::nat()).size();
   if (bgp.advertises("static")) rows += desired.rows_in(router, catalog::static_route()).size();
   if (bgp.advertises("lb"))

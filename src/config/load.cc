@@ -80,7 +80,6 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     check(decoded, document.sources, loaded.diags);
     // The tables fit each other, or an error says so.
     if (!loaded.diags.has_errors()) expand(desired, loaded.diags);
-    if (!loaded.diags.has_errors()) check_port_names(desired, loaded.diags);
     if (!loaded.diags.has_errors()) check_logical_network(desired, document.sources, loaded.diags);
     if (!loaded.diags.has_errors() && !desired.provider.nodes.empty())
       desired.provider.files = provider_files(desired);

@@ -382,6 +382,15 @@ struct PauseSpec {
   std::string text() const { return name + " is paused by " + who + " until " + until + ": " + why; }
 };
 
+/// A warning of validation that the running deployment can resolve, such as one about an unmanaged port.
+struct Assumption {
+  ResourceId row;
+  std::string slug;
+  std::string key;     ///< as in network::Finding
+  std::string detail;  ///< likewise
+  Span place;
+};
+
 /// The configuration, and the files that it was read from.
 struct Desired {
   ClusterSpec cluster;
@@ -428,6 +437,7 @@ struct Desired {
   /// If there are any, the logical networks, workloads and checks were not loaded. They are then unknown, not
   /// absent, and no plan changes them.
   std::vector<Diag> network_errors;
+  std::vector<Assumption> assumptions;
 
   Mode mode() const;
   /// True if someone else runs the databases.

@@ -6,8 +6,8 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/global_options.h"
-#include "config/checks/check.h"
 #include "config/decoding/format.h"
+#include "network/rules.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "rows/to_spec.h"
@@ -150,7 +150,7 @@ class Network {
     KILN_TRY_ASSIGN(RowSpec spec, rows::to_spec(kind, key, row, rules));
     if (&kind == &catalog::load_balancer())
       for (const auto& [vip, backends] : column(row, "vips").as_string_map())
-        if (!config::is_vip(vip, backends))
+        if (!network::is_vip(vip, backends))
           return fail(ErrorCode::malformed, "vips:" + vip + " = " + backends);
     const auto is_dynamic = [](const std::string& address) { return address.contains("dynamic"); };
     if (&kind == &catalog::logical_switch_port() && spec.flag("port-security") &&

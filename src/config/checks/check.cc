@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "config/checks/check_provider.h"
+#include "config/checks/logical_network.h"
 #include "config/checks/remotes.h"
 #include "config/sugar/shorthands.h"
+#include "network/rules.h"
 
 namespace kiln::config {
 
@@ -33,12 +35,15 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   if (has_rows) {
     check_network(decoded.desired, found);
     check_filters(decoded.desired, found);
-    check_matches(decoded.desired, sources, found);
+    check_rows(network::check_ports_and_matches, decoded.desired, sources, found);
     check_workloads(decoded.desired, found);
   }
   check_unattended(decoded.desired, found);
   check_bgp(decoded.desired, found);
-  if (readable && !found.has_errors()) check_routers(decoded.desired, found);
+  if (readable && !found.has_errors()) {
+    check_rows(network::check_router_values, decoded.desired, sources, found);
+    check_routers(decoded.desired, found);
+  }
 
   // What rests on a value that was refused, or on the number of nodes while some could not be read, is no
   // finding.

@@ -22,16 +22,11 @@ void check_maintenance(const Desired& desired, Diags& diags);
 void check_underlay(const Desired& desired, Diags& diags);
 void check_network(const Desired& desired, Diags& diags);
 void check_filters(const Desired& desired, Diags& diags);
-void check_matches(const Desired& desired, const SourceTexts& sources, Diags& diags);
 void check_workloads(const Desired& desired, Diags& diags);
 
 void check_unattended(const Desired& desired, Diags& diags);
 void check_bgp(const Desired& desired, Diags& diags);
-/// These two of a file without other errors; the second once it is expanded.
+/// Of a file without other errors.
 void check_routers(const Desired& desired, Diags& diags);
-void check_port_names(const Desired& desired, Diags& diags);
-
-/// Whether the file takes this among the `vips` of a load balancer.
-bool is_vip(const std::string& text, const std::string& backends);
 
 }  // namespace kiln::config

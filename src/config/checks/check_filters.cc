@@ -7,8 +7,9 @@
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
 #include "config/checks/first_use.h"
+#include "network/ports.h"
 
-// Address sets. check_matches.cc checks the matches that use them.
+// Address sets. network/rules/matches.cc checks the matches that use them.
 
 namespace kiln::config {
 namespace {
@@ -24,7 +25,7 @@ std::string type_of(const std::string& address) {
 /// ovn-nb(5), Address_Set: "must contain addresses of the same type".
 void check_types(const RowSpec& set, Diags& diags) {
   std::set<std::string> types;
-  for (const std::string& address : set.texts("addresses")) types.insert(type_of(address));
+  for (const std::string& address : network::address_entries(set)) types.insert(type_of(address));
   if (types.size() < 2) return;
   diags
       .error("bad-address", set.places.at("addresses"),

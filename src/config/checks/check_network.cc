@@ -1,54 +1,13 @@
 #include <fmt/format.h>
 
-#include "base/address.h"
-#include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
 #include "config/checks/first_use.h"
-#include "config/sugar/range.h"
 
-// Switches and their ports: what must be unique.
+// `moved` of rows.
 
 namespace kiln::config {
 namespace {
-
-void check_addresses(const RowSpec& port, FirstUse& used, Diags& diags) {
-  const Span& place = port.places.at("addresses");
-  for (const std::string& address : port.texts("addresses"))
-    for (const std::string& word : split(address, ' ')) {
-      const bool is_mac = normal_mac(word).has_value();
-      if (!is_mac && !IpAddress::parse(word)) continue;
-      const auto* first = used.claim(word, port.key(), place);
-      // A port may have a MAC in several addresses.
-      if (!first || first->by == port.key()) continue;
-      report_twice(diags, is_mac ? "duplicate-mac" : "duplicate-ip", place,
-                   fmt::format("ports `{}` and `{}` have the same {} {}", first->by, port.key(),
-                               is_mac ? "MAC" : "IP", word),
-                   *first);
-    }
-}
-
-/// False if no two ports have the same name, and no two ports of a switch the same address. It compares
-/// hashes, which is much cheaper than keeping every address with its place.
-bool may_have_duplicates(const Rows& ports) {
-  const std::hash<std::string_view> hash;
-  std::vector<std::size_t> hashes;
-  for (const auto& [key, port] : ports) {
-    hashes.push_back(hash(port.row_name()));
-    const auto first = std::ssize(hashes);
-    const std::size_t of_switch = hash(port.parent);
-    for (const std::string_view address : port.texts("addresses"))
-      for (std::size_t start = 0; start < address.size();) {
-        const std::string_view word = address.substr(start, address.find(' ', start) - start);
-        start += word.size() + 1;
-        if (word.contains(':') || word.contains('.')) hashes.push_back(hash(word) ^ of_switch);
-      }
-    std::sort(hashes.begin() + first, hashes.end());
-    hashes.erase(std::unique(hashes.begin() + first, hashes.end()), hashes.end());
-  }
-  std::ranges::sort(hashes);
-  return std::ranges::adjacent_find(hashes) != hashes.end();
-}
 
 /// A thing has one name at a time, and one thing had it before.
 void check_moved(const RowSpec& thing, const std::string& name, const Span* still_there, FirstUse& used,
@@ -93,23 +52,6 @@ void check_moves(const RowKind& kind, const Desired& desired, Diags& diags) {
 
 void check_network(const Desired& desired, Diags& diags) {
   for (const RowKind* kind : catalog::row_kinds()) check_moves(*kind, desired, diags);
-  if (!may_have_duplicates(desired.rows_of(catalog::logical_switch_port()))) return;
-  FirstUse northbound_names;
-  std::map<std::string, FirstUse> addresses;  // by switch
-  // Inherited addresses repeat in every port, which could give millions of errors.
-  const std::size_t most_errors = diags.size() + 2 * kMostRangeNames;
-  for (const RowSpec* port : in_file_order(desired.rows_of(catalog::logical_switch_port()))) {
-    if (diags.size() < most_errors) check_addresses(*port, addresses[port->parent], diags);
-    const Span& place = port->places.at("name");
-    const auto* first = northbound_names.claim(port->row_name(), port->key(), place);
-    if (!first) continue;
-    report_twice(diags, "duplicate-port-name", place,
-                 fmt::format("ports `{}` and `{}` would both be named `{}` in the northbound database, where "
-                             "port names must be unique",
-                             first->by, port->key(), port->row_name()),
-                 *first)
-        .help = "set a different `name` on one of them";
-  }
 }
 
 }  // namespace kiln::config

@@ -12,41 +12,27 @@
 #include "config/checks/logical_network.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/model.h"
 
 // The `ping` entries of [[checks]]. They need the workloads' default addresses.
 
 namespace kiln::config {
 namespace {
 
-/// The routers that each switch is attached to.
-using AttachedRouters = std::map<std::string, std::set<std::string>>;
-
-AttachedRouters attached_routers(const Desired& desired) {
-  AttachedRouters attached;
-  std::map<std::string, std::string> routers;  // by the name of a router port
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port())) {
-    attached[port.text("switch")].insert(port.parent);
-    routers[port.row_name()] = port.parent;
-  }
-  if (routers.empty()) return attached;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
-    const auto& options = std::get<TextMap>(port.at("options"));
-    if (const auto peer = options.find("router-port");
-        peer != options.end() && routers.contains(peer->second))
-      attached[port.parent].insert(routers.at(peer->second));
-  }
-  return attached;
-}
-
-bool share_a_router(const AttachedRouters& attached, const std::string& one, const std::string& other) {
-  if (!attached.contains(one) || !attached.contains(other)) return false;
-  return std::ranges::any_of(attached.at(one),
-                             [&](const std::string& router) { return attached.at(other).contains(router); });
+bool share_a_router(const network::Model& model, const std::string& one, const std::string& other) {
+  const auto links_of = [&](const std::string& on) {
+    return model.links_of(*model.find(catalog::logical_switch(), on));
+  };
+  const std::vector<network::Link> others = links_of(other);
+  return std::ranges::any_of(links_of(one), [&](const network::Link& link) {
+    return std::ranges::any_of(others,
+                               [&](const network::Link& each) { return &each.router() == &link.router(); });
+  });
 }
 
 /// Only a warning: an unmanaged router, or several routers in a row, may connect the two.
 void check_network_of_ping(const CheckSpec& check, const WorkloadSpec& from, const WorkloadSpec& to,
-                           const Desired& desired, const AttachedRouters& attached, Diags& diags) {
+                           const Desired& desired, const network::Model& model, Diags& diags) {
   const RowSpec* const source = desired.find(catalog::logical_switch_port(), from.port);
   const RowSpec* const target = desired.find(catalog::logical_switch_port(), to.port);
   const auto [source_ip, target_ip] = ping_addresses(from, to);
@@ -60,15 +46,14 @@ void check_network_of_ping(const CheckSpec& check, const WorkloadSpec& from, con
   else if (!one->contains(other->address) || !other->contains(one->address))
     why = fmt::format("`{}` ({}) and `{}` ({}) are in different networks", from.name, one->text(), to.name,
                       other->text());
-  if (why.empty() || share_a_router(attached, source->parent, target->parent)) return;
+  if (why.empty() || share_a_router(model, source->parent, target->parent)) return;
   Diag& diag = diags.warning("ping-between-networks", check.places.at("ping.to"),
                              why + "; no router in the configuration connects them directly");
   diag.notes.push_back({.text = fmt::format("the address of `{}`", from.name), .span = from.places.at("ip")});
   diag.notes.push_back({.text = fmt::format("the address of `{}`", to.name), .span = to.places.at("ip")});
 }
 
-void check_ping(const CheckSpec& check, const Desired& desired, const AttachedRouters& attached,
-                Diags& diags) {
+void check_ping(const CheckSpec& check, const Desired& desired, const network::Model& model, Diags& diags) {
   if (check.from == check.to && !check.from.empty()) {
     diags.error("ping-to-itself", check.places.at("ping.to"),
                 fmt::format("`{}` pings itself; `to` must be a different workload", check.to));
@@ -92,15 +77,15 @@ void check_ping(const CheckSpec& check, const Desired& desired, const AttachedRo
                            check.from))
         .help = "swap `from` and `to`";
   if (from != desired.workloads.end() && to != desired.workloads.end())
-    check_network_of_ping(check, from->second, to->second, desired, attached, diags);
+    check_network_of_ping(check, from->second, to->second, desired, model, diags);
 }
 
 }  // namespace
 
 void check_pings(const Desired& desired, Diags& diags) {
   if (desired.checks.empty()) return;
-  const AttachedRouters attached = attached_routers(desired);
-  for (const CheckSpec& check : desired.checks) check_ping(check, desired, attached, diags);
+  const network::Model model(desired);
+  for (const CheckSpec& check : desired.checks) check_ping(check, desired, model, diags);
 }
 
 }  // namespace kiln::config

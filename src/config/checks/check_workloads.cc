@@ -9,6 +9,7 @@
 #include "config/checks/check.h"
 #include "config/checks/check_traffic.h"
 #include "config/checks/first_use.h"
+#include "network/ports.h"
 
 // Workloads, as the configuration has them before their defaults are known.
 
@@ -18,9 +19,7 @@ namespace {
 /// The IP addresses that a port lists.
 std::vector<std::string> listed_ips(const RowSpec& port) {
   std::vector<std::string> ips;
-  for (const std::string& address : port.texts("addresses"))
-    for (const std::string& word : split(address, ' '))
-      if (IpAddress::parse(word)) ips.push_back(word);
+  for (const Ip& ip : network::ips_of(port)) ips.push_back(ip.text());
   return ips;
 }
 
@@ -87,7 +86,7 @@ void check_port(const WorkloadSpec& workload, const Desired& desired, FirstUse& 
             {.text = "two interfaces with the same iface-id would compete for the port", .span = {}});
     return;
   }
-  if (workload.has_namespace() && mac_of(*port).empty()) {
+  if (workload.has_namespace() && network::mac_of(*port).empty()) {
     Diag& diag = diags.error("port-without-mac", workload.places.at("port"),
                              fmt::format("port `{}` of workload `{}` has no MAC address in its `addresses`",
                                          workload.port, workload.name));
