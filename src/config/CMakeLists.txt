@@ -8,7 +8,7 @@ kiln_layer(config RANK 5
    
    
     checks/check_relays.cc checks/check_table_limits.cc
-    checks/check_traffic.cc checks/logical_network.cc checks/topology.cc
+    checks/check_traffic.cc checks/logical_network.cc
     checks/check_host_network.cc checks/check_pings.cc
     checks/identities.cc checks/package_files.cc checks/remotes.cc
     decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc

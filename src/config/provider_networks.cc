@@ -8,7 +8,6 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/checks/topology.h"
 #include "config/provider_files.h"
 #include "config/sugar/subnet_options.h"
 #include "config/sugar/wiring.h"
@@ -22,17 +21,17 @@ std::set<Ip> declared_service_addresses(const Desired& desired) {
     for (const auto& [vip, backends] : std::get<TextMap>(balancer.at("vips")))
       if (const auto endpoint = Endpoint::parse(vip)) addresses.insert(valid_ip(endpoint->address.text));
     for (const auto& [backend, mapping] : std::get<TextMap>(balancer.at("ip-port-mappings")))
-      if (const auto source = read_backend_mapping(mapping).source) addresses.insert(valid_ip(source->text));
+      if (const auto source = network::read_backend_mapping(mapping).source) addresses.insert(*source);
   }
   return addresses;
 }
 
-std::optional<Ip> declared_gateway(const Wiring& wiring, const RowSpec& on, const Prefix& network) {
-  std::vector<std::string> candidates = on.texts("gateway");
-  for (const RowSpec* port : wiring.router_ports_on(on.name))
-    candidates.insert(candidates.end(), port->texts("networks").begin(), port->texts("networks").end());
-  for (const std::string& candidate : candidates)
-    if (const Ip ip = valid_prefix(candidate).address; network.contains(ip)) return ip;
+std::optional<Ip> declared_gateway(const network::Model& model, const RowSpec& on, const Prefix& network) {
+  for (const std::string& text : on.texts("gateway"))
+    if (const Ip ip = valid_prefix(text).address; network.contains(ip)) return ip;
+  for (const network::Link& link : model.links_of(model.at(on)))
+    for (const Ip& ip : ips_of(*link.router_port))
+      if (network.contains(ip)) return ip;
   return std::nullopt;
 }
 
@@ -75,7 +74,7 @@ std::string provider_networks(const Desired& desired) {
   for (const NodeSpec* node : desired.nodes_in_file_order())
     for (const auto& [name, bridge] : node->bridges)
       if (!bridge.physnet.empty() && node->stays()) physnets[bridge.physnet].push_back(node->name);
-  const Wiring wiring(desired);
+  const network::Model model(desired);
   const std::set<Ip> services = declared_service_addresses(desired);
   const auto mark_of = [&](const RowSpec& row) {
     return owner_mark(desired.cluster.name, {row.kind->name, row.key()});
@@ -87,10 +86,10 @@ std::string provider_networks(const Desired& desired) {
     declared["external"] = std::ranges::count(desired.provider.external_networks, name) > 0;
     declared["mtu"] =
         std::get<std::optional<int>>(on.at("mtu")).value_or(on.text("physnet").empty() ? kOverlayMtu : 1500);
-    for (const Prefix& network : wiring.subnets_of(on)) {
+    for (const Prefix& network : subnets_of(model, on)) {
       const RowSpec* dhcp = declared_dhcp(desired, on, network);
       declared["subnets"].push_back(
-          declared_subnet(on, network, declared_gateway(wiring, on, network), dhcp != nullptr));
+          declared_subnet(on, network, declared_gateway(model, on, network), dhcp != nullptr));
       if (dhcp != nullptr) declared["dhcp_marks"][cidr_text(network)] = mark_of(*dhcp);
       for (auto ip = services.lower_bound(network.address); ip != services.end() && network.contains(*ip);
            ++ip)

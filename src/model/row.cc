@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/address.h"
 #include "base/assert.h"
 #include "model/id.h"
 
@@ -75,12 +74,6 @@ std::optional<std::int64_t> number_of(const RowValue& value) {
   if (const auto* narrow = std::get_if<std::optional<int>>(&value)) return *narrow;
   const auto* wide = std::get_if<std::optional<std::int64_t>>(&value);
   return wide ? *wide : std::nullopt;
-}
-
-std::string mac_of(const RowSpec& port) {
-  for (const std::string& address : port.texts("addresses"))
-    if (const auto mac = normal_mac(address.substr(0, address.find(' ')))) return *mac;
-  return {};
 }
 
 }  // namespace kiln

@@ -227,7 +227,4 @@ class SharedRows {
 /// The number in a value of either width. Nothing if it is not set, or is not a number.
 std::optional<std::int64_t> number_of(const RowValue& value);
 
-/// The MAC of the first address of a logical switch port that has one, or "".
-std::string mac_of(const RowSpec& port);
-
 }  // namespace kiln

@@ -204,16 +204,18 @@ const std::vector<Link>& Model::links_of(const Row& row) const {
   };
   const std::span<const Row> router_ports = all(catalog::logical_router_port());
   if (router_ports.empty()) return listed_for(links, row);
+  std::vector<Link> written;
   std::set<std::pair<const Row*, const Row*>> expanded;
   for (const Row* port : special_ports())
     if (const Row* peer = named(catalog::logical_router_port(), peer_of(*port))) {
-      add({peer, port->parent, port});
+      written.push_back({peer, port->parent, port});
       expanded.emplace(peer, port->parent);
     }
   for (const Row& port : is_complete_ ? std::span<const Row>() : router_ports)
     if (const Row* on = find(catalog::logical_switch(), port.text("switch"));
         on != nullptr && !expanded.contains({&port, on}))
       add({&port, on, nullptr});
+  std::ranges::for_each(written, add);
   return listed_for(links, row);
 }
 

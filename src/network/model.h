@@ -48,6 +48,8 @@ class Model {
   /// Each of these returns null if there is no such row. `key` is the one in the configuration.
   const Row* find(const RowKind& kind, std::string_view key) const;
   const Row* find(const RowKind& kind, const Uuid& uuid) const;
+  /// The row of a table of the configuration, which the model must have.
+  const Row& at(const RowSpec& spec) const { return *find(*spec.kind, spec.key()); }
   const Row* named(const RowKind& kind, const std::string& name) const;
   /// A router port or a switch port.
   const Row* port_named(const std::string& name) const;

@@ -152,9 +152,7 @@ class Network {
       for (const auto& [vip, backends] : column(row, "vips").as_string_map())
         if (!network::is_vip(vip, backends))
           return fail(ErrorCode::malformed, "vips:" + vip + " = " + backends);
-    const auto is_dynamic = [](const std::string& address) { return address.contains("dynamic"); };
-    if (&kind == &catalog::logical_switch_port() && spec.flag("port-security") &&
-        std::ranges::any_of(spec.texts("addresses"), is_dynamic))
+    if (&kind == &catalog::logical_switch_port() && spec.flag("port-security") && network::is_dynamic(spec))
       return fail(ErrorCode::malformed, "OVN does not enforce its port_security with `dynamic`");
     return spec;
   }
@@ -163,9 +161,10 @@ class Network {
   std::string take_addresses(const RowSpec& spec) {
     if (spec.kind != &catalog::logical_switch_port()) return "";
     std::set<std::string> words;
-    for (const std::string& address : spec.texts("addresses"))
-      for (std::string& word : split(address, ' '))
-        if (normal_mac(word) || IpAddress::parse(word)) words.insert(std::move(word));
+    for (const network::PortAddress& address : network::addresses_of(spec)) {
+      if (address.mac) words.insert(mac_text(*address.mac));
+      for (const Prefix& ip : address.ips) words.insert(ip.address.text());
+    }
     for (const std::string& word : words)
       if (taken_.contains({spec.parent, word})) return "another port also has " + word;
     for (const std::string& word : words) taken_.emplace(spec.parent, word);

@@ -17,6 +17,7 @@
 #include "cli/libvirt_xml.h"
 #include "config/decoding/format.h"
 #include "config/load.h"
+#include "network/ports.h"
 #include "pki/digest.h"
 #include "resources/paths.h"
 #include "transport/process.h"
@@ -140,10 +141,7 @@ Result<> show_interface(const std::string& key, const std::string& file, const W
   if (!port->text("type").empty())
     return fail(ErrorCode::precondition,
                 key + " has the type " + port->text("type") + ", so no VM can use it");
-  VirtualInterface interface{.port = port->row_name(), .mac = "", .mtu = 0, .tap = ""};
-  for (const std::string& entry : port->texts("addresses"))
-    if (const std::string first = entry.substr(0, entry.find(' ')); interface.mac.empty() && parse_mac(first))
-      interface.mac = first;
+  VirtualInterface interface{.port = port->row_name(), .mac = network::mac_of(*port), .mtu = 0, .tap = ""};
   if (const RowSpec* on =
           loaded.desired->find(catalog::logical_switch(), port->key().substr(0, port->key().find('/'))))
     interface.mtu = std::get<std::optional<int>>(on->at("mtu")).value_or(0);

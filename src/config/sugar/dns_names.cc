@@ -90,14 +90,13 @@ std::string dns_domain_of(const RowSpec& on) {
 }
 
 void expand_dns_names(Expansion& to) {
-  const Wiring wiring(to.desired());
   std::map<std::string, std::vector<RowSpec*>> zones;
   for (auto& [name, on] : to.rows(catalog::logical_switch())) {
     if (dns_domain_of(on).empty()) continue;
     bool is_routed = false;
-    for (const RowSpec* port : wiring.router_ports_on(name)) {
-      if (!wiring.inner_switches(port->parent).contains(name)) continue;
-      std::vector<RowSpec*>& members = zones["router." + port->parent];
+    for (const network::Link& link : to.model().links_of(to.model().at(on))) {
+      if (is_gateway_port(to.model(), *link.router_port)) continue;
+      std::vector<RowSpec*>& members = zones["router." + link.router().label()];
       if (members.empty() || members.back() != &on) members.push_back(&on);
       is_routed = true;
     }

@@ -45,6 +45,7 @@ void expand(Desired& desired, Diags& diags) {
   if (!check_generated_rows(desired, diags)) return;
   Expansion to(desired, diags);
   expand_bgp(to);
+  to.next_step();
   expand_uplinks(to);
   wire_router_ports(to);
   complete_workloads(desired);

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <optional>
+
 #include "base/diag.h"
 #include "model/spec.h"
+#include "network/model.h"
 
 namespace kiln::config {
 
@@ -17,6 +20,9 @@ class Expansion {
 
   Desired& desired() { return desired_; }
   Diags& diags() { return diags_; }
+  /// How the rows are connected. It may miss the rows that were added since the last next_step().
+  const network::Model& model() { return model_ ? *model_ : model_.emplace(desired_); }
+  void next_step() { model_.reset(); }
   /// The rows of a kind, to change.
   Rows& rows(const RowKind& kind) { return desired_.rows[kind.name].change(); }
   /// The key that asks for what is added from now on, and RowSpec::origin for it.
@@ -37,6 +43,7 @@ class Expansion {
 
   Desired& desired_;
   Diags& diags_;
+  std::optional<network::Model> model_;
   Span span_;
   SharedText origin_;
 };

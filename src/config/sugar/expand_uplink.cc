@@ -6,9 +6,9 @@
 
 #include "base/address.h"
 #include "catalog/catalog.h"
-#include "config/checks/topology.h"
 #include "config/sugar/expand.h"
 #include "model/bgp.h"
+#include "network/ports.h"
 
 // `uplink` of a router: a switch between it and the nodes' gateway routers, which have a static route for all
 // that they advertise. What leaves has been translated on one chassis; a small router, the chooser, hands it
@@ -135,10 +135,7 @@ class Uplink {
   std::set<std::string> connected() const {
     std::set<std::string> networks;
     for (const RowSpec* port : desired_.rows_in(router_, catalog::logical_router_port()))
-      for (const std::string& text : port->texts("networks")) {
-        const IpInterface own = *IpInterface::parse(text);
-        networks.insert(IpInterface{own.network(), own.prefix_length}.text());
-      }
+      for (const Prefix& own : network::networks_of(*port)) networks.insert(cidr_text(own.network()));
     return networks;
   }
 
@@ -156,9 +153,8 @@ class Uplink {
       for (const RowSpec* rule : desired_.rows_in(router_, catalog::nat()))
         prefixes.insert(rule->text("external-ip"));
     if (bgp.advertises("lb"))
-      for (const std::string& balancer : load_balancers_on(desired_, router_))
-        for (const auto& [vip, backends] :
-             std::get<TextMap>(desired_.find(catalog::load_balancer(), balancer)->at("vips")))
+      for (const network::Row* balancer : to_.model().load_balancers_of(to_.model().at(router_)))
+        for (const auto& [vip, backends] : balancer->map("vips"))
           prefixes.insert(Endpoint::parse(vip)->address.text);
     for (const RowSpec* route : desired_.rows_in(router_, catalog::static_route()))
       if (route->text("policy") != "src-ip" &&

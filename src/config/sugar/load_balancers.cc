@@ -77,7 +77,7 @@ void add_checked_backends(Expansion& to, const std::string& word, CheckedBackend
 class BalancerExpansion {
  public:
   BalancerExpansion(Expansion& to, const MonitorAddresses& monitors)
-      : to_(to), wiring_(to.desired()), monitors_(monitors), nat_addresses_(nat_addresses(to.desired())) {}
+      : to_(to), monitors_(monitors), nat_addresses_(nat_addresses(to.desired())) {}
 
   void expand(RowSpec& balancer) {
     attach(balancer);
@@ -123,6 +123,14 @@ class BalancerExpansion {
  private:
   static bool is_forward(const RowSpec& balancer) { return !balancer.origin.empty(); }
 
+  const std::set<std::string>& inner_switches_of(const std::string& router) {
+    const auto [known, is_new] = inner_switches_.try_emplace(router);
+    if (const network::Row* row = to_.model().find(catalog::logical_router(), router);
+        is_new && row != nullptr)
+      known->second = inner_switches(to_.model(), *row);
+    return known->second;
+  }
+
   void attach(const RowSpec& balancer) {
     const std::string& router = balancer.text("router");
     if (router.empty()) return;
@@ -137,7 +145,7 @@ class BalancerExpansion {
     const auto group = groups_.find(owner);
     if (group == groups_.end() || group->second == nullptr) return;
     to_.at(group->second->places.self);
-    for (const std::string& on : wiring_.inner_switches(clients_router))
+    for (const std::string& on : inner_switches_of(clients_router))
       to_.append(to_.desired().row(catalog::logical_switch(), on), "load-balancer-groups",
                  group->second->name);
   }
@@ -204,7 +212,7 @@ class BalancerExpansion {
     std::vector<const RowSpec*> ports = ports_[ip];
     if (ports.size() > 1)
       std::erase_if(ports, [&](const RowSpec* port) {
-        return !wiring_.inner_switches(balancer.text("router")).contains(port->parent);
+        return !inner_switches_of(balancer.text("router")).contains(port->parent);
       });
     return ports.size() == 1 ? ports.front() : nullptr;
   }
@@ -251,7 +259,7 @@ class BalancerExpansion {
   }
 
   Expansion& to_;
-  Wiring wiring_;
+  std::map<std::string, std::set<std::string>> inner_switches_;  ///< by router
   const MonitorAddresses& monitors_;
   std::set<Ip> nat_addresses_;
   std::map<std::string, RowSpec*> groups_;  ///< by router; null if the name is taken

@@ -56,9 +56,9 @@ class Peering {
   bool add_destinations(const RowSpec& router, const RowSpec& peer, const Span& place) {
     const auto [known, is_new] = destinations_.try_emplace(router.name);
     if (is_new)
-      for (const Prefix& network : networks_behind(to_.desired(), router))
+      for (const Prefix& network : networks_behind(to_.model(), to_.model().at(router)))
         known->second.emplace_back(network, router.name);
-    const std::set<Prefix> networks = networks_behind(to_.desired(), peer);
+    const std::set<Prefix> networks = networks_behind(to_.model(), to_.model().at(peer));
     for (const Prefix& network : networks)
       for (const auto& [other, owner] : known->second)
         if (other.contains(network.address) || network.contains(other.address)) {
@@ -79,7 +79,7 @@ class Peering {
             {{"networks", std::vector{peer_link_address(link, side, false) + "/31",
                                       peer_link_address(link, side, true) + "/126"}},
              {"peer", peer.name + "-peer." + router.name}});
-    for (const Prefix& network : networks_behind(to_.desired(), peer))
+    for (const Prefix& network : networks_behind(to_.model(), to_.model().at(peer)))
       to_.add(catalog::static_route(), key + '.' + as_key_part(network.text()),
               {{"ip-prefix", network.text()},
                {"nexthop", peer_link_address(link, 1 - side, network.address.v6)}});

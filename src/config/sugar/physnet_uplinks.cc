@@ -16,7 +16,6 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/first_use.h"
-#include "config/checks/topology.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/uplink_rows.h"
@@ -38,7 +37,7 @@ class PhysnetUplink {
         router_(router),
         spec_(router.uplinks.front()),
         name_("uplink." + router.name),
-        inner_(networks_behind(to.desired(), router)) {}
+        inner_(networks_behind(to.model(), to.model().at(router))) {}
 
   void add() {
     if (!is_valid()) return;
@@ -148,8 +147,8 @@ class PhysnetUplink {
       addresses.emplace(valid_prefix(text).address, spec_.places.at("address"));
     for (const RowSpec* rule : desired.rows_in(router_, catalog::nat()))
       addresses.emplace(valid_ip(rule->text("external-ip")), rule->places.at("external-ip"));
-    for (const std::string& name : load_balancers_on(desired, router_)) {
-      const RowSpec& balancer = *desired.find(catalog::load_balancer(), name);
+    for (const network::Row* row : to_.model().load_balancers_of(to_.model().at(router_))) {
+      const RowSpec& balancer = *row->spec();
       for (const auto& [text, backends] : std::get<TextMap>(balancer.at("vips")))
         if (const std::optional<Endpoint> vip = Endpoint::parse(text))
           addresses.emplace(valid_ip(vip->address.text), balancer.places.at("vips." + text));
@@ -223,7 +222,7 @@ class PhysnetUplink {
 
   void warn_about_lost_replies() {
     if (!to_.desired().rows_in(router_, catalog::nat()).empty() || !spec_.inbound.empty() ||
-        !load_balancers_on(to_.desired(), router_).empty() || inner_.empty())
+        !to_.model().load_balancers_of(to_.model().at(router_)).empty() || inner_.empty())
       return;
     to_.diags()
         .warning("ignored-setting", spec_.places.at("snat"),

@@ -15,7 +15,6 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/checks/topology.h"
 #include "config/decoding/map_value.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
@@ -57,7 +56,6 @@ std::set<Ip> next_hops(const Desired& desired) {
 
 /// What the switches share.
 struct AddressInputs {
-  const Wiring& wiring;
   const LiveAddresses& live;
   std::set<Ip> services;
   std::set<Ip> next_hops;
@@ -135,11 +133,11 @@ class SwitchAddresses {
 
   void read_port(RowSpec& row) {
     for (const Ip& ip : ips_of(row)) claim(ip, row, "addresses");
-    if (const auto ip = Ip::parse(map_entry(row, "options", "virtual-ip")))
+    if (const auto ip = Ip::parse(network::Row(row).entry("options", "virtual-ip")))
       claim(*ip, row, "options.virtual-ip");
     const char* const given = row.places.has("ip") ? "ip" : "mac";
     const std::string& type = row.text("type");
-    if (!row.texts("addresses").empty()) {
+    if (!network::address_entries(row).empty()) {
       if (row.places.has(given))
         to_.diags()
             .error("bad-value", row.places.at(given),
@@ -172,7 +170,7 @@ class SwitchAddresses {
     const Subnet* subnet = subnet_with(ip);
     // A port may be the gateway, such as a firewall, if no router is.
     const bool is_routers =
-        subnet && subnet->gateway == ip && !inputs_.wiring.router_ports_on(on_.name).empty();
+        subnet && subnet->gateway == ip && !to_.model().links_of(to_.model().at(on_)).empty();
     if (subnets_.empty() || (subnet && !is_routers)) return;
     Diag& diag = to_.diags().error(
         is_routers ? "duplicate-ip" : "bad-address", row.places.at("ip"),
@@ -201,15 +199,15 @@ class SwitchAddresses {
       written_.emplace(ip, place);
     };
     for (const Subnet& subnet : subnets_) claim_for(subnet.gateway, on_.places.at("gateway"));
-    for (const RowSpec* port : inputs_.wiring.router_ports_on(on_.name))
-      for (const std::string& text : port->texts("networks"))
-        claim_for(valid_prefix(text).address, port->places.at("networks"));
+    for (const network::Link& link : to_.model().links_of(to_.model().at(on_)))
+      for (const Ip& ip : ips_of(*link.router_port))
+        claim_for(ip, link.router_port->spec()->places.at("networks"));
     reserve_own(inputs_.services);
   }
 
   /// Reserves those of the addresses that are in a subnet of this switch.
   void reserve_own(const std::set<Ip>& ips) {
-    for (const Prefix& network : inputs_.wiring.subnets_of(on_))
+    for (const Prefix& network : subnets_of(to_.model(), on_))
       for (auto ip = ips.lower_bound(network.address); ip != ips.end() && network.contains(*ip); ++ip)
         pool_.reserve(*ip);
   }
@@ -270,7 +268,7 @@ class SwitchAddresses {
 
   std::vector<Prefix> reserve_monitors() {
     std::vector<Prefix> monitors;
-    for (const Prefix& network : inputs_.wiring.subnets_of(on_))
+    for (const Prefix& network : subnets_of(to_.model(), on_))
       if (const auto ip = has_checked_backends(network) ? monitor_address(network) : std::nullopt) {
         pool_.reserve(*ip);
         monitors.push_back({*ip, network.length});
@@ -342,9 +340,7 @@ class SwitchAddresses {
 }  // namespace
 
 MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live) {
-  const Wiring wiring(to.desired());
-  const AddressInputs inputs{.wiring = wiring,
-                             .live = live,
+  const AddressInputs inputs{.live = live,
                              .services = service_addresses(to.desired()),
                              .next_hops = next_hops(to.desired()),
                              .checked = checked_backends(to.desired())};

@@ -17,7 +17,6 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/first_use.h"
-#include "config/checks/topology.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/security_acls.h"
@@ -57,7 +56,7 @@ using Backends = std::map<Ip, BackendSources>;
 /// A source that other hosts also get from NAT is left out, because allowing it would allow them.
 std::optional<Ip> hairpin_source(const RowSpec& balancer, const Ip& vip, const std::set<Ip>& nat_sources) {
   Ip source = vip;
-  for (const std::string& word : split(map_entry(balancer, "options", "hairpin_snat_ip"), ' '))
+  for (const std::string& word : split(network::Row(balancer).entry("options", "hairpin_snat_ip"), ' '))
     if (const std::optional<Ip> ip = Ip::parse(word); ip && ip->v6 == vip.v6) source = *ip;
   return nat_sources.contains(source) ? std::nullopt : std::optional(source);
 }
@@ -66,9 +65,9 @@ void add_backend(const RowSpec& balancer, const IpAddress& address, const std::o
                  Backends& backends) {
   BackendSources& sources = backends[valid_ip(address.text)];
   if (hairpin) sources.hairpin.insert(*hairpin);
-  const BackendMapping mapping =
-      read_backend_mapping(map_entry(balancer, "ip-port-mappings", address.bracketed()));
-  if (mapping.source) sources.monitors.insert(valid_ip(mapping.source->text));
+  const network::BackendMapping mapping =
+      network::read_backend_mapping(network::Row(balancer).entry("ip-port-mappings", address.bracketed()));
+  if (mapping.source) sources.monitors.insert(*mapping.source);
 }
 
 Backends backends_of(const Desired& desired) {
@@ -85,9 +84,8 @@ Backends backends_of(const Desired& desired) {
 
 class GroupRules {
  public:
-  GroupRules(Expansion& to, const Wiring& wiring, const Backends& backends, const SecurityGroupSpec& group)
+  GroupRules(Expansion& to, const Backends& backends, const SecurityGroupSpec& group)
       : to_(to),
-        wiring_(wiring),
         backends_(backends),
         group_(group),
         name_(port_group_name(group.name)),
@@ -213,7 +211,7 @@ class GroupRules {
       return true;
     }
     if (selector.kind == Selector::Kind::whole_switch)
-      networks = wiring_.subnets_of(*to_.desired().find(catalog::logical_switch(), selector.name));
+      networks = subnets_of(to_.model(), *to_.desired().find(catalog::logical_switch(), selector.name));
     if (networks.empty())
       for (const RowSpec* port : *ports)
         for (const Ip& ip : ips_of(*port)) networks.insert(Prefix::of(ip));
@@ -233,7 +231,7 @@ class GroupRules {
           .help = "define it as [address-sets.NAME], or write `@NAME` for a group";
       return false;
     }
-    const std::vector<std::string>& addresses = set->texts("addresses");
+    const std::vector<std::string> addresses = network::address_entries(*set);
     const std::optional<Prefix> first = addresses.empty() ? Prefix{} : Prefix::parse(addresses.front());
     if (first)
       peers.add(first->address.v6, text);
@@ -268,7 +266,6 @@ class GroupRules {
   }
 
   Expansion& to_;
-  const Wiring& wiring_;
   const Backends& backends_;
   const SecurityGroupSpec& group_;
   std::string name_;
@@ -316,10 +313,8 @@ void expand_group_members(Expansion& to) {
 
 void expand_security_rules(Expansion& to) {
   if (to.desired().security_groups.empty()) return;
-  const Wiring wiring(to.desired());
   const Backends backends = backends_of(to.desired());
-  for (const auto& [name, group] : to.desired().security_groups)
-    GroupRules(to, wiring, backends, group).add();
+  for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, backends, group).add();
 }
 
 }  // namespace kiln::config

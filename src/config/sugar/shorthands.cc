@@ -62,6 +62,7 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   Expansion to(desired, diags);
   const Subnets subnets = expand_subnets(to);
   if (diags.has_errors()) return;
+  to.next_step();
   expand_group_members(to);
   const MonitorAddresses monitors = expand_port_addresses(to, subnets, live);
   if (diags.has_errors()) return;
@@ -72,6 +73,7 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   expand_forwards(to);
   expand_load_balancers(to, monitors);
   expand_security_rules(to);
+  to.next_step();
   expand_physnet_uplinks(to);
   const bool reads_live_addresses = std::ranges::any_of(
       to.rows(catalog::logical_switch_port()),

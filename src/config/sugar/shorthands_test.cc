@@ -49,7 +49,7 @@ TEST(Shorthands, a_subnet_gives_a_gateway_dhcp_and_names) {
   EXPECT_THAT(row_in(desired, catalog::logical_router_port(), "r/web").texts("networks"),
               ElementsAre("10.0.1.1/24"));
   const RowSpec& port = row_in(desired, catalog::logical_switch_port(), "web/a");
-  EXPECT_THAT(port.texts("addresses"), ElementsAre(mac_of(port) + " 10.0.1.11"));
+  EXPECT_THAT(port.texts("addresses"), ElementsAre(network::mac_of(port) + " 10.0.1.11"));
   EXPECT_TRUE(port.flag("port-security"));
   const TextMap& dhcp = map_in(desired, catalog::dhcp_options(), port.text("dhcpv4-options"), "options");
   EXPECT_EQ(dhcp.at("router"), "10.0.1.1");

@@ -28,10 +28,10 @@ namespace {
 
 class SubnetExpansion {
  public:
-  SubnetExpansion(Expansion& to, const Wiring& wiring, RowSpec& on) : to_(to), on_(on) {
-    for (const RowSpec* port : wiring.router_ports_on(on.name))
-      if (!router_port_ && (on.text("router").empty() || port->parent == on.text("router")))
-        router_port_ = &to.desired().row(catalog::logical_router_port(), port->key());
+  SubnetExpansion(Expansion& to, RowSpec& on) : to_(to), on_(on) {
+    for (const network::Link& link : to.model().links_of(to.model().at(on)))
+      if (!router_port_ && (on.text("router").empty() || link.router().label() == on.text("router")))
+        router_port_ = &to.desired().row(catalog::logical_router_port(), link.router_port->label());
   }
 
   std::vector<Subnet> expand() && {
@@ -101,8 +101,8 @@ class SubnetExpansion {
 
   void read_gateways() {
     if (router_port_)
-      for (const std::string& text : router_port_->texts("networks"))
-        if (const Ip ip = valid_prefix(text).address; Subnet* subnet = subnet_with(ip)) subnet->gateway = ip;
+      for (const Ip& ip : ips_of(*router_port_))
+        if (Subnet* subnet = subnet_with(ip)) subnet->gateway = ip;
     std::set<Prefix> seen;
     for (const std::string& text : on_.texts("gateway")) {
       Subnet* subnet = subnet_with(valid_ip(text));
@@ -211,10 +211,9 @@ void add_localnet(Expansion& to, const std::string& on, const std::string& physn
 }
 
 Subnets expand_subnets(Expansion& to) {
-  const Wiring wiring(to.desired());
   Subnets subnets;
   for (auto& [name, on] : to.rows(catalog::logical_switch()))
-    if (std::vector<Subnet> own = SubnetExpansion(to, wiring, on).expand(); !own.empty())
+    if (std::vector<Subnet> own = SubnetExpansion(to, on).expand(); !own.empty())
       subnets[name] = std::move(own);
   return subnets;
 }

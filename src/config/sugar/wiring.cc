@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,7 +14,6 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/checks/topology.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
 #include "model/row.h"
@@ -24,10 +22,6 @@
 
 namespace kiln::config {
 namespace {
-
-bool is_gateway_port(const RowSpec& router_port) {
-  return !router_port.text("ha-chassis-group").empty();
-}
 
 bool is_route_to_peer(const RowSpec& route) {
   return !route.origin.empty() && route.name.starts_with("peer.");
@@ -52,50 +46,13 @@ void report_undefined_ports(Expansion& to, const std::string& text, const Span& 
 
 }  // namespace
 
-Wiring::Wiring(const Desired& desired) {
-  const auto attach = [&](const RowSpec& port, const std::string& on) {
-    router_ports_[on].push_back(&port);
-    if (!is_gateway_port(port)) switches_[port.parent].insert(on);
-  };
-  std::map<std::string, const RowSpec*> by_name;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
-    if (port.text("switch").empty())
-      by_name[port.row_name()] = &port;
-    else
-      attach(port, port.text("switch"));
-  if (by_name.empty()) return;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
-    if (const auto peer = by_name.find(map_entry(port, "options", "router-port")); peer != by_name.end())
-      attach(*peer->second, port.parent);
-}
-
-const std::vector<const RowSpec*>& Wiring::router_ports_on(const std::string& on) const {
-  static const std::vector<const RowSpec*> kNoPorts;
-  const auto found = router_ports_.find(on);
-  return found == router_ports_.end() ? kNoPorts : found->second;
-}
-
-const std::set<std::string>& Wiring::inner_switches(const std::string& router) const {
-  static const std::set<std::string> kNoSwitches;
-  const auto found = switches_.find(router);
-  return found == switches_.end() ? kNoSwitches : found->second;
-}
-
-std::set<Prefix> Wiring::subnets_of(const RowSpec& on) const {
+std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on) {
   std::set<Prefix> subnets;
   for (const std::string& text : on.texts("subnet")) subnets.insert(valid_prefix(text));
   if (!subnets.empty()) return subnets;
-  for (const RowSpec* port : router_ports_on(on.name))
-    for (const std::string& text : port->texts("networks")) subnets.insert(valid_prefix(text).network());
+  for (const network::Link& link : model.links_of(model.at(on)))
+    for (const Prefix& own : network::networks_of(*link.router_port)) subnets.insert(own.network());
   return subnets;
-}
-
-std::set<Prefix> networks_behind(const Desired& desired, const RowSpec& router) {
-  std::set<Prefix> networks;
-  for (const RowSpec* port : desired.rows_in(router, catalog::logical_router_port()))
-    if (!is_gateway_port(*port) && port->text("peer").empty())
-      for (const std::string& text : port->texts("networks")) networks.insert(valid_prefix(text).network());
-  return networks;
 }
 
 std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router) {
@@ -122,8 +79,8 @@ void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, con
                          bool from_outside) {
   if (router.flag("partly-managed")) return;
   for (const RowSpec* port : to.desired().rows_in(router, catalog::logical_router_port()))
-    for (const std::string& text : port->texts("networks"))
-      if (valid_prefix(text).contains(ip)) return;
+    for (const Prefix& own : network::networks_of(*port))
+      if (own.contains(ip)) return;
   bool is_behind_peer = false;
   for (const RowSpec* route : to.desired().rows_in(router, catalog::static_route())) {
     const Prefix prefix = valid_prefix(route->text("ip-prefix"));
@@ -140,20 +97,6 @@ void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, con
                     ip.text(), router.name)
               : fmt::format("router `{}` has no network or route that leads to {}", router.name, ip.text()))
       .help = fmt::format("set router = \"{}\" on the switch that has this address", router.name);
-}
-
-std::vector<Ip> ips_of(const RowSpec& port) {
-  std::vector<Ip> ips;
-  for (const std::string& entry : port.texts("addresses"))
-    for (const std::string& word : split(entry, ' '))
-      if (const std::optional<Ip> ip = Ip::parse(word)) ips.push_back(*ip);
-  return ips;
-}
-
-std::optional<Ip> first_ip(const RowSpec& port, bool v6) {
-  for (const Ip& ip : ips_of(port))
-    if (ip.v6 == v6) return ip;
-  return std::nullopt;
 }
 
 std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,

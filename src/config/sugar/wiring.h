@@ -1,6 +1,5 @@
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,30 +10,18 @@
 #include "config/sugar/expand.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/gateways.h"
+#include "network/ports.h"
 
 /// Queries and text that several shorthands need.
 
 namespace kiln::config {
 
-/// How switches and routers are connected, while shorthands are expanded. It points into the configuration.
-class Wiring {
- public:
-  explicit Wiring(const Desired& desired);
+using network::first_ip;
+using network::ips_of;
 
-  /// The router ports that are attached to a switch.
-  const std::vector<const RowSpec*>& router_ports_on(const std::string& on) const;
-  /// The switches of a router, except those behind its gateway ports.
-  const std::set<std::string>& inner_switches(const std::string& router) const;
-  /// The `subnet` of a switch, or else the networks of its router ports.
-  std::set<Prefix> subnets_of(const RowSpec& on) const;
-
- private:
-  std::map<std::string, std::vector<const RowSpec*>> router_ports_;
-  std::map<std::string, std::set<std::string>> switches_;
-};
-
-/// The networks of a router's ports, except its gateway ports and the links to its peers.
-std::set<Prefix> networks_behind(const Desired& desired, const RowSpec& router);
+/// The `subnet` of a switch, or else the networks of its router ports.
+std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on);
 
 /// The networks that the router reaches through `peers`.
 std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router);
@@ -46,10 +33,6 @@ void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, con
 
 /// The external addresses of NAT rules, floating IPs and uplinks.
 std::set<Ip> nat_addresses(const Desired& desired);
-
-/// The IP addresses in `addresses` of a switch port.
-std::vector<Ip> ips_of(const RowSpec& port);
-std::optional<Ip> first_ip(const RowSpec& port, bool v6);
 
 /// The ports that `@group`, `switch/*` or `switch/port` names. If it names nothing that is defined, this
 /// reports an error at `place` and returns nothing.

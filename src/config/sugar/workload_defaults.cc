@@ -12,6 +12,7 @@
 #include "model/row.h"
 #include "model/spec.h"
 #include "network/network_index.h"
+#include "network/ports.h"
 
 // What a workload takes from its port and its switch: addresses, gateways and the MTU.
 
@@ -34,23 +35,13 @@ std::vector<IpInterface> parse_networks(const std::vector<std::string>& texts) {
   return networks;
 }
 
-/// By switch. It goes by the switches' ports, because an imported configuration has those and no `switch`.
-std::map<std::string, std::vector<std::string>> router_addresses(const Desired& desired) {
-  std::map<std::string, const RowSpec*> router_ports;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_router_port()))
-    router_ports[port.row_name()] = &port;
-  std::map<std::string, std::vector<std::string>> addresses;
-  if (router_ports.empty()) return addresses;
-  std::set<std::pair<std::string, std::string>> joined;  // switch and router port
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
-    const auto& options = std::get<TextMap>(port.at("options"));
-    const auto named = options.find("router-port");
-    if (named == options.end() || !router_ports.contains(named->second)) continue;
-    if (!joined.emplace(port.parent, named->second).second) continue;
-    const std::vector<std::string>& networks = router_ports.at(named->second)->texts("networks");
-    addresses[port.parent].insert(addresses[port.parent].end(), networks.begin(), networks.end());
-  }
-  return addresses;
+network::NetworkIndex gateways_on(const network::Model& model, const RowSpec& on) {
+  const std::vector<network::Link>& links = model.links_of(model.at(on));
+  if (links.empty()) return network::NetworkIndex(parse_networks(on.texts("gateway")));
+  std::vector<Prefix> networks;
+  for (const network::Link& link : links)
+    std::ranges::copy(network::networks_of(*link.router_port), std::back_inserter(networks));
+  return network::NetworkIndex(networks);
 }
 
 std::optional<int> find_prefix_length(const IpAddress& address, const SwitchNetworks& networks,
@@ -66,15 +57,15 @@ std::vector<std::string> default_ips(const Desired& desired, const RowSpec& port
                                      const SwitchNetworks& networks) {
   constexpr int kLeastMtuForIpv6 = 1280;
   const RowSpec* dhcp_options = desired.find(catalog::dhcp_options(), port.text("dhcpv4-options"));
-  const std::string mac = mac_of(port);
+  const std::optional<Mac> mac = parse_mac(network::mac_of(port));
   std::vector<std::string> ips;
-  for (const std::string& entry : port.texts("addresses")) {
-    if (mac.empty() || !entry.starts_with(mac)) continue;
-    for (const std::string& word : split(entry, ' ')) {
-      const auto address = IpAddress::parse(word);
-      if (!address || (address->v6 && mtu < kLeastMtuForIpv6)) continue;
-      if (const auto length = find_prefix_length(*address, networks, dhcp_options))
-        ips.push_back(IpInterface{.address = *address, .prefix_length = *length}.text());
+  for (const network::PortAddress& entry : network::addresses_of(port)) {
+    if (!mac || entry.mac != mac) continue;
+    for (const Prefix& ip : entry.ips) {
+      const IpAddress address{ip.address.text(), ip.address.v6};
+      if (address.v6 && mtu < kLeastMtuForIpv6) continue;
+      if (const auto length = find_prefix_length(address, networks, dhcp_options))
+        ips.push_back(IpInterface{.address = address, .prefix_length = *length}.text());
     }
   }
   return ips;
@@ -94,18 +85,16 @@ std::string find_gateway(const std::string& ip, network::NetworkIndex& routers) 
 
 void complete_workloads(Desired& desired) {
   if (desired.workloads.empty()) return;
-  const std::map<std::string, std::vector<std::string>> routers = router_addresses(desired);
+  const network::Model model(desired);
   std::map<std::string, SwitchNetworks> by_switch;
   for (auto& [name, workload] : desired.workloads) {
     const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port);
     const RowSpec* on = port == nullptr ? nullptr : desired.find(catalog::logical_switch(), port->parent);
     if (on == nullptr) continue;
     if (!by_switch.contains(on->name))
-      by_switch.emplace(
-          on->name,
-          SwitchNetworks{.subnets = network::NetworkIndex(parse_networks(on->texts("subnet"))),
-                         .routers = network::NetworkIndex(parse_networks(
-                             routers.contains(on->name) ? routers.at(on->name) : on->texts("gateway")))});
+      by_switch.emplace(on->name,
+                        SwitchNetworks{.subnets = network::NetworkIndex(parse_networks(on->texts("subnet"))),
+                                       .routers = gateways_on(model, *on)});
     SwitchNetworks& networks = by_switch.at(on->name);
     if (!workload.places.has("mtu"))
       workload.mtu = std::get<std::optional<int>>(on->at("mtu")).value_or(workload.mtu);

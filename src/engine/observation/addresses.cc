@@ -8,7 +8,6 @@
 
 #include "base/diag.h"
 #include "base/ip.h"
-#include "base/text.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
 #include "config/sugar/shorthands.h"
@@ -17,6 +16,7 @@
 #include "model/fact.h"
 #include "model/id.h"
 #include "model/run_input.h"
+#include "network/ports.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
@@ -27,22 +27,12 @@
 namespace kiln::engine {
 namespace {
 
-std::vector<Ip> ips_among(const std::vector<std::string>& entries) {
-  std::vector<Ip> ips;
-  for (const std::string& entry : entries)
-    for (const std::string& word : split(entry, ' '))
-      if (const std::optional<Prefix> prefix = Prefix::parse(word)) ips.push_back(prefix->address);
-  return ips;
-}
-
 /// The record survives a manual edit of `addresses`. A port without one had written addresses until now.
-std::vector<Ip> kept_ips(const ovsdb::Row& port) {
-  std::vector<std::string> entries = ovsdb::column(port, "addresses").as_strings();
-  if (const auto record = ovsdb::column(port, "external_ids").at(resources::kAllocatedKey))
-    entries.insert(entries.begin(), *record);
-  for (std::string& entry : ovsdb::column(port, "dynamic_addresses").as_strings())
-    entries.push_back(std::move(entry));
-  return ips_among(entries);
+std::vector<Ip> kept_ips(const ovsdb::Row& columns) {
+  const network::Row port(catalog::logical_switch_port(), columns);
+  std::vector<Ip> ips = allocated_ips(port);
+  std::ranges::copy(ips_of(port), std::back_inserter(ips));
+  return ips;
 }
 
 config::LiveAddresses live_addresses(const resources::Context& context, const RowsSeen& switches,

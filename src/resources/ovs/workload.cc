@@ -3,6 +3,7 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "network/ports.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/kinds.h"
@@ -67,7 +68,7 @@ class Workload : public Resource {
   Workload(const Context& context, const WorkloadSpec& spec, const RowSpec* port, Elsewhere elsewhere)
       : Resource(workload_id(spec.name), spec.node, spec.places.self),
         unit_{.spec = spec,
-              .mac = port ? mac_of(*port) : spec.mac,
+              .mac = port ? network::mac_of(*port) : spec.mac,
               .header = file_header(context.desired.cluster.name, id().text()),
               .userspace = context.node(spec.node).integration_datapath() == "netdev"},
         port_(iface_id_of(spec, port)),
