@@ -63,6 +63,7 @@ std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& fi
     screen.findings(loaded.diags, loaded.sources);
     return std::nullopt;
   }
+  screen.hold(std::move(loaded.diags));
   RunInput desired(std::move(*loaded.desired));
   desired.options.scope = scope;
   // The plan's id covers only the text.

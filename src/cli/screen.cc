@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 #include "base/visible_text.h"
-#include "health/confirmed_references.h"
+#include "health/networks.h"
 #include "render/event_json.h"
 #include "render/line.h"
 
@@ -121,14 +121,9 @@ void Screen::hold(Diags diags) {
 
 void Screen::withdraw(const std::vector<Span>& places) {
   const Diags held = std::exchange(held_, {});
-  for (const Diag& diag : held.all()) {
-    const auto covers = [&](const Span& place) {
-      const std::pair start(diag.span.line, diag.span.column);
-      return place.file == diag.span.file && std::pair(place.line, place.column) <= start &&
-             start < std::pair(place.end_line, place.end_column);
-    };
-    if (!health::may_be_confirmed(diag.slug) || std::ranges::none_of(places, covers)) held_.add(diag);
-  }
+  for (const Diag& diag : held.all())
+    if (!health::may_be_confirmed(diag.slug) || !std::ranges::binary_search(places, diag.span))
+      held_.add(diag);
 }
 
 std::optional<std::string> Screen::line_to(const std::string& question) {

@@ -23,7 +23,7 @@
 #include "engine/observation/former_nodes.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/signature.h"
-#include "health/confirmed_references.h"
+#include "health/networks.h"
 #include "model/silence.h"
 #include "pki/digest.h"
 #include "resources/nb/deployment.h"

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <future>
+#include <optional>
 #include <tuple>
 
 #include "engine/engine.h"
@@ -7,9 +8,9 @@
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/pending.h"
 #include "engine/observation/settle.h"
-#include "health/confirmed_references.h"
 #include "health/host_checks.h"
 #include "health/live_network.h"
+#include "health/networks.h"
 #include "planner/impacts.h"
 #include "planner/planner.h"
 #include "resources/resources.h"
@@ -51,16 +52,15 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   Diags of_addresses;
   keep_addresses(planned.desired, planned.facts, of_addresses);
   if (!desired.options.scope.renewals) planned.diags = std::move(of_addresses);
-  const auto find = [&planned] {
+  resources::Placement placement;
+  std::optional<resources::Context> context;
+  const auto find = [&] {
     std::vector<std::string> unplaced;  // the plan has them
-    const resources::Placement placement = resources::place(planned.desired, planned.facts, unplaced);
-    const resources::Context context(planned.desired, placement, planned.facts);
-    planned.confirmed = health::confirmed_references(context);
-    return planner::findings_of(context);
+    placement = resources::place(planned.desired, planned.facts, unplaced);
+    return planner::findings_of(context.emplace(planned.desired, placement, planned.facts));
   };
   auto checks = std::async(launch_of_checks(planned.desired), [&] {
     health::check_against_hosts(planned.desired, planned.facts, planned.diags);
-    planned.diags.sort();
     return find();
   });
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
@@ -69,6 +69,8 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   planner::Findings findings = checks.get();
   if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts, std::move(findings));
+  planned.confirmed = health::check_planned_rows(*context, planned.plan, planned.diags);
+  planned.diags.sort();
   return planned;
 }
 

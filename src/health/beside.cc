@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
-#include <functional>
 #include <set>
 #include <span>
 #include <tuple>
 
-#include "base/address.h"
 #include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
@@ -34,9 +32,6 @@ const RowsLook& dhcp_options_look() {
 }
 const RowsLook& port_groups_look() {
   return look_of(catalog::port_group());
-}
-RowsLook load_balancer_groups_look() {
-  return {Database::northbound, "Load_Balancer_Group", {"load_balancer"}};
 }
 RowsLook routers_look() {
   return {Database::northbound, "Logical_Router", {"external_ids", "name"}};
@@ -123,8 +118,6 @@ class Neighbours {
 
   std::vector<Trouble> obstacles() && {
     judge_acls();
-    judge_addresses();
-    judge_load_balancers();
     return std::move(troubles_);
   }
 
@@ -307,92 +300,6 @@ class Neighbours {
     }
   }
 
-  /// What is somebody else's, by switch and address.
-  using Theirs = std::map<std::pair<Uuid, std::string>, std::string>;
-
-  /// Of each port of kiln's the first address that is theirs too: what is seen, and what to do.
-  void judge_ports(const Theirs& theirs,
-                   const std::function<std::pair<std::string, std::string>(
-                       const Uuid& on, const std::string& whose, const std::string& address)>& say) {
-    if (theirs.empty()) return;
-    for (const auto& [name, uuid] : owned_names_of_ports()) {
-      const auto on = our_switch_of(uuid);
-      if (!on) continue;
-      for (const std::string& address : words_of(ports_.at(uuid))) {
-        const auto also = theirs.find({*on, address});
-        if (also == theirs.end()) continue;
-        auto [seen, mend] = say(*on, also->second, address);
-        troubles_.push_back(
-            {logical_switch_port_id(name), kCluster, std::move(seen), std::move(mend), Passing::by_hand});
-        break;
-      }
-    }
-  }
-
-  /// ovn-nb(5), Logical_Switch_Port, addresses: two ports of a switch that have one take it from each other.
-  void judge_addresses() {
-    Theirs theirs;
-    for (const auto& [uuid, row] : ports_) {
-      const auto on = is_of(row, cluster_) ? std::nullopt : our_switch_of(uuid);
-      if (!on) continue;
-      for (const std::string& address : words_of(row)) theirs.emplace(std::pair(*on, address), row_name(row));
-    }
-    judge_ports(theirs, [](const Uuid&, const std::string& port, const std::string& address) {
-      return std::pair("unmanaged port " + port + " on the same switch also has the address " + address,
-                       std::string("change that port with `ovn-nbctl lsp-set-addresses`, or delete it with "
-                                   "`ovn-nbctl lsp-del` if it is unused"));
-    });
-  }
-
-  /// ovn-nb(5), Load_Balancer, vips: what goes to one never comes to the port that has its address.
-  void judge_load_balancers() {
-    Theirs theirs;
-    const ovsdb::Table& balancers = rows_of(load_balancers_look());
-    for (const auto& [on, row] : switches_) {
-      if (!is_ours(switches_, on)) continue;
-      for (const Uuid& uuid : load_balancers_of(row)) {
-        const auto balancer = balancers.find(uuid);
-        if (balancer == balancers.end() || is_of(balancer->second, cluster_)) continue;
-        for (const auto& [vip, backends] : column(balancer->second, "vips").as_string_map())
-          if (const auto endpoint = Endpoint::parse(vip))
-            theirs.emplace(std::pair(on, endpoint->address.text), row_name(balancer->second));
-      }
-    }
-    judge_ports(theirs, [&](const Uuid& on, const std::string& balancer, const std::string& address) {
-      const std::string of = row_name(switches_.at(on));
-      return std::pair(
-          "unmanaged load balancer " + balancer + " on " + of + " redirects traffic for the port's address " +
-              address,
-          "if the switch needs none of its VIPs, run `ovn-nbctl ls-lb-del " + of + ' ' + balancer + '`');
-    });
-  }
-
-  std::vector<Uuid> load_balancers_of(const ovsdb::Row& of_switch) const {
-    std::vector<Uuid> all = column(of_switch, "load_balancer").as_uuids();
-    const ovsdb::Table& groups = rows_of(load_balancer_groups_look());
-    for (const Uuid& uuid : column(of_switch, "load_balancer_group").as_uuids())
-      if (const auto group = groups.find(uuid); group != groups.end()) {
-        const std::vector<Uuid> more = column(group->second, "load_balancer").as_uuids();
-        all.insert(all.end(), more.begin(), more.end());
-      }
-    return all;
-  }
-
-  std::map<std::string, Uuid> owned_names_of_ports() const {
-    const auto* seen = context_.facts.seen<RowsSeen>(kCluster, switch_ports_look());
-    return seen ? owned_names(*seen, cluster_, catalog::logical_switch_port().name)
-                : std::map<std::string, Uuid>{};
-  }
-
-  static std::vector<std::string> words_of(const ovsdb::Row& port) {
-    std::vector<std::string> words;
-    for (const std::string& line : column(port, "addresses").as_strings())
-      for (std::string& word : split(normal_words(line), ' '))
-        if (word.find(':') != std::string::npos || word.find('.') != std::string::npos)
-          words.push_back(std::move(word));
-    return words;
-  }
-
   const Context& context_;
   const std::string& cluster_;
   const ovsdb::Table& switches_;
@@ -418,10 +325,9 @@ std::vector<Probe> probes_of_beside(const Desired& desired, const Placement& pla
   if (!manages_rows(desired, placement)) return probes;
   for (const RowsLook& look :
        {switches_look(), switch_ports_look(), acls_look(), global_options_look(), port_groups_look(),
-        dhcp_options_look(), routers_look(), load_balancers_look(), load_balancer_groups_look(),
-        look_of(catalog::copp()), look_of(catalog::dns()), look_of(catalog::forwarding_group()),
-        look_of(catalog::load_balancer()), look_of(catalog::load_balancer_group()),
-        look_of(catalog::mirror()), look_of(catalog::qos())})
+        dhcp_options_look(), routers_look(), look_of(catalog::copp()), look_of(catalog::dns()),
+        look_of(catalog::forwarding_group()), look_of(catalog::load_balancer()),
+        look_of(catalog::load_balancer_group()), look_of(catalog::mirror()), look_of(catalog::qos())})
     probes.push_back({kCluster, look});
   return probes;
 }

@@ -167,28 +167,5 @@ TEST_F(BesideTest, an_option_that_drops_what_no_acl_allows_counts_where_there_is
   EXPECT_EQ(told(), "");
 }
 
-TEST_F(BesideTest, a_port_of_others_with_an_address_of_kilns_on_the_same_switch_is_a_trouble) {
-  ports_[row(4)]["addresses"] = ovsdb::Value("02:ac:10:ff:00:99 172.16.255.11");
-  EXPECT_EQ(told(),
-            "logical-switch-port/ls1/vm1 on cluster: unmanaged port more on the same switch also has the "
-            "address 172.16.255.11\n");
-}
-
-TEST_F(BesideTest, a_load_balancer_that_takes_what_goes_to_a_port_of_kilns_is_a_trouble) {
-  bench_.see_rows(
-      kCluster, Database::northbound, "Load_Balancer",
-      {{row(8),
-        {{"name", "lb0"}, {"vips", ids({{"172.16.255.11:80", "10.0.0.1:80"}, {"[fd00::1]:80", ""}})}}},
-       {row(9), {{"name", "lb1"}, {"vips", ids({{"172.16.255.12", "10.0.0.1"}})}}}});
-  switches_[row(1)]["load_balancer"] = ovsdb::Value::set({row(9)});
-  EXPECT_EQ(told(), "");
-  bench_.see_rows(kCluster, Database::northbound, "Load_Balancer_Group",
-                  {{row(7), {{"load_balancer", ovsdb::Value(row(8))}}}});
-  switches_[row(1)]["load_balancer_group"] = ovsdb::Value(row(7));
-  EXPECT_EQ(told(),
-            "logical-switch-port/ls1/vm1 on cluster: unmanaged load balancer lb0 on ls1 redirects traffic "
-            "for the port's address 172.16.255.11\n");
-}
-
 }  // namespace
 }  // namespace kiln::health::beside_test

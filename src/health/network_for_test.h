@@ -22,6 +22,7 @@
 #include "resources/context.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
+#include "rows/columns.h"
 
 namespace kiln::health {
 
@@ -55,9 +56,16 @@ class LiveDeployment {
               const std::vector<std::pair<const char*, RowValue>>& keys, ovsdb::Row columns) {
     RowSpec& spec = desired.row(kind, key);
     for (const auto& [name, value] : keys) spec[name] = value;
+    for (const auto& [described, value] : spec.values)
+      if (described->refers_to == nullptr)
+        columns.emplace(described->column, rows::column_value(*described, spec));
     columns["name"] = spec.row_name();
     columns["external_ids"] = ovsdb::Value::string_map({{kOwnerKey, owner_mark("edge", {kind.name, key})}});
-    return insert(Database::northbound, kind.table, std::move(columns));
+    const Uuid uuid = insert(Database::northbound, kind.table, std::move(columns));
+    managed_[{&kind, key}] = uuid;
+    if (kind.parent != nullptr && managed_.contains({&kind.parent(), spec.parent}))
+      northbound_row(kind.parent(), managed_.at({&kind.parent(), spec.parent}))[kind.held_in].toggle(uuid);
+    return uuid;
   }
   void bind(const std::string& port, const std::string& chassis) {
     insert(Database::southbound, "Port_Binding", {{"logical_port", port}, {"chassis", chassis_.at(chassis)}});
@@ -101,6 +109,7 @@ class LiveDeployment {
   Facts facts_;
   std::map<std::pair<HostName, Database>, ovsdb::Tables> tables_;
   std::map<std::string, Uuid> chassis_;
+  std::map<std::pair<const RowKind*, std::string>, Uuid> managed_;
   std::uint8_t last_uuid_ = 0;
 };
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <iterator>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,37 +40,6 @@ bool has_northbound_rows(const Context& context) {
   return resources::rows_seen(context.facts, catalog::logical_switch()) != nullptr;
 }
 
-std::vector<UnusableRow> unusable_rows(const Context& context) {
-  std::vector<UnusableRow> found;
-  if (!has_northbound_rows(context)) return found;
-  add_unusable_matches(context, found);
-  add_unusable_references(context, found);
-  return found;
-}
-
-/// True if the database already has the value at fault.
-bool is_written(const Context& context, const UnusableRow& unusable) {
-  const RowSpec& spec = *unusable.row;
-  const ovsdb::Row* row = live_row(context, spec);
-  if (row == nullptr) return false;
-  const RowKey& key = *std::ranges::find(spec.kind->keys, std::string_view(unusable.key),
-                                         [](const RowKey& one) { return one.field.name; });
-  const ovsdb::Value& live = column(*row, key.column);
-  if (key.field.name == "name") return live.as_string() == spec.row_name();
-  const ovsdb::Value wanted = written_value(spec, unusable.key);
-  if (!key.is_map()) return live == wanted;
-  return std::ranges::all_of(wanted.as_string_map(),
-                             [&](const auto& entry) { return live.at(entry.first) == entry.second; });
-}
-
-/// Only a new mistake is a finding of the plan, which `[safety] strict` refuses. One that is already written
-/// must not block other repairs, and in a sandbox a bad row does no harm.
-bool is_new_mistake(const Context& context, const UnusableRow& unusable) {
-  return !unusable.may_be_written && context.desired.mode() != Mode::sandbox &&
-         !context.options.scope.excludes(resources::row_id(*unusable.row).text()) &&
-         !is_written(context, unusable);
-}
-
 /// True if the configuration has values that OVN parses itself and may reject.
 bool has_free_text(const Desired& desired) {
   for (const RowKind* kind :
@@ -91,13 +61,6 @@ std::vector<std::string> lines_of_log(const Facts& facts, const Probe& probe) {
   if (const auto* log = facts.seen<LogSeen>(probe.host, probe.look))
     for (const LogEntry& entry : log->entries) lines.push_back(entry.text);
   return lines;
-}
-
-void add_placement_troubles(const Context& context, std::vector<Trouble>& troubles,
-                            std::vector<std::string>& unchecked) {
-  if (context.desired.mode() == Mode::sandbox) return;
-  add_chassis_troubles(context, troubles, unchecked);
-  add_physnet_troubles(context, troubles, unchecked);
 }
 
 /// Why a configured southbound database that the checks need cannot be read, or "".
@@ -129,7 +92,10 @@ std::vector<Probe> network_probes(const Desired& desired, const resources::Place
   if (!manages_rows(desired, placement)) return {};
   std::vector<Probe> probes = live_network_probes(desired, placement);
   std::ranges::move(rejection_log_probes(desired, placement), std::back_inserter(probes));
-  std::ranges::move(reference_probes(desired), std::back_inserter(probes));
+  if (!desired.rows_of(catalog::dhcp_options()).empty())
+    probes.push_back({kCluster, known_dhcp_options_look()});
+  if (desired.connects_directly() && !desired.rows_of(catalog::logical_router_port()).empty())
+    probes.push_back({kCluster, DatabaseLook{Database::northbound}});
   return probes;
 }
 
@@ -140,7 +106,7 @@ std::vector<Trouble> logged_rejections(const Context& context) {
   for (const Probe& probe : rejection_log_probes(context.desired, context.placement)) {
     const auto [lines, is_new] = searched.insert(lines_of_log(context.facts, probe));
     if (!is_new) continue;
-    // The other lines depend on rows that may have been corrected since; unusable_rows() reads those rows.
+    // The other lines depend on rows that may have been corrected since; the rules read those rows.
     for (RejectedRow& row : rejected_rows(context.desired, *lines))
       if (row.self_contained && reported.insert(row.resource).second)
         troubles.push_back({row.resource, kCluster,
@@ -153,18 +119,14 @@ std::vector<Trouble> logged_rejections(const Context& context) {
 void add_network_troubles(const Context& context, std::vector<Trouble>& troubles) {
   if (!has_northbound_rows(context) || context.options.scope.renewals) return;
   add_down_port_troubles(context, troubles);
+  const std::size_t first = troubles.size();
+  std::vector<std::string> unchecked;
+  add_rule_troubles(context, troubles, unchecked);
   std::set<ResourceId> reported;
-  for (UnusableRow& unusable : unusable_rows(context)) {
-    reported.insert(resources::row_id(*unusable.row));
-    if (is_new_mistake(context, unusable)) continue;
-    troubles.push_back({resources::row_id(*unusable.row), kCluster, std::move(unusable.problem),
-                        std::move(unusable.fix), Passing::by_hand,
-                        place_of_entry(*unusable.row, unusable.key, unusable.entry)});
-  }
+  for (const Trouble& trouble : std::span(troubles).subspan(first)) reported.insert(trouble.resource);
   for (Trouble& trouble : logged_rejections(context))
     if (!reported.contains(trouble.resource)) troubles.push_back(std::move(trouble));
-  std::vector<std::string> unchecked;
-  add_placement_troubles(context, troubles, unchecked);
+  add_gateway_troubles(context, troubles, unchecked);
   add_unmanaged_allow_troubles(context, troubles);
   // With nodes, the checks of the database's members report this.
   if (!context.desired.connects_directly()) return;
@@ -180,7 +142,8 @@ std::vector<std::string> unchecked_networks(const Context& context) {
   if (!has_northbound_rows(context)) return sentences;
   std::vector<Trouble> troubles;
   std::vector<std::string> unchecked;
-  add_placement_troubles(context, troubles, unchecked);
+  add_gateway_troubles(context, troubles, unchecked);
+  add_rule_troubles(context, troubles, unchecked);
   const bool lacks_table = context.desired.connects_directly() && context.desired.southbound.remotes.empty();
   if (!unchecked.empty())
     sentences.push_back(
@@ -199,14 +162,6 @@ void check_networks(const Context& context, Diags& diags) {
   check_port_networks(context, diags);
   check_selection_fields(context, diags);
   check_fatal_peers(context, diags);
-  for (UnusableRow& unusable : unusable_rows(context)) {
-    if (!is_new_mistake(context, unusable)) continue;
-    Diag& diag = diags.error(
-        "unusable-in-ovn", place_of_entry(*unusable.row, unusable.key, unusable.entry),
-        std::string(unusable.row->kind->called) + " `" + unusable.row->key() + "`: " + unusable.problem);
-    diag.severity = context.desired.safety.severity_of_doubts();
-    diag.help = std::move(unusable.fix);
-  }
 }
 
 }  // namespace kiln::health

@@ -1,10 +1,12 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/diag.h"
 #include "model/look.h"
+#include "model/plan.h"
 #include "model/spec.h"
 #include "model/trouble.h"
 #include "resources/context.h"
@@ -23,8 +25,15 @@ void add_network_troubles(const resources::Context& context, std::vector<Trouble
 /// A sentence for each thing that could not be checked, with the reason.
 std::vector<std::string> unchecked_networks(const resources::Context& context);
 
-/// Adds an error for each row that a plan would write although OVN is known to reject or ignore it.
+/// Adds an error for each row that the running release cannot take.
 void check_networks(const resources::Context& context, Diags& diags);
+
+/// Runs the rules on the live rows with the plan applied, whoever manages them. A finding that the plan
+/// introduces goes to `diags`, or to the plan's problems if it must not stop the plan. A problem that the
+/// plan solves is removed from it. Returns the places of the Desired::assumptions that hold, sorted.
+std::vector<Span> check_planned_rows(const resources::Context& context, Plan& plan, Diags& diags);
+/// True for the warnings of `kiln validate` that can be among those assumptions.
+bool may_be_confirmed(std::string_view slug);
 
 /// The queries for the logs of ovn-northd and ovn-controller, which are among network_probes(). The daemons
 /// log a rejected row only when they process it, so these are worth repeating after rows were written.

@@ -31,7 +31,7 @@ class NetworksTest : public testing::Test, public LiveDeployment {
  protected:
   void SetUp() override {
     port_ = manage(catalog::logical_switch_port(), "a/vm", {}, {{"up", true}});
-    manage(catalog::logical_switch(), "a", {}, {{"ports", port_}});
+    switch_ = manage(catalog::logical_switch(), "a", {}, {{"ports", port_}});
     WorkloadSpec& workload = desired.workloads["vm"];
     workload.name = "vm";
     workload.node = "n2";
@@ -69,7 +69,31 @@ class NetworksTest : public testing::Test, public LiveDeployment {
     return text;
   }
 
+  /// The findings of a plan that adds this row to a parent.
+  std::string findings_of_adding(const RowKind& kind, const std::string& key, ovsdb::Row row,
+                                 const Uuid& parent) {
+    desired.row(kind, key);
+    row["external_ids"] = ovsdb::Value::string_map({{kOwnerKey, owner_mark("edge", {kind.name, key})}});
+    const Uuid uuid = *Uuid::parse("ffffffff-0000-0000-0000-000000000001");
+    Plan plan;
+    plan.steps.emplace_back().actions.emplace_back(Transact{
+        Database::northbound,
+        {ovsdb::Insert{kind.table, std::move(row), uuid, {}},
+         ovsdb::Mutate{kind.parent().table, ovsdb::by_uuid(parent), {{kind.held_in, "insert", uuid}}}}});
+    Diags diags;
+    check_planned_rows(context(), plan, diags);
+    std::string text;
+    for (const Diag& diag : diags.all())
+      text += std::string(to_string(diag.severity)) + ": " + diag.message + '\n';
+    return text;
+  }
+  void add_unmanaged_port(const std::string& name, const std::string& addresses) {
+    northbound_row(catalog::logical_switch(), switch_)["ports"].toggle(
+        insert(Database::northbound, "Logical_Switch_Port", {{"name", name}, {"addresses", addresses}}));
+  }
+
   Uuid port_;
+  Uuid switch_;
 };
 
 TEST_F(NetworksTest, a_configuration_of_plain_ports_adds_no_query) {
@@ -154,18 +178,47 @@ TEST_F(NetworksTest, the_log_decides_for_a_newer_release_until_the_match_is_corr
 
 TEST_F(NetworksTest, a_next_hop_may_be_behind_an_unmanaged_port) {
   const Uuid router = manage(catalog::logical_router(), "r", {}, {});
-  desired.row(catalog::static_route(), "r/x")["nexthop"] = "10.9.0.1";
-  Diags refused;
-  check_networks(context(), refused);
-  ASSERT_EQ(refused.size(), 1U);
-  EXPECT_EQ(refused.all()[0].message,
-            "static route `r/x`: the next hop 10.9.0.1 is in no network of router r, so ovn-northd ignores "
-            "the route");
+  const auto add_route = [&] {
+    return findings_of_adding(catalog::static_route(), "r/x", {{"nexthop", "10.9.0.1"}}, router);
+  };
+  EXPECT_EQ(add_route(),
+            "warning: static route `r/x`: the next hop 10.9.0.1 is in no network of router r, so ovn-northd "
+            "ignores the route\n");
   northbound_row(catalog::logical_router(), router)["ports"] =
       insert(Database::northbound, "Logical_Router_Port", {{"name", "theirs"}, {"networks", "10.9.0.2/24"}});
-  Diags accepted;
-  check_networks(context(), accepted);
-  EXPECT_TRUE(accepted.empty());
+  EXPECT_EQ(add_route(), "");
+}
+
+TEST_F(NetworksTest, only_a_duplicate_that_the_plan_introduces_stops_it) {
+  northbound_row(catalog::logical_switch_port(), port_)["addresses"] = "02:00:00:00:00:11 10.0.0.11";
+  add_unmanaged_port("more", "02:00:00:00:00:99 10.0.0.11");
+  EXPECT_EQ(
+      problems(),
+      "logical-switch-port/a/vm on cluster: unmanaged port more on the same switch also has the address "
+      "10.0.0.11\n");
+  add_unmanaged_port("theirs", "02:00:00:00:00:98 10.0.0.12");
+  const auto add_port = [&](const std::string& ip) {
+    return findings_of_adding(catalog::logical_switch_port(), "a/new",
+                              {{"addresses", "02:00:00:00:00:01 " + ip}}, switch_);
+  };
+  EXPECT_EQ(add_port("10.0.0.13"), "");
+  EXPECT_EQ(add_port("10.0.0.12"),
+            "error: port `theirs` and port `a/new` have the same IP 10.0.0.12 on switch `a`\n");
+}
+
+TEST_F(NetworksTest, an_unmanaged_load_balancer_on_the_address_of_a_port_is_a_problem) {
+  northbound_row(catalog::logical_switch_port(), port_)["addresses"] = "02:00:00:00:00:11 10.0.0.11";
+  const auto balancer = [&](const char* name, const char* vip) {
+    return insert(Database::northbound, "Load_Balancer",
+                  {{"name", name}, {"vips", ovsdb::Value::string_map({{vip, "10.0.0.1:80"}})}});
+  };
+  northbound_row(catalog::logical_switch(), switch_)["load_balancer"] = balancer("lb1", "10.0.0.12:80");
+  EXPECT_EQ(problems(), "");
+  northbound_row(catalog::logical_switch(), switch_)["load_balancer_group"] = insert(
+      Database::northbound, "Load_Balancer_Group", {{"load_balancer", balancer("lb0", "10.0.0.11:80")}});
+  EXPECT_EQ(problems(),
+            "logical-switch-port/a/vm on cluster: unmanaged load balancer lb0 on a redirects traffic for the "
+            "port's address 10.0.0.11\n");
 }
 
 }  // namespace

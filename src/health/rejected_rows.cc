@@ -20,6 +20,8 @@
 #include "model/id.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/gateways.h"
+#include "network/ports.h"
 #include "resources/ids.h"
 
 // The patterns are messages of OVN 23.03 to 26.03. A message that no pattern matches is harmless, or is about
@@ -87,37 +89,15 @@ struct Suspect {
   }
   /// The value of a key in one of the row's maps, or "".
   std::string entry(const char* map, const std::string& key) const {
-    const auto& entries = std::get<TextMap>(row.at(map));
-    const auto found = entries.find(key);
-    return found == entries.end() ? "" : found->second;
+    return network::Row(row).entry(map, key);
   }
   bool lists(const char* key, std::size_t index) const {
     const std::vector<std::string> texts = written_value(row, key).as_strings();
     return std::ranges::find(texts, said[index]) != texts.end();
   }
-  bool has_priority(std::size_t index) const {
-    return std::to_string(std::get<std::optional<int>>(row.at("priority")).value_or(0)) == said[index];
-  }
   bool has_row(const RowKind& kind, const std::string& name) const {
     return std::ranges::any_of(desired.rows_of(kind),
                                [&](const auto& other) { return other.second.row_name() == name; });
-  }
-  std::vector<const RowSpec*> router_ports() const {
-    const RowSpec* router = desired.find(catalog::logical_router(), row.parent);
-    if (router == nullptr) return {};
-    return desired.rows_in(*router, catalog::logical_router_port());
-  }
-  /// True if no port of the row's router has a network with this address.
-  bool cannot_reach(std::size_t index) const {
-    const auto address = IpAddress::parse(said[index]);
-    for (const RowSpec* port : router_ports())
-      for (const std::string& text : port->texts("networks"))
-        if (const auto network = IpInterface::parse(text); address && network && network->contains(*address))
-          return false;
-    return true;
-  }
-  bool lacks_output_port(std::size_t index) const {
-    return is("output-port", index) && !has_row(catalog::logical_router_port(), said[index]);
   }
   /// True if a VIP or a backend of the load balancer is the subject of the error.
   bool has_endpoint(std::size_t index) const {
@@ -142,7 +122,6 @@ struct LogRule {
 };
 
 constexpr const char* kUnusedKey = "choose a tunnel key that no other row requests";
-constexpr const char* kReachableHop = "use a next hop in a network of one of the router's ports";
 
 std::vector<LogRule> rules_of_switches() {
   using catalog::logical_switch;
@@ -177,7 +156,7 @@ std::vector<LogRule> rules_of_switches() {
        "addresses",
        [](const Suspect& s) {
          const auto is_dynamic = [](const std::string& address) { return address.contains("dynamic"); };
-         return s.is_named(0) && std::ranges::count_if(s.row.texts("addresses"), is_dynamic) > 1;
+         return s.is_named(0) && std::ranges::count_if(network::address_entries(s.row), is_dynamic) > 1;
        },
        "ignores an address of the port",
        "keep only one dynamic address"},
@@ -293,7 +272,7 @@ std::vector<LogRule> rules_of_routers() {
        logical_router_port,
        "peer",
        [](const Suspect& s) {
-         return s.is_named(0) && s.has_row(catalog::logical_switch_port(), s.row.text("peer"));
+         return s.is_named(0) && s.has_row(catalog::logical_switch_port(), network::peer_of(s.row));
        },
        "does not connect the port",
        "use `switch` to connect a router port to a switch; `peer` names a port of another router",
@@ -321,7 +300,7 @@ std::vector<LogRule> rules_of_routers() {
       {{"Bad configuration: distributed gateway port configured on port * on L3 gateway router"},
        logical_router_port,
        "ha-chassis-group",
-       [](const Suspect& s) { return s.is_named(0) && !s.row.text("ha-chassis-group").empty(); },
+       [](const Suspect& s) { return s.is_named(0) && s.row.places.has("ha-chassis-group"); },
        "ignores `ha-chassis-group`",
        "remove either `ha-chassis-group` or the router's option `chassis`",
        false},
@@ -364,33 +343,7 @@ std::vector<LogRule> rules_of_routes() {
   using catalog::static_route;
   constexpr const char* kNoRoute = "ignores the route";
   constexpr const char* kNoPolicy = "ignores the policy";
-  return {{{"No path for static route * on router *; next hop *"},
-           static_route,
-           "nexthop",
-           [](const Suspect& s) {
-             return s.is("ip-prefix", 0) && s.is_on_router(1) && s.is("nexthop", 2) && s.cannot_reach(2);
-           },
-           kNoRoute,
-           kReachableHop,
-           false},
-          {{"No path for static route *; next hop *"},
-           static_route,
-           "nexthop",
-           [](const Suspect& s) {
-             return s.is("ip-prefix", 0) && s.is("nexthop", 1) && s.row.text("output-port").empty() &&
-                    s.cannot_reach(1);
-           },
-           kNoRoute,
-           kReachableHop,
-           false},
-          {{"Bad out port * for static route *"},
-           static_route,
-           "output-port",
-           [](const Suspect& s) { return s.is("ip-prefix", 1) && s.lacks_output_port(0); },
-           kNoRoute,
-           "set `output-port` to the name of a port of this router",
-           false},
-          {{"bad 'nexthop' * in static route *", "bad next hop mask * in static route *"},
+  return {{{"bad 'nexthop' * in static route *", "bad next hop mask * in static route *"},
            static_route,
            "nexthop",
            [](const Suspect& s) { return s.is("nexthop", 0); },
@@ -408,32 +361,6 @@ std::vector<LogRule> rules_of_routes() {
            [](const Suspect& s) { return s.is("ip-prefix", 0) && s.is("nexthop", 1); },
            kNoRoute,
            "use a next hop of the prefix's address family"},
-          {{"No path for routing policy priority * on router *; next hop *"},
-           router_policy,
-           "nexthops",
-           [](const Suspect& s) {
-             return s.has_priority(0) && s.is_on_router(1) && s.lists("nexthops", 2) && s.cannot_reach(2);
-           },
-           kNoPolicy,
-           kReachableHop,
-           false},
-          {{"No path for routing policy priority *; next hop *",
-            "lrp_addr not found for routing policy  priority * nexthop *"},
-           router_policy,
-           "nexthops",
-           [](const Suspect& s) { return s.has_priority(0) && s.lists("nexthops", 1) && s.cannot_reach(1); },
-           kNoPolicy,
-           kReachableHop,
-           false},
-          {{"Logical Router: *, policy (chain: '*', match: '*', priority *): no path for next hop *"},
-           router_policy,
-           "nexthops",
-           [](const Suspect& s) {
-             return s.is_on_router(0) && s.has_priority(3) && s.lists("nexthops", 4) && s.cannot_reach(4);
-           },
-           kNoPolicy,
-           kReachableHop,
-           false},
           {{"nexthop [*] of the router policy with the match [*] do not belong to the same address family*"},
            router_policy,
            "nexthops",
@@ -499,13 +426,12 @@ std::vector<LogRule> rules_of_nat() {
        nat,
        "external-ip",
        [](const Suspect& s) {
-         const auto address = IpAddress::parse(s.said[0]);
-         for (const RowSpec* port : s.router_ports())
-           for (const std::string& text : port->texts("networks"))
-             if (const auto network = IpInterface::parse(text);
-                 address && network && network->contains(*address) && !port->text("ha-chassis-group").empty())
-               return false;
-         return s.is("external-ip", 0) && s.is_on_router(1);
+         if (!s.is("external-ip", 0) || !s.is_on_router(1)) return false;
+         const network::Model model(s.desired);
+         for (const network::Gateway& gateway : gateways_of(model, *model.at(s.row).parent))
+           for (const Prefix& own : gateway.port ? networks_of(*gateway.port) : std::vector<Prefix>())
+             if (own.contains(Ip::parse(s.said[0]).value_or(Ip{}))) return false;
+         return true;
        },
        kNoNat,
        "use an `external-ip` in the network of one of the router's gateway ports",

@@ -129,21 +129,6 @@ TEST_F(RejectedRowsTest, options_of_router_advertisements_count_until_they_chang
   EXPECT_EQ(names(log), "");
 }
 
-TEST_F(RejectedRowsTest, next_hops_count_in_every_release_until_a_port_reaches_them) {
-  add(catalog::static_route(), "r/x", {{"ip-prefix", "10.7.0.0/24"}, {"nexthop", "10.9.0.1"}});
-  add(catalog::router_policy(), "r/p", {{"priority", std::optional(10)}, {"nexthops", Texts{"10.9.0.2"}}});
-  const std::vector<Texts> logs = {
-      {"northd|WARN|No path for static route 10.7.0.0/24; next hop 10.9.0.1",
-       "northd|WARN|No path for routing policy priority 10; next hop 10.9.0.2"},
-      {"northd|WARN|No path for static route 10.7.0.0/24 on router r; next hop 10.9.0.1",
-       "northd|WARN|Logical Router: r, policy (chain: '<Default>', match: 'ip4.dst == 10.2.0.0/24', "
-       "priority "
-       "10): no path for next hop 10.9.0.2"}};
-  for (const Texts& log : logs) EXPECT_EQ(names(log), "router-policy/r/p static-route/r/x");
-  add(catalog::logical_router_port(), "r/late", {{"networks", Texts{"10.9.0.254/24"}}});
-  for (const Texts& log : logs) EXPECT_EQ(names(log), "");
-}
-
 TEST_F(RejectedRowsTest, values_that_ovn_northd_quotes_lead_to_their_rows) {
   add(catalog::logical_switch(), "a",
       {{"other-config", TextMap{{"subnet", "10.1.0.1/32"}, {"ipv6_prefix", "fd00::/48"}}}});

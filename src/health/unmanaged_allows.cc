@@ -31,14 +31,7 @@
 namespace kiln::health {
 namespace {
 
-/// An ACL, and the switch or port group that holds it.
-struct HeldAcl {
-  Uuid uuid;
-  const ovsdb::Row* row = nullptr;
-  const RowKind* holder_kind = nullptr;
-  Uuid holder_uuid;
-  const ovsdb::Row* holder = nullptr;
-};
+using network::Row;
 
 /// OVN evaluates lower tiers first, and higher priorities first within a tier.
 std::pair<std::int64_t, std::int64_t> rank_of(const ovsdb::Row& acl) {
@@ -53,73 +46,43 @@ bool is_dropping(const ovsdb::Row& acl) {
 class AllowJudge {
  public:
   explicit AllowJudge(const resources::Context& context)
-      : context_(context),
-        acls_(live_rows(context, catalog::acl())),
-        ports_(live_rows(context, catalog::logical_switch_port())) {
-    if (const auto* global = context.facts.seen<RowsSeen>(kCluster, resources::global_options_look()))
-      for (const auto& [uuid, row] : global->rows())
-        drops_by_default_ = column(row, "options").at("default_acl_drop") == "true";
-  }
+      : model_(resources::live_model(context)),
+        drops_by_default_(model_.global_option("default_acl_drop") == "true") {}
 
   void judge(std::vector<Trouble>& troubles) {
-    if (std::ranges::none_of(acls_, [&](const auto& acl) { return is_suspect(acl.second); })) return;
+    if (std::ranges::none_of(model_.all(catalog::acl()), is_suspect) &&
+        std::ranges::none_of(model_.all(catalog::switch_acl()), is_suspect))
+      return;
     std::set<Uuid> reported;
-    for (const auto& [on, acls] : acls_by_switch())
-      for (const HeldAcl& acl : acls) {
-        if (reported.contains(acl.uuid) || !is_suspect(*acl.row)) continue;
-        const RowSpec* holder = spec_of(context_, *acl.holder_kind, *acl.holder);
+    for (const auto& [on, acls] : acls_by_switch(model_))
+      for (const Row* acl : on->spec() == nullptr ? std::vector<const Row*>() : acls) {
+        if (reported.contains(acl->uuid) || !is_suspect(*acl)) continue;
+        const RowSpec* holder = acl->parent->spec();
         if (holder != nullptr && resources::is_exclusive(*holder)) continue;  // the plan removes it
-        const RowSpec* overridden = overridden_by(acl, acls);
-        if (overridden == nullptr && drops_by_default_) overridden = on;
-        if (overridden == nullptr || spares_managed_ports(*acl.row)) continue;
-        reported.insert(acl.uuid);
-        troubles.push_back(trouble_of(acl, *overridden));
+        const RowSpec* overridden = overridden_by(*acl->columns, acls);
+        if (overridden == nullptr && drops_by_default_) overridden = on->spec();
+        if (overridden == nullptr || spares_managed_ports(*acl->columns)) continue;
+        reported.insert(acl->uuid);
+        troubles.push_back(trouble_of(*acl, *overridden));
       }
   }
 
  private:
-  bool is_managed(const ovsdb::Row& row) const {
-    return resources::is_of(row, context_.desired.cluster.name);
-  }
-  bool is_suspect(const ovsdb::Row& acl) const {
-    return !is_managed(acl) && !is_dropping(acl) && !is_meant(acl);
-  }
-
-  /// Of the configured switches.
-  std::vector<std::pair<const RowSpec*, std::vector<HeldAcl>>> acls_by_switch() const {
-    std::vector<std::pair<const RowSpec*, std::vector<HeldAcl>>> all;
-    const auto add = [&](std::size_t index, const RowKind& kind, const Uuid& uuid, const ovsdb::Row& holder) {
-      for (const Uuid& acl : column(holder, "acls").as_uuids())
-        if (acls_.contains(acl)) all[index].second.push_back({acl, &acls_.at(acl), &kind, uuid, &holder});
-    };
-    std::map<Uuid, std::size_t> switch_of_port;
-    for (const auto& [uuid, row] : live_rows(context_, catalog::logical_switch())) {
-      const RowSpec* spec = spec_of(context_, catalog::logical_switch(), row);
-      if (spec == nullptr) continue;
-      all.emplace_back(spec, std::vector<HeldAcl>());
-      add(all.size() - 1, catalog::logical_switch(), uuid, row);
-      for (const Uuid& port : column(row, "ports").as_uuids()) switch_of_port.emplace(port, all.size() - 1);
-    }
-    for (const auto& [uuid, row] : live_rows(context_, catalog::port_group())) {
-      std::set<std::size_t> switches;
-      for (const Uuid& port : column(row, "ports").as_uuids())
-        if (switch_of_port.contains(port)) switches.insert(switch_of_port.at(port));
-      for (const std::size_t index : switches) add(index, catalog::port_group(), uuid, row);
-    }
-    return all;
+  static bool is_managed(const Row* row) { return row->manager() == network::Manager::configuration; }
+  static bool is_suspect(const Row& acl) {
+    return !is_managed(&acl) && !is_dropping(*acl.columns) && !is_meant(*acl.columns);
   }
 
   /// The first configured ACL that drops, and that OVN may evaluate after this one. Null if there is none.
-  const RowSpec* overridden_by(const HeldAcl& allow, const std::vector<HeldAcl>& acls) const {
-    for (const HeldAcl& other : acls) {
-      if (!is_dropping(*other.row) || text_in(*other.row, "direction") != text_in(*allow.row, "direction") ||
-          rank_of(*allow.row) < rank_of(*other.row))
+  static const RowSpec* overridden_by(const ovsdb::Row& allow, const std::vector<const Row*>& acls) {
+    for (const Row* acl : acls) {
+      const ovsdb::Row& other = *acl->columns;
+      if (!is_dropping(other) || text_in(other, "direction") != text_in(allow, "direction") ||
+          rank_of(allow) < rank_of(other))
         continue;
       // `pass` ends only its own tier.
-      if (text_in(*allow.row, "action") == "pass" && rank_of(*allow.row).first != rank_of(*other.row).first)
-        continue;
-      for (const RowKind* kind : {&catalog::acl(), &catalog::switch_acl()})
-        if (const RowSpec* spec = spec_of(context_, *kind, *other.row)) return spec;
+      if (text_in(allow, "action") == "pass" && rank_of(allow).first != rank_of(other).first) continue;
+      if (const RowSpec* spec = acl->spec()) return spec;
     }
     return nullptr;
   }
@@ -146,37 +109,31 @@ class AllowJudge {
   }
 
   bool is_unmanaged(const match::Constant& ports) const {
-    if (ports.kind == match::Constant::Kind::string)
-      return has_unmanaged(context_, catalog::logical_switch_port(), ports.name);
-    if (ports.kind != match::Constant::Kind::port_group) return false;
-    const RowsSeen* groups = resources::rows_seen(context_.facts, catalog::port_group());
-    if (groups == nullptr) return false;
-    const auto group = groups->names().find(ports.name);
-    return group == groups->names().end() ||
-           std::ranges::none_of(
-               column(groups->rows().at(group->second), "ports").as_uuids(),
-               [&](const Uuid& port) { return ports_.contains(port) && is_managed(ports_.at(port)); });
+    const bool is_port = ports.kind == match::Constant::Kind::string;
+    if (!is_port && ports.kind != match::Constant::Kind::port_group) return false;
+    const Row* row =
+        model_.named(is_port ? catalog::logical_switch_port() : catalog::port_group(), ports.name);
+    if (is_port) return row != nullptr && !is_managed(row);
+    return row == nullptr || std::ranges::none_of(model_.references(*row, "ports"), is_managed);
   }
 
-  static Trouble trouble_of(const HeldAcl& acl, const RowSpec& overridden) {
+  static Trouble trouble_of(const Row& acl, const RowSpec& overridden) {
     constexpr std::size_t kLongestText = 160;
-    const std::string text = resources::describe_acl(*acl.row);
+    const std::string text = resources::describe_acl(*acl.columns);
     return {resources::row_id(overridden),
             kCluster,
-            std::string("an unmanaged ACL on ") + acl.holder_kind->one + ' ' + text_in(*acl.holder, "name") +
+            std::string("an unmanaged ACL on ") + acl.parent->kind->one + ' ' + acl.parent->name() +
                 " allows traffic that " +
                 (catalog::is_acl(*overridden.kind) ? "this ACL" : "options:default_acl_drop") +
                 " would drop: " + std::string(utf8_prefix(text, kLongestText)) +
                 (text.size() > kLongestText ? "..." : ""),
-            std::string("run `ovn-nbctl remove ") + acl.holder_kind->table + ' ' + acl.holder_uuid.text() +
+            std::string("run `ovn-nbctl remove ") + acl.parent->kind->table + ' ' + acl.parent->uuid.text() +
                 " acls " + acl.uuid.text() + '`' + or_meant("ACL " + acl.uuid.text()),
             Passing::by_hand,
             overridden.places.self};
   }
 
-  const resources::Context& context_;
-  const ovsdb::Table& acls_;
-  const ovsdb::Table& ports_;
+  const network::Model& model_;
   bool drops_by_default_ = false;
 };
 

@@ -48,6 +48,7 @@ struct Chassis {
   std::string hostname = {};
   std::string address = {};
   std::optional<std::set<std::string>> physnets = {};  ///< that it maps to a bridge; nothing if unknown
+  bool is_registered = false;                          ///< the southbound database is known to have it
   bool is_excused = false;  ///< a node that is in maintenance, leaving, paused or unreachable
   bool exists = true;       ///< false for a node that runs no chassis
 };

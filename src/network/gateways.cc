@@ -12,6 +12,12 @@ bool Candidate::outranks(const Candidate& other) const {
   return std::tie(priority, chassis) > std::tie(other.priority, other.chassis);
 }
 
+std::vector<std::string> Gateway::chassis() const {
+  std::vector<std::string> names;
+  for (const Candidate& candidate : candidates) names.push_back(candidate.chassis);
+  return names;
+}
+
 std::vector<Candidate> members_of(const Model& model, const Row& holder) {
   const bool is_group = holder.kind == &catalog::ha_chassis_group();
   std::vector<Candidate> members;

@@ -30,6 +30,8 @@ struct Gateway {
   std::vector<Candidate> candidates;  ///< the preferred one first
 
   const Row& row() const { return port == nullptr ? *router : *port; }
+  /// The names of the candidates.
+  std::vector<std::string> chassis() const;
 };
 
 std::vector<Gateway> gateways_of(const Model& model, const Row& router);

@@ -242,4 +242,12 @@ std::vector<const Row*> Model::load_balancers_of(const Row& holder) const {
   return balancers;
 }
 
+std::map<const Row*, std::vector<const Row*>> acls_by_switch(const Model& model) {
+  std::map<const Row*, std::vector<const Row*>> acls;
+  for (const Row& acl : model.all(catalog::switch_acl())) acls[acl.parent].push_back(&acl);
+  for (const Row& acl : model.all(catalog::acl()))
+    for (const Row* on : model.switches_of(*acl.parent)) acls[on].push_back(&acl);
+  return acls;
+}
+
 }  // namespace kiln::network

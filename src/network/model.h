@@ -80,4 +80,7 @@ class Model {
   std::unique_ptr<Indexes> indexes_;
 };
 
+/// The ACLs that apply on each switch: its own, and those of the groups that have a port on it.
+std::map<const Row*, std::vector<const Row*>> acls_by_switch(const Model& model);
+
 }  // namespace kiln::network

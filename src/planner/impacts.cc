@@ -78,12 +78,12 @@ std::string gateway_name(const health::LiveGateway& gateway) {
 
 void add_impacts_of_node(const resources::Context& context, const HostName& node,
                          const std::map<HostName, std::string>& stopping, std::vector<Impact>& impacts) {
-  const health::ChassisView& chassis = health::live_chassis(context);
+  const network::Environment& known = health::live_environment(context);
   const auto stays_available = [&](const std::string& name) {
-    const auto found = chassis.by_name.find(name);
+    const auto found = known.chassis.find(name);
     if (stopping.contains(name)) return false;
-    if (found == chassis.by_name.end()) return !chassis.complete;
-    return !found->second.excused && (found->second.registered || !chassis.complete);
+    if (found == known.chassis.end()) return !known.has_all_chassis;
+    return !found->second.is_excused && (found->second.is_registered || !known.has_all_chassis);
   };
   std::vector<std::string> lost;
   std::vector<std::string> moved;

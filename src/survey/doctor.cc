@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "engine/observation/addresses.h"
 #include "engine/observation/settle.h"
-#include "health/confirmed_references.h"
 #include "health/host_checks.h"
 #include "health/networks.h"
 #include "health/works.h"
@@ -164,7 +163,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   const resources::Context context(desired, placement, facts);
   const Patient patient{context, now};
   const std::set<HostName> silent = engine::silent_hosts(desired, facts);
-  Checkup checkup{desired.cluster.name, {}, health::confirmed_references(context)};
+  Checkup checkup{desired.cluster.name, {}};
   for (const DoctorCheck& check : doctor_checks()) {
     if (check.of_own_centrals && desired.has_external_databases()) continue;
     if (desired.connects_directly() && desired.nodes.empty() && check.judge != judge_works) continue;
@@ -210,6 +209,7 @@ Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Lim
   engine::Pending rest =
       ended ? engine::Pending{}
             : engine::pending(with_history, facts, seams.random, seams.history.way_to_former, of_addresses);
+  checkup.confirmed = rest.confirmed;
   const auto told = [&](const std::string& error) {
     return std::ranges::any_of(checkup.checks.front().findings,
                                [&](const Finding& finding) { return finding.evidence.starts_with(error); });

@@ -51,7 +51,7 @@ struct Examination {
 struct Checkup {
   std::string cluster;
   std::vector<Examination> checks;
-  std::vector<Span> confirmed = {};  ///< see health::confirmed_references()
+  std::vector<Span> confirmed = {};  ///< see health::check_planned_rows()
   Health verdict() const;
 };
 

@@ -8,7 +8,6 @@
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/settle.h"
 #include "health/beside.h"
-#include "health/confirmed_references.h"
 #include "health/live_network.h"
 #include "health/works.h"
 #include "resources/bgp/bgp.h"
@@ -134,7 +133,6 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   status.certificates = certificates_of(context, seams.clock.now());
   status.bgp = bgp_of(desired, facts);
   status.networks = networks_of(context);
-  status.confirmed = health::confirmed_references(context);
   status.readiness = resources::readiness(context);
   status.beside = health::beside(context);
   for (Trouble& trouble : health::troubles(context))

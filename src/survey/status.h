@@ -133,7 +133,6 @@ struct Status {
   std::vector<Beside> beside;     ///< what others have, no problem by itself
   engine::Pending pending;        ///< what is not as the file says
   NetworkStatus networks = {};
-  std::vector<Span> confirmed = {};  ///< see health::confirmed_references()
   bool healthy() const;
   /// There are nodes, and none answers: nothing else is known.
   bool nobody_answers() const;

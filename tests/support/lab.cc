@@ -15,6 +15,7 @@
 #include "engine/proof/prove.h"
 #include "engine/safety/recheck.h"
 #include "health/host_checks.h"
+#include "health/networks.h"
 #include "planner/planner.h"
 #include "planner/reboot.h"
 #include "planner/recover.h"
@@ -93,6 +94,9 @@ engine::Planned plan_as(const RunInput& desired, engine::Seams& seams, engine::R
   KILN_ASSERT(plan.has_value());
   planned.plan = std::move(*plan);
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts);
+  std::vector<std::string> unplaced;
+  const resources::Placement placement = resources::place(planned.desired, planned.facts, unplaced);
+  health::check_planned_rows({planned.desired, placement, planned.facts}, planned.plan, planned.diags);
   return planned;
 }
 

@@ -18,7 +18,7 @@ ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
-  screen.withdraw(status.confirmed);
+  screen.withdraw(status.pending.confirmed);
   screen.findings({}, wanted->sources);
   screen.progress().clear_for_result();
   screen.result([&] { return render::status_text(status, screen.out_style(), arguments.verbose); },

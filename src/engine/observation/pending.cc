@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "engine/observation/former_nodes.h"
 #include "health/host_checks.h"
+#include "health/networks.h"
 #include "health/probes.h"
 #include "model/lease.h"
 #include "model/silence.h"
@@ -60,11 +61,16 @@ Pending pending(const RunInput& desired, const Facts& facts, Random& random, con
   for (const Diag& diag : desired.network_errors)
     pending.errors.push_back(diag.message + place_suffix(diag.span));
   health::check_against_hosts(desired, facts, diags);
+  Result<Plan> plan = planner::make_plan(desired, facts, random);
+  if (plan && (!plan->steps.empty() || !desired.assumptions.empty())) {
+    std::vector<std::string> unplaced;  // the plan has them
+    const resources::Placement placement = resources::place(desired, facts, unplaced);
+    pending.confirmed = health::check_planned_rows({desired, placement, facts}, *plan, diags);
+  }
   for (const Diag& diag : diags.all())
     if (diag.severity == Severity::error)
       pending.errors.push_back(diag.message +
                                (diag.slug == "unusable-in-ovn" ? place_suffix(diag.span) : ""));
-  const Result<Plan> plan = planner::make_plan(desired, facts, random);
   if (!plan) {
     pending.errors.push_back(plan.error().text());
     return pending;

@@ -24,6 +24,7 @@ struct Pending {
   std::map<ResourceId, Verb> verbs = {};  ///< of `changes`
   /// Changes that wait for a known condition, such as the rest of an upgrade: "schema/nb: …".
   std::vector<std::string> waiting = {};
+  std::vector<Span> confirmed = {};  ///< see health::check_planned_rows()
 
   bool none() const {
     return changes.empty() && unknown.empty() && waiting.empty() && errors.empty() && unseen.empty();

@@ -78,12 +78,6 @@ struct ChassisNames {
   }
 };
 
-std::vector<std::string> chassis_of(const Gateway& gateway) {
-  std::vector<std::string> names;
-  for (const Candidate& candidate : gateway.candidates) names.push_back(candidate.chassis);
-  return names;
-}
-
 /// The chassis of the switch's gateways and bound ports.
 std::set<std::string> users_of(const Report& report, const Row& on) {
   std::set<std::string> users;
@@ -161,7 +155,7 @@ void check_chassis_names(Report& report) {
     for (const Gateway& gateway : gateways_of(report.model, router))
       if (gateway.row().flag("enabled"))
         names.check_any(gateway.row(), gateway.port == nullptr ? "options.chassis" : "ha-chassis-group",
-                        chassis_of(gateway), false);
+                        gateway.chassis(), false);
     names.check_name(router, "options.chassis", router.option("chassis"));
   }
   for (const Row& set : report.model.all(catalog::template_variables()))

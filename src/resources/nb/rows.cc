@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "resources/context.h"
 #include "rows/owner.h"
 
 namespace kiln::resources {
@@ -37,6 +38,20 @@ const RowsLook& look_of(const RowKind& kind) {
 const RowsSeen* rows_seen(const Facts& facts, const RowKind& kind) {
   const auto* seen = std::get_if<Seen>(&facts.at(probe_of(kind)));
   return seen ? std::get_if<RowsSeen>(seen) : nullptr;
+}
+
+rows::Overlay northbound_rows(const Facts& facts) {
+  rows::Overlay all;
+  for (const RowKind* kind : catalog::row_kinds())
+    if (const RowsSeen* seen = rows_seen(facts, *kind)) all.add(kind->table, seen->rows());
+  if (const auto* seen = facts.seen<RowsSeen>(kCluster, global_options_look()))
+    all.add("NB_Global", seen->rows());
+  return all;
+}
+
+const network::Model& live_model(const Context& context) {
+  return **context.cached<std::unique_ptr<network::Model>>(
+      [&] { return std::make_unique<network::Model>(northbound_rows(context.facts), &context.desired); });
 }
 
 std::map<std::string, Uuid> owned_names(const RowsSeen& rows, const std::string& cluster,

@@ -8,6 +8,7 @@
 #include "catalog/catalog.h"
 #include "model/fact.h"
 #include "model/state.h"
+#include "network/model.h"
 #include "network/ports.h"
 #include "ovsdb/operation.h"
 
@@ -18,6 +19,7 @@ namespace kiln::resources {
 /// The pool of steps that the planner may merge into batches (planner::kRowsPool).
 inline constexpr const char* kRows = "rows";
 
+struct Context;
 using network::kAllocatedKey;
 
 /// The one look at all rows of a kind.
@@ -30,6 +32,11 @@ inline const RowsLook& switch_ports_look() {
 }
 /// The rows that were seen by it; null if they are not known or the database is not there.
 const RowsSeen* rows_seen(const Facts& facts, const RowKind& kind);
+
+/// All northbound rows that were read. The facts must outlive the result.
+rows::Overlay northbound_rows(const Facts& facts);
+/// The model of those rows, built once for each context.
+const network::Model& live_model(const Context& context);
 
 /// Rows that hold a mark of this cluster and kind, by the name in the mark.
 std::map<std::string, Uuid> owned_names(const RowsSeen& rows, const std::string& cluster,

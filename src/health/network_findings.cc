@@ -1,0 +1,209 @@
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "health/live_network.h"
+#include "health/network_parts.h"
+#include "health/networks.h"
+#include "network/rules.h"
+#include "resources/ids.h"
+#include "resources/nb/rows.h"
+
+// What the findings of network/ mean for a deployment, and for a plan.
+
+namespace kiln::health {
+namespace {
+
+using network::Finding;
+using network::Manager;
+using network::Row;
+
+network::Report run_rules(const resources::Context& context, const network::Model& model) {
+  network::Report report(model, &live_environment(context));
+  check_rows(report);
+  // A sandbox has no unmanaged ports, and its chassis is not the deployment's.
+  if (context.desired.mode() == Mode::sandbox)
+    std::erase_if(report.findings, [](const Finding& finding) {
+      return finding.slug == "unknown-chassis" || finding.slug == "physnet-without-bridge" ||
+             (finding.slug == "unknown-port" && finding.row->kind != &catalog::static_route());
+    });
+  return report;
+}
+
+const network::Report& live_report(const resources::Context& context) {
+  return *context.cached<network::Report>([&] { return run_rules(context, resources::live_model(context)); });
+}
+
+/// The configured row of a finding, or null.
+const Row* configured_row(const Finding& finding) {
+  if (finding.row->spec() != nullptr) return finding.row;
+  return finding.other != nullptr && finding.other->spec() != nullptr ? finding.other : nullptr;
+}
+
+/// True if the finding is about a row that validation did not see.
+bool has_unconfigured_row(const Finding& finding) {
+  return finding.row->spec() == nullptr || (finding.other != nullptr && finding.other->spec() == nullptr);
+}
+
+Span place_of(const Finding& finding) {
+  return finding.span.known() || finding.notes.empty() ? finding.span : finding.notes.front().span;
+}
+
+/// Nothing unless the finding makes a configured row unhealthy.
+std::optional<Trouble> as_trouble(const Finding& finding) {
+  const Row* row = configured_row(finding);
+  if (row == nullptr || finding.problem.empty() || finding.verdict == network::Verdict::unknown)
+    return std::nullopt;
+  return Trouble{resources::row_id(*row->spec()),
+                 kCluster,
+                 finding.problem,
+                 finding.fix,
+                 Passing::by_hand,
+                 place_of(finding)};
+}
+
+/// Tells the findings that a plan introduces from those that exist already.
+class EarlierFindings {
+ public:
+  explicit EarlierFindings(const network::Report& before) : model_(before.model) {
+    for (const Finding& finding : before.findings)
+      for (const Row* row : {finding.row, finding.other})
+        if (row != nullptr) known_.emplace(finding.slug, finding.detail, row->uuid);
+  }
+
+  /// Of three rows with one address any two can be paired, so each row counts by itself.
+  bool has(const Finding& finding) const {
+    return known_.contains({finding.slug, finding.detail, finding.row->uuid}) &&
+           (finding.other == nullptr || known_.contains({finding.slug, finding.detail, finding.other->uuid}));
+  }
+
+  /// True if the plan writes the value at fault, and the missing part could have been there before.
+  bool writes_mistake(const Finding& finding) const {
+    const Row* waits = finding.prerequisite;
+    if (finding.may_be_written || (waits != nullptr && model_.find(*waits->kind, waits->uuid) == nullptr))
+      return false;
+    const Row* earlier = model_.find(*finding.row->kind, finding.row->uuid);
+    const std::string key = finding.key.substr(0, finding.key.find('.'));
+    return earlier == nullptr || earlier->value(key) != finding.row->value(key);
+  }
+
+ private:
+  const network::Model& model_;
+  std::set<std::tuple<std::string, std::string, Uuid>> known_;
+};
+
+/// A new conflict with another manager's row harms that manager's guests, so it stops the plan.
+Diag as_conflict(const Finding& finding, bool is_new) {
+  Diag diag = static_cast<const Diag&>(finding);
+  if (!diag.span.known() && !diag.notes.empty()) {
+    diag.span = diag.notes.front().span;
+    diag.notes.clear();
+  }
+  const bool hurts = finding.slug == "duplicate-ip" || finding.slug == "duplicate-mac" ||
+                     finding.row->manager() == Manager::provider;
+  if (!is_new || !hurts) diag.severity = Severity::warning;
+  return diag;
+}
+
+Diag as_mistake(const Finding& finding, const Desired& desired) {
+  const Row& row = *configured_row(finding);
+  Diags one;
+  Diag& diag = one.error("unusable-in-ovn", place_of(finding),
+                         std::string(row.kind->called) + " `" + row.label() + "`: " + finding.problem);
+  diag.severity = desired.safety.severity_of_doubts();
+  diag.help = finding.fix;
+  return diag;
+}
+
+std::vector<Span> confirmed_in(const network::Report& report, const Desired& desired) {
+  std::set<std::tuple<const Row*, std::string, std::string>> open;
+  for (const Finding& finding : report.findings)
+    for (const std::string& key : {finding.key, std::string()})
+      open.emplace(finding.row, key, finding.detail);
+  std::map<Span, bool> holds;  // the rows of a range share a place
+  for (const Assumption& one : desired.assumptions) {
+    const Row* row = report.model.find(*catalog::find_row_kind(one.row.kind), one.row.name);
+    const bool is_of_hosts = one.slug == "unknown-chassis" || one.slug == "physnet-without-bridge";
+    bool& all = holds.try_emplace(one.place, true).first->second;
+    all = all && row != nullptr && !open.contains({row, one.key, one.detail}) &&
+          !(desired.mode() == Mode::sandbox && (is_of_hosts || one.slug == "unknown-port"));
+  }
+  std::vector<Span> places;
+  for (const auto& [place, is_true] : holds)
+    if (is_true) places.push_back(place);
+  return places;
+}
+
+/// Returns false if the plan has no northbound transaction.
+bool apply_to(rows::Overlay& rows, const Plan& plan) {
+  bool writes = false;
+  for (const Step& step : plan.steps)
+    for (const Action& action : step.actions)
+      if (const auto* transact = std::get_if<Transact>(&action);
+          transact && transact->database == Database::northbound) {
+        rows.apply(transact->transaction);
+        writes = true;
+      }
+  return writes;
+}
+
+}  // namespace
+
+bool may_be_confirmed(std::string_view slug) {
+  return slug == "unknown-in-match" || slug == "unknown-port" || slug == "unknown-chassis" ||
+         slug == "unknown-meter" || slug == "physnet-without-bridge" || slug == "needs-unmanaged-part" ||
+         slug == "nat-without-gateway";
+}
+
+void add_rule_troubles(const resources::Context& context, std::vector<Trouble>& troubles,
+                       std::vector<std::string>& unchecked) {
+  std::set<std::pair<const Row*, std::string>> reported;
+  for (const Finding& finding : live_report(context).findings)
+    if (auto trouble = as_trouble(finding);
+        trouble && reported.emplace(configured_row(finding), finding.key).second)
+      troubles.push_back(std::move(*trouble));
+    else if (finding.verdict == network::Verdict::unknown && finding.row->spec() != nullptr)
+      unchecked.push_back(finding.problem);
+}
+
+std::vector<Span> check_planned_rows(const resources::Context& context, Plan& plan, Diags& diags) {
+  const Desired& desired = context.desired;
+  if (resources::rows_seen(context.facts, catalog::logical_switch()) == nullptr ||
+      context.options.scope.renewals)
+    return {};
+  rows::Overlay rows = resources::northbound_rows(context.facts);
+  const bool writes = apply_to(rows, plan);
+  const network::Model model(std::move(rows), &desired);
+  const network::Report& before = live_report(context);
+  const network::Report planned = writes ? run_rules(context, model) : network::Report(model);
+  const network::Report& after = writes ? planned : before;
+
+  std::set<std::pair<ResourceId, std::string>> shown;
+  for (const Finding& finding : before.findings)
+    if (const auto trouble = as_trouble(finding)) shown.emplace(trouble->resource, trouble->seen);
+  std::erase_if(plan.troubles, [&](const Trouble& one) { return shown.contains({one.resource, one.seen}); });
+
+  const EarlierFindings earlier(before);
+  std::set<std::pair<const Row*, std::string>> reported;
+  for (const Finding& finding : after.findings) {
+    const bool is_new = !earlier.has(finding);
+    std::optional<Trouble> trouble = as_trouble(finding);
+    if (!trouble || (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {
+      if (has_unconfigured_row(finding) && finding.verdict == network::Verdict::broken &&
+          (is_new || finding.row->spec() != nullptr))
+        diags.add(as_conflict(finding, is_new));
+    } else if (context.options.scope.excludes(kCluster) ||
+               context.options.scope.excludes(trouble->resource.text()) ||
+               !reported.emplace(configured_row(finding), finding.key).second) {
+      continue;
+    } else if (is_new && desired.mode() != Mode::sandbox && earlier.writes_mistake(finding)) {
+      diags.add(as_mistake(finding, desired));
+    } else {
+      plan.troubles.push_back(std::move(*trouble));
+    }
+  }
+  std::ranges::stable_sort(plan.troubles, {}, &Trouble::resource);
+  return confirmed_in(after, desired);
+}
+
+}  // namespace kiln::health
