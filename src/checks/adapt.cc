@@ -5,11 +5,11 @@
 #include <map>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "checks/gateways.h"
 #include "checks/network.h"
 #include "model/id.h"
@@ -23,15 +23,14 @@ constexpr std::int64_t kHighestPriority = 32767;
 
 class Adaptation {
  public:
-  Adaptation(const ovsdb::Tables& tables, const Chassis& chassis) : tables_(tables), chassis_(chassis) {}
+  Adaptation(const ovsdb::Tables& tables, const Chassis& chassis)
+      : tables_(tables), model_(rows::Overlay(tables)), chassis_(chassis) {}
 
   ovsdb::Transaction make() && {
-    for (const auto& [uuid, row] : table_in(tables_, "HA_Chassis_Group"))
-      move_best_members(row, "ha_chassis", "HA_Chassis");
-    for (const auto& [uuid, row] : table_in(tables_, "Logical_Router_Port")) {
-      move_best_members(row, "gateway_chassis", "Gateway_Chassis");
+    for (const RowKind* kind : {&catalog::ha_chassis_group(), &catalog::logical_router_port()})
+      for (const network::Row& holder : model_.all(*kind)) move_best_members(holder);
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Router_Port"))
       adapt_map("Logical_Router_Port", uuid, row, "options");
-    }
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Router")) {
       adapt_map("Logical_Router", uuid, row, "options");
       if (option_in(row, "dynamic-routing") == "true") add_default_routes(uuid, row);
@@ -52,8 +51,8 @@ class Adaptation {
 
   /// The sandbox's chassis replaces the best member that stays up, and the stopped chassis the best member
   /// that fails. The other members name chassis that do not exist, so OVN ignores them.
-  void move_best_members(const ovsdb::Row& holder, const char* members, const char* table) {
-    const Candidates best = candidates_of(tables_, holder, members, table, chassis_);
+  void move_best_members(const network::Row& holder) {
+    const Candidates best = candidates_of(members_of(model_, holder), chassis_);
     std::int64_t surviving = best.surviving && best.stopped ? best.surviving->priority : kHighestPriority;
     if (best.stopped) {
       std::int64_t stopped = best.stopped->priority;
@@ -62,10 +61,12 @@ class Adaptation {
         stopped = best.starts_on_stopped() ? 1 : 0;
         surviving = 1 - stopped;
       }
-      update(table, best.stopped->row, {{"chassis_name", kStoppedChassis}, {"priority", stopped}});
+      update(best.stopped->row->kind->table, best.stopped->row->uuid,
+             {{"chassis_name", kStoppedChassis}, {"priority", stopped}});
     }
     if (best.surviving)
-      update(table, best.surviving->row, {{"chassis_name", kSandboxChassis}, {"priority", surviving}});
+      update(best.surviving->row->kind->table, best.surviving->row->uuid,
+             {{"chassis_name", kSandboxChassis}, {"priority", surviving}});
   }
 
   void adapt_map(const char* table, const Uuid& uuid, const ovsdb::Row& row, const char* name) {
@@ -125,6 +126,7 @@ class Adaptation {
   }
 
   const ovsdb::Tables& tables_;
+  network::Model model_;
   const Chassis& chassis_;
   ovsdb::Transaction changes_;
 };
@@ -185,21 +187,11 @@ ovsdb::Transaction adapt_to_sandbox(const ovsdb::Tables& tables, const Chassis& 
   return Adaptation(tables, chassis).make();
 }
 
-std::string unknown_gateway_chassis(const ovsdb::Tables& tables, const Chassis& chassis) {
-  std::vector<std::vector<std::string>> gateways;
-  for (const auto& [uuid, row] : table_in(tables, "Logical_Router"))
-    gateways.push_back(split(option_in(row, "chassis"), ','));
-  for (const auto& [holder, members, table] :
-       {std::tuple("HA_Chassis_Group", "ha_chassis", "HA_Chassis"),
-        std::tuple("Logical_Router_Port", "gateway_chassis", "Gateway_Chassis")})
-    for (const auto& [uuid, row] : table_in(tables, holder)) {
-      std::vector<std::string>& names = gateways.emplace_back();
-      for (const Uuid& member : ovsdb::column(row, members).as_uuids())
-        names.push_back(text_in(table_in(tables, table).at(member), "chassis_name"));
-    }
-  for (const std::vector<std::string>& names : gateways)
-    for (const std::string& name : names)
-      if (chassis.is_unknown(name) && !chassis.any_is_up(join(names, ","))) return name;
+std::string unknown_gateway_chassis(const network::Model& model, const Chassis& chassis) {
+  for (const network::Row& router : model.all(catalog::logical_router()))
+    for (const network::Gateway& gateway : gateways_of(model, router))
+      for (const std::string& name : gateway.chassis())
+        if (chassis.is_unknown(name) && !chassis.any_is_up(join(gateway.chassis(), ","))) return name;
   return "";
 }
 

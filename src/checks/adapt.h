@@ -6,6 +6,7 @@
 
 #include "base/ip.h"
 #include "model/spec.h"
+#include "network/model.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 
@@ -48,7 +49,7 @@ class Chassis {
 std::set<std::string> chassis_named_in(const ovsdb::Tables& tables);
 
 /// The unknown chassis that a gateway depends on because it has no chassis that is up, or "".
-std::string unknown_gateway_chassis(const ovsdb::Tables& tables, const Chassis& chassis);
+std::string unknown_gateway_chassis(const network::Model& model, const Chassis& chassis);
 
 /// Changes a sandbox's copy of the rows for probing:
 /// - Gateways and ports of chassis that are up move to the sandbox's chassis.

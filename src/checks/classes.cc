@@ -13,9 +13,11 @@
 
 #include "base/ip.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/parse.h"
+#include "network/ports.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -48,7 +50,7 @@ std::string port_traits(const Network& network, const Port& port, const Ip& ip) 
   static const std::set<std::string> kHarmless{"hostname",     "iface-id-ver", "qos_burst",
                                                "qos_max_rate", "qos_min_rate", "requested-tnl-key"};
   const ovsdb::Row& row = network.table("Logical_Switch_Port").at(port.uuid);
-  const std::vector<std::string> addresses = ovsdb::column(row, "addresses").as_strings();
+  const std::vector<std::string> addresses = network::address_entries({catalog::logical_switch_port(), row});
   const std::vector<std::string> security = ovsdb::column(row, "port_security").as_strings();
   const auto address = std::ranges::find(port.addresses, ip, &HostAddress::ip);
   if (address == port.addresses.end()) return "absent";
@@ -184,13 +186,14 @@ void Distinctions::add_rows(const Network& network) {
     for (const auto& [uuid, row] : network.table(table))
       if (const std::string text = text_in(row, "match"); !text.empty()) add_match(text);
   for (const auto& [uuid, row] : network.table("Address_Set"))
-    add_addresses(ovsdb::column(row, "addresses").as_strings(), '$' + text_in(row, "name"));
+    add_addresses(network::address_entries({catalog::address_set(), row}), '$' + text_in(row, "name"));
   for (const auto& [table, name] :
-       {std::pair("Logical_Router_Static_Route", "ip_prefix"), std::pair("Logical_Router_Port", "networks"),
-        std::pair("NAT", "logical_ip")})
+       {std::pair("Logical_Router_Static_Route", "ip_prefix"), std::pair("NAT", "logical_ip")})
     for (const auto& [uuid, row] : network.table(table))
       for (const std::string& text : ovsdb::column(row, name).as_strings())
         if (const auto prefix = Prefix::parse(text)) add(*prefix);
+  for (const network::Row& port : network.model().all(catalog::logical_router_port()))
+    for (const Prefix& own : networks_of(port)) add(own);
   for (const Route& route : network.routes()) add_addresses({route.next_hop.text()}, route.next_hop.text());
   for (const Prefix& subnet : network.inner_subnets()) add(subnet);
   std::vector<std::string> taken;

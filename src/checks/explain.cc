@@ -18,9 +18,11 @@
 #include "base/error.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "checks/adapt.h"
 #include "checks/first_hop.h"
 #include "checks/network.h"
+#include "network/ports.h"
 #include "ovsdb/operation.h"
 
 namespace kiln::checks {
@@ -86,8 +88,12 @@ std::pair<std::string, bool> effect_of(const std::string& table, const ovsdb::Ro
     return {fmt::format("{}, external {}, logical {}", text_in(row, "type"), text_in(row, "external_ip"),
                         text_in(row, "logical_ip")),
             false};
-  if (table == "Logical_Router_Port")
-    return {"connected route to " + join(ovsdb::column(row, "networks").as_strings(), ", "), false};
+  if (table == "Logical_Router_Port") {
+    std::vector<std::string> networks;
+    for (const Prefix& own : network::networks_of({catalog::logical_router_port(), row}))
+      networks.push_back(cidr_text(own));
+    return {"connected route to " + join(networks, ", "), false};
+  }
   return {"selects a backend", false};
 }
 

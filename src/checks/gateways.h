@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -8,18 +7,13 @@
 
 #include "base/uuid.h"
 #include "checks/adapt.h"
-#include "ovsdb/value.h"
+#include "network/gateways.h"
 
 /// The chassis that the gateways in a northbound database can run on.
 
 namespace kiln::checks {
 
-/// An HA_Chassis or Gateway_Chassis row, or the chassis of a gateway router.
-struct Candidate {
-  std::string chassis;
-  std::int64_t priority = 0;
-  Uuid row = {};
-};
+using network::Candidate;
 
 /// The best candidate of a gateway among the chassis that stay up, and among those that --down stops.
 struct Candidates {
@@ -31,9 +25,8 @@ struct Candidates {
   bool starts_on_stopped() const;
 };
 
-/// Ranks the members that the column `members` of `holder` refers to. `table` holds those members.
-Candidates candidates_of(const ovsdb::Tables& tables, const ovsdb::Row& holder, const char* members,
-                         const char* table, const Chassis& chassis);
+/// `ranked` has the preferred candidate first.
+Candidates candidates_of(const std::vector<Candidate>& ranked, const Chassis& chassis);
 
 /// A gateway router or distributed gateway port that has a stopped candidate.
 struct AffectedGateway {
@@ -43,6 +36,6 @@ struct AffectedGateway {
   Candidates candidates;
 };
 
-std::vector<AffectedGateway> affected_gateways(const ovsdb::Tables& tables, const Chassis& chassis);
+std::vector<AffectedGateway> affected_gateways(const network::Model& model, const Chassis& chassis);
 
 }  // namespace kiln::checks

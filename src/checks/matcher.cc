@@ -7,10 +7,12 @@
 
 #include "base/ip.h"
 #include "base/uuid.h"
+#include "catalog/catalog.h"
 #include "checks/classes.h"
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/fields.h"
+#include "network/ports.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -130,7 +132,7 @@ const std::vector<Pattern>& Matcher::address_set(const std::string& name) const 
   if (!is_new) return patterns;
   for (const auto& [uuid, row] : network_.table("Address_Set")) {
     if (text_in(row, "name") != name) continue;
-    for (const std::string& text : ovsdb::column(row, "addresses").as_strings())
+    for (const std::string& text : network::address_entries({catalog::address_set(), row}))
       if (const auto parsed = parse_address_pattern(text)) patterns.push_back(parsed->pattern);
   }
   if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) return patterns;
@@ -146,7 +148,7 @@ bool Matcher::names_link(const Constant& constant) const {
   if (!has_links_) {
     std::set<Uuid> uuids;
     for (const auto& [uuid, row] : network_.table("Logical_Switch_Port"))
-      if (!is_host_port(row)) {
+      if (!network::is_host_port({catalog::logical_switch_port(), row})) {
         uuids.insert(uuid);
         links_.insert(text_in(row, "name"));
       }

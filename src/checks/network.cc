@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "model/id.h"
+#include "network/ports.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -26,17 +27,9 @@ std::optional<Via> parse_via(const std::string& text) {
   return endpoint ? std::optional(Via{*Ip::parse(endpoint->address.text), endpoint->port}) : std::nullopt;
 }
 
-/// Reads an element of `addresses`: a MAC address, then any IP addresses.
-void add_addresses(const std::string& text, Port& port) {
-  const std::vector<std::string> words = split(normal_words(text), ' ');
-  const std::optional<Mac> mac = words.empty() ? std::nullopt : parse_mac(words.front());
-  if (!mac) return;
-  port.macs.insert(*mac);
-  for (const std::string& word : words)
-    if (const auto prefix = Prefix::parse(word);
-        prefix && prefix->address.is_unicast() &&
-        std::ranges::find(port.addresses, prefix->address, &HostAddress::ip) == port.addresses.end())
-      port.addresses.push_back({prefix->address, *mac});
+RouterLink router_link(const network::Row& port) {
+  const network::PortAddress own = addresses_of(port).front();
+  return {port.parent->uuid, own.mac.value_or(0), own.ips};
 }
 
 void offer_subnet(const std::optional<Prefix>& subnet, const std::optional<Ip>& gateway, Port& port) {
@@ -63,15 +56,10 @@ const ovsdb::Table& table_in(const ovsdb::Tables& tables, const std::string& nam
   return found == tables.end() ? kEmpty : found->second;
 }
 
-bool is_host_port(const ovsdb::Row& port) {
-  const std::string type = text_in(port, "type");
-  return type.empty() || type == "localport" || type == "external" || type == "virtual";
-}
-
 Network::Network(ovsdb::Tables tables, Desired desired)
-    : tables_(std::move(tables)), desired_(std::move(desired)) {
-  const std::map<std::string, RouterLink> links = read_routers();
-  for (const auto& [uuid, row] : table("Logical_Switch")) read_switch(uuid, row, links);
+    : tables_(std::move(tables)), desired_(std::move(desired)), model_(rows::Overlay(tables_), &desired_) {
+  read_routers();
+  for (const network::Row& row : model_.all(catalog::logical_switch())) read_switch(row);
   read_load_balancers();
   read_workloads();
   read_groups();
@@ -88,29 +76,19 @@ const ovsdb::Row& Network::row_of(const std::string& table_name, const Uuid& uui
   return found == table(table_name).end() ? kMissing : found->second;
 }
 
-std::map<std::string, RouterLink> Network::read_routers() {
-  std::map<std::string, RouterLink> links;
-  for (const auto& [router, row] : table("Logical_Router")) {
-    for (const Uuid& uuid : column(row, "ports").as_uuids()) {
-      const ovsdb::Row& port = row_of("Logical_Router_Port", uuid);
-      RouterLink& link = links[text_in(port, "name")] = {router, parse_mac(text_in(port, "mac")).value_or(0)};
-      router_macs_.insert(link.mac);
-      protocol_ports_.insert(option_in(port, "routing-protocol-redirect"));
-      for (const std::string& text : column(port, "networks").as_strings())
-        if (const auto network = Prefix::parse(text)) {
-          link.networks.push_back(*network);
-          own_addresses_.insert(network->address);
-        }
-    }
-    for (const Uuid& uuid : column(row, "nat").as_uuids()) {
-      const ovsdb::Row& rule = row_of("NAT", uuid);
-      const auto outer = Ip::parse(text_in(rule, "external_ip"));
-      const auto inner = Prefix::parse(text_in(rule, "logical_ip"));
-      if (const auto mac = parse_mac(text_in(rule, "external_mac"))) router_macs_.insert(*mac);
-      if (outer) own_addresses_.insert(*outer);
-      if (outer && inner && text_in(rule, "type") != "snat")
-        translations_.push_back({.outer = {*outer}, .inner = {{inner->address}}, .router = router});
-    }
+void Network::read_routers() {
+  for (const network::Row& port : model_.all(catalog::logical_router_port())) {
+    router_macs_.insert(router_link(port).mac);
+    protocol_ports_.insert(port.option("routing-protocol-redirect"));
+    for (const Ip& ip : ips_of(port)) own_addresses_.insert(ip);
+  }
+  for (const network::Row& rule : model_.all(catalog::nat())) {
+    const auto outer = Ip::parse(rule.text("external-ip"));
+    const auto inner = Prefix::parse(rule.text("logical-ip"));
+    if (const auto mac = parse_mac(rule.text("external-mac"))) router_macs_.insert(*mac);
+    if (outer) own_addresses_.insert(*outer);
+    if (outer && inner && rule.text("type") != "snat")
+      translations_.push_back({.outer = {*outer}, .inner = {{inner->address}}, .router = rule.parent->uuid});
   }
   for (const auto& [uuid, row] : table("Logical_Router_Static_Route")) {
     const auto prefix = Prefix::parse(text_in(row, "ip_prefix"));
@@ -122,42 +100,33 @@ std::map<std::string, RouterLink> Network::read_routers() {
     for (const char* const name : {"nexthop", "nexthops"})
       for (const std::string& text : column(row, name).as_strings())
         if (const auto hop = Ip::parse(text)) routes_.push_back({{*hop, 0}, *hop});
-  return links;
 }
 
-void Network::read_switch(const Uuid& uuid, const ovsdb::Row& row,
-                          const std::map<std::string, RouterLink>& links) {
-  Switch& added = switches_[uuid] = {name_of("Logical_Switch", uuid).name};
-  const std::vector<Uuid> members = column(row, "ports").as_uuids();
-  for (const Uuid& member : members) {
-    const ovsdb::Row& port = row_of("Logical_Switch_Port", member);
-    const std::string type = text_in(port, "type");
-    const ovsdb::Value& tag = column(port, column(port, "tag_request").empty() ? "tag" : "tag_request");
-    if (const auto link = links.find(option_in(port, "router-port")); type == "router" && link != links.end())
-      added.routers.push_back(link->second);
-    if (type == "localnet")
-      added.localnets.push_back(
-          {option_in(port, "network_name"), static_cast<int>(tag.as_integer().value_or(0))});
-  }
-  for (const Uuid& member : members)
-    if (const ovsdb::Row& port = row_of("Logical_Switch_Port", member);
-        is_host_port(port) && !protocol_ports_.contains(text_in(port, "name")))
-      read_port(member, port, uuid);
+void Network::read_switch(const network::Row& row) {
+  Switch& added = switches_[row.uuid] = {name_of("Logical_Switch", row.uuid).name};
+  for (const network::Link& link : model_.links_of(row))
+    added.routers.push_back(router_link(*link.router_port));
+  for (const network::Row* port : model_.localnets_of(row))
+    added.localnets.push_back({physnet_of(*port), vlan_of(*port)});
+  for (const network::Row& port : model_.children(row, catalog::logical_switch_port()))
+    if (is_host_port(port) && !protocol_ports_.contains(port.name())) read_port(port);
 }
 
-void Network::read_port(const Uuid& uuid, const ovsdb::Row& row, const Uuid& on) {
-  const Hop named = name_of("Logical_Switch_Port", uuid);
-  Port& port = ports_[named.name] = {uuid, text_in(row, "name"), named.name, on, named.place.known()};
-  for (const std::string& text : column(row, "addresses").as_strings()) add_addresses(text, port);
-  add_addresses(text_in(row, "dynamic_addresses"), port);
-  if (const auto options = column(row, "dhcpv4_options").as_uuid()) {
-    const ovsdb::Row& dhcp = row_of("DHCP_Options", *options);
-    offer_subnet(Prefix::parse(text_in(dhcp, "cidr")), Ip::parse(option_in(dhcp, "router")), port);
+void Network::read_port(const network::Row& row) {
+  const Hop named = name_of("Logical_Switch_Port", row.uuid);
+  Port& port = ports_[named.name] = {row.uuid, row.name(), named.name, row.parent->uuid, named.place.known()};
+  for (const auto& [mac, ips] : addresses_of(row)) {
+    if (!mac) continue;
+    port.macs.insert(*mac);
+    for (const auto& [ip, length] : ips)
+      if (ip.is_unicast() && std::ranges::find(port.addresses, ip, &HostAddress::ip) == port.addresses.end())
+        port.addresses.push_back({ip, *mac});
   }
-  for (const RouterLink& link : switches_.at(on).routers)
+  if (const network::Row* dhcp = model_.reference(row, "dhcpv4-options"))
+    offer_subnet(Prefix::parse(dhcp->text("cidr")), Ip::parse(dhcp->option("router")), port);
+  for (const RouterLink& link : switches_.at(port.on).routers)
     for (const Prefix& network : link.networks) offer_subnet(network, std::nullopt, port);
-  const ovsdb::Value& settings = column(row_of("Logical_Switch", on), "other_config");
-  offer_subnet(Prefix::parse(settings.at("subnet").value_or("")), std::nullopt, port);
+  offer_subnet(Prefix::parse(row.parent->entry("other-config", "subnet")), std::nullopt, port);
 }
 
 void Network::read_load_balancers() {

@@ -10,6 +10,7 @@
 #include "base/uuid.h"
 #include "checks/probe.h"
 #include "model/spec.h"
+#include "network/model.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -81,6 +82,7 @@ class Network {
 
   const Desired& desired() const { return desired_; }
   const ovsdb::Tables& tables() const { return tables_; }
+  const network::Model& model() const { return model_; }
   /// Empty if there is no such table.
   const ovsdb::Table& table(const std::string& name) const;
 
@@ -112,9 +114,9 @@ class Network {
   Hop name_of(const std::string& table_name, const Uuid& uuid) const;
 
  private:
-  void read_switch(const Uuid& uuid, const ovsdb::Row& row, const std::map<std::string, RouterLink>& links);
-  void read_port(const Uuid& uuid, const ovsdb::Row& row, const Uuid& on);
-  std::map<std::string, RouterLink> read_routers();
+  void read_routers();
+  void read_switch(const network::Row& row);
+  void read_port(const network::Row& row);
   void read_load_balancers();
   void read_workloads();
   void read_groups();
@@ -123,6 +125,7 @@ class Network {
 
   ovsdb::Tables tables_;
   Desired desired_;
+  network::Model model_;
   std::map<std::string, Port> ports_;
   std::map<Uuid, Switch> switches_;
   std::vector<Translation> translations_;
@@ -142,7 +145,5 @@ std::string text_in(const ovsdb::Row& row, const char* column_name);
 std::string option_in(const ovsdb::Row& row, const char* key);
 /// The table of this name, or an empty one.
 const ovsdb::Table& table_in(const ovsdb::Tables& tables, const std::string& name);
-/// False for the types that connect a switch to a router, another switch or a physical network.
-bool is_host_port(const ovsdb::Row& port);
 
 }  // namespace kiln::checks

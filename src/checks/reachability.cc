@@ -12,11 +12,13 @@
 #include <vector>
 
 #include "base/error.h"
+#include "catalog/catalog.h"
 #include "checks/classes.h"
 #include "checks/expand.h"
 #include "checks/network.h"
 #include "checks/prober.h"
 #include "checks/reachability_groups.h"
+#include "network/ports.h"
 
 namespace kiln::checks {
 namespace {
@@ -33,7 +35,8 @@ class AffectedSwitches {
           if (name == "NB_Global" || (same != other->table(name).end() && same->second == row)) continue;
           changed.insert(uuid);
           everything_ = everything_ || !(name == "ACL" || name == "Port_Group" || name == "Logical_Switch" ||
-                                         (name == "Logical_Switch_Port" && is_host_port(row)));
+                                         (name == "Logical_Switch_Port" &&
+                                          network::is_host_port({catalog::logical_switch_port(), row})));
         }
       add_holders(*one, changed);
       for (const auto& [label, port] : one->ports())

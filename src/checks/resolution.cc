@@ -10,11 +10,13 @@
 
 #include "base/ip.h"
 #include "base/uuid.h"
+#include "catalog/catalog.h"
 #include "checks/first_hop.h"
 #include "checks/matcher.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "match/fields.h"
+#include "network/ports.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -29,17 +31,6 @@ std::optional<Mac> mac_of(const Port& port, const Ip& ip) {
 
 bool is_on_link(const HostAddress& address, const Ip& ip) {
   return address.subnet && address.subnet->contains(ip);
-}
-
-/// By the name of the router port.
-std::map<std::string, std::vector<HostAddress>> router_addresses(const Network& network) {
-  std::map<std::string, std::vector<HostAddress>> addresses;
-  for (const auto& [uuid, row] : network.table("Logical_Router_Port"))
-    for (const std::string& text : column(row, "networks").as_strings())
-      if (const auto prefix = Prefix::parse(text))
-        addresses[text_in(row, "name")].push_back(
-            {prefix->address, parse_mac(text_in(row, "mac")).value_or(0), prefix});
-  return addresses;
 }
 
 Packet packet_between(const Resolution& resolution, const Port& answerer, bool is_request) {
@@ -69,20 +60,21 @@ Packet packet_between(const Resolution& resolution, const Port& answerer, bool i
 }  // namespace
 
 Resolutions::Resolutions(const Network& network) : network_(network) {
-  std::map<std::string, std::vector<HostAddress>> addresses = router_addresses(network);
+  const network::Model& model = network.model();
   std::map<Uuid, std::set<std::string>> groups;
   for (const auto& [uuid, row] : network.table("Port_Group"))
     for (const Uuid& member : column(row, "ports").as_uuids()) groups[member].insert(text_in(row, "name"));
-  for (const auto& [uuid, row] : network.table("Logical_Switch")) {
-    std::vector<Port>& links = links_[uuid];
-    for (const Uuid& member : column(row, "ports").as_uuids())
-      if (const ovsdb::Row& port = network.table("Logical_Switch_Port").at(member); !is_host_port(port))
-        links.push_back({.uuid = member,
-                         .name = text_in(port, "name"),
-                         .label = {},
-                         .on = uuid,
-                         .addresses = addresses[option_in(port, "router-port")],
-                         .groups = groups[member]});
+  for (const network::Row& on : model.all(catalog::logical_switch())) links_[on.uuid];
+  for (const network::Row* port : model.special_ports()) {
+    if (is_host_port(*port)) continue;
+    Port& link = links_[port->parent->uuid].emplace_back(Port{.uuid = port->uuid,
+                                                              .name = port->name(),
+                                                              .label = {},
+                                                              .on = port->parent->uuid,
+                                                              .groups = groups[port->uuid]});
+    if (const network::Row* peer = model.named(catalog::logical_router_port(), peer_of(*port)))
+      for (const Prefix& own : networks_of(*peer))
+        link.addresses.push_back({own.address, parse_mac(peer->text("mac")).value_or(0), own});
   }
 }
 

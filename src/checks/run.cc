@@ -142,7 +142,7 @@ std::size_t CheckResult::failures() const {
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
                                             Explain explain) {
   const Distinctions distinctions({&testbed.network()});
-  const std::string unknown_gateway = unknown_gateway_chassis(testbed.network().tables(), testbed.chassis());
+  const std::string unknown_gateway = unknown_gateway_chassis(testbed.network().model(), testbed.chassis());
   std::vector<CheckResult> results;
   for (const CheckSpec& check : checks) {
     CheckResult& result = results.emplace_back(CheckResult{traffic_of(check), check.places.self});

@@ -23,9 +23,9 @@
 #include "checks/first_hop.h"
 #include "checks/frame.h"
 #include "checks/gateways.h"
-#include "checks/nat_gateways.h"
 #include "checks/outage.h"
 #include "model/id.h"
+#include "network/rules.h"
 #include "ovsdb/deadline.h"
 #include "ovsdb/operation.h"
 #include "transport/process.h"
@@ -70,6 +70,28 @@ Result<ovsdb::Tables> read_everything(ovsdb::Client& northbound) {
   for (const auto& [name, columns] : schema.tables) all[name] = {};
   KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, northbound.read("OVN_Northbound", all, kDaemonTimeout));
   return std::move(snapshot.tables);
+}
+
+/// The routes, policies and NAT rules that need a port or a gateway which the sandbox does not have.
+void add_rows_of_incomplete_routers(const network::Model& model, std::vector<health::RejectedRow>& rows) {
+  network::Report report(model);
+  for (const auto rule : {network::check_gateways, network::check_routes, network::check_routing,
+                          network::check_port_references})
+    rule(report);
+  for (const network::Finding& finding : report.findings) {
+    const network::Row& row = *finding.row;
+    if (finding.problem.empty() || row.spec() == nullptr ||
+        (finding.prerequisite == nullptr && row.kind != &catalog::static_route()))
+      continue;
+    const bool is_nat = row.kind == &catalog::nat();
+    rows.push_back({{row.kind->name, row.label()},
+                    is_nat ? row.place() : finding.span,
+                    is_nat ? "router " + row.parent->label() +
+                                 " has no gateway in the sandbox, so its NAT rules translate nothing"
+                           : finding.problem,
+                    is_nat ? "configure the gateway; if it is unmanaged, run the checks with `kiln verify`"
+                           : finding.fix});
+  }
 }
 
 }  // namespace
@@ -129,7 +151,9 @@ Result<> Testbed::load(const Content& content) {
   }
   KILN_TRY_ASSIGN(ovsdb::Tables tables, read_everything(*northbound_));
   std::optional<Outage> outage;
-  if (std::vector<AffectedGateway> gateways = affected_gateways(tables, chassis_); !gateways.empty()) {
+  if (std::vector<AffectedGateway> gateways =
+          affected_gateways(network::Model(rows::Overlay(tables)), chassis_);
+      !gateways.empty()) {
     options_.progress("starting the chassis that will fail");
     outage.emplace(running_.sandbox, *southbound_, *local_, std::move(gateways));
     KILN_TRY(outage->start_chassis(options_.ovn, chassis_));
@@ -350,7 +374,7 @@ Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
   for (health::RejectedRow& row : health::rejected_rows(network_->desired(), lines))
     if (std::ranges::find(rows, row.place, &health::RejectedRow::place) == rows.end())
       rows.push_back(std::move(row));
-  for (health::RejectedRow& row : nat_without_gateway(*network_)) rows.push_back(std::move(row));
+  add_rows_of_incomplete_routers(network_->model(), rows);
   return rows;
 }
 
