@@ -13,6 +13,7 @@
 
 #include "base/error.h"
 #include "catalog/catalog.h"
+#include "catalog/global_options.h"
 #include "checks/classes.h"
 #include "checks/expand.h"
 #include "checks/network.h"
@@ -26,7 +27,8 @@ namespace {
 /// Finds the switches whose hosts can be affected by the rows that differ between two networks.
 class AffectedSwitches {
  public:
-  AffectedSwitches(const Network& before, const Network& after) {
+  AffectedSwitches(const Network& before, const Network& after)
+      : everything_(global_options(before) != global_options(after)) {
     for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)}) {
       std::set<Uuid> changed;
       for (const auto& [name, table] : one->tables())
@@ -58,6 +60,17 @@ class AffectedSwitches {
   }
 
  private:
+  /// Without those that ovn-northd writes, which differ between any two sandboxes.
+  static TextMap global_options(const Network& network) {
+    TextMap options;
+    for (const auto& [uuid, row] : network.table("NB_Global"))
+      options = ovsdb::column(row, "options").as_string_map();
+    std::erase_if(options, [](const auto& option) {
+      return catalog::is_generated_by_northd(option.first) || catalog::is_overwritten_by_northd(option.first);
+    });
+    return options;
+  }
+
   /// Workloads can give a port its address and gateway without changing a row.
   static bool is_same_host(const Port& one, const Port& other) {
     return one.node == other.node && one.addresses == other.addresses;
