@@ -6,24 +6,18 @@
 #include <string>
 #include <utility>
 
-#include "base/text.h"
 #include "catalog/catalog.h"
-#include "resources/nb/rows.h"
+#include "network/ports.h"
 
 namespace kiln::serve {
 namespace {
 
-void read_addresses(const ovsdb::Row& row, PortAddresses& addresses) {
-  std::vector<std::string> entries{
-      ovsdb::column(row, "external_ids").at(resources::kAllocatedKey).value_or("")};
-  for (const char* name : {"addresses", "dynamic_addresses", "networks", "mac"})
-    std::ranges::move(ovsdb::column(row, name).as_strings(), std::back_inserter(entries));
-  for (const std::string& entry : entries)
-    for (const std::string& word : split(entry, ' '))
-      if (const std::optional<Mac> mac = parse_mac(word))
-        addresses.macs.push_back(*mac);
-      else if (const std::optional<Prefix> prefix = Prefix::parse(word))
-        addresses.ips.push_back(prefix->address);
+void read_addresses(const network::Row& port, PortAddresses& addresses) {
+  std::ranges::copy(allocated_ips(port), std::back_inserter(addresses.ips));
+  for (const auto& [mac, ips] : addresses_of(port)) {
+    if (mac) addresses.macs.push_back(*mac);
+    for (const Prefix& ip : ips) addresses.ips.push_back(ip.address);
+  }
 }
 
 template <typename Address>
@@ -67,7 +61,7 @@ void AddressIndex::update(const Uuid& port) {
   if (row == nullptr) return;
   Port& known = ports_[port];
   known.switches = store_.parents_of(kind, port);
-  if (!is_link(*row)) read_addresses(*row, known.addresses);
+  if (!is_link(*row)) read_addresses({kind, *row}, known.addresses);
   for (const Uuid& network : known.switches)
     if (is_link(*row))
       switches_[network].links.insert(port);
@@ -84,11 +78,11 @@ PortAddresses AddressIndex::of_port(const Uuid& port) const {
   PortAddresses addresses;
   const ovsdb::Row* const row = store_.find(catalog::logical_switch_port().table, port);
   if (row == nullptr) return addresses;
-  read_addresses(*row, addresses);
-  if (!is_link(*row)) return addresses;
+  const network::Row own(catalog::logical_switch_port(), *row);
+  read_addresses(own, addresses);
   const RowKind& peers = catalog::logical_router_port();
-  for (const Uuid& peer : store_.named(peers, ovsdb::column(*row, "options").at("router-port").value_or("")))
-    read_addresses(*store_.find(peers.table, peer), addresses);
+  for (const Uuid& peer : is_link(*row) ? store_.named(peers, peer_of(own)) : std::vector<Uuid>())
+    read_addresses({peers, *store_.find(peers.table, peer)}, addresses);
   return addresses;
 }
 

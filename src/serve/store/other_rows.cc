@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "network/ports.h"
 #include "serve/networking/pools.h"
 
 namespace kiln::serve {
@@ -78,11 +79,10 @@ class OtherRow {
       doc_.update(
           {{"mtu", declared->mtu}, {"shared", declared->shared}, {"router:external", declared->external}});
     if (const std::optional<Uuid> uuid = localnet_of(store_, row_)) {
-      const ovsdb::Row& localnet = *store_.row(catalog::logical_switch_port(), *uuid);
-      const auto tag = column(localnet, "tag_request")
-                           .as_integer()
-                           .value_or(column(localnet, "tag").as_integer().value_or(0));
-      doc_["provider:physical_network"] = column(localnet, "options").at("network_name").value_or("");
+      const network::Row localnet(catalog::logical_switch_port(),
+                                  *store_.row(catalog::logical_switch_port(), *uuid));
+      const int tag = vlan_of(localnet);
+      doc_["provider:physical_network"] = physnet_of(localnet);
       doc_["provider:network_type"] = tag == 0 ? "flat" : "vlan";
       if (tag != 0) doc_["provider:segmentation_id"] = tag;
     }
@@ -131,7 +131,7 @@ class OtherRow {
     copy("device_id", "ovirt_device_id");
     copy("device_owner", "ovirt_device_owner");
     for (const Uuid& peer : store_.named(catalog::logical_router_port(),
-                                         column(row_, "options").at("router-port").value_or(""))) {
+                                         network::peer_of({catalog::logical_switch_port(), row_}))) {
       doc_["device_id"] = parent_id(catalog::logical_router_port(), peer);
       if (!is_router_port(doc_)) doc_["device_owner"] = kInterfaceOwner;
     }
