@@ -5,6 +5,8 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "model/bgp.h"
+#include "network/gateways.h"
+#include "network/ports.h"
 
 namespace kiln::render {
 namespace {
@@ -13,7 +15,7 @@ using Tier = Picture::Tier;
 
 class Painter {
  public:
-  explicit Painter(const Desired& desired) : desired_(desired) {
+  explicit Painter(const Desired& desired) : desired_(desired), model_(desired) {
     picture_.cluster = desired.cluster.name;
     for (const auto& [name, node] : desired.nodes) add_node(node);
     for (const auto& [name, node] : desired.dead) box(Tier::nodes, name).lines = {node.address, "dead"};
@@ -149,8 +151,6 @@ class Painter {
     const Picture::Key key{Tier::routers, router.name};
     if (part_of_.contains(key)) return;
     std::vector<std::string>& lines = box(key.first, key.second).lines;
-    for (const RowSpec* port : desired_.rows_in(router, catalog::logical_router_port()))
-      router_ports_[port->row_name()] = port;
     for (const UplinkSpec& uplink : router.uplinks) {
       const std::vector<std::string>& nodes = uplink.uses_bgp() ? uplink.bgp : uplink.nodes;
       if (!uplink.uses_bgp()) lines.push_back(physnet_text(uplink.physnet, uplink.vlan));
@@ -173,19 +173,10 @@ class Painter {
 
   /// The gateways of a router that has plain tables instead of an uplink.
   void add_gateways(const RowSpec& router) {
-    std::multimap<int, std::string, std::greater<>> by_priority;
-    if (const auto& options = std::get<TextMap>(router.at("options")); options.contains("chassis"))
-      by_priority.emplace(0, options.at("chassis"));
-    for (const RowSpec* port : desired_.rows_in(router, catalog::logical_router_port()))
-      if (const RowSpec* group = desired_.find(catalog::ha_chassis_group(), port->text("ha-chassis-group")))
-        for (const RowSpec* member : desired_.rows_in(*group, catalog::ha_chassis()))
-          by_priority.emplace(std::get<std::optional<int>>(member->at("priority")).value_or(0),
-                              member->text("chassis-name"));
     std::vector<std::string> nodes;
-    for (const auto& [priority, node] : by_priority) {
-      nodes.push_back(node);
-      link({Tier::routers, router.name}, {Tier::nodes, node});
-    }
+    for (const network::Gateway& gateway : gateways_of(model_, model_.at(router)))
+      std::ranges::copy(gateway.chassis(), std::back_inserter(nodes));
+    for (const std::string& node : nodes) link({Tier::routers, router.name}, {Tier::nodes, node});
     if (!nodes.empty()) box(Tier::routers, router.name).lines.push_back("gateways " + join(nodes, ", "));
   }
 
@@ -202,29 +193,26 @@ class Painter {
   void add_switch(const RowSpec& row) {
     const Picture::Key key{Tier::switches, row.name};
     if (part_of_.contains(key)) return;
-    const std::vector<const RowSpec*> ports = desired_.rows_in(row, catalog::logical_switch_port());
+    const network::Row& on = model_.at(row);
     std::vector<std::string>& lines = box(key.first, key.second).lines;
-    lines = {count_of(ports.size(), "port", "ports")};
+    lines = {count_of(model_.children(on, catalog::logical_switch_port()).size(), "port", "ports")};
     std::ranges::copy(row.texts("subnet"), std::back_inserter(lines));
-    for (const RowSpec* port : ports)
-      for (const auto& [option, value] : std::get<TextMap>(port->at("options"))) {
-        if (option == "network_name")
-          lines.push_back("physnet " +
-                          physnet_text(value, std::get<std::optional<int>>(port->at("tag-request"))));
-        if (option != "router-port" || !router_ports_.contains(value)) continue;
-        const RowSpec& gateway = *router_ports_.at(value);
-        link({Tier::routers, gateway.parent}, key);
-        for (const std::string& network : gateway.texts("networks"))
-          lines.push_back("gateway " +
-                          (row.texts("subnet").empty() ? network : network.substr(0, network.find('/'))));
-      }
+    for (const network::Row* port : model_.localnets_of(on))
+      lines.push_back(physnet_text(physnet_of(*port),
+                                   vlan_of(*port) == 0 ? std::nullopt : std::optional(vlan_of(*port))));
+    for (const network::Link& each : model_.links_of(on)) {
+      if (part_of_.contains({Tier::routers, each.router().label()})) continue;
+      link({Tier::routers, each.router().label()}, key);
+      for (const Prefix& own : networks_of(*each.router_port))
+        lines.push_back("gateway " + (row.texts("subnet").empty() ? cidr_text(own) : own.address.text()));
+    }
     for (const std::string& name : row.texts("load-balancers")) link({Tier::load_balancers, name}, key);
   }
 
   const Desired& desired_;
+  network::Model model_;
   Picture picture_;
   std::map<Picture::Key, Picture::Key> part_of_;  ///< rows that `bgp` and `uplink` stand for are not drawn
-  std::map<std::string, const RowSpec*> router_ports_;  ///< by their names in the northbound
 };
 
 }  // namespace
