@@ -668,12 +668,13 @@ Bench with_ports_in_two_zones() {
     bench.see_rows(node, Database::open_vswitch, "Interface",
                    {{row(7), {{"name", "tap0"}, {"external_ids", ids({{"iface-id", port}})}}}});
   }
-  bench.see_rows(kCluster, Database::northbound, "Logical_Switch_Port",
-                 {{row(11), {{"name", "a"}}},
-                  {row(12), {{"name", "b"}}},
-                  {row(13), {{"name", "wire"}, {"type", "localnet"}}},
-                  {row(14), {{"name", "ls1-r"}, {"options", ids({{"router-port", "r-ls1"}})}}},
-                  {row(15), {{"name", "ls2-r"}, {"options", ids({{"router-port", "r-ls2"}})}}}});
+  bench.see_rows(
+      kCluster, Database::northbound, "Logical_Switch_Port",
+      {{row(11), {{"name", "a"}}},
+       {row(12), {{"name", "b"}}},
+       {row(13), {{"name", "wire"}, {"type", "localnet"}}},
+       {row(14), {{"name", "ls1-r"}, {"type", "router"}, {"options", ids({{"router-port", "r-ls1"}})}}},
+       {row(15), {{"name", "ls2-r"}, {"type", "router"}, {"options", ids({{"router-port", "r-ls2"}})}}}});
   return bench;
 }
 void put_switches(Bench& bench, const std::vector<std::vector<int>>& ports_of_each) {

@@ -60,7 +60,7 @@ Look Bench::rows_look(Database database, const std::string& table) const {
 
 void Bench::see_rows(const HostName& host, Database database, const std::string& table, ovsdb::Table rows) {
   // Switches refer to them.
-  if (table == "Logical_Switch" && !facts.seen(host, load_balancers_look()))
+  if (table == "Logical_Switch" && !facts.seen(host, look_of(catalog::load_balancer())))
     see_rows(host, database, "Load_Balancer", {});
   for (const Probe& probe : health::probes_of_beside(desired, placement))
     if (const auto* look = std::get_if<RowsLook>(&probe.look);

@@ -79,6 +79,7 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.rows = desired.rows;
   local.global = desired.global;
   local.unexpanded = desired.unexpanded;
+  local.assumptions = desired.assumptions;
   local.files = desired.files;
   return local;
 }

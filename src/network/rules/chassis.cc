@@ -134,6 +134,9 @@ void check_mappings(Report& report, std::vector<const Row*> localnets, const std
                     names_in_short(lacking));
     return;
   }
+  // Where the configuration has bridges but no user of this switch, the mapping may be meant to come by hand.
+  const auto is_of_bgp = [](const std::string& physnet) { return physnet.starts_with(kBgpPrefix); };
+  if (!report.model.is_complete() && !std::ranges::all_of(mapped, is_of_bgp)) return;
   for (const Row* port : localnets) {
     if (mapped.contains(physnet_of(*port))) continue;
     Finding& finding =

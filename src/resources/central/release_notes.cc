@@ -159,7 +159,7 @@ class Touched {
              [&](const ovsdb::Row& row) { return with_word(row, "match", "ACL " + text(row, "match")); });
         break;
       case Where::balancer:
-        each(load_balancers_look(),
+        each(look_of(catalog::load_balancer()),
              [](const ovsdb::Row& row) { return "load balancer " + text(row, "name"); });
         break;
       case Where::encap_type:

@@ -62,13 +62,9 @@ std::vector<ovsdb::Mutation> set_allocated(const std::string& allocated);
 /// The mutations that set or lift the protection of a row.
 std::vector<ovsdb::Mutation> set_protection(bool protect);
 
-/// ovn-nb(5), NB_Global.options and Load_Balancer.
+/// ovn-nb(5), NB_Global.options.
 inline RowsLook global_options_look() {
   return {Database::northbound, "NB_Global", {"options"}};
-}
-
-inline RowsLook load_balancers_look() {
-  return {Database::northbound, "Load_Balancer", {"external_ids", "name", "vips"}};
 }
 
 }  // namespace kiln::resources
