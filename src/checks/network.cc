@@ -169,10 +169,10 @@ void Network::read_workloads() {
 void Network::read_groups() {
   std::map<Uuid, Port*> by_uuid;
   for (auto& [label, port] : ports_) by_uuid[port.uuid] = &port;
-  for (const auto& [uuid, row] : table("Port_Group"))
-    for (const Uuid& member : column(row, "ports").as_uuids())
-      if (const auto port = by_uuid.find(member); port != by_uuid.end())
-        port->second->groups.insert(text_in(row, "name"));
+  for (const network::Row& group : model_.all(catalog::port_group()))
+    for (const network::Row* member : model_.references(group, "ports"))
+      if (const auto port = by_uuid.find(member->uuid); port != by_uuid.end())
+        port->second->groups.insert(group.name());
 }
 
 void Network::index_addresses() {

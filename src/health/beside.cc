@@ -1,7 +1,6 @@
 #include "health/beside.h"
 
 #include <algorithm>
-#include <boost/unordered/unordered_flat_map.hpp>
 #include <set>
 #include <span>
 #include <tuple>
@@ -138,11 +137,8 @@ class Neighbours {
   }
 
   std::optional<Uuid> switch_of(const Uuid& port) const {
-    if (switch_of_.empty())
-      for (const auto& [uuid, row] : switches_)
-        for (const Uuid& held : column(row, "ports").as_uuids()) switch_of_.emplace(held, uuid);
-    const auto on = switch_of_.find(port);
-    return on == switch_of_.end() ? std::nullopt : std::optional(on->second);
+    const network::Row* row = live_model(context_).find(catalog::logical_switch_port(), port);
+    return row == nullptr ? std::nullopt : std::optional(row->parent->uuid);
   }
 
   /// The switch that the port is on, if that is kiln's.
@@ -307,8 +303,6 @@ class Neighbours {
   const ovsdb::Table& acls_;
   const ovsdb::Table& groups_;
 
-  mutable boost::unordered_flat_map<Uuid, Uuid, std::hash<Uuid>>
-      switch_of_;                             ///< by port; filled on first use
   std::map<Uuid, std::vector<Acl>> acls_of_;  ///< by switch
   std::map<Uuid, Owner> owner_of_acl_;
   std::vector<Beside> beside_;

@@ -8,6 +8,7 @@
 #include "config/checks/remotes.h"
 #include "config/load.h"
 #include "health/host_checks.h"
+#include "health/networks.h"
 #include "model/slugs.h"
 #include "render/diag.h"
 #include "render/golden_for_test.h"
@@ -50,6 +51,7 @@ struct Hosts {
   HostSeen n1;
   bool has_key = true;
   std::string file = kFile;
+  ovsdb::Transaction planned;
 
   Hosts() {
     n1.time_ms = kTimeMs;
@@ -65,6 +67,14 @@ struct Hosts {
       facts.set({"n1", DatabaseFileLook{database}}, Absent{});
   }
 };
+
+Uuid numbered(std::uint8_t number) {
+  return {{number}};
+}
+
+ovsdb::Value mark(const std::string& text) {
+  return ovsdb::Value::string_map({{kOwnerKey, text}});
+}
 
 const std::map<std::string, std::function<void(Hosts&)>> kCases = {
     {"address-not-on-node", [](Hosts& hosts) { hosts.n1.links[1].addresses = {"10.0.1.12/24"}; }},
@@ -155,6 +165,35 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
        hosts.facts.set({kCluster, resources::switches_look()}, RowsSeen(ovsdb::Table{}));
        hosts.facts.set({kCluster, resources::look_of(catalog::address_set())},
                        RowsSeen(ovsdb::Table{{Uuid{}, {{"name", "offices"}}}}));
+       hosts.planned = {
+           ovsdb::Insert{"Port_Group", {{"name", "web"}, {"acls", numbered(2)}}, numbered(1), {}},
+           ovsdb::Insert{"ACL",
+                         {{"match", "outport == @web && ip4.src == $ofices"},
+                          {"external_ids", mark("edge:acl/web/offices")}},
+                         numbered(2),
+                         {}}};
+     }},
+    {"port-loses-gateway",
+     [](Hosts& hosts) {
+       hosts.file += "\n[switches.web]\nsubnet = \"10.0.2.0/24\"\nrouter = \"edge\"\n[routers.edge]\n";
+       const auto see = [&](const RowKind& kind, ovsdb::Table rows) {
+         hosts.facts.set({kCluster, resources::look_of(kind)}, RowsSeen(std::move(rows)));
+       };
+       see(catalog::logical_switch(), {{numbered(1),
+                                        {{"ports", ovsdb::Value::set({numbered(2), numbered(3)})},
+                                         {"external_ids", mark("edge:logical-switch/web")}}}});
+       see(catalog::logical_switch_port(),
+           {{numbered(2),
+             {{"name", "guest"},
+              {"addresses", "02:00:00:00:00:07 10.0.1.7"},
+              {"external_ids", mark("@api:port/guest")}}},
+            {numbered(3),
+             {{"type", "router"}, {"options", ovsdb::Value::string_map({{"router-port", "edge-web"}})}}}});
+       see(catalog::logical_router(), {{numbered(4), {{"ports", numbered(5)}}}});
+       see(catalog::logical_router_port(),
+           {{numbered(5), {{"name", "edge-web"}, {"networks", "10.0.1.1/24"}}}});
+       hosts.planned = {
+           ovsdb::Update{"Logical_Router_Port", ovsdb::by_uuid(numbered(5)), {{"networks", "10.0.2.1/24"}}}};
      }},
     {"no-nodes", [](Hosts& hosts) { hosts.file = "[cluster]\nname = \"edge\"\n"; }},
     {"too-little-disk", [](Hosts& hosts) { hosts.n1.free_bytes = std::int64_t{100} << 20; }},
@@ -179,7 +218,11 @@ std::string said(Hosts hosts, Diags& diags) {
   hosts.facts.set({"n1", HostLook{}}, hosts.n1);
   config::require_target(*loaded.desired, diags);
   config::check_identities(*loaded.desired, files, diags);
-  health::check_against_hosts(RunInput(*loaded.desired), hosts.facts, diags);
+  const RunInput input(*loaded.desired);
+  health::check_against_hosts(input, hosts.facts, diags);
+  Plan plan;
+  plan.steps.emplace_back().actions.emplace_back(Transact{Database::northbound, hosts.planned});
+  health::check_planned_rows({input, resources::widest(input), hosts.facts}, plan, diags);
   return render_diags(diags, loaded.sources, false);
 }
 

@@ -77,10 +77,10 @@ class BackendHealth {
     if (std::ranges::none_of(column(balancer, "health_check").as_uuids(), covers)) return;
     for (const std::string& text : vip.backends) {
       const Endpoint backend = Endpoint::parse(text).value_or(Endpoint{});
-      // "PORT:SOURCE", where the source is in brackets if it is an IPv6 address.
-      const std::string mapping =
-          column(balancer, "ip_port_mappings").at(backend.address.bracketed()).value_or("");
-      const std::string port = mapping.substr(0, mapping.rfind(backend.address.v6 ? ":[" : ":"));
+      const std::string port =
+          network::read_backend_mapping(
+              column(balancer, "ip_port_mappings").at(backend.address.bracketed()).value_or(""))
+              .port;
       const auto result = results_.find({port, backend.address.text, backend.port, vip.protocol});
       const bool is_known =
           result != results_.end() && (result->second == "online" || result->second == "offline");
@@ -96,17 +96,11 @@ class BackendHealth {
 
 std::vector<VipStatus> vip_statuses(const resources::Context& context) {
   std::map<Uuid, std::set<std::string>> holders;
-  const ovsdb::Table& groups = live_rows(context, catalog::load_balancer_group());
-  const auto add = [&](const ovsdb::Row& list, const ovsdb::Row& holder) {
-    for (const Uuid& balancer : column(list, "load_balancer").as_uuids())
-      holders[balancer].insert(text_in(holder, "name"));
-  };
+  const network::Model& model = resources::live_model(context);
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
-    for (const auto& [uuid, row] : live_rows(context, *kind)) {
-      add(row, row);
-      for (const Uuid& group : column(row, "load_balancer_group").as_uuids())
-        if (const auto found = groups.find(group); found != groups.end()) add(found->second, row);
-    }
+    for (const network::Row& holder : model.all(*kind))
+      for (const network::Row* balancer : model.load_balancers_of(holder))
+        holders[balancer->uuid].insert(holder.name());
   const BackendHealth health(context);
   std::vector<VipStatus> vips;
   for (const auto& [uuid, row] : live_rows(context, catalog::load_balancer())) {

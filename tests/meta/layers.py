@@ -3,7 +3,8 @@
 
 Every #include "…" in src/ goes to the same folder or to one of a strictly lower rank; heavy libraries
 are included only where heavy_includes.txt allows; only render/ and cli/ write to stdout and stderr; a kind
-of resource is compared by its constant, and its id taken apart by model/id.h alone; no file is longer than
+of resource is compared by its constant, and its id taken apart by model/id.h alone; only network/ reads the
+columns that connect ports, place gateways and hold addresses; no file is longer than
 600 lines (a test: 1000). Prints file:line: what, and exits with 1 if there was anything.
 
 usage: layers.py [ROOT]      check ROOT/src (default: the repository)
@@ -31,6 +32,12 @@ PRINT = re.compile(r'\bstd::(cout|cerr|clog|printf|puts|fputs)\b|(?<![\w:.>])(pr
 # id.kind == "northd", northd_id("").kind; id.name.find('/')
 KIND = re.compile(r'\.kind\s*[!=]=\s*"|_id\(""[^)]*\)\.kind')
 ID_APART = re.compile(r"\b(id(\(\))?|resource)\.name\b.*'/'")
+# port.texts("networks"), column(row, "addresses"), options.at("router-port"); but not row.places.at("addresses")
+TOPOLOGY = re.compile(r'(?<!places\.)\b(?:texts?|at|find|column|text_in|option_in|option|entry|for_each|is_set|value|references?)'
+                      r'\((?:[^()"]|\([^()]*\)|"options", )*'
+                      r'"(router-port|peer|networks|addresses|dynamic_addresses|ha[-_]chassis[-_]group|gateway[-_]chassis)"\)')
+# The catalog describes these columns. The other two files read the southbound database, and copy a column.
+MAY_READ_TOPOLOGY = ("network/", "catalog/", "checks/outage.cc", "checks/testbed.cc")
 
 
 def read_heavy(path):
@@ -88,6 +95,9 @@ def check_file(root, path, heavy):
             yield f"src/{name}:{number}: {problem}"
             continue
         code = code_of(line)
+        column = TOPOLOGY.search(line.split(" // ")[0])
+        if column and not name.startswith(MAY_READ_TOPOLOGY) and "_test." not in name:
+            yield f"src/{name}:{number}: only network/ interprets `{column[1]}`"
         if not found and not may_print and PRINT.search(code):
             yield f"src/{name}:{number}: only render/ and cli/ print"
         if KIND.search(code):
@@ -124,6 +134,9 @@ PLANTED = [
     ("kind by its text", "engine/a.cc", 'bool f() { return change.id.kind == "northd"; }\n', "constant of model/id.h"),
     ("kind by an id", "engine/a.cc", 'bool f() { return a.kind == northd_id("").kind; }\n', "constant of model/id.h"),
     ("id taken apart", "engine/a.cc", "auto f() { return id().name.find('/'); }\n", "parent()"),
+    ("addresses of a spec", "config/a.cc", 'auto f() { return port.texts("addresses"); }\n', "only network/"),
+    ("gateway of a row", "health/a.cc", 'auto f() { return column(*row, "gateway_chassis"); }\n', "only network/"),
+    ("router port", "serve/a.cc", 'auto f() { return column(row, "options").at("router-port"); }\n', "only network/"),
     ("long file", "base/a.cc", "\n" * 601, "split it"),
     ("long test", "base/a_test.cc", "\n" * 1001, "split it"),
 ]
@@ -133,6 +146,8 @@ ALLOWED = [
     ("engine/a.cc", 'snprintf(buffer, 1, "printf(");  // printf("x"), std::cout\n'),
     ("engine/b.cc", "bool f() { return id.kind == kNorthdKind && id.parent() == node && path.find('/') == 0; }\n"),
     ("base/a_test.cc", "\n" * 700),
+    ("config/b.cc", 'void f() { error(port.places.at("addresses")); port["addresses"] = {}; }\n'),
+    ("network/a.cc", 'auto f() { return port.texts("addresses"); }\n'),
     ("cli/arguments.cc", "#include <CLI/CLI.hpp>\n"),
 ]
 
