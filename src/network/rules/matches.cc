@@ -3,6 +3,7 @@
 #include "base/address.h"
 #include "base/version.h"
 #include "match/fields.h"
+#include "match/flow_cost.h"
 #include "match/lexer.h"
 #include "match/parse.h"
 #include "network/rules.h"
@@ -74,6 +75,18 @@ class MatchSets {
                    .range = *parsed.open_comment,
                    .message = "`//` comment at the end",
                    .help = "write it as `/* … */`; most OVN releases ignore this ACL"});
+    for (const match::Problem& lost : match::lost_tests(*parsed.expression))
+      report_.warning("ineffective-match", row, "match", lost.message + " in " + match_of(row))
+          .advise(lost.help)
+          .range = lost.range;
+    const auto entries = [&](const std::string& name) {
+      const auto set = sets_.find('$' + name);
+      return set == sets_.end() ? std::vector<std::string>() : entries_of(set->second);
+    };
+    for (const match::Problem& costly : match::costly_tests(*parsed.expression, entries))
+      report_.warning("costly-match", row, "match", costly.message + " in " + match_of(row))
+          .advise(costly.help)
+          .range = costly.range;
     for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
       if (leaf.field == "outport" && row.kind->find_key("direction") && row.text("direction") == "from-lport")
         report(row, {.kind = match::Problem::Kind::suspicious,
