@@ -12,7 +12,7 @@ kiln_layer(engine RANK 8
     observation/global_keys_quickly.cc observation/look.cc observation/observe.cc observation/pending.cc
     observation/settle.cc
     proof/checks.cc proof/propagate.cc proof/prove.cc
-    safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
+    safety/address_guard.cc safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
     safety/turn.cc safety/unattended.cc
   DEPENDS base ovsdb pki model catalog network resources health transport config planner
   LINK nlohmann_json::nlohmann_json

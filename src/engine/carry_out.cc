@@ -21,13 +21,13 @@ Report joined(Report rounds, Report last) {
 }  // namespace
 
 Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
-                 Observer& observer) {
+                 Observer& observer, transport::Transport* guard) {
   const Result<std::unique_ptr<Journal>> journal = session.open_journal(desired);
   if (!journal) observer.tell("warning: cannot open the journal: " + journal.error().text());
   Journal* const record = journal ? journal->get() : nullptr;
   observer.begins(plan);
   const std::unique_ptr<Stop> stop = session.listen();
-  Seams acting = session.under_lease();
+  Seams acting = session.under_lease(guard);
   Report report = execute(plan, desired, acting, session.limits(), record, stop->asked(), command);
   if (const std::string trouble = record ? record->trouble() : ""; !trouble.empty())
     observer.tell("warning: part of this run is missing from the journal, which later runs read: " + trouble);
@@ -35,8 +35,8 @@ Report run_steps(const Plan& plan, const Desired& desired, const std::string& co
 }
 
 Report carry_out(const Plan& plan, const RunInput& desired, const std::string& command, Proof proof,
-                 Session& session, Observer& observer, Report rounds) {
-  Report report = joined(std::move(rounds), run_steps(plan, desired, command, session, observer));
+                 transport::Transport& guard, Session& session, Observer& observer, Report rounds) {
+  Report report = joined(std::move(rounds), run_steps(plan, desired, command, session, observer, &guard));
   // What is not complete needs no proof, and waiting for its checks would only take time.
   if (all_done(report.steps) && !report.interrupted && !proof.later) {
     Seams under_lease = session.under_lease();

@@ -14,12 +14,13 @@ struct Proof {
   const Plan* saved = nullptr;  ///< for prove()
 };
 
-/// The steps alone, with a journal, which says that `command` was run.
+/// The steps alone, with a journal, which says that `command` was run. Actions go through `guard` if it is
+/// set.
 Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
-                 Observer& observer);
+                 Observer& observer, transport::Transport* guard = nullptr);
 
 /// The steps, then the proof. The report is one of `rounds` too, those that this one follows.
 Report carry_out(const Plan& plan, const RunInput& desired, const std::string& command, Proof proof,
-                 Session& session, Observer& observer, Report rounds = {});
+                 transport::Transport& guard, Session& session, Observer& observer, Report rounds = {});
 
 }  // namespace kiln::engine

@@ -8,6 +8,7 @@
 #include "engine/backup/last_backup.h"
 #include "engine/carry_out.h"
 #include "engine/proof/prove.h"
+#include "engine/safety/address_guard.h"
 #include "engine/safety/recheck.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
@@ -227,13 +228,14 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     // From here hosts are changed, by the steps of this plan and nothing else.
     const bool leads = !saved && round < planner::kMostRounds &&
                        planner::has_next_round(plan, planned->desired, planned->facts);
+    AddressGuard guard(session.under_lease(), left, planned->desired, planned->facts);
     // The verification updates the rows that were read, and must copy them if these facts still share them.
     if (!leads && !plan.steps.empty()) planned->facts = {};
     Report before = std::move(run.report).value_or(Report{});
     run.report = plan.steps.empty()
                      ? only_checks(*planned, desired, session, std::move(before), limit)
                      : carry_out(left, planned->desired, policy.command, {.later = leads, .saved = limit},
-                                 session, observer, std::move(before));
+                                 guard, session, observer, std::move(before));
     if (leads && all_done(run.report->steps) && !run.report->interrupted) {
       shown.clear();
       for (const Change& change : plan.changes)

@@ -62,8 +62,8 @@ LeaseSelf Session::self(const std::string& command) const {
   return self;
 }
 
-Seams Session::under_lease() {
-  transport::Transport& acting = leased_ ? *leased_ : *transport_;
+Seams Session::under_lease(transport::Transport* wrapped) {
+  transport::Transport& acting = wrapped ? *wrapped : leased_ ? *leased_ : *transport_;
   return {acting, seams_.clock, seams_.random, seams_.events, seams_.history, seams_.traffic, seams_.discard};
 }
 

@@ -56,7 +56,7 @@ class Session {
   /// Whether it was asked to stop while the lease was held: it is given back, and nothing more is begun.
   bool interrupted() const { return stop_ && stop_->asked(); }
   /// seams() for what changes hosts: under the lease, if there is one.
-  Seams under_lease();
+  Seams under_lease(transport::Transport* wrapped = nullptr);
 
   /// Asks of each node that is out of reach, once, whether it may be contacted; true if one more may.
   bool ask_for_ways(const Desired& planned, Observer& observer);

@@ -57,6 +57,12 @@ std::vector<Ip> allocated_ips(const Row& port) {
   return ips;
 }
 
+std::vector<std::string> address_columns(const Row& port) {
+  std::vector<std::string> columns{"addresses", "dynamic_addresses"};
+  if (port.column("external_ids").find(kAllocatedKey) != nullptr) columns.emplace_back("external_ids");
+  return columns;
+}
+
 std::vector<Prefix> networks_of(const Row& router_port) {
   std::vector<Prefix> networks;
   router_port.for_each("networks", [&](const std::string& text) {

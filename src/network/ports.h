@@ -35,6 +35,8 @@ inline std::vector<std::string> address_entries(const Row& row) {
 bool is_dynamic(const Row& port);
 /// The addresses in kAllocatedKey. They stay reserved if `addresses` is edited, or holds no address.
 std::vector<Ip> allocated_ips(const Row& port);
+/// The columns of a live switch port that the functions above read.
+std::vector<std::string> address_columns(const Row& port);
 
 /// The addresses of a router port, each with the length of its network.
 std::vector<Prefix> networks_of(const Row& router_port);

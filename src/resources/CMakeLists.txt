@@ -9,7 +9,7 @@ kiln_layer(resources RANK 5
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
     provider/files.cc provider/provider.cc provider/seen.cc provider/user.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
-    nb/global_options.cc nb/roster.cc nb/rows.cc nb/deployment.cc nb/overlay_networks.cc
+    nb/global_options.cc nb/roster.cc nb/rows.cc nb/api_sequence.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
     rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc rows/row_comparer.cc rows/unchanged_rows.cc
   DEPENDS base ovsdb pki model catalog rows network

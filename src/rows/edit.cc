@@ -82,16 +82,10 @@ class TransactionBuilder {
     return row;
   }
 
-  /// A column that the store omits has its default, and the server assumes the same for a guard.
   void guard_values(const Edit& edit, const ovsdb::Row& row, std::vector<std::string> columns) {
     std::erase_if(columns,
                   [&](const std::string& name) { return !store_.has_column(edit.kind->table, name); });
-    if (columns.empty()) return;
-    ovsdb::Row old;
-    for (const std::string& name : columns)
-      if (const auto found = row.find(name); found != row.end()) old.insert(*found);
-    guards_.push_back(
-        ovsdb::Wait{edit.kind->table, ovsdb::by_uuid(edit.uuid), std::move(columns), true, {std::move(old)}});
+    if (!columns.empty()) guards_.push_back(unchanged(edit.kind->table, edit.uuid, row, std::move(columns)));
   }
 
   Result<> check_name_is_free(const Edit& edit) const {
@@ -198,6 +192,14 @@ class TransactionBuilder {
 };
 
 }  // namespace
+
+ovsdb::Wait unchanged(const std::string& table, const Uuid& uuid, const ovsdb::Row& row,
+                      std::vector<std::string> columns) {
+  ovsdb::Row old;
+  for (const std::string& name : columns)
+    if (const auto found = row.find(name); found != row.end()) old.insert(*found);
+  return {table, ovsdb::by_uuid(uuid), std::move(columns), true, {std::move(old)}};
+}
 
 Result<ovsdb::Transaction> transaction_for(const std::vector<Edit>& edits, const RowStore& store,
                                            const Owner& owner) {

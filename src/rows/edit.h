@@ -35,4 +35,9 @@ struct Edit {
 Result<ovsdb::Transaction> transaction_for(const std::vector<Edit>& edits, const RowStore& store,
                                            const Owner& owner);
 
+/// A guard that holds while these columns have the values in `row`. A column that `row` omits has its
+/// default.
+ovsdb::Wait unchanged(const std::string& table, const Uuid& uuid, const ovsdb::Row& row,
+                      std::vector<std::string> columns);
+
 }  // namespace kiln::rows

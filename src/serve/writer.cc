@@ -6,6 +6,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "resources/nb/api_sequence.h"
 
 namespace kiln::serve {
 namespace {
@@ -13,31 +14,7 @@ namespace {
 constexpr std::size_t kMostUnderWay = 16;
 constexpr Duration kPause{100};
 constexpr Duration kLongestTurn{5000};
-/// The `external_ids` of the sequence row: the mark, and the key that a server sets while it keeps losing the
-/// race.
-constexpr const char* kSequenceKey = "kiln-api-sequence";
-constexpr const char* kWaitingKey = "kiln-api-waiting";
-
-const std::string& sequence_owner() {
-  static const std::string kMark = owner_mark(kApiOwner, {"sequence", "1"});
-  return kMark;
-}
-
-Uuid sequence_row() {
-  static const Uuid kRow = derived_uuid(sequence_owner());
-  return kRow;
-}
-
-ovsdb::Mutate sequence_mutation(std::vector<ovsdb::Mutation> mutations) {
-  return {catalog::dns().table, ovsdb::by_uuid(sequence_row()), std::move(mutations)};
-}
-
-ovsdb::Wait sequence_guard(const std::string& mark) {
-  ovsdb::Where where = ovsdb::by_uuid(sequence_row());
-  if (!mark.empty())
-    where.push_back({"external_ids", "includes", ovsdb::Value::string_map({{kSequenceKey, mark}})});
-  return {catalog::dns().table, std::move(where), {"_uuid"}, false, {}};
-}
+namespace sequence = resources::api_sequence;
 
 Duration time_for(const Write& write) {
   return std::max(write.deadline.left(), Duration{2000});
@@ -92,18 +69,18 @@ Writer::Writer(ovsdb::Replica& replica, Store& store, const std::atomic<bool>& i
       name_(hexadecimal(SystemRandom().bytes(8))) {}
 
 std::string Writer::sequence_value(const char* key) const {
-  const ovsdb::Row* const row = store_.row(catalog::dns(), sequence_row());
+  const ovsdb::Row* const row = store_.row(catalog::dns(), sequence::row_uuid());
   return row == nullptr ? "" : ovsdb::column(*row, "external_ids").at(key).value_or("");
 }
 
 bool Writer::another_server_waits() const {
-  const std::string waiting = sequence_value(kWaitingKey);
+  const std::string waiting = sequence_value(sequence::kWaitingKey);
   return !waiting.empty() && !waiting.starts_with(name_);
 }
 
 bool Writer::another_server_is_busy() {
   const Instant now = std::chrono::steady_clock::now();
-  if (std::string mark = sequence_value(kSequenceKey); mark != seen_mark_) {
+  if (std::string mark = sequence_value(sequence::kMarkKey); mark != seen_mark_) {
     if (!mark.starts_with(name_)) other_write_ = now;
     seen_mark_ = std::move(mark);
   }
@@ -113,15 +90,13 @@ bool Writer::another_server_is_busy() {
 /// A busy server would win every race. The request, "NAME MILLISECONDS", is deleted by the next write of a
 /// server that has seen it.
 void Writer::ask_for_turn(Duration needed) {
-  const std::string wish = name_ + ' ' + std::to_string((2 * needed + kPause).count());
-  const ovsdb::Transaction request{
-      sequence_mutation({{"external_ids", "insert", ovsdb::Value::string_map({{kWaitingKey, wish}})}})};
+  const ovsdb::Transaction request{sequence::ask_for_turn(name_, 2 * needed + kPause)};
   if (const Result<std::string> id = replica_.start_transaction(request))
     static_cast<void>(replica_.finish_transaction(*id, request, kDatabaseTimeout));
 }
 
 void Writer::give_way() {
-  const std::string wish = sequence_value(kWaitingKey);
+  const std::string wish = sequence_value(sequence::kWaitingKey);
   const Duration asked{number_in<int>(wish.substr(wish.find(' ') + 1)).value_or(0)};
   const ovsdb::Deadline deadline(std::min(asked, kLongestTurn));
   while (another_server_waits() && deadline.left() > Duration{0})
@@ -210,19 +185,18 @@ void Writer::expect(PendingPort& port, const ovsdb::Transaction& transaction) {
 void Writer::send(Write write, Answer answer) {
   std::string mark = name_ + '-' + std::to_string(++transactions_);
   ovsdb::Transaction& transaction = answer.transaction;
-  if (answer.new_port) expect(*answer.new_port, transaction);
   another_server_is_busy();  // it must see the mark that this transaction replaces
-  if (sent_.empty() && store_.row(catalog::dns(), sequence_row()) == nullptr) {
-    const ovsdb::Row row{
-        {"external_ids", ovsdb::Value::string_map({{kOwnerKey, sequence_owner()}, {kSequenceKey, mark}})}};
-    transaction.insert(transaction.begin(), ovsdb::Insert{catalog::dns().table, row, sequence_row(), {}});
+  if (sent_.empty() && store_.row(catalog::dns(), sequence::row_uuid()) == nullptr) {
+    // The row comes first and alone, so that `kiln apply` can overtake this request as it can any other.
+    answer = {};
+    answer.is_preparation = true;
+    transaction = {sequence::create(mark)};
   } else {
-    ovsdb::Set replaced{kSequenceKey};
-    if (sent_.empty() && !sequence_value(kWaitingKey).empty()) replaced.emplace_back(kWaitingKey);
-    transaction.insert(transaction.begin(), sequence_guard(sent_.empty() ? seen_mark_ : sent_.back().mark));
+    if (answer.new_port) expect(*answer.new_port, transaction);
+    transaction.insert(transaction.begin(),
+                       sequence::require(sent_.empty() ? seen_mark_ : sent_.back().mark));
     transaction.emplace_back(
-        sequence_mutation({{"external_ids", "delete", ovsdb::Value::set(std::move(replaced))},
-                           {"external_ids", "insert", ovsdb::Value::string_map({{kSequenceKey, mark}})}}));
+        sequence::replace(mark, sent_.empty() && !sequence_value(sequence::kWaitingKey).empty()));
   }
   const Instant now = std::chrono::steady_clock::now();
   Result<std::string> id = replica_.start_transaction(transaction);

@@ -74,11 +74,7 @@ void RowSet::set_membership(const Uuid& group, const Uuid& port, bool is_member)
 
 void RowSet::guard_ports(const Uuid& network) {
   if (const ovsdb::Row* row = store_.row(catalog::logical_switch(), network))
-    guards_[network] = {catalog::logical_switch().table,
-                        ovsdb::by_uuid(network),
-                        {"ports"},
-                        true,
-                        {{{"ports", ovsdb::column(*row, "ports")}}}};
+    guards_[network] = rows::unchanged(catalog::logical_switch().table, network, *row, {"ports"});
 }
 
 Outcome<ovsdb::Transaction> RowSet::transaction() && {
