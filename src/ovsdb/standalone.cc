@@ -1,12 +1,11 @@
 #include "ovsdb/standalone.h"
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "base/text.h"
 #include "ovsdb/json.h"
+#include "ovsdb/record.h"
 
 namespace kiln::ovsdb {
 namespace {
@@ -17,19 +16,10 @@ std::unexpected<Error> wrong(const std::string& expected) {
   return fail(ErrorCode::malformed, "not a database backup: expected " + expected);
 }
 
-/// "OVSDB JSON 2279 d17102b9…\n", then so many bytes, which end with a line end.
-Result<json> take_record(std::string_view& content) {
-  const std::size_t line_end = content.find('\n');
-  if (line_end == std::string_view::npos) return wrong("a record header");
-  const std::vector<std::string> words = split(content.substr(0, line_end), ' ');
-  std::size_t length = 0;
-  if (words.size() != 4 || words[0] != "OVSDB" || words[1] != "JSON" ||
-      std::from_chars(words[2].data(), words[2].data() + words[2].size(), length).ec != std::errc())
-    return wrong("a record header");
-  content.remove_prefix(line_end + 1);
-  if (length > content.size()) return wrong("a record of " + words[2] + " bytes, but the file is truncated");
-  json record = json::parse(content.substr(0, length), nullptr, false);
-  content.remove_prefix(length);
+Result<json> take_object(std::string_view& content) {
+  const Result<Record> taken = take_record(content);
+  if (!taken || taken->format != "JSON") return wrong(taken ? "a record header" : taken.error().text());
+  json record = json::parse(taken->text, nullptr, false);
   if (!record.is_object()) return wrong("a JSON object in a record");
   return record;
 }
@@ -95,10 +85,10 @@ Row without_defaults(Row row, const std::map<std::string, Value>& defaults) {
 
 Result<Standalone> read_standalone(std::string_view content) {
   try {
-    KILN_TRY_ASSIGN(const json schema, take_record(content));
+    KILN_TRY_ASSIGN(const json schema, take_object(content));
     KILN_TRY_ASSIGN(Standalone file, read_schema(schema));
     if (content.empty()) return file;  // of a database without a row
-    KILN_TRY_ASSIGN(const json rows, take_record(content));
+    KILN_TRY_ASSIGN(const json rows, take_object(content));
     KILN_TRY(read_rows(rows, file));
     if (!content.empty()) return wrong("one record of rows, but found more");
     return file;
@@ -114,7 +104,7 @@ Result<std::map<std::string, std::size_t>> without_place(std::string_view conten
       return next.contains(table) && next.at(table).at("columns").contains(column);
     };
     std::string_view rest = content;
-    KILN_TRY_ASSIGN(const json own, take_record(rest));
+    KILN_TRY_ASSIGN(const json own, take_object(rest));
     KILN_TRY_ASSIGN(const Standalone empty, read_schema(own));
     std::map<std::string, std::size_t> lost;
     // Rows may be gigabytes: they are read only where one of them may be told.
