@@ -7,6 +7,7 @@
 #include "match/expression.h"
 #include "match/parse.h"
 #include "match/problem.h"
+#include "match/relation.h"
 
 namespace kiln::match {
 namespace {
@@ -184,6 +185,44 @@ TEST(Match, DecodesEveryKindOfConstant) {
   EXPECT_EQ(found[2].constants[0].mac(), "0a:00:00:00:00:01");
   EXPECT_EQ(found[3].constants[0].name, "v\xc3\xa9");
   EXPECT_EQ(found[3].constants[1].kind, Constant::Kind::port_group);
+}
+
+TEST(MatchRelation, is_claimed_only_where_the_texts_prove_it) {
+  struct Case {
+    const char* narrow;
+    const char* wide;
+    bool is_implied;
+    bool overlaps;
+  };
+  for (const auto& [narrow, wide, is_implied, overlaps] :
+       std::vector<Case>{{"tcp.dst == 22", "ip", true, true},
+                         {"ip", "tcp.dst == 22", false, true},
+                         {"tcp.dst == 22", "ip4", false, true},
+                         {"ip4 && tcp.dst == 22", "ip4.src == 0.0.0.0/0", true, true},
+                         {"ip4.src == 10.1.0.0/16", "ip4.src == {10.0.0.0/8, 192.0.2.1}", true, true},
+                         {"ip4.src == 10.0.0.0/8", "ip4.src == 10.0.0.0/16", false, true},
+                         {"ip4.src == 10.0.0.0/8", "ip4.src == 11.0.0.0/8", false, false},
+                         {"tcp.dst == {80, 443}", "1 <= tcp.dst <= 1023", true, true},
+                         {"tcp.dst == {80, 8080}", "tcp.dst < 1024", false, true},
+                         {"tcp.dst == 100", "tcp.dst == {80, 443}", false, false},
+                         {"1000 <= tcp.dst <= 2000", "1500 <= tcp.dst <= 3000", false, true},
+                         {"1000 <= tcp.dst <= 2000", "tcp.dst > 2000", false, false},
+                         {"udp.dst == 53", "tcp", false, false},
+                         {"tcp || udp", "ip", true, true},
+                         {"ip4 && tcp", "udp || tcp", true, true},
+                         {"outport == @a && ip", "outport == @b && ip", false, false},
+                         {"ip4.src == $a && tcp", "ip4.src == $a", true, true},
+                         {"ip4.src == $a", "tcp.dst == 22", false, true},
+                         {"ip4.src != {10.0.0.1, 10.0.0.2}", "ip4.src != 10.0.0.1", true, true},
+                         {"ip4.src == 10.0.0.1", "ip4.src != 10.0.0.1", false, false},
+                         {"ip4.mcast", "ip4.dst == 10.0.0.1", false, false},
+                         {"!ip4.mcast", "ip4", false, false},
+                         {"arp", "1", true, true}}) {
+    const Expression one = *parse(narrow).expression;
+    const Expression other = *parse(wide).expression;
+    EXPECT_EQ(implies(one, other), is_implied) << narrow << " in " << wide;
+    EXPECT_EQ(overlap(one, other), overlaps) << narrow << " and " << wide;
+  }
 }
 
 }  // namespace
