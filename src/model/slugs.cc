@@ -26,6 +26,7 @@ SlugPage read_page(std::string_view section) {
   const std::string_view sort = take_until(section, ".");
   if (sort.contains("warning")) page.severity = Severity::warning;
   if (sort.contains("kiln plan")) page.origin = SlugOrigin::hosts;
+  if (sort.contains("kiln audit")) page.origin = SlugOrigin::audit;
   page.cause = unwrapped(take_until(section, "```\n"));
   page.example = take_until(section, "```\n\nWhat to do:");
   page.fix = unwrapped(section);

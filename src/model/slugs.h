@@ -15,6 +15,7 @@ namespace kiln {
 enum class SlugOrigin {
   file,   ///< the file alone: `kiln validate` says it
   hosts,  ///< the hosts too: `kiln plan` says it
+  audit,  ///< a whole database: `kiln audit` says it
 };
 
 struct SlugPage {

@@ -54,7 +54,14 @@ const std::string& Row::alias() const {
 
 std::string Row::label() const {
   if (columns == nullptr) return spec_->key();
-  for (const std::string& text : {std::string(marked_key()), alias(), name()})
+  // Without a configuration, the key in any mark will do.
+  const std::string* mark = manager() == Manager::provider ? nullptr : rows::mark_of(*columns);
+  const std::size_t slash = mark == nullptr ? std::string::npos : mark->find('/');
+  for (const std::string& text :
+       {slash == std::string::npos || (desired_ != nullptr && manager() == Manager::other)
+            ? ""
+            : mark->substr(slash + 1),
+        alias(), name()})
     if (!text.empty()) return text;
   return (parent == nullptr ? "" : parent->label() + '/') + uuid.text().substr(0, 8);
 }

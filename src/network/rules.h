@@ -25,6 +25,8 @@ bool is_vip(const std::string& text, const std::string& backends);
 bool may_have_unmanaged_parts(const Model& model, const Row& router);
 
 // The single rules, in rules/.
+void check_acl_order(Report& report);
+void check_unused_rows(Report& report);
 void check_port_addresses(Report& report);
 void check_router_addresses(Report& report);
 void check_orphaned_ports(Report& report);

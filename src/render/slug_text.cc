@@ -7,6 +7,7 @@ namespace kiln::render {
 namespace {
 
 std::string_view said_by(const SlugPage& page) {
+  if (page.origin == SlugOrigin::audit) return "kiln audit";
   return page.origin == SlugOrigin::file ? "kiln validate" : "kiln plan";
 }
 

@@ -10,6 +10,7 @@
 namespace kiln::cli {
 
 CommandSpec validate_command();
+CommandSpec audit_command();
 CommandSpec test_command();
 CommandSpec trace_command();
 CommandSpec plan_command();

@@ -8,6 +8,7 @@
 #include "cli/commands/commands.h"
 #include "cli/import_text.h"
 #include "cli/option_values.h"
+#include "cli/remote_options.h"
 #include "cli/session.h"
 #include "cli/write_checked.h"
 #include "config/load.h"
@@ -55,21 +56,6 @@ Result<survey::Imported> from_hosts(const Arguments& arguments, World& world, Sc
                               arguments.from == kOvirtSource);
 }
 
-std::string take_northbound(Arguments& arguments, const std::string& value) {
-  for (const std::string& text : split(value, ',')) {
-    const Result<ovsdb::Remote> remote = ovsdb::Remote::parse(trim(text));
-    if (!remote) return '`' + text + "` is not a valid remote: " + remote.error().text();
-    arguments.northbound.remotes.push_back(config::absolute_remote(remote->text(), ""));
-  }
-  return value.empty() ? "the remote is empty" : "";
-}
-
-template <std::string RemoteSpec::* File>
-std::string take_tls_file(Arguments& arguments, const std::string& value) {
-  arguments.northbound.*File = config::absolute_path(value, "");
-  return value.empty() ? "the path is empty" : "";
-}
-
 /// A path in the directory of `file` or below it becomes relative, so that the directory can be moved.
 std::string relative_to(const std::string& path, const std::string& file) {
   const std::string directory = beside(config::absolute_path(file, ""), "");
@@ -107,11 +93,7 @@ std::string why_no_source(const Arguments& arguments) {
                                     : "--from microovn needs --tree, and no --host";
   }
   if (of_tree || of_hosts) return "--northbound cannot be used with --host, --from or --tree";
-  const bool uses_tls =
-      std::ranges::any_of(remote.remotes, [](const auto& text) { return text.starts_with("ssl:"); });
-  const bool has_files =
-      !remote.private_key.empty() && !remote.certificate.empty() && !remote.ca_cert.empty();
-  return uses_tls && !has_files ? "an ssl: remote needs --private-key, --certificate and --ca-cert" : "";
+  return why_tls_files_are_missing(remote);
 }
 
 /// Some settings cannot be read from the hosts, such as `[packages] files`. A plan shows whether any is
@@ -217,12 +199,9 @@ CommandSpec import_command() {
             "read this database instead of hosts; separate several remotes with commas", nullptr,
             take_northbound},
            {"--api", "", "with --northbound, also import the objects of `kiln serve`", &Arguments::with_api},
-           {"--private-key", "FILE", "the client's private key, for an ssl: remote", nullptr,
-            take_tls_file<&RemoteSpec::private_key>},
-           {"--certificate", "FILE", "the client's certificate, for an ssl: remote", nullptr,
-            take_tls_file<&RemoteSpec::certificate>},
-           {"--ca-cert", "FILE", "the certificate of the servers' CA, for an ssl: remote", nullptr,
-            take_tls_file<&RemoteSpec::ca_cert>},
+           kPrivateKey,
+           kCertificate,
+           kCaCert,
            {"--from", "SOURCE", "`microovn` with --tree, or `ovirt-provider` with --host or --tree", nullptr,
             take_from},
            {"--tree", "DIR",

@@ -1,0 +1,128 @@
+#include "render/audit.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "cli/commands/commands.h"
+#include "cli/option_values.h"
+#include "cli/remote_options.h"
+#include "ovsdb/database_file.h"
+#include "ovsdb/leader.h"
+#include "render/diag.h"
+#include "render/diag_formats.h"
+
+namespace kiln::cli {
+namespace {
+
+constexpr const char* kNorthboundName = "OVN_Northbound";
+
+std::string take_audit_format(Arguments& arguments, const std::string& value) {
+  arguments.json = arguments.json || value == "json";
+  if (value == "sarif") arguments.diagnostics = render::DiagFormat::sarif;
+  return one_of(value, {"text", "json", "sarif"});
+}
+
+Result<ovsdb::DatabaseContent> read_audited_file(const std::string& path, const FileIo& files) {
+  // A device may have no end, so the start of anything that is not a pipe is read first.
+  const Result<std::string> start = files.read_start(path, 16, FileIo::Takes::regular_files);
+  if (!start && files.is_there(path) && !path.starts_with("/dev/fd/") && path != "/dev/stdin")
+    return std::unexpected(start.error());
+  KILN_TRY_ASSIGN(const std::string content,
+                  start && !start->starts_with("OVSDB ") ? start : files.read(path));
+  Result<ovsdb::DatabaseContent> database = ovsdb::read_database_file(content);
+  if (!database) return fail(ErrorCode::malformed, "cannot audit " + path + ": " + database.error().text());
+  if (database->name != kNorthboundName)
+    return fail(ErrorCode::malformed, "cannot audit " + path + ": it holds " + database->name +
+                                          "; give the file of the northbound database, usually ovnnb_db.db");
+  return database;
+}
+
+Result<ovsdb::DatabaseContent> read_audited_remote(const RemoteSpec& spec) {
+  constexpr Duration kConnectTimeout{20'000};
+  constexpr Duration kReadTimeout{600'000};
+  std::vector<ovsdb::Remote> remotes;
+  for (const std::string& text : spec.remotes) remotes.push_back(*ovsdb::Remote::parse(text));
+  // Any member will do: an audit needs a consistent copy, and not the newest one.
+  std::vector<std::string> errors;
+  for (const ovsdb::Remote& remote : remotes) {
+    const ovsdb::MemberReport member = ask_member(remote, {spec.private_key, spec.certificate, spec.ca_cert},
+                                                  kNorthboundName, kConnectTimeout);
+    if (!member.status || !member.status->connected) {
+      errors.push_back(remote.text() + ": " +
+                       (member.status ? "it is not connected to its cluster" : member.status.error().text()));
+      continue;
+    }
+    ovsdb::TableColumns columns{{"NB_Global", {}}};
+    for (const RowKind* kind : catalog::row_kinds()) columns[kind->table] = {};
+    KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, member.client->read(kNorthboundName, columns, kReadTimeout));
+    return ovsdb::DatabaseContent{kNorthboundName, member.status->schema_version, std::move(snapshot.tables)};
+  }
+  return fail(ErrorCode::unreachable, "cannot read the northbound database: " + join(errors, "; "));
+}
+
+std::string why_no_audit(const Arguments& arguments) {
+  const RemoteSpec& remote = arguments.northbound;
+  if (remote.remotes.empty() == arguments.files.empty() || arguments.files.size() > 1)
+    return "give either one database file or --northbound REMOTE";
+  if (remote.remotes.empty() && !(remote.private_key + remote.certificate + remote.ca_cert).empty())
+    return "the TLS options need --northbound";
+  return why_tls_files_are_missing(remote);
+}
+
+ExitCode run_audit(const Arguments& arguments, World& world, Screen& screen) {
+  if (const std::string why = why_no_audit(arguments); !why.empty()) {
+    screen.error(why, "");
+    return ExitCode::usage;
+  }
+  const bool of_file = arguments.northbound.remotes.empty();
+  const auto database = std::make_shared<const Result<ovsdb::DatabaseContent>>(
+      of_file ? read_audited_file(arguments.files.front(), world.files)
+              : read_audited_remote(arguments.northbound));
+  if (!*database) {
+    screen.error(database->error().text(), "");
+    return ExitCode::failed;
+  }
+  world.discard(database);
+  network::Audit audit = network::audit((*database)->tables);
+  audit.source = of_file ? arguments.files.front() : join(arguments.northbound.remotes, ",");
+  audit.schema_version = (*database)->schema_version;
+  if (screen.findings_for_programs() && !arguments.json)
+    screen.result(
+        render::render_diags(render::audit_diags(audit), {}, arguments.diagnostics, false, audit.source));
+  else
+    screen.result([&] { return render::audit_text(audit, screen.out_style(), arguments.full); },
+                  [&] { return render::audit_json(audit); });
+  return audit.count(Severity::error) == 0 ? ExitCode::done : ExitCode::check_failed;
+}
+
+}  // namespace
+
+CommandSpec audit_command() {
+  return {
+      .name = "audit",
+      .group = CommandGroup::inspect,
+      .summary = "find mistakes in any OVN northbound database",
+      .detail =
+          "Checks every row of a northbound database, whichever program manages it, for mistakes such as "
+          "duplicate addresses, ACLs that OVN ignores or that never apply, and unused rows. It needs no "
+          "configuration and writes nothing.\n\n"
+          "FILE is a copy of a standalone or clustered database file. Exits with 0 if there is no error, "
+          "with 2 "
+          "if there are errors, and with 1 if the database cannot be read.",
+      .example = "kiln audit /var/lib/ovn/ovnnb_db.db",
+      .options = {{"--northbound", "REMOTE",
+                   "read this database instead of a file; separate several remotes with commas", nullptr,
+                   take_northbound},
+                  kPrivateKey,
+                  kCertificate,
+                  kCaCert,
+                  {"--format", "OUTPUT", "output format: text, json or sarif", nullptr, take_audit_format},
+                  {"--full", "", "list every finding and row", &Arguments::full},
+                  kDiagnostics,
+                  kJson},
+      .takes_files = true,
+      .run = run_audit};
+}
+
+}  // namespace kiln::cli

@@ -1,0 +1,59 @@
+#include <algorithm>
+
+#include "match/lexer.h"
+#include "network/rules.h"
+
+// Rows that no other row refers to or names.
+
+namespace kiln::network {
+namespace {
+
+std::set<const Row*> used_rows(const Model& model) {
+  std::set<const Row*> used;
+  for (const RowKind* kind : catalog::row_kinds()) {
+    for (const RowKey& key : kind->keys)
+      if (key.refers_to != nullptr && key.refers_to().parent == nullptr &&
+          !model.all(key.refers_to()).empty())
+        for (const Row& row : model.all(*kind))
+          for (const ovsdb::Atom& atom : row.column(key.column).atoms())
+            if (const auto* uuid = std::get_if<Uuid>(&atom)) used.insert(model.find(key.refers_to(), *uuid));
+    if (kind->find_key("match") == nullptr) continue;
+    for (const Row& row : model.all(*kind)) {
+      if (catalog::is_acl(*kind)) used.insert(model.named(catalog::meter(), row.text("meter")));
+      match::Lexer lexer(row.text("match"));
+      for (match::Token token = lexer.next();
+           token.kind != match::Token::Kind::end && token.kind != match::Token::Kind::invalid;
+           token = lexer.next()) {
+        const std::string& name = token.constant.name;
+        if (token.constant.kind == match::Constant::Kind::port_group)
+          used.insert(model.named(catalog::port_group(), name));
+        if (token.constant.kind != match::Constant::Kind::address_set) continue;
+        used.insert(model.named(catalog::address_set(), name));
+        if (name.ends_with("_ip4") || name.ends_with("_ip6"))
+          used.insert(model.named(catalog::port_group(), name.substr(0, name.size() - 4)));
+      }
+    }
+  }
+  for (const Row& policy : model.all(catalog::copp()))
+    for (const auto& [protocol, meter] : policy.map("meters"))
+      used.insert(model.named(catalog::meter(), meter));
+  for (const Row& acl : model.all(catalog::acl())) used.insert(acl.parent);
+  return used;
+}
+
+}  // namespace
+
+void check_unused_rows(Report& report) {
+  const std::set<const Row*> used = used_rows(report.model);
+  for (const RowKind* kind :
+       {&catalog::address_set(), &catalog::port_group(), &catalog::load_balancer(),
+        &catalog::load_balancer_group(), &catalog::dhcp_options(), &catalog::dhcp_relay(), &catalog::dns(),
+        &catalog::ha_chassis_group(), &catalog::meter(), &catalog::copp(), &catalog::mirror()})
+    for (const Row& row : report.model.all(*kind))
+      // The provider stores its objects in such rows, and Neutron its subnets.
+      if (!used.contains(&row) && row.manager() != Manager::provider &&
+          (kind != &catalog::dhcp_options() || row.column("external_ids").find("subnet_id") == nullptr))
+        report.warning("unused-row", row, "", "nothing uses " + row.subject());
+}
+
+}  // namespace kiln::network
