@@ -30,6 +30,7 @@ namespace {
 constexpr std::size_t kMostExhaustive = 256;
 
 bool selects(const Selector& selector, const Network& network, const Port& port) {
+  if (network.unmanaged_ports(selector).contains(port.uuid)) return true;
   switch (selector.kind) {
     case Selector::Kind::everything:
       return true;
@@ -49,8 +50,10 @@ bool selects(const Selector& selector, const Network& network, const Port& port)
 /// The ports that a selector may name. A port's label needs no search.
 auto ports_to_search(const Selector& selector, const Network& network) {
   const std::map<std::string, Port>& ports = network.ports();
-  const auto [first, last] = selector.kind == Selector::Kind::port ? ports.equal_range(selector.name)
-                                                                   : std::pair(ports.begin(), ports.end());
+  const auto [first, last] =
+      selector.kind == Selector::Kind::port && network.unmanaged_ports(selector).empty()
+          ? ports.equal_range(selector.name)
+          : std::pair(ports.begin(), ports.end());
   return std::ranges::subrange(first, last);
 }
 

@@ -13,8 +13,10 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/checks/check_traffic.h"
 #include "model/id.h"
 #include "network/ports.h"
+#include "network/selectors.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -58,6 +60,8 @@ const ovsdb::Table& table_in(const ovsdb::Tables& tables, const std::string& nam
 
 Network::Network(ovsdb::Tables tables, Desired desired)
     : tables_(std::move(tables)), desired_(std::move(desired)), model_(rows::Overlay(tables_), &desired_) {
+  for (const network::Row& port : model_.all(catalog::logical_switch_port()))
+    if (!port.alias().empty()) ++aliases_[port.alias()];
   read_routers();
   for (const network::Row& row : model_.all(catalog::logical_switch())) read_switch(row);
   read_load_balancers();
@@ -194,6 +198,15 @@ void Network::index_addresses() {
   }
 }
 
+const std::set<Uuid>& Network::unmanaged_ports(const Selector& selector) const {
+  const auto [known, is_new] = selected_.try_emplace({selector.kind, selector.name});
+  if (is_new && !config::is_defined(selector, desired_))
+    for (const network::Row* port :
+         ports_named_by(model_, selector).value_or(std::vector<const network::Row*>()))
+      known->second.insert(port->uuid);
+  return known->second;
+}
+
 std::vector<const Port*> Network::owners(const Ip& ip) const {
   std::vector<const Port*> found;
   for (auto [at, end] = owners_.equal_range(ip); at != end; ++at) found.push_back(&ports_.at(at->second));
@@ -254,7 +267,12 @@ Hop Network::name_of(const std::string& table_name, const Uuid& uuid) const {
             false,
             spec ? spec->origin.text() : ""};
   }
-  const std::string name = text_in(row, "name");
+  std::string name = kind == kinds.end() ? "" : network::Row(**kind, row).alias();
+  // The name of a port is its key, so it must stand for one port.
+  const bool is_port = table_name == catalog::logical_switch_port().table;
+  if (name.empty() || (is_port && (aliases_.at(name) > 1 || model_.named(**kind, name) != nullptr ||
+                                   desired_.find(**kind, name) != nullptr || Ip::parse(name))))
+    name = text_in(row, "name");
   return {"unmanaged " + called, name.empty() ? uuid.text() : name, table_name + '/' + uuid.text(), "", {}};
 }
 

@@ -28,7 +28,7 @@ struct HostAddress {
 struct Port {
   Uuid uuid;
   std::string name;   ///< in the northbound
-  std::string label;  ///< "web/web1"; for an unmanaged port its name
+  std::string label;  ///< "web/web1"; for an unmanaged port its alias if that is unique, or else its name
   Uuid on;            ///< its switch
   bool managed = false;
   std::vector<HostAddress> addresses = {};
@@ -96,6 +96,8 @@ class Network {
   /// The addresses of ports, router ports, NAT rules and load balancers.
   const std::set<Ip>& own_addresses() const { return own_addresses_; }
 
+  /// The ports that an endpoint names, if the configuration does not define that name.
+  const std::set<Uuid>& unmanaged_ports(const Selector& selector) const;
   std::vector<const Port*> owners(const Ip& ip) const;
   /// The translations of connections to this address and service.
   std::vector<const Translation*> translations_of(const Ip& ip, const Service& service) const;
@@ -133,7 +135,9 @@ class Network {
   std::set<Prefix> inner_subnets_;
   std::set<Ip> own_addresses_;
   std::set<Mac> router_macs_;
-  std::set<std::string> protocol_ports_;  ///< ports of routing daemons, which are not endpoints
+  std::set<std::string> protocol_ports_;        ///< ports of routing daemons, which are not endpoints
+  std::map<std::string, std::size_t> aliases_;  ///< how many ports have each alias
+  mutable std::map<std::pair<Selector::Kind, std::string>, std::set<Uuid>> selected_;
   std::multimap<Ip, std::string> owners_;
   std::multimap<Ip, std::size_t> by_outer_;
   std::multimap<Ip, std::size_t> by_inner_;

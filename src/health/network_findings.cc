@@ -6,6 +6,7 @@
 #include "health/network_parts.h"
 #include "health/networks.h"
 #include "network/rules.h"
+#include "network/selectors.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
 
@@ -18,15 +19,17 @@ using network::Finding;
 using network::Manager;
 using network::Row;
 
+/// A sandbox has no unmanaged ports, and its chassis is not the deployment's.
+bool is_judged(const std::string& slug, const RowKind& kind, const Desired& desired) {
+  return desired.mode() != Mode::sandbox || (slug != "unknown-chassis" && slug != "physnet-without-bridge" &&
+                                             (slug != "unknown-port" || &kind == &catalog::static_route()));
+}
+
 network::Report run_rules(const resources::Context& context, const network::Model& model) {
   network::Report report(model, &live_environment(context));
   check_rows(report);
-  // A sandbox has no unmanaged ports, and its chassis is not the deployment's.
-  if (context.desired.mode() == Mode::sandbox)
-    std::erase_if(report.findings, [](const Finding& finding) {
-      return finding.slug == "unknown-chassis" || finding.slug == "physnet-without-bridge" ||
-             (finding.slug == "unknown-port" && finding.row->kind != &catalog::static_route());
-    });
+  std::erase_if(report.findings,
+                [&](const Finding& one) { return !is_judged(one.slug, *one.row->kind, context.desired); });
   return report;
 }
 
@@ -122,11 +125,15 @@ std::vector<Span> confirmed_in(const network::Report& report, const Desired& des
       open.emplace(finding.row, key, finding.detail);
   std::map<Span, bool> holds;  // the rows of a range share a place
   for (const Assumption& one : desired.assumptions) {
-    const Row* row = report.model.find(*catalog::find_row_kind(one.row.kind), one.row.name);
-    const bool is_of_hosts = one.slug == "unknown-chassis" || one.slug == "physnet-without-bridge";
     bool& all = holds.try_emplace(one.place, true).first->second;
+    const RowKind* kind = catalog::find_row_kind(one.row.kind);
+    if (kind == nullptr) {  // an endpoint of a check
+      all = all && ports_named_by(report.model, Selector::parse(one.detail));
+      continue;
+    }
+    const Row* row = report.model.find(*kind, one.row.name);
     all = all && row != nullptr && !open.contains({row, one.key, one.detail}) &&
-          !(desired.mode() == Mode::sandbox && (is_of_hosts || one.slug == "unknown-port"));
+          is_judged(one.slug, *kind, desired);
   }
   std::vector<Span> places;
   for (const auto& [place, is_true] : holds)

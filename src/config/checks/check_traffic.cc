@@ -18,19 +18,8 @@
 namespace kiln::config {
 namespace {
 
-bool is_defined(const Selector& selector, const Desired& desired) {
-  switch (selector.kind) {
-    case Selector::Kind::group:
-      return desired.find(catalog::port_group(), selector.name) != nullptr;
-    case Selector::Kind::whole_switch:
-      return desired.find(catalog::logical_switch(), selector.name) != nullptr;
-    case Selector::Kind::port:
-      return desired.find(catalog::logical_switch_port(), selector.name) != nullptr;
-    case Selector::Kind::workload:
-      return desired.workloads.contains(selector.name);
-    default:
-      return true;
-  }
+bool may_have_unmanaged_ports(const Desired& desired) {
+  return desired.has_external_databases() || !desired.clients.empty() || !desired.provider.nodes.empty();
 }
 
 std::string help_for_endpoint(const std::string& text, const Desired& desired) {
@@ -61,7 +50,7 @@ void check_endpoints(const CheckSpec& check, const Desired& desired, Diags& diag
             .error("bad-value", check.places.at(key),
                    fmt::format("the port of workload `{}` is not in the configuration", text))
             .help = "use a `ping` check for this workload";
-      if (is_defined(Selector::parse(text), desired)) continue;
+      if (is_defined(Selector::parse(text), desired) || may_have_unmanaged_ports(desired)) continue;
       Diag& diag = diags.error(
           "unknown-reference", check.places.at(key),
           fmt::format("`{}` in [[checks]] refers to {}, which is not defined", key, in_backticks(text)));
@@ -91,6 +80,38 @@ void check_keys_of_check(const CheckSpec& check, Diags& diags) {
 }
 
 }  // namespace
+
+bool is_defined(const Selector& selector, const Desired& desired) {
+  switch (selector.kind) {
+    case Selector::Kind::group:
+      return desired.find(catalog::port_group(), selector.name) != nullptr;
+    case Selector::Kind::whole_switch:
+      return desired.find(catalog::logical_switch(), selector.name) != nullptr;
+    case Selector::Kind::port:
+      return desired.find(catalog::logical_switch_port(), selector.name) != nullptr;
+    case Selector::Kind::workload:
+      return desired.workloads.contains(selector.name);
+    default:
+      return true;
+  }
+}
+
+void assume_unmanaged_endpoints(Desired& desired, Diags& diags) {
+  constexpr std::size_t kMostSuggestions = 100;
+  for (const CheckSpec& check : desired.checks)
+    for (const auto& [key, texts] :
+         {std::pair("from", &check.traffic.from), std::pair("to", &check.traffic.to),
+          std::pair("except", &check.traffic.except)})
+      for (const std::string& text : *texts) {
+        if (is_defined(Selector::parse(text), desired)) continue;
+        Diag& diag = diags.warning("needs-unmanaged-part", check.places.at(key),
+                                   fmt::format("`{}` in [[checks]] refers to {}, which is not in the "
+                                               "configuration; unless it exists in OVN, the check fails",
+                                               key, in_backticks(text)));
+        if (diags.size() < kMostSuggestions) diag.help = help_for_endpoint(text, desired);
+        desired.assumptions.push_back({{}, diag.slug, key, text, diag.span});
+      }
+}
 
 void check_traffic(const Desired& desired, Diags& diags) {
   for (const CheckSpec& check : desired.checks) {

@@ -8,4 +8,10 @@ namespace kiln::config {
 /// Checks that each [[checks]] entry is complete, and that its endpoints are defined.
 void check_traffic(const Desired& desired, Diags& diags);
 
+/// Warns about the endpoints that only unmanaged rows can have, where check_traffic() has allowed them.
+void assume_unmanaged_endpoints(Desired& desired, Diags& diags);
+
+/// False for a port, switch, group or workload that the configuration does not have.
+bool is_defined(const Selector& selector, const Desired& desired);
+
 }  // namespace kiln::config

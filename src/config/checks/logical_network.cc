@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "catalog/global_options.h"
+#include "config/checks/check_traffic.h"
 #include "config/decoding/format.h"
 #include "network/rules.h"
 
@@ -85,6 +86,7 @@ void check_logical_network(Desired& desired, const SourceTexts& sources, Diags& 
   check_rows(network::check_connections, desired, sources, diags);
   for (const auto& [name, workload] : desired.workloads) check_requested_chassis(desired, workload, diags);
   check_pings(desired, diags);
+  assume_unmanaged_endpoints(desired, diags);
   check_global_options(desired, diags);
   check_table_limits(desired, diags);
 }
