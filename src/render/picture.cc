@@ -7,6 +7,7 @@
 #include "model/bgp.h"
 #include "network/gateways.h"
 #include "network/ports.h"
+#include "resources/nb/rows.h"
 
 namespace kiln::render {
 namespace {
@@ -59,6 +60,7 @@ class Painter {
     }
     for (const Trouble& trouble : status.troubles)
       if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "has problems");
+    if (status.facts) add_unmanaged(network::Model(resources::northbound_rows(*status.facts), &desired_));
   }
 
   void mark(const ResourceId& id, Verb verb) {
@@ -158,7 +160,7 @@ class Painter {
       if (!uplink.uses_bgp()) lines.insert(lines.end(), uplink.addresses.begin(), uplink.addresses.end());
       for (const std::string& node : nodes) link(key, {Tier::nodes, node});
     }
-    if (router.uplinks.empty()) add_gateways(router);
+    if (router.uplinks.empty()) add_gateways(model_, model_.at(router), key);
     for (const std::string& peer : router.texts("peers")) lines.push_back("peers with " + peer);
     for (const RowSpec* rule : desired_.rows_in(router, catalog::nat()))
       if (std::string line = (rule->text("type") == "snat" ? "SNAT " : "NAT ") + rule->text("external-ip");
@@ -172,12 +174,54 @@ class Painter {
   }
 
   /// The gateways of a router that has plain tables instead of an uplink.
-  void add_gateways(const RowSpec& router) {
+  void add_gateways(const network::Model& model, const network::Row& router, const Picture::Key& key) {
     std::vector<std::string> nodes;
-    for (const network::Gateway& gateway : gateways_of(model_, model_.at(router)))
+    for (const network::Gateway& gateway : gateways_of(model, router))
       std::ranges::copy(gateway.chassis(), std::back_inserter(nodes));
-    for (const std::string& node : nodes) link({Tier::routers, router.name}, {Tier::nodes, node});
-    if (!nodes.empty()) box(Tier::routers, router.name).lines.push_back("gateways " + join(nodes, ", "));
+    for (const std::string& node : nodes) link(key, {Tier::nodes, node});
+    if (!nodes.empty()) picture_.boxes.at(key).lines.push_back("gateways " + join(nodes, ", "));
+  }
+
+  static bool is_unmanaged(const network::Row& row) {
+    return row.manager() != network::Manager::configuration;
+  }
+
+  /// Names of other managers need not be unique, so the UUID is the key.
+  Picture::Key live_box(const network::Row& row) {
+    const Tier tier = row.kind == &catalog::logical_switch()   ? Tier::switches
+                      : row.kind == &catalog::logical_router() ? Tier::routers
+                                                               : Tier::load_balancers;
+    if (!is_unmanaged(row)) return {tier, row.label()};
+    const Picture::Key key{tier, row.label() + ' ' + row.uuid.text()};
+    picture_.boxes.try_emplace(key, Picture::Box{row.kind->one + (' ' + row.label()), {"unmanaged"}});
+    return key;
+  }
+
+  void add_unmanaged(const network::Model& live) {
+    for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_switch()})
+      for (const network::Row& row : live.all(*kind)) {
+        for (const network::Link& each : live.links_of(row))
+          if (is_unmanaged(each.router()) || is_unmanaged(*each.on))
+            link(live_box(each.router()), live_box(*each.on));
+        for (const network::Row* balancer : live.load_balancers_of(row))
+          if (is_unmanaged(*balancer) || is_unmanaged(row)) link(live_box(*balancer), live_box(row));
+        if (!is_unmanaged(row)) continue;
+        if (kind == &catalog::logical_router())
+          add_gateways(live, row, live_box(row));
+        else
+          add_segment(live, row, live_box(row), {});
+      }
+    for (const network::Row& row : live.all(catalog::load_balancer()))
+      for (const auto& [vip, backends] : is_unmanaged(row) ? row.map("vips") : TextMap())
+        picture_.boxes.at(live_box(row)).lines.push_back(vip);
+    for (const network::Row& group : live.all(catalog::port_group())) {
+      std::map<const network::Row*, std::size_t> members;  // by switch
+      if (is_unmanaged(group))
+        for (const network::Row* port : live.references(group, "ports")) ++members[port->parent];
+      for (const auto& [on, count] : members)
+        if (const auto found = picture_.boxes.find(live_box(*on)); found != picture_.boxes.end())
+          found->second.lines.push_back('@' + group.label() + ": " + count_of(count, "port", "ports"));
+    }
   }
 
   void add_groups() {
@@ -193,20 +237,25 @@ class Painter {
   void add_switch(const RowSpec& row) {
     const Picture::Key key{Tier::switches, row.name};
     if (part_of_.contains(key)) return;
-    const network::Row& on = model_.at(row);
-    std::vector<std::string>& lines = box(key.first, key.second).lines;
-    lines = {count_of(model_.children(on, catalog::logical_switch_port()).size(), "port", "ports")};
-    std::ranges::copy(row.texts("subnet"), std::back_inserter(lines));
-    for (const network::Row* port : model_.localnets_of(on))
+    box(key.first, key.second);
+    add_segment(model_, model_.at(row), key, row.texts("subnet"));
+    for (const std::string& name : row.texts("load-balancers")) link({Tier::load_balancers, name}, key);
+  }
+
+  void add_segment(const network::Model& model, const network::Row& on, const Picture::Key& key,
+                   const std::vector<std::string>& subnets) {
+    std::vector<std::string>& lines = picture_.boxes.at(key).lines;
+    lines.push_back(count_of(model.children(on, catalog::logical_switch_port()).size(), "port", "ports"));
+    std::ranges::copy(subnets, std::back_inserter(lines));
+    for (const network::Row* port : model.localnets_of(on))
       lines.push_back(physnet_text(physnet_of(*port),
                                    vlan_of(*port) == 0 ? std::nullopt : std::optional(vlan_of(*port))));
-    for (const network::Link& each : model_.links_of(on)) {
+    for (const network::Link& each : model.links_of(on)) {
       if (part_of_.contains({Tier::routers, each.router().label()})) continue;
-      link({Tier::routers, each.router().label()}, key);
+      link(live_box(each.router()), key);
       for (const Prefix& own : networks_of(*each.router_port))
-        lines.push_back("gateway " + (row.texts("subnet").empty() ? cidr_text(own) : own.address.text()));
+        lines.push_back("gateway " + (subnets.empty() ? cidr_text(own) : own.address.text()));
     }
-    for (const std::string& name : row.texts("load-balancers")) link({Tier::load_balancers, name}, key);
   }
 
   const Desired& desired_;

@@ -138,6 +138,7 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   for (Trouble& trouble : health::troubles(context))
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
   status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former, of_addresses);
+  status.facts = std::make_shared<const Facts>(std::move(facts));
   return status;
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -129,9 +130,10 @@ struct Status {
   std::vector<ChassisStatus> chassis;
   std::vector<BgpStatus> bgp;
   std::vector<CertificateStatus> certificates;
-  std::vector<Trouble> troubles;  ///< what else runs and does not do its work
-  std::vector<Beside> beside;     ///< what others have, no problem by itself
-  engine::Pending pending;        ///< what is not as the file says
+  std::vector<Trouble> troubles;       ///< what else runs and does not do its work
+  std::shared_ptr<const Facts> facts;  ///< that it was made from
+  std::vector<Beside> beside;          ///< what others have, no problem by itself
+  engine::Pending pending;             ///< what is not as the file says
   NetworkStatus networks = {};
   bool healthy() const;
   /// There are nodes, and none answers: nothing else is known.

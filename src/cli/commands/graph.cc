@@ -35,7 +35,8 @@ CommandSpec graph_command() {
           .summary = "draw a diagram of the deployment",
           .detail =
               "Draws nodes, leaders, tunnels, switches, routers, load balancers and BGP peers, and "
-              "highlights differences from the configuration. To draw the steps of a plan, use `kiln plan "
+              "highlights differences from the configuration. Unmanaged networks are drawn too. To draw the "
+              "steps of a plan, use `kiln plan "
               "--graph`.",
           .example = "kiln graph > edge.svg",
           .takes_file = true,
