@@ -27,6 +27,12 @@ namespace kiln::survey {
 namespace {
 
 /// Tables of the northbound that the file has no words for.
+/// With these, the rows also have the columns that a configuration cannot express.
+void add_whole_tables(std::vector<Probe>& probes) {
+  for (const RowKind* kind : catalog::row_kinds())
+    probes.push_back({kCluster, RowsLook{Database::northbound, kind->table, {}}});
+}
+
 const std::vector<std::string>& other_tables() {
   static const std::vector<std::string> kTables = {"Network_Function", "Network_Function_Group",
                                                    "Sample_Collector", "Sampling_App"};
@@ -165,6 +171,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
   probes.push_back({kCluster, resources::connections_look(Database::northbound)});
   probes.push_back({kCluster, resources::global_settings_look()});
   for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
+  add_whole_tables(probes);
   return probes;
 }
 
@@ -220,6 +227,7 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
   for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
   probes.push_back({kCluster, resources::global_settings_look()});
   for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
+  add_whole_tables(probes);
   Facts facts = observe(source, probes, seams, limits);
   if (auto why = facts.cause(kCluster, probes.front().look))
     return fail(ErrorCode::unreachable, std::move(*why));

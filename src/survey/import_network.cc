@@ -10,6 +10,8 @@
 #include "network/rules.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
+#include "rows/columns.h"
+#include "rows/owner.h"
 #include "rows/to_spec.h"
 #include "survey/import.h"
 #include "survey/import_names.h"
@@ -111,8 +113,34 @@ class Network {
     if (!spec) return leave(spec.error().text());
     if (std::string why = take_addresses(*spec); !why.empty()) return leave(why);
     keys_[uuid] = key;
+    if (const std::vector<std::string> parts = parts_left_out(*spec, row); !parts.empty() && !is_kilns)
+      to_.notes[""].push_back("Not imported, stays in the database: " + join(parts, ", ") + " of " + what +
+                              '.');
     if (!is_kilns) to_.adopted.insert({kind.name, key});
     read_children(to_.desired.rows[kind.name].change().emplace(key, std::move(*spec)).first->second, row);
+  }
+
+  /// The columns, map keys and references of a row that its table in the configuration does not have.
+  std::vector<std::string> parts_left_out(const RowSpec& spec, const ovsdb::Row& row) const {
+    // These hold no setting, or are handled with the row.
+    std::set<std::string_view> known{"external_ids",      "name", "up",      "status",
+                                     "dynamic_addresses", "tag",  "nexthop", "ipv6_prefix"};
+    for (const RowKind* below : catalog::kinds_in(*spec.kind)) known.insert(below->held_in);
+    std::vector<std::string> parts;
+    for (const RowKey& key : spec.kind->keys) {
+      known.insert(key.column);
+      const ovsdb::Value& value = column(row, key.column);
+      if (key.refers_to != nullptr && rows::names_in(spec.at(key)).size() < value.atoms().size())
+        parts.push_back(std::string("a reference in `") + key.column + '`');
+      for (const auto& [name, text] : key.is_map() ? rows::map_in(value) : TextMap())
+        if (!std::get<TextMap>(spec.at(key)).contains(name) && !text.empty())
+          parts.push_back(std::string("`") + key.column + ':' + name + '`');
+    }
+    for (const auto& [name, value] : row)
+      if (!known.contains(name) && !value.empty() && value != ovsdb::Value("") && value != ovsdb::Value(0) &&
+          value != ovsdb::Value(false))
+        parts.push_back('`' + name + '`');
+    return parts;
   }
 
   void read_children(const RowSpec& parent, const ovsdb::Row& row) {
@@ -148,6 +176,13 @@ class Network {
               return keys_.contains(uuid) ? std::optional(keys_.at(uuid)) : std::nullopt;
             }};
     KILN_TRY_ASSIGN(RowSpec spec, rows::to_spec(kind, key, row, rules));
+    // Neutron sets `tag` itself, and older programs write the column that holds one next hop.
+    if (const auto tag = column(row, "tag").as_integer();
+        tag && rows::mark_of(row) == nullptr && number_of(spec.at("tag-request")).value_or(0) == 0)
+      spec["tag-request"] = static_cast<int>(*tag);
+    if (const auto hop = Ip::parse(column(row, "nexthop").as_string().value_or(""));
+        hop && &kind == &catalog::router_policy() && spec.texts("nexthops").empty())
+      spec["nexthops"] = std::vector{hop->text()};
     if (&kind == &catalog::load_balancer())
       for (const auto& [vip, backends] : column(row, "vips").as_string_map())
         if (!network::is_vip(vip, backends))

@@ -16,6 +16,8 @@ ovsdb::TableColumns columns_of(const std::vector<RowsLook>& looks) {
     const auto twice = std::ranges::unique(wanted);
     wanted.erase(twice.begin(), twice.end());
   }
+  for (const RowsLook& look : looks)
+    if (look.columns.empty()) columns[look.table].clear();  // all of them
   return columns;
 }
 
