@@ -15,7 +15,14 @@ const RowKind& load_balancer() {
                 .format = Format::network_name,
                 .example = "web"},
       .keys =
-          {{.field =
+          {{.field = {.name = "name",
+                      .doc = "Load_Balancer.name. Defaults to the name of this table. Load balancers with "
+                             "different `vips` or `protocol` may share one.",
+                      .format = Format::northbound_name,
+                      .example = "\"Service_default/web_TCP_cluster\"",
+                      .own = true},
+            .column = "name"},
+           {.field =
                 {.name = "vips",
                  .doc =
                      "Load_Balancer.vips: maps each virtual address to a comma-separated list of backends. "
@@ -57,7 +64,8 @@ const RowKind& load_balancer() {
             .opt_in = true}},
       .steers = Steers::when_changed,
       .sugar = load_balancer_shorthands(),
-      .unmanaged_children = {{"health_check", "health check"}}};
+      .unmanaged_children = {{"health_check", "health check"}},
+      .identity = {"vips", "protocol"}};
   return kKind;
 }
 

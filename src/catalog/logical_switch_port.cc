@@ -126,7 +126,8 @@ const RowKind& logical_switch_port() {
            {.field = {.name = "type",
                       .doc = "Logical_Switch_Port.type. Set the options that the type requires in `options`. "
                              "Defaults to an ordinary workload port.",
-                      .choices = {"router", "localnet", "localport", "virtual", "external"},
+                      .choices = {"router", "localnet", "localport", "virtual", "external", "l2gateway",
+                                  "remote", "vtep"},
                       .example = "\"localport\"",
                       .own = true},
             .column = "type"},

@@ -11,6 +11,7 @@
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "rows/columns.h"
+#include "rows/identity.h"
 #include "rows/owner.h"
 #include "rows/to_spec.h"
 #include "survey/import.h"
@@ -106,7 +107,7 @@ class Network {
     if (!is_kilns && (!has_name || kind.find_key("name")) && !is_free(kind, above, name))
       name = names_.choose(to_.desired, kind, above, row);
     if (!is_free(kind, above, name)) return leave("its name is not valid in the configuration");
-    if (has_name && !kind.unique_names && (!in || !is_kilns) && rows.names().count(nb_name) > 1)
+    if (has_name && !kind.unique_names && (!in || !is_kilns) && count_alike(kind, rows, nb_name, row) > 1)
       return leave("its name is not unique");
     const std::string key = above + name;
     Result<RowSpec> spec = spec_of(kind, key, row);
@@ -118,6 +119,15 @@ class Network {
                               '.');
     if (!is_kilns) to_.adopted.insert({kind.name, key});
     read_children(to_.desired.rows[kind.name].change().emplace(key, std::move(*spec)).first->second, row);
+  }
+
+  /// The rows of this name that adoption could not tell from `row`, including itself.
+  static std::ptrdiff_t count_alike(const RowKind& kind, const RowsSeen& rows, const std::string& name,
+                                    const ovsdb::Row& row) {
+    const auto [first, last] = rows.names().equal_range(name);
+    return std::count_if(first, last, [&](const auto& named) {
+      return rows::identity_of(kind, rows.rows().at(named.second)) == rows::identity_of(kind, row);
+    });
   }
 
   /// The columns, map keys and references of a row that its table in the configuration does not have.

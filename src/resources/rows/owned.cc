@@ -12,6 +12,11 @@
 namespace kiln::resources {
 namespace {
 
+/// A load balancer has a `name` too, but may share it.
+bool is_known_by_name(const RowKind& kind) {
+  return kind.find_key("name") != nullptr && kind.identity.empty();
+}
+
 /// Where rows have a name of their own, it is what others know them by: the interface of a VM has that of its
 /// port (iface-id). So a row follows its name to wherever the file has it now, also where two exchange their
 /// places; `moved` says what else it was. A unique identity counts as a name.
@@ -21,7 +26,7 @@ class Owners {
       : context_(context), kind_(kind), rows_(rows), wanted_(context.desired.rows_of(kind)) {
     for (const auto& [key, spec] : wanted_) {
       if (kind.unique_identity) by_name_[rows::identity_of(spec)] = &spec;
-      if (kind.find_key("name")) by_name_[spec.row_name()] = &spec;
+      if (is_known_by_name(kind)) by_name_[spec.row_name()] = &spec;
       const std::string former = former_key(spec);
       if (former.empty() || !marked(key).empty() || marked(former).empty()) continue;
       // What a row itself says goes before what its parent does.
@@ -139,7 +144,7 @@ OwnedRows::OwnedRows(const Context& context, const RowKind& kind)
   if (!rows) return;
   const Rows& specs = context.desired.rows_of(kind);
   // A row with the mark and the name of a spec belongs to it, unless `moved` or another spec may claim it.
-  const bool follows_names = kind.find_key("name") != nullptr;
+  const bool follows_names = is_known_by_name(kind);
   const bool marks_decide =
       !kind.unique_identity && (!follows_names || kind.unique_names) && !has_moves(context.desired, kind);
   std::optional<Owners> owners;
@@ -183,12 +188,18 @@ std::optional<Uuid> row_of(const Context& context, const RowSpec& spec) {
     const auto found = adopted.find(spec.key());
     return found == adopted.end() ? std::nullopt : std::optional(found->second);
   }
-  // Of two with one name, where the schema allows that, none is adopted.
+  // Of several with one name, where the schema allows that, only one with the same identity is adopted.
   const auto [first, last] = rows->names().equal_range(spec.row_name());
-  const bool nobodys = first != last && std::next(first) == last &&
-                       is_adoptable(rows->rows().at(first->second), context.desired.cluster.adopt_api) &&
-                       is_in_place(context, spec, first->second);
-  return nobodys ? std::optional(first->second) : std::nullopt;
+  std::vector<Uuid> named;
+  for (auto at = first; at != last; ++at)
+    if (std::next(first) == last ||
+        (!kind.identity.empty() &&
+         rows::identity_of(kind, rows->rows().at(at->second)) == rows::identity_of(spec)))
+      named.push_back(at->second);
+  const bool nobodys = named.size() == 1 &&
+                       is_adoptable(rows->rows().at(named.front()), context.desired.cluster.adopt_api) &&
+                       is_in_place(context, spec, named.front());
+  return nobodys ? std::optional(named.front()) : std::nullopt;
 }
 
 Uuid uuid_of(const Context& context, const RowSpec& spec) {

@@ -328,6 +328,8 @@ class WantedRow : public Resource {
     if (!has_name() || (row && ((marked_ && !kind_.unique_names) || name_in(*row) == own_name()))) return "";
     const auto named = rows.names().find(own_name());
     if (named == rows.names().end()) return "";
+    if (!kind_.identity.empty() && is_of(rows.rows().at(named->second), common_->cluster))
+      return "";  // may be shared
     const bool goes = kind_.unique_names && is_of(rows.rows().at(named->second), common_->cluster);
     if (row && goes) return "";  // in the same transaction
     const std::string called = kind_.called;
