@@ -17,8 +17,9 @@ std::unexpected<Error> wrong(const std::string& expected) {
 }
 
 Result<json> take_object(std::string_view& content) {
+  if (!content.starts_with("OVSDB JSON ")) return wrong("a record header");
   const Result<Record> taken = take_record(content);
-  if (!taken || taken->format != "JSON") return wrong(taken ? "a record header" : taken.error().text());
+  if (!taken) return wrong(taken.error().text());
   json record = json::parse(taken->text, nullptr, false);
   if (!record.is_object()) return wrong("a JSON object in a record");
   return record;
