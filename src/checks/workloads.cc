@@ -19,6 +19,7 @@
 #include "catalog/catalog.h"
 #include "checks/expand.h"
 #include "checks/probe_pl_page.h"
+#include "config/checks/check_traffic.h"
 
 namespace kiln::checks {
 namespace {
@@ -28,12 +29,13 @@ constexpr std::size_t kMostWorkloadPairs = 16;
 constexpr std::size_t kMostWorkloadServices = 64;
 constexpr Duration kScriptTimeout = std::chrono::seconds(60);
 
-/// The keys of the ports that the selectors name. Returns nothing if one is an address or `*`.
+/// The keys of the ports that the selectors name. Returns nothing if one is an address, `*` or unmanaged.
 std::optional<std::set<std::string>> named_ports(const std::vector<std::string>& texts,
                                                  const Desired& desired) {
   std::set<std::string> ports;
   for (const std::string& text : texts) {
     const Selector selector = Selector::parse(text);
+    if (!config::is_defined(selector, desired)) return std::nullopt;
     if (selector.kind == Selector::Kind::workload) {
       ports.insert(desired.workloads.at(selector.name).port);
     } else if (selector.kind == Selector::Kind::port) {
