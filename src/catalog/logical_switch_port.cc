@@ -181,7 +181,7 @@ const RowKind& logical_switch_port() {
                 .own = true},
       .unique_names = true,
       .emptied = {"ha_chassis_group", "parent_name", "tag_request", "type"},
-      .also_read = {"dynamic_addresses", "up"},
+      .also_read = {"dynamic_addresses", "tag", "up"},
       .telling = {"addresses"},
       .sugar = port_keys_without_column(),
       .unmanaged_children = {{"health_checks", "health check"}}};

@@ -11,13 +11,15 @@ namespace {
 
 struct AddressUses {
   std::vector<AddressUse> all;
+  const Row* on;
 
   void add(const Ip& ip, const Row& row, const char* key, const Row* owner) {
-    all.push_back({ip.value, ip.v6 ? AddressUse::Family::ipv6 : AddressUse::Family::ipv4, &row, key, owner});
+    all.push_back(
+        {ip.value, ip.v6 ? AddressUse::Family::ipv6 : AddressUse::Family::ipv4, &row, key, owner, on});
   }
   void add(std::string_view word, const Row& row, const char* key, const Row* owner) {
     if (const auto mac = parse_mac(word))
-      all.push_back({*mac, AddressUse::Family::mac, &row, key, owner});
+      all.push_back({*mac, AddressUse::Family::mac, &row, key, owner, on});
     else if (const auto ip = Prefix::parse(word))
       add(ip->address, row, key, owner);
   }
@@ -60,16 +62,19 @@ struct AddressUses {
 
 std::vector<AddressUse> address_owners(const Model& model, const Row& on) {
   AddressUses uses{};
-  std::map<const Row*, const Row*> routers;  // by switch port, which may repeat the addresses of its router
-  for (const Link& link : model.links_of(on)) {
-    routers.emplace(link.switch_port, &link.router());
-    if (link.router().flag("enabled") && link.router_port->flag("enabled") &&
-        (link.switch_port == nullptr || link.switch_port->flag("enabled")))
-      uses.add_router(model, link);
-  }
-  for (const Row& port : model.children(on, catalog::logical_switch_port())) {
-    const auto router = routers.find(&port);
-    uses.add_port(port, router == routers.end() ? &port : router->second);
+  for (const Row* each : model.segment_of(on)) {
+    uses.on = each;
+    std::map<const Row*, const Row*> routers;  // by switch port, which may repeat the addresses of its router
+    for (const Link& link : model.links_of(*each)) {
+      routers.emplace(link.switch_port, &link.router());
+      if (link.router().flag("enabled") && link.router_port->flag("enabled") &&
+          (link.switch_port == nullptr || link.switch_port->flag("enabled")))
+        uses.add_router(model, link);
+    }
+    for (const Row& port : model.children(*each, catalog::logical_switch_port())) {
+      const auto router = routers.find(&port);
+      uses.add_port(port, router == routers.end() ? &port : router->second);
+    }
   }
   std::ranges::stable_sort(uses.all, {},
                            [](const AddressUse& use) { return std::pair(use.family, use.value); });

@@ -18,15 +18,15 @@ struct AddressUse {
   const char* key;  ///< of `row`, which holds the address
   /// Uses with the same owner do not conflict. It is a port, or a router for all that the router answers for.
   const Row* owner;
+  const Row* on;  ///< the switch
 
   bool is_mac() const { return family == Family::mac; }
   Ip ip() const { return {family == Family::ipv6, value}; }
   std::string text() const { return is_mac() ? mac_text(static_cast<Mac>(value)) : ip().text(); }
 };
 
-/// Who answers ARP and neighbour solicitations for which address on a switch: its ports, the ports and NAT
-/// rules of its routers, and the provider's floating IPs. Sorted by address; for one address, routers are
-/// first.
+/// Who answers ARP and neighbour solicitations for which address on the segment of a switch: its ports, the
+/// ports and NAT rules of its routers, and the provider's floating IPs. Sorted by address.
 std::vector<AddressUse> address_owners(const Model& model, const Row& on);
 
 }  // namespace kiln::network

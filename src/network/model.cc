@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include "catalog/catalog.h"
+#include "model/bgp.h"
 #include "network/ports.h"
 #include "rows/columns.h"
 
@@ -60,6 +62,7 @@ struct Model::Indexes {
   std::optional<std::vector<const Row*>> special_ports;
   std::optional<std::map<const Row*, std::vector<Link>>> links;
   std::optional<std::map<const Row*, std::vector<const Row*>>> localnets;
+  std::map<std::tuple<std::string, int, const Row*>, std::vector<const Row*>> segments;
   std::map<const Row*, std::set<const Row*>> group_switches;
 };
 
@@ -226,6 +229,20 @@ const std::vector<const Row*>& Model::localnets_of(const Row& on) const {
       if (port->text("type") == "localnet") (*indexes_->localnets)[port->parent].push_back(port);
   }
   return listed_for(*indexes_->localnets, on);
+}
+
+const std::vector<const Row*>& Model::segment_of(const Row& on) const {
+  const auto key_of = [&](const Row& each) -> std::tuple<std::string, int, const Row*> {
+    const std::vector<const Row*>& ports = localnets_of(each);
+    const std::string physnet =
+        ports.size() == 1 && ports.front()->flag("enabled") ? physnet_of(*ports.front()) : "";
+    // Each node has its own links for BGP.
+    if (physnet.empty() || physnet.starts_with(kBgpPrefix)) return {"", 0, &each};
+    return {physnet, vlan_of(*ports.front()), nullptr};
+  };
+  if (indexes_->segments.empty())
+    for (const Row& each : all(catalog::logical_switch())) indexes_->segments[key_of(each)].push_back(&each);
+  return indexes_->segments.at(key_of(on));
 }
 
 const std::set<const Row*>& Model::switches_of(const Row& group) const {

@@ -62,6 +62,9 @@ class Model {
   const std::vector<Link>& links_of(const Row& row) const;
   /// The localnet ports of a switch.
   const std::vector<const Row*>& localnets_of(const Row& on) const;
+  /// The switches that are one broadcast domain with this one, because their only localnet ports have the
+  /// same physical network and VLAN. It is in the order of all(), and includes the switch itself.
+  const std::vector<const Row*>& segment_of(const Row& on) const;
   /// The switches on which a port group has a port, in the order of all().
   const std::set<const Row*>& switches_of(const Row& group) const;
   /// The load balancers of a switch or router, including those in its groups.

@@ -46,7 +46,7 @@ const std::string& Row::alias() const {
     return table == "Logical_Switch_Port" ? "neutron:port_name" : "neutron:security_group_name";
   };
   for (const char* key : {in_neutron(), "neutron:name", "k8s.ovn.org/name", "k8s.ovn.org/owner",
-                          "ovirt_network_name", "ovirt_nic_name", "ovirt_sec_group_name"})
+                          "ovirt_network_name", "ovirt_nic_name", "ovirt_sec_group_name", "name"})
     if (const std::string* found = column("external_ids").find(key); found != nullptr && !found->empty())
       return *found;
   return or_empty(nullptr);

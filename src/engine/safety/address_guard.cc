@@ -64,10 +64,18 @@ AddressGuard::AddressGuard(const Seams& seams, const Plan& plan, const Desired& 
           if (const auto row = readdressed_by(operation)) written.push_back(*row);
       }
   const network::Model live(resources::northbound_rows(facts), &desired);
-  if (!written.empty() && (is_shared(desired) || !live.all(catalog::logical_switch()).empty())) {
+  const auto is_bridged = [&](const network::Row& on) { return !live.localnets_of(on).empty(); };
+  const std::span<const network::Row> existing = live.all(catalog::logical_switch());
+  if (!transactions.empty() && (is_shared(desired) || (!existing.empty() && !written.empty()) ||
+                                std::ranges::any_of(existing, is_bridged))) {
     rows::Overlay rows = resources::northbound_rows(facts);
     for (const ovsdb::Transaction* transaction : transactions) rows.apply(*transaction);
     const network::Model planned(std::move(rows), &desired);
+    for (const network::Row& on : planned.all(catalog::logical_switch()))
+      if (const auto& segment = planned.segment_of(on); segment.size() > 1) {
+        segment_of_[on.uuid] = segment.front()->uuid;
+        segments_[segment.front()->uuid].insert(on.uuid);
+      }
     for (const auto& [kind, uuid] : written) {
       const network::Row* row = planned.find(*kind, uuid);
       if (row == nullptr) continue;
@@ -96,6 +104,12 @@ AddressGuard::Claims AddressGuard::claims_of(const ovsdb::Transaction& transacti
           uuid && mutation.column == "ports" && mutation.mutator == "insert")
         claims.switches.insert(*uuid);
   }
+  std::set<Uuid> segments;
+  for (const Uuid& on : claims.switches)
+    if (segment_of_.contains(on)) segments.insert(segment_of_.at(on));
+  for (const Uuid& first : segments)
+    claims.switches.insert(segments_.at(first).begin(), segments_.at(first).end());
+  claims.keeps_ports = claims.keeps_ports || !segments.empty();
   return claims;
 }
 
@@ -139,7 +153,6 @@ Transact AddressGuard::guarded(const Transact& transact, const Claims& claims, b
           rows::unchanged(catalog::logical_switch().table, uuid, known->second.row, {"ports"}));
       std::ranges::copy(known->second.of_unmanaged, std::back_inserter(guards));
     }
-  // The provider guards the ports of a switch, but not their addresses.
   if (has_provider_ && (claims.keeps_ports || had_turn))
     result.transaction.emplace_back(
         resources::api_sequence::replace("apply-" + hexadecimal(random_.bytes(8)), had_turn));
@@ -204,7 +217,8 @@ Result<transport::Outcome> AddressGuard::act(const HostName& host, const Action&
                                      {resources::api_sequence::ask_for_turn("apply", Duration{250 * races})}},
                             timeout));
     KILN_TRY_ASSIGN(const bool has_changed, read_again(host, *transact, claims, timeout));
-    if (!has_changed) return outcome;
+    // The provider may have created a port and deleted it again.
+    if (!has_changed && (!has_provider_ || races >= 4)) return outcome;
   }
 }
 

@@ -31,8 +31,8 @@ class AddressGuard : public transport::Through {
   };
   struct Claims {
     std::set<Uuid> switches;
-    bool keeps_ports =
-        false;  ///< it writes an address without adding a port, which the provider cannot see coming
+    /// The provider guards only the ports of its own switch, which this transaction may leave as they are.
+    bool keeps_ports = false;
   };
 
   Claims claims_of(const ovsdb::Transaction& transaction) const;
@@ -46,6 +46,8 @@ class AddressGuard : public transport::Through {
   Random& random_;
   std::mutex mutex_;
   std::map<Uuid, std::set<Uuid>> switches_of_row_;  ///< for rows whose addresses the plan writes
+  std::map<Uuid, Uuid> segment_of_;          ///< for a switch that shares its segment: the first of them
+  std::map<Uuid, std::set<Uuid>> segments_;  ///< by that first switch
   std::map<Uuid, Switch> switches_;
   bool has_provider_ = false;  ///< the provider's sequence row exists
 };

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <tuple>
 #include <unordered_map>
 
 #include "network/address_owners.h"
@@ -19,48 +20,76 @@ bool is_one_floating_ip(const AddressUse& one, const AddressUse& other) {
          one.row->kind == &catalog::nat() && std::string_view(other.key) == kAllocatedKey;
 }
 
-void report_duplicate(Report& report, const Row& on, const AddressUse& first, const AddressUse& second) {
+/// One name of a physical network can stand for different networks on different chassis. Kubernetes gives the
+/// gateway routers of all nodes the same link-local address, and those of one node the node's address.
+bool may_be_apart(const AddressUse& one, const AddressUse& other) {
+  const auto is_pinned = [](const Row* owner) {
+    return owner->kind == &catalog::logical_router() && !owner->option("chassis").empty();
+  };
+  return one.on != other.on &&
+         ((is_pinned(one.owner) && is_pinned(other.owner)) || (!one.is_mac() && !one.ip().is_unicast()));
+}
+
+void report_duplicate(Report& report, const AddressUse& first, const AddressUse& second) {
   const char* const called = first.is_mac() ? "MAC" : "IP";
-  const bool of_ports = !is_of_router(first) && !is_of_router(second);
+  const bool of_ports = !is_of_router(first) && !is_of_router(second) && first.on == second.on;
+  const std::string where =
+      first.on == second.on
+          ? first.on->subject()
+          : fmt::format("physical network `{}`", physnet_of(*report.model.localnets_of(*first.on).front()));
   Finding& finding =
       report.error(first.is_mac() ? "duplicate-mac" : "duplicate-ip", *second.row, second.key,
                    of_ports && !report.model.is_complete()
                        ? fmt::format("ports `{}` and `{}` have the same {} {}", first.row->label(),
                                      second.row->label(), called, first.text())
-                       : fmt::format("{} and {} have the same {} {} on switch `{}`", first.row->subject(),
-                                     second.row->subject(), called, first.text(), on.label()));
+                       : fmt::format("{} and {} have the same {} {} on {}", first.row->subject(),
+                                     second.row->subject(), called, first.text(), where));
   finding.about(first.text()).note("first used here, by `" + first.row->label() + '`', *first.row, first.key);
   finding.is_doubt = !of_ports;
   if (!of_ports || report.model.is_complete()) finding.advise("give one of them another address");
   if (first.row->manager() != second.row->manager()) {
     const Row& theirs = first.row->manager() == Manager::configuration ? *second.row : *first.row;
-    finding.unhealthy(fmt::format("unmanaged {} {} on the same switch also has the address {}",
-                                  theirs.kind->one, theirs.label(), first.text()));
-  } else if (of_ports && first.row->manager() == Manager::other &&
-             !(first.row->flag("enabled") && second.row->flag("enabled"))) {
-    finding.severity = Severity::warning;  // KubeVirt does this while it migrates a VM
+    finding.unhealthy(fmt::format("unmanaged {} {} on the same {} also has the address {}", theirs.kind->one,
+                                  theirs.label(), first.on == second.on ? "switch" : "physical network",
+                                  first.text()));
+  } else if (first.row->manager() == Manager::other &&
+             (first.on != second.on ||
+              (of_ports && !(first.row->flag("enabled") && second.row->flag("enabled"))))) {
+    finding.severity = Severity::warning;  // KubeVirt disables one of the two while it migrates a VM
   }
 }
 
-/// Reports the conflicts that involve a router, or else the others.
-void check_duplicates(Report& report, const Row& on, bool of_routers) {
+/// Of two rows with one address, the later one in this order is at fault.
+auto precedence_of(const AddressUse& use, bool is_live) {
+  const bool is_port = !is_of_router(use);
+  return std::tuple(is_port, is_live && use.row->manager() == Manager::configuration,
+                    is_port && !is_live ? use.row->place() : Span(), use.owner->name(),
+                    use.row->kind != &catalog::logical_router_port());
+}
+
+/// Reports the conflicts between the ports of one switch, or else the others.
+void check_duplicates(Report& report, const Row& on, bool of_ports) {
   // Inherited addresses repeat in every port, which could give millions of findings.
   constexpr std::size_t kMostFindings = 20'000;
+  const bool is_live = report.model.is_complete();
   std::vector<AddressUse> uses = address_owners(report.model, on);
   for (auto first = uses.begin(), end = first; first != uses.end(); first = end) {
     end = std::find_if(first, uses.end(), [&](const AddressUse& use) {
       return use.value != first->value || use.family != first->family;
     });
-    if (end - first == 1) continue;
-    const auto ports = std::stable_partition(first, end, is_of_router);
-    if (!report.model.is_complete())
-      std::ranges::stable_sort(ports, end, {}, [](const AddressUse& use) { return use.row->place(); });
-    const auto holder = of_routers ? first : ports;
-    if (holder == end || is_of_router(*holder) != of_routers) continue;
-    for (auto use = holder + 1; use != end; ++use)
-      if (use->owner != holder->owner && use->row != (use - 1)->row && !is_one_floating_ip(*holder, *use) &&
-          (report.model.is_complete() || report.findings.size() < kMostFindings))
-        report_duplicate(report, on, *holder, *use);
+    if (end - first == 1 || (!is_live && report.findings.size() >= kMostFindings)) continue;
+    std::ranges::stable_sort(first, end, {},
+                             [&](const AddressUse& use) { return precedence_of(use, is_live); });
+    std::map<const Row*, const AddressUse*> first_port;  // by switch
+    std::map<const Row*, const AddressUse*> first_use;
+    for (auto use = first; use != end && (is_live || report.findings.size() < kMostFindings); ++use) {
+      const AddressUse* port = is_of_router(*use) ? &*use : first_port.emplace(use->on, &*use).first->second;
+      const AddressUse* neighbour = first_use.emplace(use->on, &*use).first->second;
+      if (of_ports == (port == &*use) || (use != first && use->row == (use - 1)->row)) continue;
+      const AddressUse& holder = of_ports ? *port : neighbour == &*use ? *first : *neighbour;
+      if (use->owner != holder.owner && !is_one_floating_ip(holder, *use) && !may_be_apart(holder, *use))
+        report_duplicate(report, holder, *use);
+    }
   }
 }
 
@@ -98,13 +127,16 @@ Finding& report_same_name(Report& report, const Row& first, const Row& second, c
 }  // namespace
 
 void check_port_addresses(Report& report) {
-  for (const Row& on : report.model.all(catalog::logical_switch())) check_duplicates(report, on, false);
+  for (const Row& on : report.model.all(catalog::logical_switch()))
+    if (report.model.segment_of(on).front() == &on) check_duplicates(report, on, true);
 }
 
 void check_router_addresses(Report& report) {
   for (const Row& router : report.model.all(catalog::logical_router())) check_translations(report, router);
   for (const Row& on : report.model.all(catalog::logical_switch()))
-    if (!report.model.links_of(on).empty()) check_duplicates(report, on, true);
+    if (const auto& segment = report.model.segment_of(on);
+        segment.front() == &on && (segment.size() > 1 || !report.model.links_of(on).empty()))
+      check_duplicates(report, on, false);
 }
 
 /// A port without a gateway is not wrong in itself. The finding matters only where a plan introduces it.

@@ -67,7 +67,7 @@ void check_required_keys(Report& report, const Row& port) {
   if (!port.text("parent-name").empty() && !port.number("tag-request") && vlan_of(port) == 0)
     warn("parent-name", "has no VLAN, so its traffic cannot be told from that of its parent",
          "set `tag-request`");
-  if (port.text("type") == "localnet" && port.number("tag-request") == 0)
+  if (port.text("type") == "localnet" && port.number("tag-request") == 0 && port.spec() != nullptr)
     warn("tag-request", "is not a container, so OVN does not choose a VLAN for it",
          "write the VLAN, or remove `tag-request`");
   const bool is_external = port.text("type") == "external";
