@@ -3,4 +3,5 @@ kiln_layer(network RANK 4
     rules/acls.cc rules/addresses.cc rules/chassis.cc rules/dhcp.cc rules/dns.cc rules/gateways.cc rules/health_checks.cc rules/ipam.cc
     rules/load_balancers.cc rules/matches.cc rules/port_references.cc rules/routing.cc rules/row_settings.cc
     rules/switch_ports.cc rules/unused_rows.cc rules/virtual_addresses.cc
-  DEPENDS base ovsdb model match catalog rows)
+  DEPENDS base ovsdb model match catalog rows
+  TESTS model_test.cc)
