@@ -116,7 +116,7 @@ void Screen::findings(const Diags& diags, const std::map<std::string, std::strin
 }
 
 void Screen::hold(Diags diags) {
-  for (const Diag& diag : diags.all()) held_.add(diag);
+  held_ = std::move(diags);
 }
 
 void Screen::withdraw(const std::vector<Span>& places) {

@@ -41,7 +41,8 @@ class Screen {
   /// What is wrong with the file, in the form of --diagnostics: validate's forms for programs are its result,
   /// all else is talk. Findings that were held come with it.
   void findings(const Diags& diags, const std::map<std::string, std::string>& sources);
-  /// Findings that will be shown with the next ones, so that a program gets one document.
+  /// Findings that will be shown with the next ones, so that a program gets one document. They replace
+  /// those held before.
   void hold(Diags diags);
   /// Drops the held warnings about possibly unmanaged objects that lie within these places.
   void withdraw(const std::vector<Span>& places);

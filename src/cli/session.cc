@@ -280,9 +280,10 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     config::check_identities(*loaded.desired, world.files, loaded.diags);
   const bool good = !loaded.diags.has_errors() && loaded.desired;
   // These commands may find that a name which validation warns about exists in the deployment.
-  const bool may_confirm = (arguments.command == "plan" || arguments.command == "apply" ||
-                            arguments.command == "status" || arguments.command == "doctor") &&
-                           std::ranges::any_of(loaded.diags.all(), health::may_be_confirmed, &Diag::slug);
+  const bool may_confirm =
+      (arguments.command == "plan" || arguments.command == "apply" || arguments.command == "status" ||
+       arguments.command == "doctor" || arguments.command == kWatchCommand) &&
+      std::ranges::any_of(loaded.diags.all(), health::may_be_confirmed, &Diag::slug);
   const bool more_may_come =
       good && (may_confirm || screen.findings_for_programs()) && arguments.command != "validate";
   if (more_may_come)

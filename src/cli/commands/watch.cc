@@ -255,6 +255,7 @@ class Pass {
 ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> checkout = load_wanted(arguments, world, screen);
   if (!checkout) return ExitCode::invalid;
+  screen.hold({});  // only the warnings about the watched commit are checked against the live rows
   const Result<std::string> journal = journal_of(checkout->desired, world);
   const std::string path = journal.value_or("") + ".watch";
   engine::WatchMemory memory = engine::WatchMemory::read(journal ? world.files.read(path).value_or("") : "");
