@@ -3,6 +3,7 @@
 # shellcheck disable=SC2016,SC2154 # messages contain backticks; sandbox.bash sets $file and $root
 
 load sandbox
+load three_ways
 
 setup() { existing_ovn; }
 
@@ -68,6 +69,7 @@ ip_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f2; }
 secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[security-groups.$2]" "ingress = [{ tcp = $3 }]"; }
 
 @test "no transaction leaves a port open or a rule missing" {
+  one_way=1
   secured 'p[1-600]' one 80
   run -0 apply
   secured 'p[551-1100]' one 443
@@ -82,6 +84,7 @@ secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[securi
 }
 
 @test "no transaction leaves a port open while it moves to another switch and group" {
+  one_way=1
   local ports
   for ports in 'p[1-1]' 'p[1-600]'; do
     secured "$ports" one 80

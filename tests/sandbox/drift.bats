@@ -4,6 +4,7 @@
 # other changes if they affect its networks.
 
 load network
+load three_ways
 
 setup() { network_applied; }
 

@@ -3,6 +3,7 @@
 # The life cycle of a configuration with every kind of row, in real databases.
 
 load network
+load three_ways
 
 # Prints the rows of all logical tables, without the columns that daemons write.
 logical_rows() {

@@ -4,6 +4,7 @@
 # stands in for an external OVN, whose only chassis is named `sandbox`.
 
 load network
+load three_ways
 
 setup() {
   network_configured
@@ -117,6 +118,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 }
 
 @test "a gateway that its chassis has released is reported, also without the southbound database" {
+  one_way=1 # each apply waits for the paused chassis
   gateway sandbox
   run -0 apply
   ovn-appctl -t ovn-controller debug/pause

@@ -3,6 +3,7 @@
 # The commands with [northbound], in a database that other managers use too.
 
 load sandbox
+load three_ways
 
 setup() {
   existing_ovn
@@ -150,6 +151,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
 }
 
 @test "watch reverts drift and writes metrics" {
+  one_way=1
   git init -q .
   printf 'state\nmetrics.prom\n' > .gitignore
   printf '[watch]\napply = ["drift"]\nbranch = "HEAD"\nmetrics-file = "metrics.prom"\n' >> "$file"

@@ -3,6 +3,7 @@
 # Values that kiln converts for OVN have the intended effect: typed DHCP options, and the removal of a VLAN.
 
 load sandbox
+load three_ways
 
 setup() {
   existing_ovn

@@ -3,6 +3,7 @@
 # Guards against destructive applies: the deletion limit, protected rows, empty includes, and the lock of a newer kiln.
 
 load network
+load three_ways
 
 setup() {
   existing_ovn
