@@ -1,0 +1,105 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+#
+# A configuration and the provider give out addresses on the same switches, and never the same one.
+
+load provider
+
+setup() {
+  existing_ovn
+  provider_configuration 'shared-networks = "web"' 'external-networks = "public"' > "$file"
+  add '[routers.edge]' '[switches.public]' 'physnet = "public"' 'subnet = "203.0.113.0/24"' \
+    '[switches.web]' 'subnet = "10.0.0.0/20"' 'router = "edge"' 'ports.web1.ip = "10.0.0.11"'
+  map_physnet
+  eventually 60 apply
+}
+map_physnet() { ovs-vsctl add-br br-ex -- set Bridge br-ex datapath_type=dummy -- set Open_vSwitch . external_ids:ovn-bridge-mappings=public:br-ex; }
+add() { printf '%s\n' "$@" >> "$file"; }
+client=(env "PYTHONPATH=$root/tests/sandbox/provider" /usr/bin/python3 -m races)
+no_duplicate() { ! kiln audit --northbound "$OVN_NB_DB" | grep -A3 duplicate-; }
+
+# overtake FILE TEXT COMMAND…: FILE is a copy of the configuration, whose first write of TEXT comes just after COMMAND.
+overtake() {
+  "$BATS_TEST_DIRNAME/overtake.py" "$TMPDIR/slow.sock" "${@:2}" > overtake.log 2>&1 3>&- &
+  servers+=($!)
+  eventually 60 test -S "$TMPDIR/slow.sock"
+  sed "s,$OVN_NB_DB,unix:$TMPDIR/slow.sock," "$file" > "$1"
+}
+
+@test "an uplink cannot take the address of the provider's router, and a VIP on its port is reported" {
+  serve
+  [ "$("${client[@]}" gateway 203.0.113.2) $("${client[@]}" port 10.0.0.7)" = "201 201" ]
+  cp "$file" base.toml
+  add '[[routers.edge.uplink]]' 'physnet = "public"' 'address = "203.0.113.2/24"' 'gateway = "203.0.113.1"' 'nodes = ["sandbox"]'
+  run -3 apply
+  shows "203.0.113.2*duplicate-ip"
+  cp base.toml "$file"
+  add '[load-balancers.shop]' 'router = "edge"' 'vips = { "10.0.0.7:80" = "10.0.0.11:80" }'
+  run -0 kiln plan
+  shows "VIP 10.0.0.7:80*vip-hides-address"
+}
+
+@test "nothing that a port of the provider depends on changes" {
+  serve
+  [ "$("${client[@]}" port 10.0.0.7)" = 201 ]
+  cp "$file" base.toml
+  sed -i 's/10\.0\.0\./10.1.0./' "$file"
+  run -3 apply
+  shows port-loses-gateway
+  sed '/^\[switches.web\]/,$d; /^shared-networks/d' base.toml > "$file"
+  run -3 apply
+  shows port-loses-gateway
+  cp base.toml "$file"
+  assert_converged
+}
+
+@test "an apply that the provider overtakes writes no duplicate" {
+  serve
+  add 'ports.web2.ip = "10.0.0.12"'
+  overtake slow.toml web-web2 "${client[@]}" port 10.0.0.12
+  run -7 kiln apply slow.toml --auto-approve
+  shows "another writer has taken an address*10.0.0.12"
+  no_duplicate
+}
+
+@test "an uplink that a floating IP overtakes is not connected" {
+  serve
+  add '[[routers.edge.uplink]]' 'physnet = "public"' 'address = "203.0.113.2/24"' 'gateway = "203.0.113.1"' 'nodes = ["sandbox"]'
+  overtake slow.toml 203.0.113.2 "${client[@]}" floating 203.0.113.2
+  run ! kiln apply slow.toml --auto-approve
+  shows "another writer has taken an address*203.0.113.2"
+  no_duplicate
+}
+
+@test "an address that an unmanaged port gets in place is guarded too" {
+  ovn-nbctl lsp-add web theirs
+  sed -i 's/10.0.0.11/10.0.0.12/' "$file"
+  overtake slow.toml 10.0.0.12 ovn-nbctl lsp-set-addresses theirs '02:00:00:00:00:99 10.0.0.12'
+  kiln plan slow.toml -o slow.plan
+  run ! kiln apply slow.plan
+  shows "another writer has taken an address"
+  no_duplicate
+}
+
+@test "a request that an apply overtakes with a changed address is refused" {
+  sed 's/10.0.0.11/10.0.0.12/' "$file" > changed.toml
+  overtake slow.toml 10.0.0.12 "$KILN" apply changed.toml --auto-approve
+  serve slow.toml
+  [ "$("${client[@]}" port 10.0.0.12)" = 409 ]
+  [ -e overtaken ]
+  no_duplicate
+}
+
+@test "an apply succeeds beside a busy provider" {
+  serve
+  "${client[@]}" busy > busy.log 2>&1 3>&- &
+  busy=$!
+  servers+=("$busy")
+  eventually 60 test -e busy
+  for number in 1 2 3 4 5; do
+    add "ports.more$number.ip = \"10.0.15.$number\""
+    apply
+  done
+  touch stop
+  wait "$busy"
+  no_duplicate
+}
