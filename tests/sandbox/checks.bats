@@ -124,6 +124,16 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows '<td class="changed">tcp/22<br><ins*newly allowed: tcp/22</ins>*newly denied: tcp/5432'
 }
 
+@test "--since reports the traffic that a global option opens" {
+  printf '%s\n' '[cluster]' 'name = "lab"' '[global.options]' 'default_acl_drop = "true"' '[switches.web.ports]' \
+    'a.addresses = ["02:00:00:00:00:01 10.0.0.1"]' 'b.addresses = ["02:00:00:00:00:02 10.0.0.2"]' \
+    '[switches.web.acls.arp]' 'direction = "from-lport"' 'priority = 1' 'match = "arp"' 'action = "allow"' > "$file"
+  commit
+  sed -i 's/"true"/"false"/' "$file"
+  run -0 kiln test --since HEAD
+  shows "newly allowed since HEAD: + web/"
+}
+
 @test "--since names the host that a VIP newly leads to" {
   commit
   sed -i 's/10.0.1.11:8443,10.0.1.12:8443/10.0.2.99:22/' "$file"

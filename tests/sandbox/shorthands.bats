@@ -40,6 +40,19 @@ host() { "$root/tests/sandbox/host.py" "$TMPDIR/$1" "$(word_of "$1" 1)" "${@:2}"
 hexadecimal() { python3 -c 'import ipaddress, sys; print(ipaddress.ip_address(sys.argv[1]).packed.hex())' "$1"; }
 prints() { "${@:2}" | grep -x "$1"; }
 
+@test "a peer does not lead to the physical network, however its gateway is written" {
+  for gateway in 'ports.out.ha-chassis-group = "g"' 'ports.out.gateway-chassis.first.chassis-name = "n1"' 'options.chassis = "n1"'; do
+    printf '%s\n' '[cluster]' 'name = "lab"' '[ha-chassis-groups.g.members.first]' 'chassis-name = "n1"' \
+      '[switches.outside]' 'physnet = "public"' '[routers.edge]' "$gateway" 'ports.out.switch = "outside"' 'ports.out.networks = ["203.0.113.2/24"]' \
+      '[switches.web]' 'subnet = "10.0.1.0/24"' 'router = "edge"' 'ports.web1 = {}' \
+      '[routers.private]' 'peers = ["edge"]' '[switches.db]' 'subnet = "10.0.2.0/24"' 'router = "private"' 'ports.db1 = {}' > "$file"
+    check db/db1 web/web1 'icmp = true'
+    check db/db1 203.0.113.9 'icmp = true' deny
+    check 203.0.113.9 db/db1 'icmp = true' deny
+    kiln test
+  done
+}
+
 # bats test_tags=each-release
 @test "the examples pass on each release" {
   for example in cloud dual-stack vlan; do
