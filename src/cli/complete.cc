@@ -130,6 +130,7 @@ Candidates of_kind(const std::string& kind, const Before& before, const World& w
       {"FORMAT", {"dot", "mermaid"}},
       {"OUTPUT", {"text", "json", "markdown", "html"}},
       {"PICTURE", {"svg", "dot", "mermaid"}},
+      {"REPORT", {"text", "json", "sarif"}},
       {"STYLE", {"auto", "lines", "actions", "json"}},
       {"DB", {"nb", "sb"}},
       {"MODE", {"self-signed", "provided"}},

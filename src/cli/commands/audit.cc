@@ -117,7 +117,7 @@ CommandSpec audit_command() {
                   kPrivateKey,
                   kCertificate,
                   kCaCert,
-                  {"--format", "OUTPUT", "output format: text, json or sarif", nullptr, take_audit_format},
+                  {"--format", "REPORT", "output format: text, json or sarif", nullptr, take_audit_format},
                   {"--full", "", "list every finding and row", &Arguments::full},
                   kDiagnostics,
                   kJson},
