@@ -38,6 +38,7 @@ class Server(abc.ABC):
     """A cluster of one member, on which ovn-northd does no work."""
 
     configuration: str  # the tables that lead kiln to the server
+    remote = ""  # for a client without a configuration, if there is one
     exit_codes: tuple[int, ...]  # of a run that has written everything
 
     @abc.abstractmethod
@@ -112,6 +113,7 @@ class LocalServer(Server):
     def __init__(self, path: str, pid: int) -> None:
         self.path = path
         self.pid = pid
+        self.remote = f"unix:{path}"
         self.configuration = f'[cluster]\nname = "bench"\n[northbound]\nremote = "unix:{path}"\n'
 
     def cpu(self) -> float:
