@@ -145,7 +145,8 @@ Result<> copy_rows(const LiveRows& live, ovsdb::Client& northbound, const std::s
   for (const auto& [name, table] : live.tables)
     for (const auto& [uuid, row] : table) {
       if (name == "NB_Global") {
-        inserts.emplace_back(ovsdb::Update{name, {}, {{"options", ovsdb::column(row, "options")}}});
+        inserts.emplace_back(ovsdb::Update{
+            name, {}, {{"options", ovsdb::Value::strings(ovsdb::column(row, "options").as_string_map())}}});
         inserts.emplace_back(ovsdb::Mutate{name, {}, {{"external_ids", "insert", marks_in_global(row)}}});
         continue;
       }
