@@ -68,16 +68,23 @@ std::optional<Trouble> as_trouble(const Finding& finding) {
 /// Tells the findings that a plan introduces from those that exist already.
 class EarlierFindings {
  public:
-  explicit EarlierFindings(const network::Report& before) : model_(before.model) {
+  EarlierFindings(const network::Report& before, const network::Model& after) : model_(before.model) {
     for (const Finding& finding : before.findings)
       for (const Row* row : {finding.row, finding.other})
-        if (row != nullptr) known_.emplace(finding.slug, finding.detail, row->uuid);
+        if (row != nullptr)
+          known_.emplace(finding.slug, finding.detail,
+                         after.find(*row->kind, row->uuid) == nullptr ? Uuid() : row->uuid);
   }
 
   /// Of three rows with one address any two can be paired, so each row counts by itself.
   bool has(const Finding& finding) const {
-    return known_.contains({finding.slug, finding.detail, finding.row->uuid}) &&
-           (finding.other == nullptr || known_.contains({finding.slug, finding.detail, finding.other->uuid}));
+    const auto is_known = [&](const Row* row) {
+      return row != nullptr && known_.contains({finding.slug, finding.detail, row->uuid});
+    };
+    if (is_known(finding.row) && (finding.other == nullptr || is_known(finding.other))) return true;
+    // A renamed row takes over the conflict of the row that the plan deletes.
+    return (is_known(finding.row) || is_known(finding.other)) &&
+           known_.contains({finding.slug, finding.detail, Uuid()});
   }
 
   /// True if the plan writes the value at fault, and the missing part could have been there before.
@@ -102,8 +109,9 @@ Diag as_conflict(const Finding& finding, bool is_new) {
     diag.span = diag.notes.front().span;
     diag.notes.clear();
   }
-  const bool hurts = finding.slug == "duplicate-ip" || finding.slug == "duplicate-mac" ||
-                     finding.row->manager() == Manager::provider;
+  const bool hurts = finding.row->manager() == Manager::provider ||
+                     ((finding.slug == "duplicate-ip" || finding.slug == "duplicate-mac") &&
+                      (!finding.problem.empty() || finding.other->manager() == Manager::provider));
   if (!is_new || !hurts) diag.severity = Severity::warning;
   return diag;
 }
@@ -190,7 +198,7 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
     if (const auto trouble = as_trouble(finding)) shown.emplace(trouble->resource, trouble->seen);
   std::erase_if(plan.troubles, [&](const Trouble& one) { return shown.contains({one.resource, one.seen}); });
 
-  const EarlierFindings earlier(before);
+  const EarlierFindings earlier(before, after.model);
   std::set<std::pair<const Row*, std::string>> reported;
   for (const Finding& finding : after.findings) {
     const bool is_new = !earlier.has(finding);

@@ -43,10 +43,13 @@ struct AddressUses {
 
   void add_port(const Row& port, const Row* owner) {
     const Manager manager = port.manager();
-    const bool has_several = manager != Manager::configuration && port.value("addresses").atoms().size() > 1;
+    bool has_pair = false;
+    if (manager != Manager::configuration)
+      port.for_each("addresses",
+                    [&](const std::string& entry) { has_pair = has_pair || entry.contains(' '); });
     const auto add_words = [&](const std::string& entry) {
       // Neutron and the provider list the MAC of an allowed address pair alone, and several ports share it.
-      if (has_several && parse_mac(entry)) return;
+      if (has_pair && parse_mac(entry)) return;
       for_each_word(entry, [&](std::string_view word) { add(word, port, "addresses", owner); });
     };
     port.for_each("addresses", add_words);
@@ -67,9 +70,7 @@ std::vector<AddressUse> address_owners(const Model& model, const Row& on) {
     std::map<const Row*, const Row*> routers;  // by switch port, which may repeat the addresses of its router
     for (const Link& link : model.links_of(*each)) {
       routers.emplace(link.switch_port, &link.router());
-      if (link.router().flag("enabled") && link.router_port->flag("enabled") &&
-          (link.switch_port == nullptr || link.switch_port->flag("enabled")))
-        uses.add_router(model, link);
+      if (link.is_enabled()) uses.add_router(model, link);
     }
     for (const Row& port : model.children(*each, catalog::logical_switch_port())) {
       const auto router = routers.find(&port);

@@ -70,6 +70,7 @@ class Report {
   const Model& model;
   const Environment* environment;
   std::deque<Finding> findings;
+  std::set<const Row*> without_duplicates;  ///< switches whose addresses need no second comparison
 
   Finding& error(std::string slug, const Row& row, std::string key, std::string message);
   Finding& doubt(std::string slug, const Row& row, std::string key, std::string message);

@@ -20,6 +20,10 @@ struct Link {
   const Row* switch_port;  ///< null until the key `switch` is expanded
 
   const Row& router() const { return *router_port->parent; }
+  bool is_enabled() const {
+    return router().flag("enabled") && router_port->flag("enabled") &&
+           (switch_port == nullptr || switch_port->flag("enabled"));
+  }
 };
 
 /// The logical network: northbound rows, and how they are connected. It points into its source, which must

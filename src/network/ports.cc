@@ -26,8 +26,13 @@ std::vector<PortAddress> addresses_of(const Row& port) {
 
 std::vector<Ip> ips_of(const Row& port) {
   std::vector<Ip> ips;
-  for (const PortAddress& address : addresses_of(port))
-    for (const Prefix& ip : address.ips) ips.push_back(ip.address);
+  const auto add = [&](const std::string& entry) {
+    for_each_word(entry, [&](std::string_view word) {
+      if (const auto ip = parse_mac(word) ? std::nullopt : Prefix::parse(word)) ips.push_back(ip->address);
+    });
+  };
+  port.for_each(port.kind == &catalog::logical_router_port() ? "networks" : "addresses", add);
+  if (const std::string* assigned = port.column("dynamic_addresses").only_string()) add(*assigned);
   return ips;
 }
 
@@ -58,6 +63,8 @@ std::vector<Ip> allocated_ips(const Row& port) {
 }
 
 std::vector<std::string> address_columns(const Row& port) {
+  if (port.kind == &catalog::logical_router()) return {"nat"};
+  if (port.kind == &catalog::logical_router_port()) return {"mac", "networks"};
   std::vector<std::string> columns{"addresses", "dynamic_addresses"};
   if (port.column("external_ids").find(kAllocatedKey) != nullptr) columns.emplace_back("external_ids");
   return columns;

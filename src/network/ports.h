@@ -35,7 +35,7 @@ inline std::vector<std::string> address_entries(const Row& row) {
 bool is_dynamic(const Row& port);
 /// The addresses in kAllocatedKey. They stay reserved if `addresses` is edited, or holds no address.
 std::vector<Ip> allocated_ips(const Row& port);
-/// The columns of a live switch port that the functions above read.
+/// The columns that decide the addresses of a live port or router.
 std::vector<std::string> address_columns(const Row& port);
 
 /// The addresses of a router port, each with the length of its network.

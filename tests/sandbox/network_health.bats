@@ -287,6 +287,13 @@ no_warnings() {
   shows "its NAT rules translate nothing ($(at '^external-ip'))"
 }
 
+@test "a policy with next hops of both families is reported" {
+  add '[routers.r.ports.p]' 'networks = ["10.7.0.1/24", "fd00::1/64"]' \
+    '[routers.r.policies.both]' 'priority = 10' 'match = "ip"' 'action = "reroute"' 'nexthops = ["10.7.0.9", "fd00::9"]'
+  run -7 apply
+  shows "ovn-northd ignores the policy"
+}
+
 @test "a next hop behind an unmanaged router port is decided by the live rows" {
   strict
   plain_router

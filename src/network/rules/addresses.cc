@@ -26,8 +26,11 @@ bool may_be_apart(const AddressUse& one, const AddressUse& other) {
   const auto is_pinned = [](const Row* owner) {
     return owner->kind == &catalog::logical_router() && !owner->option("chassis").empty();
   };
-  return one.on != other.on &&
-         ((is_pinned(one.owner) && is_pinned(other.owner)) || (!one.is_mac() && !one.ip().is_unicast()));
+  const auto is_local = [](const Row* owner) {
+    return owner->kind == &catalog::logical_switch_port() && owner->text("type") == "localport";
+  };
+  return one.on != other.on && ((is_pinned(one.owner) && is_pinned(other.owner)) || is_local(one.owner) ||
+                                is_local(other.owner) || (!one.is_mac() && !one.ip().is_unicast()));
 }
 
 void report_duplicate(Report& report, const AddressUse& first, const AddressUse& second) {
@@ -47,15 +50,19 @@ void report_duplicate(Report& report, const AddressUse& first, const AddressUse&
   finding.about(first.text()).note("first used here, by `" + first.row->label() + '`', *first.row, first.key);
   finding.is_doubt = !of_ports;
   if (!of_ports || report.model.is_complete()) finding.advise("give one of them another address");
-  if (first.row->manager() != second.row->manager()) {
+  const bool has_other = first.row->manager() == Manager::other || second.row->manager() == Manager::other;
+  const bool are_of_one = first.row->manager() == second.row->manager();
+  // Another manager's switch may be at another site. KubeVirt disables one of two ports while it migrates a
+  // VM.
+  if (has_other &&
+      (first.on != second.on ||
+       (are_of_one && of_ports && !(first.row->flag("enabled") && second.row->flag("enabled"))))) {
+    finding.severity = Severity::warning;
+  } else if (!are_of_one) {
     const Row& theirs = first.row->manager() == Manager::configuration ? *second.row : *first.row;
     finding.unhealthy(fmt::format("unmanaged {} {} on the same {} also has the address {}", theirs.kind->one,
                                   theirs.label(), first.on == second.on ? "switch" : "physical network",
                                   first.text()));
-  } else if (first.row->manager() == Manager::other &&
-             (first.on != second.on ||
-              (of_ports && !(first.row->flag("enabled") && second.row->flag("enabled"))))) {
-    finding.severity = Severity::warning;  // KubeVirt disables one of the two while it migrates a VM
   }
 }
 
@@ -72,12 +79,16 @@ void check_duplicates(Report& report, const Row& on, bool of_ports) {
   // Inherited addresses repeat in every port, which could give millions of findings.
   constexpr std::size_t kMostFindings = 20'000;
   const bool is_live = report.model.is_complete();
+  if (report.without_duplicates.contains(&on)) return;
+  report.without_duplicates.insert(&on);
   std::vector<AddressUse> uses = address_owners(report.model, on);
   for (auto first = uses.begin(), end = first; first != uses.end(); first = end) {
     end = std::find_if(first, uses.end(), [&](const AddressUse& use) {
       return use.value != first->value || use.family != first->family;
     });
-    if (end - first == 1 || (!is_live && report.findings.size() >= kMostFindings)) continue;
+    if (std::all_of(first, end, [&](const AddressUse& use) { return use.owner == first->owner; })) continue;
+    report.without_duplicates.erase(&on);
+    if (!is_live && report.findings.size() >= kMostFindings) continue;
     std::ranges::stable_sort(first, end, {},
                              [&](const AddressUse& use) { return precedence_of(use, is_live); });
     std::map<const Row*, const AddressUse*> first_port;  // by switch
@@ -146,7 +157,7 @@ void check_orphaned_ports(Report& report) {
     if (on.manager() != Manager::configuration) continue;
     std::vector<Prefix> networks;
     for (const Link& link : report.model.links_of(on))
-      std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
+      if (link.is_enabled()) std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
     for (const Row& port : report.model.children(on, catalog::logical_switch_port()))
       if (port.manager() == Manager::provider && is_host_port(port))
         for (const Ip& ip : ips_of(port))

@@ -49,7 +49,9 @@ void check_dns(Report& report) {
   for (const Row& on : report.model.all(catalog::logical_switch()))
     for (const Row* set : report.model.references(on, "dns-records")) attached.insert(set);
   for (const Row& set : report.model.all(catalog::dns())) {
-    for (const auto& [record, value] : set.map("records")) check_dns_record(set, record, value, report);
+    // The live records of a managed set are those that validation has checked.
+    if (!report.model.is_complete() || set.manager() != Manager::configuration)
+      for (const auto& [record, value] : set.map("records")) check_dns_record(set, record, value, report);
     if (const RowSpec* spec = set.spec(); !attached.contains(&set) && spec != nullptr && spec->origin.empty())
       report
           .warning("ignored-setting", set, "",

@@ -62,7 +62,8 @@ void check_policy(Report& report, const Row& policy, const NetworkIndex& network
       report
           .doubt("bad-address", policy, "nexthops",
                  fmt::format("the next hops of policy `{}` mix IPv4 and IPv6", policy.label()))
-          .advise("write one policy for each IP family");
+          .advise("write one policy for each IP family")
+          .unhealthy("its next hops mix IPv4 and IPv6, so ovn-northd ignores the policy");
       return;
     }
     if (hop && !networks.first_containing(*hop) && !policy.is_set("output-port"))

@@ -2,6 +2,7 @@
 #include <tuple>
 
 #include "base/address.h"
+#include "base/text.h"
 #include "network/rules.h"
 
 // The VIPs of load balancers, compared with each other and with the addresses of ports and NAT rules.
@@ -38,7 +39,7 @@ class VirtualAddresses {
               *used.try_emplace({holder, vip.port, vip.port == 0 || protocol.empty() ? "tcp" : protocol},
                                 &vip)
                    .first->second;
-          if (first.backends == vip.backends) continue;
+          if (std::ranges::is_permutation(split(first.backends, ','), split(vip.backends, ','))) continue;
           report_
               .doubt("duplicate-ip", *vip.balancer, "vips." + vip.text,
                      fmt::format("load balancers `{}` and `{}` have the same VIP {} on {}",
@@ -55,9 +56,15 @@ class VirtualAddresses {
 
   void check_address(const Row& row, const char* key, const Ip& address) {
     const auto found = vips_.find(address);
-    if (found == vips_.end()) return;
+    if (found == vips_.end() || (row.kind == &catalog::logical_switch_port() && row.text("type") == "router"))
+      return;
+    bool is_reported = false;
     for (const Vip& vip : found->second) {
       if ((vip.port != 0 && !is_in_use(row, *vip.balancer)) || !applies_to(vip, row)) continue;
+      const bool is_harmed =
+          row.manager() == Manager::configuration && vip.balancer->manager() != Manager::configuration &&
+          holders_[vip.balancer].contains(row.parent) && row.kind == &catalog::logical_switch_port();
+      if (std::exchange(is_reported, true) && !is_harmed) continue;
       Finding& finding =
           report_
               .warning("vip-hides-address", *vip.balancer, "vips." + vip.text,
@@ -67,8 +74,7 @@ class VirtualAddresses {
               .note("that address is set here", row, key)
               .advise(vip.port == 0 ? "use a free address for the VIP, or give it a port"
                                     : "use a free address for the VIP");
-      if (row.manager() == Manager::configuration && vip.balancer->manager() != Manager::configuration &&
-          holders_[vip.balancer].contains(row.parent) && row.kind == &catalog::logical_switch_port())
+      if (is_harmed)
         finding
             .unhealthy(
                 fmt::format("unmanaged load balancer {} on {} redirects traffic for the port's address {}",
@@ -76,7 +82,6 @@ class VirtualAddresses {
                 fmt::format("if the switch needs none of its VIPs, run `ovn-nbctl ls-lb-del {} {}`",
                             row.parent->name(), vip.balancer->name()))
             .may_be_written = true;
-      return;
     }
   }
 
@@ -121,8 +126,7 @@ void check_virtual_addresses(Report& report) {
   VirtualAddresses vips(report);
   vips.check_duplicates();
   for (const Row& port : report.model.all(catalog::logical_switch_port()))
-    if (port.text("type") != "router")
-      for (const Ip& ip : ips_of(port)) vips.check_address(port, "addresses", ip);
+    for (const Ip& ip : ips_of(port)) vips.check_address(port, "addresses", ip);
   for (const Row& rule : report.model.all(catalog::nat()))
     if (const auto ip = Ip::parse(rule.text("external-ip"))) vips.check_address(rule, "external-ip", *ip);
   for (const Row& port : report.model.all(catalog::logical_router_port()))
