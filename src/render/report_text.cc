@@ -166,7 +166,7 @@ std::string last_sentence(const Report& report) {
     if (report.taken_back() == TakenBack::failed)
       return "the rollback of the failed step is not confirmed; run `journalctl -u kiln-guard` on the "
              "console of that host";
-    if (done == 0) return "no step is complete, but hosts were changed; " + again;
+    if (done == 0) return "no step is complete, but hosts may have been changed; " + again;
     return in_place(report.steps) + "; " + again;
   }
   const std::string all = done == 0   ? "there was nothing to do"

@@ -45,6 +45,9 @@ overtake() {
   sed -i 's/10\.0\.0\./10.1.0./' "$file"
   run -3 apply
   shows port-loses-gateway
+  sed 's/^.routers.edge.$/&\nenabled = false/' base.toml > "$file"
+  run -3 apply
+  shows port-loses-gateway
   sed '/^\[switches.web\]/,$d; /^shared-networks/d' base.toml > "$file"
   run -3 apply
   shows port-loses-gateway
@@ -78,6 +81,43 @@ overtake() {
   run ! kiln apply slow.plan
   shows "another writer has taken an address"
   no_duplicate
+}
+
+@test "a later transaction of the plan is guarded after an earlier one was overtaken" {
+  serve
+  add 'ports."p[1-600]" = {}' 'ports.z.ip = "10.0.6.88"'
+  overtake slow.toml '"web-p1"' "${client[@]}" port 10.0.6.88
+  run ! kiln apply slow.toml --auto-approve
+  shows "another writer has taken an address*10.0.6.88"
+  no_duplicate
+}
+
+@test "a NAT rule of an unmanaged router is guarded too" {
+  ovn-nbctl lr-add theirs -- lrp-add theirs in 02:00:00:00:00:99 10.0.0.254/20 -- lsp-add web to-theirs \
+    -- set Logical_Switch_Port to-theirs type=router addresses=router options:router-port=in
+  add 'ports.web2.ip = "10.0.0.12"'
+  overtake slow.toml web-web2 ovn-nbctl lr-nat-add theirs dnat_and_snat 10.0.0.12 192.168.0.5
+  run ! kiln apply slow.toml --auto-approve
+  shows "another writer has taken an address"
+  no_duplicate
+}
+
+@test "a conflict that exists already, or that may be at another site, stops no apply" {
+  ovn-nbctl ls-add far -- lsp-add far net -- set Logical_Switch_Port net type=localnet addresses=unknown options:network_name=public \
+    -- lsp-add far host -- lsp-set-addresses host '02:00:00:00:00:98 203.0.113.9'
+  add '[switches.public.ports.host]' 'ip = "203.0.113.9"'
+  run -0 apply
+  shows "warning: *203.0.113.9*duplicate-ip"
+  ovn-nbctl lsp-add web theirs -- set Logical_Switch_Port theirs addresses='"02:00:00:00:00:99 10.0.0.11"'
+  sed -i 's/ports.web1/ports.renamed/' "$file"
+  run -7 apply
+  ovn-nbctl lsp-get-addresses web-renamed
+}
+
+@test "an unmanaged VIP on a managed port's address is a problem beside one that is only a warning" {
+  ovn-nbctl lb-add aaa 10.0.0.11:80 10.0.0.5:80 -- lr-lb-add edge aaa -- lb-add zzz 10.0.0.11 10.0.0.5 -- ls-lb-add web zzz
+  run -1 apply
+  shows "unmanaged load balancer zzz on web redirects"
 }
 
 @test "a request that an apply overtakes with a changed address is refused" {

@@ -23,11 +23,18 @@ const Transact* northbound_write(const Action& action) {
   return transact != nullptr && transact->database == Database::northbound ? transact : nullptr;
 }
 
+bool may_give_address(const ovsdb::Row& changes) {
+  return std::ranges::any_of(changes, [](const auto& change) {
+    return change.first != "port_security" && !change.first.starts_with("dhcp") &&
+           (change.first != "enabled" || change.second.as_bool().value_or(true));
+  });
+}
+
 /// The row whose addresses the operation writes. A new switch port is left out: it shows in its switch.
 std::optional<std::pair<const RowKind*, Uuid>> readdressed_by(const ovsdb::Operation& operation) {
   const auto* insert = std::get_if<ovsdb::Insert>(&operation);
   const auto* update = std::get_if<ovsdb::Update>(&operation);
-  if (insert == nullptr && update == nullptr) return std::nullopt;
+  if (insert == nullptr && (update == nullptr || !may_give_address(update->row))) return std::nullopt;
   const std::optional<Uuid> uuid = insert != nullptr ? insert->uuid : rows::uuid_in(update->where);
   for (const RowKind* kind :
        {&catalog::logical_switch_port(), &catalog::logical_router_port(), &catalog::nat()})
@@ -44,7 +51,7 @@ std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts_in(const ne
   check_router_addresses(report);
   std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts;
   for (const network::Finding& finding : report.findings)
-    if (finding.row->manager() != finding.other->manager())
+    if (finding.row->manager() != finding.other->manager() && finding.severity == Severity::error)
       conflicts[{finding.detail, std::min(finding.row->uuid, finding.other->uuid),
                  std::max(finding.row->uuid, finding.other->uuid)}] = finding.message;
   return conflicts;
@@ -54,22 +61,23 @@ std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts_in(const ne
 
 AddressGuard::AddressGuard(const Seams& seams, const Plan& plan, const Desired& desired, const Facts& facts)
     : Through(seams.transport), desired_(desired), random_(seams.random) {
-  std::vector<const ovsdb::Transaction*> transactions;
   std::vector<std::pair<const RowKind*, Uuid>> written;
   for (const Step& step : plan.steps)
     for (const Action& action : step.actions)
       if (const Transact* transact = northbound_write(action)) {
-        transactions.push_back(&transact->transaction);
+        pending_.push_back(&transact->transaction);
         for (const ovsdb::Operation& operation : transact->transaction)
           if (const auto row = readdressed_by(operation)) written.push_back(*row);
       }
+  const auto claims_switch = [&](const ovsdb::Transaction* one) { return !claims_of(*one).switches.empty(); };
   const network::Model live(resources::northbound_rows(facts), &desired);
   const auto is_bridged = [&](const network::Row& on) { return !live.localnets_of(on).empty(); };
   const std::span<const network::Row> existing = live.all(catalog::logical_switch());
-  if (!transactions.empty() && (is_shared(desired) || (!existing.empty() && !written.empty()) ||
-                                std::ranges::any_of(existing, is_bridged))) {
+  if ((!written.empty() || std::ranges::any_of(pending_, claims_switch)) &&
+      (is_shared(desired) || (!existing.empty() && !written.empty()) ||
+       std::ranges::any_of(existing, is_bridged))) {
     rows::Overlay rows = resources::northbound_rows(facts);
-    for (const ovsdb::Transaction* transaction : transactions) rows.apply(*transaction);
+    for (const ovsdb::Transaction* transaction : pending_) rows.apply(*transaction);
     const network::Model planned(std::move(rows), &desired);
     for (const network::Row& on : planned.all(catalog::logical_switch()))
       if (const auto& segment = planned.segment_of(on); segment.size() > 1) {
@@ -85,7 +93,7 @@ AddressGuard::AddressGuard(const Seams& seams, const Plan& plan, const Desired& 
     }
   }
   std::set<Uuid> claimed;
-  for (const ovsdb::Transaction* transaction : transactions) claimed.merge(claims_of(*transaction).switches);
+  for (const ovsdb::Transaction* transaction : pending_) claimed.merge(claims_of(*transaction).switches);
   read(live, claimed);
 }
 
@@ -124,10 +132,20 @@ void AddressGuard::read(const network::Model& model, const std::set<Uuid>& switc
       if (port.manager() != network::Manager::configuration)
         known.of_unmanaged.emplace_back(
             rows::unchanged(port.kind->table, port.uuid, *port.columns, network::address_columns(port)));
+    // The provider's routers get no address without a port on the switch.
+    for (const network::Link& link : model.links_of(*on))
+      for (const network::Row* row : {&link.router(), link.router_port})
+        if (row->manager() == network::Manager::other)
+          known.of_unmanaged.emplace_back(
+              rows::unchanged(row->kind->table, row->uuid, *row->columns, network::address_columns(*row)));
   }
 }
 
 void AddressGuard::note_written(const ovsdb::Transaction& transaction) {
+  const auto is_it = [&](const ovsdb::Transaction* one) {
+    return one == &transaction || *one == transaction;
+  };
+  if (const auto done = std::ranges::find_if(pending_, is_it); done != pending_.end()) pending_.erase(done);
   const std::string_view table = catalog::logical_switch().table;
   for (const ovsdb::Operation& operation : transaction) {
     // Only the provider can use a switch so soon after it was created.
@@ -167,8 +185,7 @@ Transact AddressGuard::guarded(const Transact& transact, const Claims& claims, b
 }
 
 /// Returns false if nothing that is guarded has changed.
-Result<bool> AddressGuard::read_again(const HostName& host, const Transact& transact, const Claims& claims,
-                                      Duration timeout) {
+Result<bool> AddressGuard::read_again(const HostName& host, const Claims& claims, Duration timeout) {
   std::vector<Look> looks;
   for (const RowKind* kind :
        {&catalog::logical_switch(), &catalog::logical_switch_port(), &catalog::logical_router(),
@@ -182,7 +199,8 @@ Result<bool> AddressGuard::read_again(const HostName& host, const Transact& tran
   }
   const network::Model live(resources::northbound_rows(facts), &desired_);
   rows::Overlay rows = resources::northbound_rows(facts);
-  rows.apply(transact.transaction);
+  // The rows that are read now are also the basis of the later transactions.
+  for (const ovsdb::Transaction* transaction : pending_) rows.apply(*transaction);
   const auto existing = conflicts_in(live);
   for (const auto& [rows_of_conflict, message] : conflicts_in(network::Model(std::move(rows), &desired_)))
     if (!existing.contains(rows_of_conflict))
@@ -216,7 +234,7 @@ Result<transport::Outcome> AddressGuard::act(const HostName& host, const Action&
                             Transact{Database::northbound,
                                      {resources::api_sequence::ask_for_turn("apply", Duration{250 * races})}},
                             timeout));
-    KILN_TRY_ASSIGN(const bool has_changed, read_again(host, *transact, claims, timeout));
+    KILN_TRY_ASSIGN(const bool has_changed, read_again(host, claims, timeout));
     // The provider may have created a port and deleted it again.
     if (!has_changed && (!has_provider_ || races >= 4)) return outcome;
   }

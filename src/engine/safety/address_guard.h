@@ -14,11 +14,11 @@ namespace kiln::engine {
 /// write without the lease.
 ///
 /// A transaction that puts an address on a switch is sent with guards on the switch's ports and on the
-/// addresses of the unmanaged ones. If a guard fails, the rows are read again, and the transaction is
-/// repeated unless it would now create a duplicate.
+/// addresses of unmanaged ports and routers. If a guard fails, the rows are read again, and the transaction
+/// is repeated unless the rest of the plan would now create a duplicate.
 class AddressGuard : public transport::Through {
  public:
-  /// `facts` are those that the plan was checked against. `seams` and `desired` outlive it.
+  /// `facts` are those that the plan was checked against. `seams`, `plan` and `desired` outlive it.
   AddressGuard(const Seams& seams, const Plan& plan, const Desired& desired, const Facts& facts);
 
   Result<transport::Outcome> act(const HostName& host, const Action& action, Duration timeout) override;
@@ -39,12 +39,12 @@ class AddressGuard : public transport::Through {
   void read(const network::Model& model, const std::set<Uuid>& switches);
   void note_written(const ovsdb::Transaction& transaction);
   Transact guarded(const Transact& transact, const Claims& claims, bool had_turn);
-  Result<bool> read_again(const HostName& host, const Transact& transact, const Claims& claims,
-                          Duration timeout);
+  Result<bool> read_again(const HostName& host, const Claims& claims, Duration timeout);
 
   const Desired& desired_;
   Random& random_;
   std::mutex mutex_;
+  std::vector<const ovsdb::Transaction*> pending_;
   std::map<Uuid, std::set<Uuid>> switches_of_row_;  ///< for rows whose addresses the plan writes
   std::map<Uuid, Uuid> segment_of_;          ///< for a switch that shares its segment: the first of them
   std::map<Uuid, std::set<Uuid>> segments_;  ///< by that first switch
