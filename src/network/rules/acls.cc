@@ -83,6 +83,8 @@ class AclComparison {
   }
 
   bool check_shadowed(const ParsedAcl& acl, const std::vector<const ParsedAcl*>& others) {
+    // It also keeps its packets from connection tracking, in an earlier stage.
+    if (acl.row->text("action") == "allow-stateless") return false;
     const ParsedAcl* highest = nullptr;
     for (const ParsedAcl* other : others)
       if (other->priority > (highest == nullptr ? acl : *highest).priority &&

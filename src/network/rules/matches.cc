@@ -51,8 +51,10 @@ class MatchSets {
  public:
   explicit MatchSets(Report& report) : report_(report), model_(report.model) {
     for (const Row& set : model_.all(catalog::address_set())) {
-      const std::vector<std::string> entries = address_entries(set);
-      sets_['$' + set.name()] = {.width = entries.empty() ? 0 : width_of(entries.front()), .row = &set};
+      int width = 0;  // one entry that is too wide makes a match invalid
+      for (const std::string& entry : address_entries(set))
+        if (width == 0 || model_.is_complete()) width = std::max(width, width_of(entry));
+      sets_['$' + set.name()] = {.width = width, .row = &set};
     }
     for (const Row& group : model_.all(catalog::port_group())) {
       sets_['@' + group.name()] = {};

@@ -75,8 +75,8 @@ void check_nat_addresses(Report& report) {
     // A database may spell one address as a network of one.
     const bool is_network = report.model.is_complete() ? inner && *inner != Prefix::of(inner->address)
                                                        : rule.text("logical-ip").contains('/');
-    if (!outer || !inner || inner->address.v6 != outer->address.v6 ||
-        (is_network && rule.text("type") != "snat"))
+    if (outer &&
+        (!inner || inner->address.v6 != outer->address.v6 || (is_network && rule.text("type") != "snat")))
       report
           .error("bad-address", rule, "logical-ip",
                  "`logical-ip` must be an address of the same IP family as `external-ip`")

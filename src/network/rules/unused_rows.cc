@@ -41,6 +41,16 @@ std::set<const Row*> used_rows(const Model& model) {
   return used;
 }
 
+/// True for a row that its manager keeps whether or not it is used.
+bool is_standing(const Row& row) {
+  const ovsdb::Value& ids = row.column("external_ids");
+  const std::string owner = ids.at("k8s.ovn.org/owner-type").value_or("");
+  // The provider stores its objects in such rows, and Neutron and kiln their subnets.
+  return row.manager() == Manager::provider || owner == "Namespace" || owner == "Cluster" ||
+         (row.kind == &catalog::dhcp_options() &&
+          (ids.find("subnet_id") != nullptr || ids.find(kOwnerKey) != nullptr));
+}
+
 }  // namespace
 
 void check_unused_rows(Report& report) {
@@ -50,9 +60,7 @@ void check_unused_rows(Report& report) {
         &catalog::load_balancer_group(), &catalog::dhcp_options(), &catalog::dhcp_relay(), &catalog::dns(),
         &catalog::ha_chassis_group(), &catalog::meter(), &catalog::copp(), &catalog::mirror()})
     for (const Row& row : report.model.all(*kind))
-      // The provider stores its objects in such rows, and Neutron its subnets.
-      if (!used.contains(&row) && row.manager() != Manager::provider &&
-          (kind != &catalog::dhcp_options() || row.column("external_ids").find("subnet_id") == nullptr))
+      if (!used.contains(&row) && !is_standing(row))
         report.warning("unused-row", row, "", "nothing uses " + row.subject());
 }
 
