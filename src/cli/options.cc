@@ -73,7 +73,7 @@ const std::vector<ExitMeaning>& exit_meanings() {
        "when `doctor` reports WARN or UNKNOWN, but no FAIL."},
       {2,
        "Changes are pending or something is unhealthy (only `plan --detailed-exitcode`, `show --exit-code` "
-       "and `watch`). Also used when `doctor` reports FAIL."},
+       "and `watch`). Also used when `doctor` reports FAIL, and when `audit` finds an error."},
       {3, "The configuration is invalid, or `fmt --check` found a file that needs formatting."},
       {4,
        "A safety check stopped the command. For example: the plan was not approved, it exceeds the deletion "

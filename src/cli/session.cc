@@ -62,6 +62,13 @@ engine::Limits limits_of(const Arguments& arguments) {
   return limits;
 }
 
+std::vector<Span> assumed_endpoints(const Desired& desired) {
+  std::set<Span> places;
+  for (const Assumption& one : desired.assumptions)
+    if (one.row.kind.empty()) places.insert(one.place);
+  return {places.begin(), places.end()};
+}
+
 }  // namespace
 
 Session::Session(const Desired& desired, World& world, const Arguments& arguments, Screen& screen)
@@ -286,10 +293,11 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
       std::ranges::any_of(loaded.diags.all(), health::may_be_confirmed, &Diag::slug);
   const bool more_may_come =
       good && (may_confirm || screen.findings_for_programs()) && arguments.command != "validate";
-  if (more_may_come)
-    screen.hold(std::move(loaded.diags));
-  else
-    screen.findings(loaded.diags, loaded.sources);
+  screen.hold(std::move(loaded.diags));
+  // These commands look up the endpoints of checks in the live rows themselves.
+  if (good && (arguments.command == "verify" || arguments.live))
+    screen.withdraw(assumed_endpoints(*loaded.desired));
+  if (!more_may_come) screen.findings({}, loaded.sources);
   if (!good) return std::nullopt;
   if (!loaded.desired->network_errors.empty())
     screen.talk("warning: the logical networks have errors and are ignored; run `kiln validate`\n");

@@ -101,6 +101,7 @@ slugs() { python3 -c 'import json, sys; print(*(f["severity"] + ":" + f["slug"] 
   run -0 kiln trace --live private/web db tcp/22
   shows "web*db*unmanaged switch private"
   run -0 kiln verify
+  [[ $output != *needs-unmanaged-part* ]]
   run -0 kiln plan
   [[ $output != *needs-unmanaged-part* ]]
   run -0 kiln graph --format dot
@@ -109,6 +110,9 @@ slugs() { python3 -c 'import json, sys; print(*(f["severity"] + ":" + f["slug"] 
   sed -i 's/@pg_7/@pg_8/' "$file"
   run -1 kiln verify
   shows '`@pg_8` names no port'
+  ovn-appctl -t ovn-northd pause
+  ovn-nbctl clear NB_Global . options
+  run -0 kiln trace --live private/web db tcp/22
 }
 
 @test "import keeps what decides forwarding, and names what it leaves out" {

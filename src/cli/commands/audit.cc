@@ -63,8 +63,9 @@ Result<ovsdb::DatabaseContent> read_audited_remote(const RemoteSpec& spec) {
 
 std::string why_no_audit(const Arguments& arguments) {
   const RemoteSpec& remote = arguments.northbound;
-  if (remote.remotes.empty() == arguments.files.empty() || arguments.files.size() > 1)
+  if (remote.remotes.empty() == arguments.word.empty())
     return "give either one database file or --northbound REMOTE";
+  if (ovsdb::Remote::parse(arguments.word)) return "to audit a remote, write --northbound " + arguments.word;
   if (remote.remotes.empty() && !(remote.private_key + remote.certificate + remote.ca_cert).empty())
     return "the TLS options need --northbound";
   return why_tls_files_are_missing(remote);
@@ -77,15 +78,14 @@ ExitCode run_audit(const Arguments& arguments, World& world, Screen& screen) {
   }
   const bool of_file = arguments.northbound.remotes.empty();
   const auto database = std::make_shared<const Result<ovsdb::DatabaseContent>>(
-      of_file ? read_audited_file(arguments.files.front(), world.files)
-              : read_audited_remote(arguments.northbound));
+      of_file ? read_audited_file(arguments.word, world.files) : read_audited_remote(arguments.northbound));
   if (!*database) {
     screen.error(database->error().text(), "");
     return ExitCode::failed;
   }
   world.discard(database);
   network::Audit audit = network::audit((*database)->tables);
-  audit.source = of_file ? arguments.files.front() : join(arguments.northbound.remotes, ",");
+  audit.source = of_file ? arguments.word : join(arguments.northbound.remotes, ",");
   audit.schema_version = (*database)->schema_version;
   if (screen.findings_for_programs() && !arguments.json)
     screen.result(
@@ -121,7 +121,7 @@ CommandSpec audit_command() {
                   {"--full", "", "list every finding and row", &Arguments::full},
                   kDiagnostics,
                   kJson},
-      .takes_files = true,
+      .word = "FILE",
       .run = run_audit};
 }
 
