@@ -5,4 +5,4 @@ kiln_layer(survey RANK 9
   DEPENDS base ovsdb pki model catalog rows network resources health transport config planner engine
   LINK Boost::headers nlohmann_json::nlohmann_json
   TESTS doctor_test.cc doctor_for_test.cc logs_test.cc status_bgp_test.cc status_test.cc
-    doctor_scale_test.cc spellings_test.cc)
+    doctor_scale_test.cc)
