@@ -81,32 +81,16 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       rule.pipeline = text_in(row, "direction");
       if (!rule.is_to_port() && option_in(row, "apply-after-lb") == "true") rule.pipeline += " after-lb";
     }
-  read_holders();
+  for (const auto& [on, acls] : acls_by_switch(network.model()))
+    for (const network::Row* acl : acls)
+      if (const auto rule = rules_.find(acl->uuid); rule != rules_.end())
+        rule->second.switches.push_back(on->uuid);
+  for (auto& [uuid, rule] : rules_) std::ranges::sort(rule.switches);
   for (const auto& [uuid, each] : network.switches())
     if (!each.localnets.empty() || each.routers.size() > 1) transit_switches_.insert(uuid);
   if (network.table("NAT").empty() && network.translations().empty()) return;
   for (const Ip& ip : network.own_addresses())
     if (network.owners(ip).empty()) translated_sources_.push_back(ip);
-}
-
-void Rules::read_holders() {
-  const auto apply = [&](const ovsdb::Row& holder, const std::set<Uuid>& switches) {
-    for (const Uuid& uuid : column(holder, "acls").as_uuids())
-      if (const auto rule = rules_.find(uuid); rule != rules_.end()) {
-        rule->second.switches.insert(rule->second.switches.end(), switches.begin(), switches.end());
-        std::ranges::sort(rule->second.switches);
-      }
-  };
-  std::map<Uuid, Uuid> switch_of;
-  for (const auto& [uuid, row] : network_.table("Logical_Switch")) {
-    apply(row, {uuid});
-    for (const Uuid& port : column(row, "ports").as_uuids()) switch_of[port] = uuid;
-  }
-  for (const auto& [uuid, row] : network_.table("Port_Group")) {
-    std::set<Uuid> switches;
-    for (const Uuid& port : column(row, "ports").as_uuids()) switches.insert(switch_of[port]);
-    apply(row, switches);
-  }
 }
 
 Leg Rules::leg_of(const Probe& probe, bool is_request) const {

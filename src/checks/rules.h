@@ -61,7 +61,6 @@ class Rules {
   std::string text(const Rule& rule) const;
 
  private:
-  void read_holders();
   Leg leg_of(const Probe& probe, bool is_request) const;
 
   const Network& network_;

@@ -83,22 +83,10 @@ struct Acl {
   }
 };
 
-/// Whose ACL it is: how it is called, and its table and row.
-struct Owner {
-  std::string name;
-  std::string record;
-  bool exclusive = false;
-};
-
 class Neighbours {
  public:
   explicit Neighbours(const Context& context)
-      : context_(context),
-        cluster_(context.desired.cluster.name),
-        switches_(rows_of(switches_look())),
-        ports_(rows_of(switch_ports_look())),
-        acls_(rows_of(acls_look())),
-        groups_(rows_of(port_groups_look())) {
+      : context_(context), cluster_(context.desired.cluster.name), model_(live_model(context)) {
     find_acls();
   }
 
@@ -136,49 +124,24 @@ class Neighbours {
     return row != rows.end() && is_of(row->second, cluster_);
   }
 
-  std::optional<Uuid> switch_of(const Uuid& port) const {
-    const network::Row* row = live_model(context_).find(catalog::logical_switch_port(), port);
-    return row == nullptr ? std::nullopt : std::optional(row->parent->uuid);
-  }
+  static bool is_ours(const network::Row* row) { return row->manager() == network::Manager::configuration; }
 
-  /// The switch that the port is on, if that is kiln's.
-  std::optional<Uuid> our_switch_of(const Uuid& port) const {
-    const std::optional<Uuid> on = switch_of(port);
-    return on && is_ours(switches_, *on) ? on : std::nullopt;
-  }
-
-  bool holds_exclusively(const RowKind& kind, const ovsdb::Row& row) const {
-    const RowSpec* spec = spec_of(context_, kind, row);
-    return spec && is_exclusive(*spec);
-  }
-
-  /// Of each switch the ACLs of its own, and those of groups that one of kiln's ports on it is in.
+  /// Of each managed switch the ACLs of its own, and those of groups that one of kiln's ports on it is in.
   void find_acls() {
-    for (const auto& [uuid, row] : switches_)
-      for (const Uuid& acl : column(row, "acls").as_uuids())
-        note_acl(uuid, acl,
-                 {row_name(row), "Logical_Switch " + uuid.text(),
-                  holds_exclusively(catalog::logical_switch(), row)});
-    for (const auto& [uuid, row] : groups_) {
-      std::set<Uuid> on;
-      for (const Uuid& port : column(row, "ports").as_uuids())
-        if (const auto of = switch_of(port);
-            of && !on.contains(*of) && is_ours(switches_, *of) && is_ours(ports_, port))
-          on.insert(*of);
-      const Owner owner{"port group " + row_name(row), "Port_Group " + uuid.text(),
-                        holds_exclusively(catalog::port_group(), row)};
-      for (const Uuid& acl : column(row, "acls").as_uuids()) {
-        owner_of_acl_.emplace(acl, owner);
-        for (const Uuid& of : on) note_acl(of, acl, owner);
-      }
+    for (const network::Row& acl : model_.all(catalog::switch_acl()))
+      if (is_ours(acl.parent)) acls_of_[acl.parent].push_back(&acl);
+    for (const network::Row& group : model_.all(catalog::port_group())) {
+      std::set<const network::Row*> switches;
+      for (const network::Row* port : model_.references(group, "ports"))
+        if (!switches.contains(port->parent) && is_ours(port) && is_ours(port->parent))
+          switches.insert(port->parent);
+      for (const network::Row* on : switches)
+        for (const network::Row& acl : model_.children(group, catalog::acl())) acls_of_[on].push_back(&acl);
     }
   }
 
-  void note_acl(const Uuid& on, const Uuid& uuid, const Owner& owner) {
-    const auto row = acls_.find(uuid);
-    if (row == acls_.end()) return;
-    owner_of_acl_.emplace(uuid, owner);
-    acls_of_[on].push_back(acl_of(uuid, row->second));
+  static std::string holder_of(const network::Row& acl) {
+    return (acl.kind == &catalog::acl() ? "port group " : "") + acl.parent->name();
   }
 
   Acl acl_of(const Uuid& uuid, const ovsdb::Row& row) const {
@@ -193,16 +156,14 @@ class Neighbours {
   void add_acls() {
     std::map<Uuid, ResourceId> ours;  // the switch that it is on
     for (const auto& [on, acls] : acls_of_)
-      if (is_ours(switches_, on))
-        for (const Acl& acl : acls) ours.emplace(acl.uuid, logical_switch_id(row_name(switches_.at(on))));
-    for (const auto& [uuid, row] : acls_) {
+      for (const network::Row* acl : acls) ours.emplace(acl->uuid, logical_switch_id(on->name()));
+    for (const auto& [uuid, row] : rows_of(acls_look())) {
       if (is_of(row, cluster_) || is_of(row, kApiOwner)) continue;
-      const auto owner = owner_of_acl_.find(uuid);
+      const network::Row* held = model_.find(catalog::switch_acl(), uuid);
+      if (held == nullptr) held = model_.find(catalog::acl(), uuid);
       const auto on = ours.find(uuid);
       const Acl acl = acl_of(uuid, row);
-      add("ACL",
-          "on " + (owner == owner_of_acl_.end() ? "no switch or port group" : owner->second.name) + ": " +
-              acl.text(),
+      add("ACL", "on " + (held == nullptr ? "no switch or port group" : holder_of(*held)) + ": " + acl.text(),
           on != ours.end(), on != ours.end() && acl.drops() ? on->second : ResourceId{});
     }
   }
@@ -216,7 +177,7 @@ class Neighbours {
   }
 
   void add_switches() {
-    for (const auto& [uuid, row] : switches_) {
+    for (const auto& [uuid, row] : rows_of(switches_look())) {
       if (is_of(row, kApiOwner)) continue;
       if (!is_of(row, cluster_)) {
         add("logical switch", row_name(row), false);
@@ -233,16 +194,11 @@ class Neighbours {
   }
 
   void add_ports() {
-    for (const auto& [uuid, row] : ports_) {
-      if (is_of(row, cluster_)) {
-        add_columns(row, kOfPorts);
-        continue;
-      }
-      if (is_of(row, kApiOwner)) continue;
-      const std::optional<Uuid> on = switch_of(uuid);
-      const std::string where = on ? " on " + row_name(switches_.at(*on)) : "";
-      add("logical switch port", row_name(row) + where, our_switch_of(uuid).has_value());
-    }
+    for (const network::Row& port : model_.all(catalog::logical_switch_port()))
+      if (is_ours(&port))
+        add_columns(*port.columns, kOfPorts);
+      else if (port.manager() != network::Manager::provider)
+        add("logical switch port", port.name() + " on " + port.parent->name(), is_ours(port.parent));
   }
 
   void add_bridges(const NodeSpec& node) {
@@ -263,13 +219,9 @@ class Neighbours {
   void judge_acls() {
     const ovsdb::Value* const ids = global_ids(context_.facts);
     const bool meant = ids && ids->at(kMeantKey) == "true";
-    const bool rest_is_dropped =
-        !meant && std::ranges::any_of(rows_of(global_options_look()), [](const auto& global) {
-          return column(global.second, "options").at("default_acl_drop") == "true";
-        });
+    const bool rest_is_dropped = !meant && model_.global_option("default_acl_drop") == "true";
     for (const auto& [on, acls] : acls_of_) {
-      if (!is_ours(switches_, on)) continue;
-      const std::string name = row_name(switches_.at(on));
+      const std::string name = on->name();
       const RowSpec* spec = context_.desired.find(catalog::logical_switch(), name);
       if (rest_is_dropped)
         troubles_.push_back({logical_switch_id(name), kCluster,
@@ -279,18 +231,20 @@ class Neighbours {
                              ". options default_acl_drop`" +
                                  or_meant("NB_Global ."),
                              Passing::by_hand});
-      for (const Acl& acl : acls) {
-        const bool of_a_policy = std::ranges::any_of(acls, [&](const Acl& other) {
+      for (const network::Row* row : acls) {
+        const Acl acl = acl_of(row->uuid, *row->columns);
+        const auto is_policy = [&](const network::Row* each) {
+          const Acl other = acl_of(each->uuid, *each->columns);
           return other.allows() && other.direction == acl.direction && other.priority > acl.priority;
-        });
-        if (!acl.drops() || acl.meant || of_a_policy) continue;
-        const Owner& owner = owner_of_acl_.at(acl.uuid);
-        if (owner.exclusive) continue;  // the plan removes it
+        };
+        if (!acl.drops() || acl.meant || std::ranges::any_of(acls, is_policy)) continue;
+        const network::Row& holder = *row->parent;
+        if (holder.spec() != nullptr && is_exclusive(*holder.spec())) continue;  // the plan removes it
         troubles_.push_back({logical_switch_id(name), kCluster,
-                             "an unmanaged ACL on " + owner.name +
+                             "an unmanaged ACL on " + holder_of(*row) +
                                  " drops traffic, and no allow rule has a higher priority: " + acl.text(),
-                             "run `ovn-nbctl remove " + owner.record + " acls " + acl.uuid.text() + '`' +
-                                 or_meant("ACL " + acl.uuid.text()),
+                             "run `ovn-nbctl remove " + (holder.kind->table + (' ' + holder.uuid.text())) +
+                                 " acls " + acl.uuid.text() + '`' + or_meant("ACL " + acl.uuid.text()),
                              Passing::by_hand, spec ? spec->places.self : Span{}});
       }
     }
@@ -298,13 +252,8 @@ class Neighbours {
 
   const Context& context_;
   const std::string& cluster_;
-  const ovsdb::Table& switches_;
-  const ovsdb::Table& ports_;
-  const ovsdb::Table& acls_;
-  const ovsdb::Table& groups_;
-
-  std::map<Uuid, std::vector<Acl>> acls_of_;  ///< by switch
-  std::map<Uuid, Owner> owner_of_acl_;
+  const network::Model& model_;
+  std::map<const network::Row*, std::vector<const network::Row*>> acls_of_;  ///< by switch
   std::vector<Beside> beside_;
   std::vector<Trouble> troubles_;
 };

@@ -33,7 +33,7 @@ class Painter {
     }
     for (const auto& [name, row] : desired.rows_of(catalog::logical_router())) add_router(row);
     for (const auto& [name, row] : desired.rows_of(catalog::logical_switch())) add_switch(row);
-    add_groups();
+    add_groups(model_);
     for (const auto& [name, workload] : desired.workloads)
       if (const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port))
         link({Tier::switches, port->parent}, {Tier::nodes, workload.node});
@@ -155,7 +155,9 @@ class Painter {
     std::vector<std::string>& lines = box(key.first, key.second).lines;
     for (const UplinkSpec& uplink : router.uplinks) {
       const std::vector<std::string>& nodes = uplink.uses_bgp() ? uplink.bgp : uplink.nodes;
-      if (!uplink.uses_bgp()) lines.push_back(physnet_text(uplink.physnet, uplink.vlan));
+      if (!uplink.uses_bgp())
+        lines.push_back(uplink.vlan ? uplink.physnet + ", VLAN " + std::to_string(*uplink.vlan)
+                                    : "physnet " + uplink.physnet);
       lines.push_back((uplink.uses_bgp() ? "uplink via " : "gateways ") + join(nodes, ", "));
       if (!uplink.uses_bgp()) lines.insert(lines.end(), uplink.addresses.begin(), uplink.addresses.end());
       for (const std::string& node : nodes) link(key, {Tier::nodes, node});
@@ -167,10 +169,6 @@ class Painter {
           lines.empty() || lines.back() != line)
         lines.push_back(std::move(line));
     for (const std::string& name : router.texts("load-balancers")) link({Tier::load_balancers, name}, key);
-  }
-
-  static std::string physnet_text(const std::string& physnet, std::optional<int> vlan) {
-    return vlan ? physnet + ", VLAN " + std::to_string(*vlan) : "physnet " + physnet;
   }
 
   /// The gateways of a router that has plain tables instead of an uplink.
@@ -214,23 +212,18 @@ class Painter {
     for (const network::Row& row : live.all(catalog::load_balancer()))
       for (const auto& [vip, backends] : is_unmanaged(row) ? row.map("vips") : TextMap())
         picture_.boxes.at(live_box(row)).lines.push_back(vip);
-    for (const network::Row& group : live.all(catalog::port_group())) {
+    add_groups(live);
+  }
+
+  /// Of a database, only the unmanaged groups.
+  void add_groups(const network::Model& model) {
+    for (const network::Row& group : model.all(catalog::port_group())) {
       std::map<const network::Row*, std::size_t> members;  // by switch
-      if (is_unmanaged(group))
-        for (const network::Row* port : live.references(group, "ports")) ++members[port->parent];
+      if (is_unmanaged(group) == model.is_complete())
+        for (const network::Row* port : model.references(group, "ports")) ++members[port->parent];
       for (const auto& [on, count] : members)
         if (const auto found = picture_.boxes.find(live_box(*on)); found != picture_.boxes.end())
           found->second.lines.push_back('@' + group.label() + ": " + count_of(count, "port", "ports"));
-    }
-  }
-
-  void add_groups() {
-    for (const auto& [name, group] : desired_.rows_of(catalog::port_group())) {
-      std::map<std::string, std::size_t> members;  // by switch
-      for (const std::string& port : group.texts("ports")) ++members[port.substr(0, port.find('/'))];
-      for (const auto& [on, count] : members)
-        if (picture_.boxes.contains({Tier::switches, on}))
-          box(Tier::switches, on).lines.push_back('@' + name + ": " + count_of(count, "port", "ports"));
     }
   }
 
@@ -248,8 +241,8 @@ class Painter {
     lines.push_back(count_of(model.children(on, catalog::logical_switch_port()).size(), "port", "ports"));
     std::ranges::copy(subnets, std::back_inserter(lines));
     for (const network::Row* port : model.localnets_of(on))
-      lines.push_back(physnet_text(physnet_of(*port),
-                                   vlan_of(*port) == 0 ? std::nullopt : std::optional(vlan_of(*port))));
+      lines.push_back("physnet " + physnet_of(*port) +
+                      (vlan_of(*port) == 0 ? "" : ", VLAN " + std::to_string(vlan_of(*port))));
     for (const network::Link& each : model.links_of(on)) {
       if (part_of_.contains({Tier::routers, each.router().label()})) continue;
       link(live_box(each.router()), key);

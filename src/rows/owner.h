@@ -16,8 +16,6 @@ class Owner {
   explicit Owner(std::string name, bool adopts = false) : name_(std::move(name)), adopts_(adopts) {}
 
   std::string mark(const ResourceId& id) const { return owner_mark(name_, id); }
-  /// What all its marks begin with.
-  std::string mark_prefix() const { return name_ + ':'; }
   bool owns(const ovsdb::Row& row) const;
 
  private:

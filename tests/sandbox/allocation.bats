@@ -69,7 +69,7 @@ ip_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f2; }
 secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[security-groups.$2]" "ingress = [{ tcp = $3 }]"; }
 
 @test "no transaction leaves a port open or a rule missing" {
-  one_way=1
+  export one_way=1
   secured 'p[1-600]' one 80
   run -0 apply
   secured 'p[551-1100]' one 443
@@ -84,7 +84,7 @@ secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[securi
 }
 
 @test "no transaction leaves a port open while it moves to another switch and group" {
-  one_way=1
+  export one_way=1
   local ports
   for ports in 'p[1-1]' 'p[1-600]'; do
     secured "$ports" one 80
@@ -105,7 +105,7 @@ secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[securi
   ovn-nbctl lsp-add s theirs -- lsp-set-addresses theirs "02:00:00:00:00:98 10.0.1.6"
   echo 'ports.b.ip = "10.0.1.6"' >> "$file"
   run -3 apply
-  shows 'the unmanaged port `theirs` already has 10.0.1.6'
+  shows '`theirs`*same IP 10.0.1.6*duplicate-ip'
 }
 
 @test "import keeps the record of allocated addresses" {

@@ -118,7 +118,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 }
 
 @test "a gateway that its chassis has released is reported, also without the southbound database" {
-  one_way=1 # each apply waits for the paused chassis
+  export one_way=1 # each apply waits for the paused chassis
   gateway sandbox
   run -0 apply
   ovn-appctl -t ovn-controller debug/pause

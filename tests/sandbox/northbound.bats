@@ -151,7 +151,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
 }
 
 @test "watch reverts drift and writes metrics" {
-  one_way=1
+  export one_way=1
   git init -q .
   printf 'state\nmetrics.prom\n' > .gitignore
   printf '[watch]\napply = ["drift"]\nbranch = "HEAD"\nmetrics-file = "metrics.prom"\n' >> "$file"

@@ -151,7 +151,6 @@ class SwitchAddresses {
     if (port.mac.empty()) port.mac = stable_mac(to_.desired().cluster.name, row.row_name());
     for (const std::string& text : row.texts("ip")) {
       check_written_ip(row, port.ips.emplace_back(valid_ip(text)));
-      check_unmanaged_use(row, port.ips.back());
       claim(port.ips.back(), row, "ip");
     }
     for (const Subnet& subnet : subnets_) {
@@ -179,18 +178,6 @@ class SwitchAddresses {
     diag.notes.push_back({.text = "the subnets are set here", .span = on_.places.at("subnet")});
     diag.help = "use a free address in " + join(on_.texts("subnet"), " or ") +
                 ", or remove `ip` to have one allocated";
-  }
-
-  void check_unmanaged_use(const RowSpec& row, const Ip& ip) {
-    const auto own = inputs_.live.unmanaged.find(on_.name);
-    if (own == inputs_.live.unmanaged.end()) return;
-    const auto other = own->second.find(ip);
-    if (other == own->second.end() || other->second == row.row_name()) return;
-    to_.diags()
-        .error("duplicate-ip", row.places.at("ip"),
-               fmt::format("the unmanaged port `{}` already has {} on switch `{}`", other->second, ip.text(),
-                           on_.name))
-        .help = "use another address, or remove `ip` to have one allocated";
   }
 
   void reserve_routers_and_services() {

@@ -21,8 +21,6 @@ namespace kiln::config {
 struct LiveAddresses {
   std::map<std::string, std::vector<Ip>> of_port;  ///< those that a port keeps, by its key
   std::map<std::string, std::set<Ip>> on_switch;   ///< those of all its ports, also of unmanaged ones
-  /// By switch: the addresses that only unmanaged ports have, and the names of those ports.
-  std::map<std::string, std::map<Ip, std::string>> unmanaged = {};
 };
 
 bool uses_shorthands(const Desired& desired);

@@ -1,7 +1,6 @@
 #include "engine/observation/addresses.h"
 
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -41,20 +40,9 @@ config::LiveAddresses live_addresses(const resources::Context& context, const Ro
   for (const auto& [name, on] : context.desired.rows_of(catalog::logical_switch())) {
     const std::optional<Uuid> uuid = resources::row_of(context, on);
     if (!uuid) continue;
-    std::set<Ip> managed;
-    for (const Uuid& member : ovsdb::column(switches.rows().at(*uuid), "ports").as_uuids()) {
-      const auto port = ports.rows().find(member);
-      if (port == ports.rows().end()) continue;
-      for (const Ip& ip : kept_ips(port->second)) {
-        live.on_switch[name].insert(ip);
-        if (resources::is_of(port->second, context.desired.cluster.name))
-          managed.insert(ip);
-        else
-          live.unmanaged[name].emplace(ip, ovsdb::column(port->second, "name").as_string().value_or(""));
-      }
-    }
-    // A conflict that exists already is a health problem, and must not stop every apply.
-    for (const Ip& ip : managed) live.unmanaged[name].erase(ip);
+    for (const Uuid& member : ovsdb::column(switches.rows().at(*uuid), "ports").as_uuids())
+      if (const auto port = ports.rows().find(member); port != ports.rows().end())
+        for (const Ip& ip : kept_ips(port->second)) live.on_switch[name].insert(ip);
   }
   for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port())) {
     const std::optional<Uuid> uuid = port.allocated.empty() ? std::nullopt : resources::row_of(context, port);

@@ -36,10 +36,4 @@ void empty_port_columns(const Change& change, const Uuid& port, const std::strin
   if (!row.empty()) transaction.push_back(ovsdb::Update{"Port", ovsdb::by_uuid(port), std::move(row)});
 }
 
-bool touches_port_columns(const Change& change, const std::string& prefix) {
-  for (const char* name : kPortColumns)
-    if (change.touches(attribute(prefix, name))) return true;
-  return false;
-}
-
 }  // namespace kiln::resources

@@ -16,7 +16,4 @@ void add_port_columns_seen(const ovsdb::Row& port, const std::string& prefix, St
 void empty_port_columns(const Change& change, const Uuid& port, const std::string& prefix,
                         ovsdb::Transaction& transaction);
 
-/// Whether the change is about one of them.
-bool touches_port_columns(const Change& change, const std::string& prefix);
-
 }  // namespace kiln::resources
