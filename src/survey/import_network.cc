@@ -188,7 +188,8 @@ class Network {
     KILN_TRY_ASSIGN(RowSpec spec, rows::to_spec(kind, key, row, rules));
     // Neutron sets `tag` itself, and older programs write the column that holds one next hop.
     if (const auto tag = column(row, "tag").as_integer();
-        tag && rows::mark_of(row) == nullptr && number_of(spec.at("tag-request")).value_or(0) == 0)
+        tag && rows::mark_of(row) == nullptr && number_of(spec.at("tag-request")).value_or(0) == 0 &&
+        (spec.text("parent-name").empty() || !number_of(spec.at("tag-request"))))
       spec["tag-request"] = static_cast<int>(*tag);
     if (const auto hop = Ip::parse(column(row, "nexthop").as_string().value_or(""));
         hop && &kind == &catalog::router_policy() && spec.texts("nexthops").empty())
