@@ -206,7 +206,7 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
     if (!trouble || (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {
       if (has_unconfigured_row(finding) && finding.verdict == network::Verdict::broken &&
           (is_new || finding.row->spec() != nullptr))
-        diags.add(as_conflict(finding, is_new));
+        diags.add(as_conflict(finding, is_new && !context.options.destroys));
     } else if (context.options.scope.excludes(kCluster) ||
                context.options.scope.excludes(trouble->resource.text()) ||
                !reported.emplace(configured_row(finding), finding.key).second) {

@@ -48,9 +48,8 @@ struct AddressUses {
       port.for_each("addresses",
                     [&](const std::string& entry) { has_pair = has_pair || entry.contains(' '); });
     const auto add_words = [&](const std::string& entry) {
-      // Neutron and the provider list the MAC of an allowed address pair alone, and several ports share it.
-      if (has_pair && parse_mac(entry)) return;
       for_each_word(entry, [&](std::string_view word) { add(word, port, "addresses", owner); });
+      if (has_pair && parse_mac(entry)) all.back().is_shared = true;
     };
     port.for_each("addresses", add_words);
     if (const std::string* assigned = port.column("dynamic_addresses").only_string()) add_words(*assigned);

@@ -19,6 +19,8 @@ struct AddressUse {
   /// Uses with the same owner do not conflict. It is a port, or a router for all that the router answers for.
   const Row* owner;
   const Row* on;  ///< the switch
+  /// The MAC of an allowed address pair. Neutron and the provider list it alone, and several ports share it.
+  bool is_shared = false;
 
   bool is_mac() const { return family == Family::mac; }
   Ip ip() const { return {family == Family::ipv6, value}; }

@@ -75,6 +75,16 @@ TEST_F(AuditTest, a_mac_beside_unknown_is_the_address_of_its_port) {
   EXPECT_EQ(slugs(), "duplicate-mac");
 }
 
+TEST_F(AuditTest, address_pairs_may_share_a_mac_that_is_not_a_ports_own) {
+  add(catalog::logical_switch_port(), "web/b",
+      {{"addresses", Texts{"02:00:00:00:00:02 10.0.0.12", "02:00:00:00:00:99"}}});
+  add(catalog::logical_switch_port(), "web/c",
+      {{"addresses", Texts{"02:00:00:00:00:03 10.0.0.13", "02:00:00:00:00:99"}}});
+  EXPECT_EQ(slugs(), "");
+  add(catalog::logical_switch_port(), "web/a", {{"addresses", Texts{"02:00:00:00:00:99 10.0.0.11"}}});
+  EXPECT_EQ(slugs(), "?duplicate-mac");
+}
+
 TEST_F(AuditTest, the_order_of_backends_is_no_conflict) {
   add(catalog::load_balancer(), "one", {{"vips", TextMap{{"10.0.0.80:80", "10.0.0.2:80,10.0.0.3:80"}}}});
   add(catalog::load_balancer(), "two", {{"vips", TextMap{{"10.0.0.80:80", "10.0.0.3:80,10.0.0.2:80"}}}});

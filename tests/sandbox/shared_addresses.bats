@@ -55,6 +55,20 @@ overtake() {
   assert_converged
 }
 
+@test "a router that is not the gateway of the provider's port may go, and destroy deletes what it can" {
+  sed -i 's/^router = "edge"$/physnet = "public"\nvlan = 7\ngateway = "10.0.0.1"/' "$file"
+  cp "$file" base.toml
+  add '[routers.lab.ports.out]' 'switch = "web"' 'networks = ["10.0.0.2/20"]'
+  apply
+  serve
+  [ "$("${client[@]}" port 10.0.0.7)" = 201 ]
+  cp base.toml "$file"
+  run -0 apply --allow-delete=20
+  sed -i 's/^vlan = 7$/&\nrouter = "edge"/' "$file"
+  run -0 apply
+  run -7 kiln destroy --name cloud
+}
+
 @test "an apply that the provider overtakes writes no duplicate" {
   serve
   add 'ports.web2.ip = "10.0.0.12"'
@@ -118,6 +132,12 @@ overtake() {
   ovn-nbctl lb-add aaa 10.0.0.11:80 10.0.0.5:80 -- lr-lb-add edge aaa -- lb-add zzz 10.0.0.11 10.0.0.5 -- ls-lb-add web zzz
   run -1 apply
   shows "unmanaged load balancer zzz on web redirects"
+}
+
+@test "an allowed address pair with a managed port's MAC is a problem" {
+  ovn-nbctl lsp-add web theirs -- lsp-set-addresses theirs '02:00:00:00:00:99 10.0.0.99' "$(ovn-nbctl lsp-get-addresses web-web1 | cut -d' ' -f1)"
+  run -1 apply
+  shows "unmanaged port theirs on the same switch also has the address"
 }
 
 @test "a request that an apply overtakes with a changed address is refused" {

@@ -10,6 +10,7 @@ ExitCode run_destroy(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   wanted->desired.configuration() = config::taken_out(wanted->desired);
+  wanted->desired.options.destroys = true;
   // From here the file wants nothing, and whatever kiln made is found by its marks.
   return converge(*wanted, "destroy", arguments, world, screen);
 }

@@ -54,9 +54,10 @@ void report_duplicate(Report& report, const AddressUse& first, const AddressUse&
   const bool are_of_one = first.row->manager() == second.row->manager();
   // Another manager's switch may be at another site. KubeVirt disables one of two ports while it migrates a
   // VM.
-  if (has_other &&
-      (first.on != second.on ||
-       (are_of_one && of_ports && !(first.row->flag("enabled") && second.row->flag("enabled"))))) {
+  if ((are_of_one && second.is_shared) ||
+      (has_other &&
+       (first.on != second.on ||
+        (are_of_one && of_ports && !(first.row->flag("enabled") && second.row->flag("enabled")))))) {
     finding.severity = Severity::warning;
   } else if (!are_of_one) {
     const Row& theirs = first.row->manager() == Manager::configuration ? *second.row : *first.row;
@@ -69,7 +70,7 @@ void report_duplicate(Report& report, const AddressUse& first, const AddressUse&
 /// Of two rows with one address, the later one in this order is at fault.
 auto precedence_of(const AddressUse& use, bool is_live) {
   const bool is_port = !is_of_router(use);
-  return std::tuple(is_port, is_live && use.row->manager() == Manager::configuration,
+  return std::tuple(use.is_shared, is_port, is_live && use.row->manager() == Manager::configuration,
                     is_port && !is_live ? use.row->place() : Span(), use.owner->name(),
                     use.row->kind != &catalog::logical_router_port());
 }
@@ -98,7 +99,8 @@ void check_duplicates(Report& report, const Row& on, bool of_ports) {
       const AddressUse* neighbour = first_use.emplace(use->on, &*use).first->second;
       if (of_ports == (port == &*use) || (use != first && use->row == (use - 1)->row)) continue;
       const AddressUse& holder = of_ports ? *port : neighbour == &*use ? *first : *neighbour;
-      if (use->owner != holder.owner && !is_one_floating_ip(holder, *use) && !may_be_apart(holder, *use))
+      if (use->owner != holder.owner && !holder.is_shared && !is_one_floating_ip(holder, *use) &&
+          !may_be_apart(holder, *use))
         report_duplicate(report, holder, *use);
     }
   }
@@ -158,10 +160,19 @@ void check_orphaned_ports(Report& report) {
     std::vector<Prefix> networks;
     for (const Link& link : report.model.links_of(on))
       if (link.is_enabled()) std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
+    // The gateway on a physical network may be a physical router.
+    const bool is_bridged = !report.model.localnets_of(on).empty();
+    const auto is_served = [&](const Row& port, const Ip& ip) {
+      const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
+      const std::optional<Ip> gateway = Ip::parse(dhcp == nullptr ? "" : dhcp->option("router"));
+      return std::ranges::any_of(networks, [&](const Prefix& network) {
+        return network.contains(ip) && (!is_bridged || network.address == gateway);
+      });
+    };
     for (const Row& port : report.model.children(on, catalog::logical_switch_port()))
       if (port.manager() == Manager::provider && is_host_port(port))
         for (const Ip& ip : ips_of(port))
-          if (std::ranges::none_of(networks, [&](const Prefix& network) { return network.contains(ip); }))
+          if (!is_served(port, ip))
             report
                 .error(
                     "port-loses-gateway", port, "addresses",

@@ -173,7 +173,8 @@ void check_dhcp_clients(bool v6, std::map<const Row*, std::optional<Prefix>>& us
     const bool is_inside = std::ranges::any_of(
         ips, [&cidr = *network->second, v6](const Ip& ip) { return ip.v6 == v6 && cidr.contains(ip); });
     if (report.model.is_complete()) {
-      if (!is_inside) report_outside_cidr(port, v6, false, report);
+      if (!is_inside)
+        report_outside_cidr(port, v6, port.manager() == Manager::other && !first_ip(port, v6), report);
       continue;
     }
     DhcpClients& sharing = clients[port.place(dhcp_key(v6))];
