@@ -1,8 +1,6 @@
 #include "checks/rules.h"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>

@@ -16,6 +16,7 @@
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/ids.h"
+#include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 
 namespace kiln::health {
@@ -43,10 +44,10 @@ bool explains_down_port(const Trouble& trouble, const WorkloadSpec& workload) {
 void add_down_port_troubles(const resources::Context& context, std::vector<Trouble>& troubles) {
   std::vector<const WorkloadSpec*> down;
   for (const auto& [name, workload] : context.desired.workloads) {
-    const RowSpec* port = context.desired.find(catalog::logical_switch_port(), workload.port);
-    const ovsdb::Row* row = port == nullptr ? nullptr : live_row(context, *port);
-    if (row != nullptr && text_in(*row, "name") == port->row_name() &&
-        column(*row, "enabled").as_bool().value_or(true) && !column(*row, "up").as_bool().value_or(false))
+    const network::Row* port =
+        resources::live_model(context).find(catalog::logical_switch_port(), workload.port);
+    if (port != nullptr && port->spec() != nullptr && port->name() == port->spec()->row_name() &&
+        port->flag("enabled") && !port->column("up").as_bool().value_or(false))
       down.push_back(&workload);
   }
   if (down.empty()) return;

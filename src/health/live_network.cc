@@ -25,7 +25,6 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/placement.h"
-#include "resources/rows/owned.h"
 
 namespace kiln::health {
 namespace {
@@ -175,25 +174,6 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
 
 std::string text_in(const ovsdb::Row& row, const char* name) {
   return column(row, name).as_string().value_or("");
-}
-
-const ovsdb::Table& live_rows(const Context& context, const RowKind& kind) {
-  static const ovsdb::Table kNoRows;
-  const RowsSeen* seen = resources::rows_seen(context.facts, kind);
-  return seen == nullptr ? kNoRows : seen->rows();
-}
-
-const ovsdb::Row* live_row(const Context& context, const RowSpec& spec) {
-  const RowsSeen* seen = resources::rows_seen(context.facts, *spec.kind);
-  if (seen == nullptr) return nullptr;
-  const std::vector<Uuid> owned = seen->owned(context.mark({spec.kind->name, spec.key()}));
-  if (!owned.empty()) return row_in(seen->rows(), owned.front());
-  const std::optional<Uuid> moved = resources::row_of(context, spec);
-  return moved ? row_in(seen->rows(), *moved) : nullptr;
-}
-
-const RowSpec* spec_of(const Context& context, const RowKind& kind, const ovsdb::Row& row) {
-  return network::Row(kind, row, {}, nullptr, &context.desired).spec();
 }
 
 const network::Environment& live_environment(const Context& context) {

@@ -25,12 +25,6 @@ std::vector<Probe> binding_probes();
 
 /// The text in a column, or "".
 std::string text_in(const ovsdb::Row& row, const char* name);
-/// All rows of the kind's table; none if they could not be read.
-const ovsdb::Table& live_rows(const resources::Context& context, const RowKind& kind);
-/// Null if the row is not written yet, or could not be read.
-const ovsdb::Row* live_row(const resources::Context& context, const RowSpec& spec);
-/// The configured row that has the ownership mark of this one, or null.
-const RowSpec* spec_of(const resources::Context& context, const RowKind& kind, const ovsdb::Row& row);
 /// ovn-northd lists here the options that ovn-controller accepts.
 inline RowsLook known_dhcp_options_look() {
   return {Database::southbound, "DHCP_Options", {"name"}};

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <vector>
 
 #include "ovsdb/json.h"
 #include "ovsdb/record.h"

@@ -27,8 +27,8 @@
 namespace kiln::survey {
 namespace {
 
-using health::live_rows;
 using health::text_in;
+using network::Manager;
 
 std::vector<RouterStatus> router_statuses(const resources::Context& context) {
   std::vector<RouterStatus> routers;
@@ -40,13 +40,9 @@ std::vector<RouterStatus> router_statuses(const resources::Context& context) {
     routers.push_back({gateway.router, gateway.port, gateway.active ? state : "unknown",
                        gateway.active.value_or(""), gateway.candidates});
   }
-  for (const auto& [uuid, row] : live_rows(context, catalog::logical_router()))
-    if (resources::is_of(row, context.desired.cluster.name) && !with_gateway.contains(text_in(row, "name")))
-      routers.push_back({text_in(row, "name"),
-                         "",
-                         column(row, "enabled").as_bool().value_or(true) ? "distributed" : "disabled",
-                         "",
-                         {}});
+  for (const network::Row& row : resources::live_model(context).all(catalog::logical_router()))
+    if (row.manager() == Manager::configuration && !with_gateway.contains(row.name()))
+      routers.push_back({row.name(), "", row.flag("enabled") ? "distributed" : "disabled", "", {}});
   std::ranges::sort(routers, {}, [](const RouterStatus& one) { return std::tie(one.name, one.port); });
   return routers;
 }
@@ -58,8 +54,7 @@ RowsLook service_monitors_look() {
 /// The results of OVN's health checks.
 class BackendHealth {
  public:
-  explicit BackendHealth(const resources::Context& context)
-      : checks_(live_rows(context, catalog::health_check())) {
+  explicit BackendHealth(const resources::Context& context) {
     const auto* seen = context.facts.seen<RowsSeen>(kCluster, service_monitors_look());
     if (seen == nullptr) return;
     for (const auto& [uuid, row] : seen->rows()) {
@@ -70,17 +65,11 @@ class BackendHealth {
     }
   }
 
-  void add(const ovsdb::Row& balancer, VipStatus& vip) const {
-    const auto covers = [&](const Uuid& uuid) {
-      return checks_.contains(uuid) && text_in(checks_.at(uuid), "vip") == vip.vip;
-    };
-    if (std::ranges::none_of(column(balancer, "health_check").as_uuids(), covers)) return;
+  void add(const network::Row& balancer, VipStatus& vip) const {
     for (const std::string& text : vip.backends) {
       const Endpoint backend = Endpoint::parse(text).value_or(Endpoint{});
       const std::string port =
-          network::read_backend_mapping(
-              column(balancer, "ip_port_mappings").at(backend.address.bracketed()).value_or(""))
-              .port;
+          network::read_backend_mapping(balancer.entry("ip-port-mappings", backend.address.bracketed())).port;
       const auto result = results_.find({port, backend.address.text, backend.port, vip.protocol});
       const bool is_known =
           result != results_.end() && (result->second == "online" || result->second == "offline");
@@ -89,7 +78,6 @@ class BackendHealth {
   }
 
  private:
-  const ovsdb::Table& checks_;
   /// By logical port, address, port number and protocol.
   std::map<std::tuple<std::string, std::string, std::int64_t, std::string>, std::string> results_;
 };
@@ -103,15 +91,16 @@ std::vector<VipStatus> vip_statuses(const resources::Context& context) {
         holders[balancer->uuid].insert(holder.name());
   const BackendHealth health(context);
   std::vector<VipStatus> vips;
-  for (const auto& [uuid, row] : live_rows(context, catalog::load_balancer())) {
-    if (!resources::is_of(row, context.desired.cluster.name)) continue;
-    const std::set<std::string>& on = holders[uuid];
-    for (const auto& [vip, list] : column(row, "vips").as_string_map()) {
+  for (const network::Row& row : model.all(catalog::load_balancer())) {
+    if (row.manager() != Manager::configuration) continue;
+    const std::set<std::string>& on = holders[row.uuid];
+    for (const auto& [vip, list] : row.map("vips")) {
       std::vector<std::string> backends;
       for (const std::string& backend : split(list, ',')) backends.emplace_back(trim(backend));
-      vips.push_back({text_in(row, "name"), vip, column(row, "protocol").as_string().value_or("tcp"),
-                      std::move(backends), std::vector(on.begin(), on.end())});
-      health.add(row, vips.back());
+      vips.push_back({row.name(), vip, row.value("protocol").as_string().value_or("tcp"), std::move(backends),
+                      std::vector(on.begin(), on.end())});
+      for (const network::Row& check : model.children(row, catalog::health_check()))
+        if (check.column("vip").as_string() == vip) health.add(row, vips.back());
     }
   }
   std::ranges::sort(vips, {}, [](const VipStatus& one) { return std::tie(one.load_balancer, one.vip); });
@@ -122,11 +111,10 @@ std::vector<DownPort> ports_that_are_down(const resources::Context& context) {
   std::map<std::string, const WorkloadSpec*> workloads;  // by port
   for (const auto& [name, workload] : context.desired.workloads) workloads.emplace(workload.port, &workload);
   std::vector<DownPort> ports;
-  for (const auto& [uuid, row] : live_rows(context, catalog::logical_switch_port())) {
-    if (!text_in(row, "type").empty() || column(row, "up").as_bool().value_or(false)) continue;
-    const RowSpec* spec = health::spec_of(context, catalog::logical_switch_port(), row);
-    if (spec == nullptr) continue;
-    DownPort& port = ports.emplace_back(DownPort{text_in(row, "name"), "", "", spec->places.self});
+  for (const network::Row& row : resources::live_model(context).all(catalog::logical_switch_port())) {
+    const RowSpec* spec = row.spec();
+    if (spec == nullptr || row.is_set("type") || row.column("up").as_bool().value_or(false)) continue;
+    DownPort& port = ports.emplace_back(DownPort{row.name(), "", "", spec->places.self});
     if (const auto found = workloads.find(spec->key()); found != workloads.end()) {
       port.workload = found->second->name;
       port.node = found->second->node;

@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
