@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "network/ports.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/adoption.h"
@@ -247,7 +248,7 @@ class WantedRow : public Resource {
   /// record then stays.
   bool is_written(const std::string& allocated) const {
     if (!spec_.allocated.empty() || !kind_.find_key("addresses")) return false;
-    const std::vector<std::string> words = split(join(spec_.texts("addresses"), " "), ' ');
+    const std::vector<std::string> words = split(join(network::address_entries(spec_), " "), ' ');
     return std::ranges::all_of(split(allocated, ' '),
                                [&](const std::string& ip) { return std::ranges::count(words, ip) > 0; });
   }
