@@ -69,6 +69,19 @@ overtake() {
   run -7 kiln destroy --name cloud
 }
 
+@test "without DHCP, a switch may join a physical network, and the loss of its router there is a warning" {
+  add 'dhcp = false'
+  apply --allow-delete=20
+  serve
+  [ "$("${client[@]}" port 10.0.0.7)" = 201 ]
+  add 'physnet = "public"' 'vlan = 7'
+  run -0 apply
+  [[ $output != *port-loses-gateway* ]]
+  sed -i '/^router = "edge"$/d' "$file"
+  run -0 apply --allow-delete=20
+  shows "warning: *port-loses-gateway"
+}
+
 @test "an apply that the provider overtakes writes no duplicate" {
   serve
   add 'ports.web2.ip = "10.0.0.12"'

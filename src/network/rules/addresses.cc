@@ -128,6 +128,25 @@ void check_translations(Report& report, const Row& router) {
   }
 }
 
+/// `networks` are those of the routers on the port's switch.
+void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::vector<Prefix>& networks) {
+  const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
+  const std::optional<Ip> gateway = Ip::parse(dhcp == nullptr ? "" : dhcp->option("router"));
+  const auto serves = [&](const Prefix& own) {
+    return own.contains(ip) && own.address == gateway.value_or(own.address);
+  };
+  if (std::ranges::any_of(networks, serves)) return;
+  Finding& finding = report.error("port-loses-gateway", port, "addresses",
+                                  fmt::format("port `{}` of the provider would lose its gateway: no router "
+                                              "on switch `{}` would have a network with {}",
+                                              port.label(), port.parent->label(), ip.text()));
+  finding.about(ip.text())
+      .note("the switch is defined here", *port.parent, "subnet")
+      .advise("delete the port through the API first, or keep the subnet and its router");
+  // Its gateway may be a physical router.
+  if (!gateway && !report.model.localnets_of(*port.parent).empty()) finding.severity = Severity::warning;
+}
+
 Finding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
   return report
       .error("duplicate-port-name", second, "name",
@@ -160,28 +179,9 @@ void check_orphaned_ports(Report& report) {
     std::vector<Prefix> networks;
     for (const Link& link : report.model.links_of(on))
       if (link.is_enabled()) std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
-    // The gateway on a physical network may be a physical router.
-    const bool is_bridged = !report.model.localnets_of(on).empty();
-    const auto is_served = [&](const Row& port, const Ip& ip) {
-      const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
-      const std::optional<Ip> gateway = Ip::parse(dhcp == nullptr ? "" : dhcp->option("router"));
-      return std::ranges::any_of(networks, [&](const Prefix& network) {
-        return network.contains(ip) && (!is_bridged || network.address == gateway);
-      });
-    };
     for (const Row& port : report.model.children(on, catalog::logical_switch_port()))
       if (port.manager() == Manager::provider && is_host_port(port))
-        for (const Ip& ip : ips_of(port))
-          if (!is_served(port, ip))
-            report
-                .error(
-                    "port-loses-gateway", port, "addresses",
-                    fmt::format("port `{}` of the provider would lose its gateway: no router on switch `{}` "
-                                "would have a network with {}",
-                                port.label(), on.label(), ip.text()))
-                .about(ip.text())
-                .note("the switch is defined here", on, "subnet")
-                .advise("delete the port through the API first, or keep the subnet and its router");
+        for (const Ip& ip : ips_of(port)) check_gateway_of(report, port, ip, networks);
   }
 }
 
