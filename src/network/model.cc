@@ -115,6 +115,9 @@ void Model::read_live(const RowKind& kind, Table& table) const {
     std::ranges::sort(table.rows, {}, [](const Row& row) { return std::pair(row.name(), row.uuid); });
     return;
   }
+  std::size_t count = 0;
+  for (const Row& parent : all(kind.parent())) count += parent.column(kind.held_in).atoms().size();
+  table.rows.reserve(count);
   for (const Row& parent : all(kind.parent()))
     for (const ovsdb::Atom& atom : parent.column(kind.held_in).atoms())
       if (const auto* uuid = std::get_if<Uuid>(&atom))

@@ -1,5 +1,6 @@
 #include "rows/overlay.h"
 
+#include <algorithm>
 #include <variant>
 
 namespace kiln::rows {
@@ -11,7 +12,12 @@ std::optional<Uuid> uuid_in(const ovsdb::Where& where) {
 void Overlay::apply(const ovsdb::Transaction& transaction) {
   for (const ovsdb::Operation& operation : transaction) {
     if (const auto* insert = std::get_if<ovsdb::Insert>(&operation); insert && insert->uuid) {
-      tables_[insert->table].changed[*insert->uuid] = &insert->row;
+      Layers& layers = tables_[insert->table];
+      layers.is_sorted = false;
+      if (layers.changed.contains(*insert->uuid))  // it was deleted before
+        layers.changed[*insert->uuid] = &insert->row;
+      else
+        layers.added.push_back(insert);
     } else if (const auto* update = std::get_if<ovsdb::Update>(&operation)) {
       for (ovsdb::Row* row : change(update->table, update->where))
         for (const auto& [name, value] : update->row) (*row)[name] = value;
@@ -31,9 +37,11 @@ const ovsdb::Row* Overlay::find(const std::string& table, const Uuid& uuid) cons
   if (found == tables_.end()) return nullptr;
   const Layers& layers = found->second;
   if (const auto changed = layers.changed.find(uuid); changed != layers.changed.end()) return changed->second;
-  if (layers.base == nullptr) return nullptr;
-  const auto row = layers.base->find(uuid);
-  return row == layers.base->end() ? nullptr : &row->second;
+  if (layers.base != nullptr)
+    if (const auto row = layers.base->find(uuid); row != layers.base->end()) return &row->second;
+  if (!std::exchange(layers.is_sorted, true)) std::ranges::sort(layers.added, {}, &ovsdb::Insert::uuid);
+  const auto added = std::ranges::lower_bound(layers.added, std::optional(uuid), {}, &ovsdb::Insert::uuid);
+  return added != layers.added.end() && (*added)->uuid == uuid ? &(*added)->row : nullptr;
 }
 
 std::vector<std::pair<Uuid, const ovsdb::Row*>> Overlay::rows(const std::string& table) const {
@@ -44,6 +52,8 @@ std::vector<std::pair<Uuid, const ovsdb::Row*>> Overlay::rows(const std::string&
   if (layers.base != nullptr)
     for (const auto& [uuid, row] : *layers.base)
       if (!layers.changed.contains(uuid)) all.emplace_back(uuid, &row);
+  for (const ovsdb::Insert* insert : std::vector(layers.added))
+    if (find(table, *insert->uuid) == &insert->row) all.emplace_back(*insert->uuid, &insert->row);
   for (const auto& [uuid, row] : layers.changed)
     if (row != nullptr) all.emplace_back(uuid, row);
   return all;

@@ -34,6 +34,8 @@ class Overlay {
     const ovsdb::Table* base = nullptr;
     std::map<Uuid, const ovsdb::Row*> changed;  ///< null for a deleted row
     std::map<Uuid, ovsdb::Row> copies;
+    mutable std::vector<const ovsdb::Insert*> added;  ///< much smaller than a map; find() sorts it
+    mutable bool is_sorted = true;
   };
   std::vector<ovsdb::Row*> change(const std::string& table, const ovsdb::Where& where);
 
