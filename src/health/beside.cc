@@ -5,7 +5,6 @@
 #include <span>
 #include <tuple>
 
-#include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"

@@ -4,13 +4,11 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "health/live_network.h"
 #include "health/network_parts.h"
 #include "health/works.h"
 #include "model/fact.h"
 #include "model/id.h"
 #include "model/look.h"
-#include "model/row.h"
 #include "model/spec.h"
 #include "model/trouble.h"
 #include "ovsdb/value.h"

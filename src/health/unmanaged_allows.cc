@@ -14,7 +14,6 @@
 #include "health/works_parts.h"
 #include "match/expression.h"
 #include "match/parse.h"
-#include "model/fact.h"
 #include "model/id.h"
 #include "model/row.h"
 #include "model/trouble.h"

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/import_text.h"
 #include "cli/option_values.h"
@@ -12,7 +11,6 @@
 #include "config/load.h"
 #include "config/paths.h"
 #include "engine/observation/pending.h"
-#include "ovsdb/remote.h"
 #include "survey/import_ovirt.h"
 
 namespace kiln::cli {

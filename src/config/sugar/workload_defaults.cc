@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "base/address.h"
-#include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
 #include "model/row.h"
