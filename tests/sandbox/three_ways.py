@@ -34,7 +34,7 @@ def read_rows():
     tables = list(call("get_schema")["tables"])
     results = call("transact", *({"op": "select", "table": table, "where": []} for table in tables))
     return {(table, row.pop("_uuid")[1]): {name: value for name, value in row.items() if name not in WRITTEN_BY_OVN + COUNTERS}
-            for table, result in zip(tables, results) for row in result["rows"]}
+            for table, result in zip(tables, results, strict=True) for row in result["rows"]}
 
 
 def put_back(before):
