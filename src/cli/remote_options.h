@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cli/arguments.h"
+#include "cli/options.h"
 #include "config/paths.h"
 
 /// The options of commands that read a northbound database without a configuration.
