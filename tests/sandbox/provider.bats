@@ -41,7 +41,9 @@ load provider
   run -0 kiln plan
   [[ $output != *unmanaged* ]]
   provider_configuration > "$file"
-  run kiln plan
+  run -3 kiln plan
+  shows port-loses-gateway
+  run -7 kiln destroy --name cloud
   shows "of \`kiln serve\` refers to it"
 }
 
