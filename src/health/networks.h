@@ -28,7 +28,7 @@ std::vector<std::string> unchecked_networks(const resources::Context& context);
 /// Adds an error for each row that the running release cannot take.
 void check_networks(const resources::Context& context, Diags& diags);
 
-/// Runs the rules on the live rows with the plan applied, whoever manages them. A finding that the plan
+/// Runs the rules on all live rows, managed and unmanaged, with the plan applied. A finding that the plan
 /// introduces goes to `diags`, or to the plan's problems if it must not stop the plan. A problem that the
 /// plan solves is removed from it. Returns the places of the Desired::assumptions that hold, sorted.
 std::vector<Span> check_planned_rows(const resources::Context& context, Plan& plan, Diags& diags);

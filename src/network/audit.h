@@ -35,7 +35,7 @@ struct Audit {
   std::size_t count(Severity severity) const;
 };
 
-/// Runs every rule on the rows of a northbound database, whoever manages them.
+/// Runs every rule on all managed and unmanaged rows of a northbound database.
 Audit audit(const ovsdb::Tables& tables);
 
 }  // namespace kiln::network
