@@ -68,6 +68,7 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
                                        : planner::make_plan(planned.desired, planned.facts, seams.random));
   planner::Findings findings = checks.get();
   if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
+  if (source) findings.unchecked.clear();  // a saved plan keeps its warnings and its id
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts, std::move(findings));
   planned.confirmed = health::check_planned_rows(*context, planned.plan, planned.diags);
   planned.diags.sort();

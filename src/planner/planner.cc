@@ -96,8 +96,6 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   if (desired.connects_directly() && health::never_had_northd(facts))
     plan.warnings.emplace_back(
         "no ovn-northd has ever connected to this northbound database, so its rows have no effect yet");
-  for (std::string& unchecked : health::unchecked_networks(context))
-    plan.warnings.push_back(std::move(unchecked));
   hinder(Reason::older_commit, resources::why_older(desired, facts));
   if (std::string why = resources::why_not_compared(desired, facts); !why.empty())
     plan.warnings.push_back(std::move(why));
@@ -245,7 +243,9 @@ Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& rand
 }
 
 Findings findings_of(const resources::Context& context) {
-  return {.troubles = health::troubles(context), .beside = health::beside(context)};
+  return {.troubles = health::troubles(context),
+          .beside = health::beside(context),
+          .unchecked = health::unchecked_networks(context)};
 }
 
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts) {
@@ -258,6 +258,8 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   std::vector<std::string> problems;  // the plan has them
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
+  std::ranges::move(findings.unchecked, std::back_inserter(plan.warnings));
+  if (!findings.unchecked.empty()) plan.id = fingerprint(plan);
   plan.later = forecast(plan, desired, facts);
   plan.beside = std::move(findings.beside);
   plan.impacts = impacts_of(plan, context);

@@ -39,6 +39,7 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
 struct Findings {
   std::vector<Trouble> troubles;
   std::vector<Beside> beside;
+  std::vector<std::string> unchecked;  ///< warnings, which are part of the plan's id
 };
 Findings findings_of(const resources::Context& context);
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings);
