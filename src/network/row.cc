@@ -13,10 +13,11 @@ const std::string& or_empty(const std::string* text) {
 
 }  // namespace
 
-Manager Row::manager() const {
-  if (columns == nullptr || (desired_ != nullptr && rows::has_mark_of(*columns, desired_->cluster.name)))
-    return Manager::configuration;
-  return rows::has_mark_of(*columns, kApiOwner) ? Manager::provider : Manager::other;
+Row::Row(const RowKind& of, const ovsdb::Row& values, const Uuid& id, const Row* holder,
+         const Desired* desired)
+    : kind(&of), parent(holder), columns(&values), uuid(id), desired_(desired) {
+  if (desired == nullptr || !rows::has_mark_of(values, desired->cluster.name))
+    manager_ = rows::has_mark_of(values, kApiOwner) ? Manager::provider : Manager::other;
 }
 
 std::string_view Row::marked_key() const {

@@ -21,15 +21,14 @@ class Row {
   Row(const RowSpec& spec, const Row* holder = nullptr) : kind(spec.kind), parent(holder), spec_(&spec) {}
   /// `desired` tells which rows are managed, and where they are defined. It may be null.
   Row(const RowKind& of, const ovsdb::Row& values, const Uuid& id = {}, const Row* holder = nullptr,
-      const Desired* desired = nullptr)
-      : kind(&of), parent(holder), columns(&values), uuid(id), desired_(desired) {}
+      const Desired* desired = nullptr);
 
   const RowKind* kind;
   const Row* parent;                    ///< null outside a Model
   const ovsdb::Row* columns = nullptr;  ///< null for a row of the configuration
   Uuid uuid;
 
-  Manager manager() const;
+  Manager manager() const { return manager_; }
   /// The key in this configuration's ownership mark, or "".
   std::string_view marked_key() const;
   /// The table that defines the row, or null.
@@ -74,6 +73,7 @@ class Row {
  private:
   const RowSpec* spec_ = nullptr;
   const Desired* desired_ = nullptr;
+  Manager manager_ = Manager::configuration;
 };
 
 }  // namespace kiln::network
