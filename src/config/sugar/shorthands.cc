@@ -75,9 +75,9 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   expand_security_rules(to);
   to.next_step();
   expand_physnet_uplinks(to);
-  const bool reads_live_addresses = std::ranges::any_of(
-      to.rows(catalog::logical_switch_port()),
-      [](const auto& port) { return !port.second.allocated.empty() || port.second.places.has("ip"); });
+  const bool reads_live_addresses =
+      std::ranges::any_of(to.rows(catalog::logical_switch_port()),
+                          [](const auto& port) { return !port.second.allocated.empty(); });
   if (reads_live_addresses || !monitors.empty()) desired.unexpanded = std::move(unexpanded);
 }
 
