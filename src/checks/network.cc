@@ -44,10 +44,6 @@ void offer_subnet(const std::optional<Prefix>& subnet, const std::optional<Ip>& 
 
 }  // namespace
 
-std::string text_in(const ovsdb::Row& row, const char* column_name) {
-  return column(row, column_name).as_string().value_or("");
-}
-
 std::string option_in(const ovsdb::Row& row, const char* key) {
   return column(row, "options").at(key).value_or("");
 }

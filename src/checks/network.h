@@ -143,8 +143,6 @@ class Network {
   std::multimap<Ip, std::size_t> by_inner_;
 };
 
-/// The string in a column, or "".
-std::string text_in(const ovsdb::Row& row, const char* column_name);
 /// The value of a key in `options`, or "".
 std::string option_in(const ovsdb::Row& row, const char* key);
 /// The table of this name, or an empty one.

@@ -172,10 +172,6 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
   return probes;
 }
 
-std::string text_in(const ovsdb::Row& row, const char* name) {
-  return column(row, name).as_string().value_or("");
-}
-
 const network::Environment& live_environment(const Context& context) {
   return *context.cached<network::Environment>([&] { return read_environment(context); });
 }

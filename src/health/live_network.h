@@ -23,8 +23,6 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
 /// The part of them that shows where ports are bound.
 std::vector<Probe> binding_probes();
 
-/// The text in a column, or "".
-std::string text_in(const ovsdb::Row& row, const char* name);
 /// ovn-northd lists here the options that ovn-controller accepts.
 inline RowsLook known_dhcp_options_look() {
   return {Database::southbound, "DHCP_Options", {"name"}};

@@ -92,5 +92,9 @@ void apply_changes(Table& table, RowChanges changes);
 
 /// The column, or the empty value.
 const Value& column(const Row& row, std::string_view name);
+/// The text in a column, or "".
+inline std::string text_in(const Row& row, std::string_view name) {
+  return column(row, name).as_string().value_or("");
+}
 
 }  // namespace kiln::ovsdb

@@ -66,7 +66,7 @@ std::vector<std::string> ports_bound_on(const resources::Context& context, const
     const auto named = ports->names().find(name);
     if (named == ports->names().end()) continue;
     const ovsdb::Row& row = ports->rows().at(named->second);
-    if (health::text_in(row, "type") == "router") continue;  // it is listed with its gateway
+    if (text_in(row, "type") == "router") continue;  // it is listed with its gateway
     listed.push_back(name + (resources::is_of(row, context.desired.cluster.name) ? "" : " (unmanaged)"));
   }
   return listed;
@@ -116,8 +116,8 @@ void add_impacts_of_switch_ports(const Plan& plan, const resources::Context& con
                                  std::vector<Impact>& impacts) {
   std::vector<std::string> bound;
   for (const ovsdb::Row* port : deleted_rows(plan, context, catalog::logical_switch_port())) {
-    if (!health::text_in(*port, "type").empty()) continue;
-    const std::string name = health::text_in(*port, "name");
+    if (!text_in(*port, "type").empty()) continue;
+    const std::string name = text_in(*port, "name");
     const health::Bindings& bindings = health::live_bindings(context);
     if (bindings && bindings->contains(name))
       bound.push_back(name + " on " + bindings->at(name));
@@ -131,11 +131,11 @@ void add_impacts_of_router_ports(const Plan& plan, const resources::Context& con
                                  std::vector<Impact>& impacts) {
   std::set<std::string> ports;
   for (const ovsdb::Row* port : deleted_rows(plan, context, catalog::logical_router_port()))
-    ports.insert(health::text_in(*port, "name"));
+    ports.insert(text_in(*port, "name"));
   if (ports.empty()) return;
   std::set<std::string> routers;
   for (const ovsdb::Row* router : deleted_rows(plan, context, catalog::logical_router()))
-    routers.insert(health::text_in(*router, "name"));
+    routers.insert(text_in(*router, "name"));
   const auto is_deleted = [&](const health::LiveGateway& gateway) {
     return gateway.port.empty() ? gateway.managed && routers.contains(gateway.router)
                                 : ports.contains(gateway.port);

@@ -27,7 +27,6 @@
 namespace kiln::survey {
 namespace {
 
-using health::text_in;
 using network::Manager;
 
 std::vector<RouterStatus> router_statuses(const resources::Context& context) {

@@ -18,10 +18,6 @@ namespace {
 
 using ovsdb::column;
 
-std::string string_in(const ovsdb::Row& row, const char* name) {
-  return column(row, name).as_string().value_or("");
-}
-
 class OtherRow {
  public:
   OtherRow(const Store& store, const Uuid& uuid, const ovsdb::Row& row)
@@ -71,7 +67,7 @@ class OtherRow {
 
   bool read_network() {
     is_ovirts_ = id("ovirt_network_name").has_value();
-    doc_["name"] = id("ovirt_network_name").value_or(string_in(row_, "name"));
+    doc_["name"] = id("ovirt_network_name").value_or(text_in(row_, "name"));
     doc_["port_security_enabled"] = is_declared() || id("ovirt_port_security") == "True";
     const int mtu = number_in<int>(id("mtu").value_or("")).value_or(0);
     doc_["mtu"] = mtu >= 68 && mtu <= 65535 ? mtu : store_.settings().default_mtu(false);
@@ -90,7 +86,7 @@ class OtherRow {
   }
 
   bool read_subnet() {
-    const std::optional<Prefix> cidr = Prefix::parse(string_in(row_, "cidr"));
+    const std::optional<Prefix> cidr = Prefix::parse(text_in(row_, "cidr"));
     is_ovirts_ = id("ovirt_network_id").has_value();
     if (!is_ovirts_ || !cidr) return false;
     const ovsdb::Value& options = column(row_, "options");
@@ -121,9 +117,9 @@ class OtherRow {
 
   bool read_port() {
     is_ovirts_ = id("ovirt_nic_name").has_value();
-    if ((!is_ovirts_ && !is_declared()) || string_in(row_, "type") == "localnet") return false;
-    if (!is_declared()) doc_["id"] = string_in(row_, "name");
-    doc_["name"] = id("ovirt_nic_name").value_or(string_in(row_, "name"));
+    if ((!is_ovirts_ && !is_declared()) || text_in(row_, "type") == "localnet") return false;
+    if (!is_declared()) doc_["id"] = text_in(row_, "name");
+    doc_["name"] = id("ovirt_nic_name").value_or(text_in(row_, "name"));
     doc_["network_id"] = parent_id(catalog::logical_switch_port(), uuid_);
     doc_["admin_state_up"] = column(row_, "enabled").as_bool().value_or(true);
     doc_["port_security_enabled"] = !column(row_, "port_security").empty();
@@ -148,9 +144,9 @@ class OtherRow {
     is_ovirts_ = store_.settings().is_ovirt && column(row_, "ports").empty();
     for (const Uuid& uuid : column(row_, "ports").as_uuids())
       if (const ovsdb::Row* port = store_.row(catalog::logical_router_port(), uuid))
-        is_ovirts_ = is_ovirts_ || (string_in(*port, "name").starts_with("lrp") &&
-                                    Uuid::parse(string_in(*port, "name").substr(3)));
-    doc_["name"] = string_in(row_, "name");
+        is_ovirts_ = is_ovirts_ || (text_in(*port, "name").starts_with("lrp") &&
+                                    Uuid::parse(text_in(*port, "name").substr(3)));
+    doc_["name"] = text_in(row_, "name");
     doc_["admin_state_up"] = column(row_, "enabled").as_bool().value_or(true);
     const std::optional<Object> gateway = store_.load(Type::port, id("ovirt_gateway_port").value_or(""));
     if (gateway)
@@ -163,7 +159,7 @@ class OtherRow {
   }
 
   bool read_group() {
-    const std::string name = string_in(row_, "name");
+    const std::string name = text_in(row_, "name");
     is_ovirts_ = name != "DropAll" && id("ovirt_sec_group_name");
     doc_["name"] = id("ovirt_sec_group_name").value_or(name);
     copy("description", "ovirt_description");
@@ -175,10 +171,10 @@ class OtherRow {
   }
 
   bool read_rule() {
-    is_ovirts_ = id("ovirt_port_group_id") && string_in(row_, "action") != "drop";
+    is_ovirts_ = id("ovirt_port_group_id") && text_in(row_, "action") != "drop";
     if (!is_ovirts_) return false;
     doc_["security_group_id"] = parent_id(catalog::acl(), uuid_);
-    doc_["direction"] = string_in(row_, "direction") == "to-lport" ? "ingress" : "egress";
+    doc_["direction"] = text_in(row_, "direction") == "to-lport" ? "ingress" : "egress";
     if (id("ovirt_ethertype") == "IPv6") doc_["ethertype"] = "IPv6";
     copy("protocol", "ovirt_protocol");
     copy("description", "description");
@@ -210,7 +206,7 @@ std::optional<Object> decode_other_row(const Store& store, Type type, const Uuid
 std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network) {
   for (const Uuid& uuid : column(network, "ports").as_uuids())
     if (const ovsdb::Row* port = store.row(catalog::logical_switch_port(), uuid);
-        port != nullptr && string_in(*port, "type") == "localnet")
+        port != nullptr && text_in(*port, "type") == "localnet")
       return uuid;
   return std::nullopt;
 }
@@ -220,11 +216,11 @@ std::map<Uuid, Json> plain_routes_of(const Store& store, const ovsdb::Row& route
   std::map<Uuid, Json> routes;
   for (const Uuid& uuid : column(router, "static_routes").as_uuids()) {
     const ovsdb::Row* route = store.row(catalog::static_route(), uuid);
-    if (route == nullptr || rows::mark_of(*route) != nullptr || string_in(*route, "policy") == "src-ip")
+    if (route == nullptr || rows::mark_of(*route) != nullptr || text_in(*route, "policy") == "src-ip")
       continue;
     const auto is_set = [&](const char* name) { return !column(*route, name).empty(); };
-    const std::optional<Prefix> to = Prefix::parse(string_in(*route, "ip_prefix"));
-    const std::optional<Ip> hop = Ip::parse(string_in(*route, "nexthop"));
+    const std::optional<Prefix> to = Prefix::parse(text_in(*route, "ip_prefix"));
+    const std::optional<Ip> hop = Ip::parse(text_in(*route, "nexthop"));
     if (to && hop && routes.size() < kMostRoutes &&
         std::ranges::none_of(std::array{"output_port", "route_table", "bfd", "options"}, is_set))
       routes[uuid] = {{"destination", cidr_text(to->network())}, {"nexthop", hop->text()}};
