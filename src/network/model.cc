@@ -21,9 +21,9 @@ const Value& listed_for(const std::map<const Row*, Value>& index, const Row& row
   return found == index.end() ? kNone : found->second;
 }
 
-template <typename Key>
-const Row* find_sorted(const std::vector<std::pair<Key, const Row*>>& index, const Key& key) {
-  const auto found = std::ranges::lower_bound(index, key, {}, &std::pair<Key, const Row*>::first);
+template <typename Key, typename Found>
+Found* find_sorted(const std::vector<std::pair<Key, Found*>>& index, const Key& key) {
+  const auto found = std::ranges::lower_bound(index, key, {}, &std::pair<Key, Found*>::first);
   return found != index.end() && found->first == key ? found->second : nullptr;
 }
 
@@ -55,11 +55,18 @@ struct Model::Table {
   std::vector<std::pair<Uuid, const Row*>> uuids;
   std::unordered_map<std::string, const Row*> names;
   bool has_keys = false;
+  std::vector<const Row*> special_ports;
+
+  /// `rows` must have room. A second pass for the special ports would read each row from memory again.
+  const Row& add(const Row& row) {
+    rows.push_back(row);
+    if (row.kind == &catalog::logical_switch_port() && is_special(row)) special_ports.push_back(&rows.back());
+    return rows.back();
+  }
 };
 
 struct Model::Indexes {
   std::map<const RowKind*, Table> tables;
-  std::optional<std::vector<const Row*>> special_ports;
   std::optional<std::map<const Row*, std::vector<Link>>> links;
   std::optional<std::map<const Row*, std::vector<const Row*>>> localnets;
   std::map<std::tuple<std::string, int, const Row*>, std::vector<const Row*>> segments;
@@ -101,16 +108,14 @@ void Model::read_configured(const RowKind& kind, Table& table) const {
       parent_key = &spec.parent;
       parent = find(kind.parent(), spec.parent);
     }
-    if (kind.parent == nullptr || parent != nullptr)
-      table.keys.emplace_back(key, &table.rows.emplace_back(spec, parent));
+    if (kind.parent == nullptr || parent != nullptr) table.keys.emplace_back(key, &table.add({spec, parent}));
   }
 }
 
 void Model::read_live(const RowKind& kind, Table& table) const {
-  const std::string name = kind.table;
+  const auto rows = live_.rows(kind.table);
   if (kind.parent == nullptr) {
-    for (const auto& [uuid, row] : live_.rows(name))
-      table.rows.emplace_back(kind, *row, uuid, nullptr, desired_);
+    for (const auto& [uuid, row] : rows) table.rows.emplace_back(kind, *row, uuid, nullptr, desired_);
     // The order must not depend on UUIDs, or on whether a transaction has changed a row.
     std::ranges::sort(table.rows, {}, [](const Row& row) { return std::pair(row.name(), row.uuid); });
     return;
@@ -121,8 +126,8 @@ void Model::read_live(const RowKind& kind, Table& table) const {
   for (const Row& parent : all(kind.parent()))
     for (const ovsdb::Atom& atom : parent.column(kind.held_in).atoms())
       if (const auto* uuid = std::get_if<Uuid>(&atom))
-        if (const ovsdb::Row* row = live_.find(name, *uuid))
-          table.rows.emplace_back(kind, *row, *uuid, &parent, desired_);
+        if (const ovsdb::Row* row = find_sorted(rows, *uuid))
+          table.add({kind, *row, *uuid, &parent, desired_});
 }
 
 std::span<const Row> Model::all(const RowKind& kind) const {
@@ -193,12 +198,7 @@ std::string Model::global_option(const std::string& name) const {
 }
 
 const std::vector<const Row*>& Model::special_ports() const {
-  if (!indexes_->special_ports) {
-    indexes_->special_ports.emplace();
-    for (const Row& port : all(catalog::logical_switch_port()))
-      if (is_special(port)) indexes_->special_ports->push_back(&port);
-  }
-  return *indexes_->special_ports;
+  return table(catalog::logical_switch_port()).special_ports;
 }
 
 const std::vector<Link>& Model::links_of(const Row& row) const {

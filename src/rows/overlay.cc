@@ -32,39 +32,35 @@ void Overlay::apply(const ovsdb::Transaction& transaction) {
   }
 }
 
-const ovsdb::Row* Overlay::find(const std::string& table, const Uuid& uuid) const {
-  const auto found = tables_.find(table);
-  if (found == tables_.end()) return nullptr;
-  const Layers& layers = found->second;
-  if (const auto changed = layers.changed.find(uuid); changed != layers.changed.end()) return changed->second;
-  if (layers.base != nullptr)
-    if (const auto row = layers.base->find(uuid); row != layers.base->end()) return &row->second;
-  if (!std::exchange(layers.is_sorted, true)) std::ranges::sort(layers.added, {}, &ovsdb::Insert::uuid);
-  const auto added = std::ranges::lower_bound(layers.added, std::optional(uuid), {}, &ovsdb::Insert::uuid);
-  return added != layers.added.end() && (*added)->uuid == uuid ? &(*added)->row : nullptr;
+const ovsdb::Row* Overlay::Layers::find(const Uuid& uuid) {
+  if (const auto row = changed.find(uuid); row != changed.end()) return row->second;
+  if (base != nullptr && base->contains(uuid)) return &base->at(uuid);
+  if (!std::exchange(is_sorted, true)) std::ranges::sort(added, {}, &ovsdb::Insert::uuid);
+  const auto insert = std::ranges::lower_bound(added, std::optional(uuid), {}, &ovsdb::Insert::uuid);
+  return insert != added.end() && (*insert)->uuid == uuid ? &(*insert)->row : nullptr;
 }
 
 std::vector<std::pair<Uuid, const ovsdb::Row*>> Overlay::rows(const std::string& table) const {
-  std::vector<std::pair<Uuid, const ovsdb::Row*>> all;
-  const auto found = tables_.find(table);
-  if (found == tables_.end()) return all;
-  const Layers& layers = found->second;
+  if (!tables_.contains(table)) return {};
+  const Layers& layers = tables_.at(table);
+  std::vector<std::pair<Uuid, const ovsdb::Row*>> all(layers.changed.begin(), layers.changed.end());
   if (layers.base != nullptr)
-    for (const auto& [uuid, row] : *layers.base)
-      if (!layers.changed.contains(uuid)) all.emplace_back(uuid, &row);
-  for (const ovsdb::Insert* insert : std::vector(layers.added))
-    if (find(table, *insert->uuid) == &insert->row) all.emplace_back(*insert->uuid, &insert->row);
-  for (const auto& [uuid, row] : layers.changed)
-    if (row != nullptr) all.emplace_back(uuid, row);
+    for (const auto& [uuid, row] : *layers.base) all.emplace_back(uuid, &row);
+  for (const ovsdb::Insert* insert : layers.added) all.emplace_back(*insert->uuid, &insert->row);
+  // Of the entries with one UUID, the first counts.
+  const auto uuid_of = &decltype(all)::value_type::first;
+  std::ranges::stable_sort(all, {}, uuid_of);
+  all.erase(std::ranges::unique(all, {}, uuid_of).begin(), all.end());
+  std::erase_if(all, [](const auto& row) { return row.second == nullptr; });
   return all;
 }
 
 std::vector<ovsdb::Row*> Overlay::change(const std::string& table, const ovsdb::Where& where) {
   const std::optional<Uuid> one = uuid_in(where);
+  Layers& layers = tables_[table];
   std::vector<ovsdb::Row*> copies;
-  for (const auto& [uuid, row] : one ? std::vector{std::pair(*one, find(table, *one))} : rows(table)) {
+  for (const auto& [uuid, row] : one ? std::vector{std::pair(*one, layers.find(*one))} : rows(table)) {
     if (row == nullptr) continue;
-    Layers& layers = tables_[table];
     ovsdb::Row& copy = layers.copies[uuid];
     if (&copy != row) copy = *row;
     layers.changed[uuid] = &copy;

@@ -25,8 +25,7 @@ class Overlay {
   /// Guards are not evaluated. An operation that names no UUID applies to all rows of its table.
   void apply(const ovsdb::Transaction& transaction);
 
-  /// Null if there is no such row.
-  const ovsdb::Row* find(const std::string& table, const Uuid& uuid) const;
+  /// Sorted by UUID.
   std::vector<std::pair<Uuid, const ovsdb::Row*>> rows(const std::string& table) const;
 
  private:
@@ -34,8 +33,10 @@ class Overlay {
     const ovsdb::Table* base = nullptr;
     std::map<Uuid, const ovsdb::Row*> changed;  ///< null for a deleted row
     std::map<Uuid, ovsdb::Row> copies;
-    mutable std::vector<const ovsdb::Insert*> added;  ///< much smaller than a map; find() sorts it
-    mutable bool is_sorted = true;
+    std::vector<const ovsdb::Insert*> added;  ///< much smaller than a map; find() sorts it
+    bool is_sorted = true;
+
+    const ovsdb::Row* find(const Uuid& uuid);
   };
   std::vector<ovsdb::Row*> change(const std::string& table, const ovsdb::Where& where);
 
