@@ -43,15 +43,18 @@ const ovsdb::Row* Overlay::Layers::find(const Uuid& uuid) {
 std::vector<std::pair<Uuid, const ovsdb::Row*>> Overlay::rows(const std::string& table) const {
   if (!tables_.contains(table)) return {};
   const Layers& layers = tables_.at(table);
-  std::vector<std::pair<Uuid, const ovsdb::Row*>> all(layers.changed.begin(), layers.changed.end());
-  if (layers.base != nullptr)
-    for (const auto& [uuid, row] : *layers.base) all.emplace_back(uuid, &row);
-  for (const ovsdb::Insert* insert : layers.added) all.emplace_back(*insert->uuid, &insert->row);
-  // Of the entries with one UUID, the first counts.
-  const auto uuid_of = &decltype(all)::value_type::first;
-  std::ranges::stable_sort(all, {}, uuid_of);
-  all.erase(std::ranges::unique(all, {}, uuid_of).begin(), all.end());
-  std::erase_if(all, [](const auto& row) { return row.second == nullptr; });
+  const ovsdb::Table none;
+  const ovsdb::Table& base = layers.base == nullptr ? none : *layers.base;
+  std::vector<std::pair<Uuid, const ovsdb::Row*>> all;
+  all.reserve(base.size() + layers.added.size());
+  for (const auto& [uuid, row] : base)
+    if (!layers.changed.contains(uuid)) all.emplace_back(uuid, &row);
+  for (const ovsdb::Insert* insert : layers.added)
+    if (!layers.changed.contains(*insert->uuid) && !base.contains(*insert->uuid))
+      all.emplace_back(*insert->uuid, &insert->row);
+  for (const auto& [uuid, row] : layers.changed)
+    if (row != nullptr) all.emplace_back(uuid, row);
+  std::ranges::sort(all, {}, &decltype(all)::value_type::first);
   return all;
 }
 
