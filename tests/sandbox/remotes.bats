@@ -37,6 +37,18 @@ refused() {
   shows "WARN northbound-client the certificate expires in"
 }
 
+@test "audit reads a cluster over TLS, and gives one error for a certificate that is not trusted" {
+  ovn-nbctl ls-add s -- lsp-add s a -- lsp-add s b -- set Logical_Switch_Port a 'addresses="02:00:00:00:00:01 10.0.0.5"' \
+    -- set Logical_Switch_Port b 'addresses="02:00:00:00:00:02 10.0.0.5"'
+  tls=(--northbound "$remotes" --private-key client.key --certificate client.pem)
+  run -2 kiln audit "${tls[@]}" --ca-cert ca.pem
+  shows "duplicate-ip*the same IP 10.0.0.5"
+  certificate other other
+  run -1 kiln audit "${tls[@]}" --ca-cert other.pem
+  [ "$(grep -c 'error:' <<< "$output")" = 1 ]
+  shows "certificate"
+}
+
 @test "tcp: and IPv6" {
   member=$(leader)
   member_ctl "$member" ovsdb-server/add-remote "ptcp:6641:$loopback.9"
