@@ -55,6 +55,25 @@ overtake() {
   assert_converged
 }
 
+@test "a new subnet of the external network does not strand the provider's floating IP or router unnoticed" {
+  serve
+  [ "$("${client[@]}" floating 203.0.113.9)" = 201 ]
+  run -0 kiln plan
+  [[ $output != *bad-address* ]]
+  sed 's/203\.0\.113\./198.51.100./' "$file" > moved.toml
+  run kiln plan moved.toml
+  shows "warning: 203.0.113.9 of the provider's port*bad-address"
+
+  sed -i 's/^physnet = "public"$/&\nrouter = "edge"/' "$file"
+  apply
+  serve
+  [ "$("${client[@]}" gateway 203.0.113.2)" = 201 ]
+  assert_converged
+  sed -i 's/203\.0\.113\./198.51.100./' "$file"
+  run -3 apply
+  shows "203.0.113.1*port-loses-gateway"
+}
+
 @test "a router that is not the gateway of the provider's port may go, and destroy deletes what it can" {
   sed -i 's/^router = "edge"$/physnet = "public"\nvlan = 7\ngateway = "10.0.0.1"/' "$file"
   cp "$file" base.toml

@@ -128,10 +128,9 @@ void check_translations(Report& report, const Row& router) {
   }
 }
 
-/// `networks` are those of the routers on the port's switch.
-void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::vector<Prefix>& networks) {
-  const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
-  const std::optional<Ip> gateway = Ip::parse(dhcp == nullptr ? "" : dhcp->option("router"));
+/// `networks` are those of the routers on the port's switch. Without `gateway`, any router with `ip` will do.
+void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::optional<Ip>& gateway,
+                      const std::vector<Prefix>& networks) {
   const auto serves = [&](const Prefix& own) {
     return own.contains(ip) && own.address == gateway.value_or(own.address);
   };
@@ -145,6 +144,22 @@ void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::
       .advise("delete the port through the API first, or keep the subnet and its router");
   // Its gateway may be a physical router.
   if (!gateway && !report.model.localnets_of(*port.parent).empty()) finding.severity = Severity::warning;
+}
+
+/// Only the configuration knows a subnet whose gateway is not a row. Returns true if it reports the address.
+bool check_subnet_of(Report& report, const Row& port, const Ip& ip) {
+  const Row& on = *port.parent;
+  const auto has_it = [&](const std::string& subnet) { return Prefix::parse(subnet).value().contains(ip); };
+  if (on.spec() == nullptr || !on.spec()->places.has("subnet") ||
+      std::ranges::any_of(on.spec()->texts("subnet"), has_it))
+    return false;
+  report
+      .warning("bad-address", on, "subnet",
+               fmt::format("{} of the provider's port `{}` is not in a subnet of switch `{}`", ip.text(),
+                           port.label(), on.label()))
+      .note("", port)
+      .advise("keep its subnet, or delete the ports, router gateways and floating IPs in it through the API");
+  return true;
 }
 
 Finding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
@@ -179,9 +194,25 @@ void check_orphaned_ports(Report& report) {
     std::vector<Prefix> networks;
     for (const Link& link : report.model.links_of(on))
       if (link.is_enabled()) std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
-    for (const Row& port : report.model.children(on, catalog::logical_switch_port()))
-      if (port.manager() == Manager::provider && is_host_port(port))
-        for (const Ip& ip : ips_of(port)) check_gateway_of(report, port, ip, networks);
+    const bool has_gateway_row = !networks.empty() && report.model.localnets_of(on).empty();
+    bool is_reported = false;
+    for (const Row& port : report.model.children(on, catalog::logical_switch_port())) {
+      if (port.manager() != Manager::provider) continue;
+      const bool is_guest = is_host_port(port) && !ips_of(port).empty();
+      for (const Ip& ip : is_guest ? ips_of(port) : allocated_ips(port)) {
+        const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
+        if (is_guest)
+          check_gateway_of(report, port, ip, Ip::parse(dhcp == nullptr ? "" : dhcp->option("router")),
+                           networks);
+        if (!is_reported && !(is_guest && has_gateway_row)) is_reported = check_subnet_of(report, port, ip);
+      }
+    }
+    for (const Link& link : report.model.links_of(on))
+      if (link.switch_port->manager() == Manager::provider)
+        for (const Row& route : report.model.children(link.router(), catalog::static_route()))
+          for (const Prefix& own : networks_of(*link.router_port))
+            if (const auto hop = Ip::parse(route.text("nexthop")); hop && own.contains(*hop))
+              check_gateway_of(report, *link.switch_port, *hop, hop, networks);
   }
 }
 
