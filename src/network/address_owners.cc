@@ -26,18 +26,19 @@ struct AddressUses {
 
   void add_router(const Model& model, const Link& link) {
     const Row& router = link.router();
-    const std::vector<Prefix> networks = networks_of(*link.router_port);
+    const auto& rules = model.nat_of(router);
     add(link.router_port->text("mac"), *link.router_port, "mac", &router);
-    for (const Prefix& network : networks) add(network.address, *link.router_port, "networks", &router);
-    for (const Row& rule : model.children(router, catalog::nat())) {
-      const std::optional<Ip> ip = Ip::parse(rule.text("external-ip"));
-      if (!ip || std::ranges::none_of(networks, [&](const Prefix& own) { return own.contains(*ip); }))
-        continue;
-      add(*ip, rule, "external-ip", &router);
-      if (rule.text("external-mac").empty() || rule.text("logical-port").empty()) continue;
-      // The rules of one port are on the same chassis, so they can share a MAC address.
-      add(rule.text("external-mac"), rule, "external-mac",
-          rules_by_port.emplace(rule.text("logical-port"), &rule).first->second);
+    for (const Prefix& own : networks_of(*link.router_port)) {
+      add(own.address, *link.router_port, "networks", &router);
+      for (auto at = rules.lower_bound(own.network().address); at != rules.end() && own.contains(at->first);
+           ++at) {
+        const Row& rule = *at->second;
+        add(at->first, rule, "external-ip", &router);
+        if (rule.text("external-mac").empty() || rule.text("logical-port").empty()) continue;
+        // The rules of one port are on the same chassis, so they can share a MAC address.
+        add(rule.text("external-mac"), rule, "external-mac",
+            rules_by_port.emplace(rule.text("logical-port"), &rule).first->second);
+      }
     }
   }
 

@@ -71,6 +71,7 @@ struct Model::Indexes {
   std::optional<std::map<const Row*, std::vector<const Row*>>> localnets;
   std::map<std::tuple<std::string, int, const Row*>, std::vector<const Row*>> segments;
   std::map<const Row*, std::set<const Row*>> group_switches;
+  std::map<const Row*, std::multimap<Ip, const Row*>> nat;
 };
 
 Model::Model(const Desired& desired)
@@ -253,6 +254,14 @@ const std::set<const Row*>& Model::switches_of(const Row& group) const {
   if (is_new)
     for (const Row* port : references(group, "ports")) switches->second.insert(port->parent);
   return switches->second;
+}
+
+const std::multimap<Ip, const Row*>& Model::nat_of(const Row& router) const {
+  const auto [rules, is_new] = indexes_->nat.try_emplace(&router);
+  if (is_new)
+    for (const Row& rule : children(router, catalog::nat()))
+      if (const auto ip = Ip::parse(rule.text("external-ip"))) rules->second.emplace(*ip, &rule);
+  return rules->second;
 }
 
 std::vector<const Row*> Model::load_balancers_of(const Row& holder) const {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ip.h"
 #include "network/row.h"
 #include "rows/overlay.h"
 
@@ -71,6 +72,8 @@ class Model {
   const std::vector<const Row*>& segment_of(const Row& on) const;
   /// The switches on which a port group has a port, in the order of all().
   const std::set<const Row*>& switches_of(const Row& group) const;
+  /// The NAT rules of a router, by external IP.
+  const std::multimap<Ip, const Row*>& nat_of(const Row& router) const;
   /// The load balancers of a switch or router, including those in its groups.
   std::vector<const Row*> load_balancers_of(const Row& holder) const;
 
