@@ -9,7 +9,6 @@
 #include "base/uuid.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
-#include "health/live_network.h"
 #include "health/network_parts.h"
 #include "health/works_parts.h"
 #include "match/expression.h"
