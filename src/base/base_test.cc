@@ -28,6 +28,16 @@ TEST(Uuid, parses_what_it_prints) {
   EXPECT_EQ(uuid.text()[14], '4');
 }
 
+TEST(Uuid, sorts_like_its_text) {
+  for (std::size_t at = 0; at < 15; ++at) {
+    Uuid low;
+    Uuid high;
+    low.bytes[at + 1] = 0xff;
+    high.bytes[at] = 1;
+    EXPECT_LT(low, high) << at;
+  }
+}
+
 TEST(Uuid, refuses_other_forms) {
   for (const char* text : {"", "00000000-0000-0000-0000-00000000000", "00000000-0000-0000-0000-00000000000g",
                            "000000000000-0000-0000-0000-00000000"})

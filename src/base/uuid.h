@@ -1,6 +1,9 @@
 #pragma once
 
+#include <endian.h>
+
 #include <array>
+#include <bit>
 #include <compare>
 #include <cstdint>
 #include <functional>
@@ -20,11 +23,12 @@ struct Uuid {
   static std::optional<Uuid> parse(std::string_view text);
 
   bool operator==(const Uuid&) const = default;
-  /// Most differ in the first octet, which is quicker told than memcmp(3) is called.
+  /// The order of the octets. Comparing eight at a time makes searches in large tables much faster.
   std::strong_ordering operator<=>(const Uuid& other) const {
-    for (std::size_t at = 0; at < bytes.size(); ++at)
-      if (bytes[at] != other.bytes[at]) return bytes[at] <=> other.bytes[at];
-    return std::strong_ordering::equal;
+    const auto own = std::bit_cast<std::array<std::uint64_t, 2>>(bytes);
+    const auto theirs = std::bit_cast<std::array<std::uint64_t, 2>>(other.bytes);
+    return own[0] != theirs[0] ? be64toh(own[0]) <=> be64toh(theirs[0])
+                               : be64toh(own[1]) <=> be64toh(theirs[1]);
   }
 };
 
