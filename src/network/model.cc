@@ -27,6 +27,12 @@ Found* find_sorted(const std::vector<std::pair<Key, Found*>>& index, const Key& 
   return found != index.end() && found->first == key ? found->second : nullptr;
 }
 
+/// Rows lie all over the heap. Asking for many before reading one lets the waits for memory overlap.
+void prefetch(const ovsdb::Row* row) {
+  if (row != nullptr)
+    for (const auto& column : *row) __builtin_prefetch(&column);
+}
+
 bool is_special(const Row& port) {
   bool has_mac = false;
   port.for_each("addresses", [&](const std::string& entry) { has_mac = has_mac || entry.contains(':'); });
@@ -124,11 +130,13 @@ void Model::read_live(const RowKind& kind, Table& table) const {
   std::size_t count = 0;
   for (const Row& parent : all(kind.parent())) count += parent.column(kind.held_in).atoms().size();
   table.rows.reserve(count);
-  for (const Row& parent : all(kind.parent()))
-    for (const ovsdb::Atom& atom : parent.column(kind.held_in).atoms())
-      if (const auto* uuid = std::get_if<Uuid>(&atom))
-        if (const ovsdb::Row* row = find_sorted(rows, *uuid))
-          table.add({kind, *row, *uuid, &parent, desired_});
+  for (const Row& parent : all(kind.parent())) {
+    std::vector<std::pair<Uuid, const ovsdb::Row*>> held;
+    for (const Uuid& uuid : parent.column(kind.held_in).as_uuids())
+      if (const ovsdb::Row* row = find_sorted(rows, uuid)) held.emplace_back(uuid, row);
+    for (const auto& [uuid, row] : held) prefetch(row);
+    for (const auto& [uuid, row] : held) table.add({kind, *row, uuid, &parent, desired_});
+  }
 }
 
 std::span<const Row> Model::all(const RowKind& kind) const {
@@ -137,7 +145,10 @@ std::span<const Row> Model::all(const RowKind& kind) const {
 
 std::span<const Row> Model::children(const Row& parent, const RowKind& kind) const {
   const auto [first, count] = listed_for(table(kind).children, parent);
-  return all(kind).subspan(first, count);
+  const std::span<const Row> held = all(kind).subspan(first, count);
+  if (&kind == &catalog::logical_switch_port())
+    for (const Row& port : held) prefetch(port.columns);
+  return held;
 }
 
 std::vector<const Row*> Model::references(const Row& row, std::string_view key) const {
