@@ -162,6 +162,30 @@ bool check_subnet_of(Report& report, const Row& port, const Ip& ip) {
   return true;
 }
 
+void check_provider_ports(Report& report, const Row& on, const std::vector<Prefix>& networks) {
+  const bool has_gateway_row = !networks.empty() && report.model.localnets_of(on).empty();
+  bool is_reported = false;
+  for (const Row& port : report.model.children(on, catalog::logical_switch_port())) {
+    if (port.manager() != Manager::provider) continue;
+    const std::vector<Ip> of_guest = is_host_port(port) ? ips_of(port) : std::vector<Ip>();
+    for (const Ip& ip : of_guest) {
+      const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
+      check_gateway_of(report, port, ip, Ip::parse(dhcp == nullptr ? "" : dhcp->option("router")), networks);
+    }
+    if (is_reported || (has_gateway_row && !of_guest.empty())) continue;
+    is_reported = std::ranges::any_of(of_guest.empty() ? allocated_ips(port) : of_guest,
+                                      [&](const Ip& ip) { return check_subnet_of(report, port, ip); });
+  }
+}
+
+void check_next_hops(Report& report, const Link& link, const std::vector<Prefix>& networks) {
+  const std::vector<Prefix> own = networks_of(*link.router_port);
+  for (const Row& route : report.model.children(link.router(), catalog::static_route()))
+    if (const auto hop = Ip::parse(route.text("nexthop"));
+        hop && std::ranges::any_of(own, [&](const Prefix& one) { return one.contains(*hop); }))
+      check_gateway_of(report, *link.switch_port, *hop, hop, networks);
+}
+
 Finding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
   return report
       .error("duplicate-port-name", second, "name",
@@ -194,25 +218,9 @@ void check_orphaned_ports(Report& report) {
     std::vector<Prefix> networks;
     for (const Link& link : report.model.links_of(on))
       if (link.is_enabled()) std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
-    const bool has_gateway_row = !networks.empty() && report.model.localnets_of(on).empty();
-    bool is_reported = false;
-    for (const Row& port : report.model.children(on, catalog::logical_switch_port())) {
-      if (port.manager() != Manager::provider) continue;
-      const bool is_guest = is_host_port(port) && !ips_of(port).empty();
-      for (const Ip& ip : is_guest ? ips_of(port) : allocated_ips(port)) {
-        const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
-        if (is_guest)
-          check_gateway_of(report, port, ip, Ip::parse(dhcp == nullptr ? "" : dhcp->option("router")),
-                           networks);
-        if (!is_reported && !(is_guest && has_gateway_row)) is_reported = check_subnet_of(report, port, ip);
-      }
-    }
+    check_provider_ports(report, on, networks);
     for (const Link& link : report.model.links_of(on))
-      if (link.switch_port->manager() == Manager::provider)
-        for (const Row& route : report.model.children(link.router(), catalog::static_route()))
-          for (const Prefix& own : networks_of(*link.router_port))
-            if (const auto hop = Ip::parse(route.text("nexthop")); hop && own.contains(*hop))
-              check_gateway_of(report, *link.switch_port, *hop, hop, networks);
+      if (link.switch_port->manager() == Manager::provider) check_next_hops(report, link, networks);
   }
 }
 
