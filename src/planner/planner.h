@@ -32,14 +32,15 @@ Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& rand
 std::set<std::string> staying(const Plan& plan);
 
 /// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
-/// work, what others have, what release notes say, and what later rounds will do. No part of its id.
+/// work, what others have, what release notes say, and what later rounds will do. Only the warnings about
+/// what could not be checked change its id.
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts);
 
 /// Findings that do not depend on the plan. They can be computed in parallel with it.
 struct Findings {
   std::vector<Trouble> troubles;
   std::vector<Beside> beside;
-  std::vector<std::string> unchecked;  ///< warnings, which are part of the plan's id
+  std::vector<std::string> unchecked;  ///< warnings
 };
 Findings findings_of(const resources::Context& context);
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings);
