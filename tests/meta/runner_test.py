@@ -124,6 +124,7 @@ class Runner(ScratchRepository):
                      "tests/meta/spelling.py", "tests/meta/taplo", "tests/meta/pipelines"):
             self.write(tool, f"#!/bin/sh\necho {tool} >> build/tools\n")
         self.write("tests/sandbox/run", "#!/bin/sh\nprintf 'passed\\tscenario\\ta.bats\\tone\\n' >> $KILN_LAB_RESULTS\n")
+        self.write("tests/guests/run", '#!/bin/sh\necho "guests$1" >> build/tools\n')
         self.write("lab/lab", "#!/bin/sh\necho lab/lab >> build/tools\nexit 1\n")
         self.write("CMakePresets.json", """{"version": 6,
             "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
@@ -141,6 +142,7 @@ class Runner(ScratchRepository):
         self.assertRegex(result.stdout, r"== skipped: the lab needs root\n(.*\n){3}.*rare.bats.*\n.*usual.bats")
         tools = set((self.root / "build/tools").read_text().split())
         self.assertLessEqual({"meta", "fault", "extended", "unit", ".ci/lint.py", "packaging/deb"}, tools)
+        self.assertLessEqual({"guests--main", "guests--rest"}, tools)
         self.assertNotIn("lab/lab", tools)
 
     def test_without_a_lab_ci_fails(self):
@@ -180,6 +182,11 @@ class Runner(ScratchRepository):
         self.without_a_lab()
         self.write("tests/sandbox/run", "#!/bin/sh\nexit 1\n")
         self.assertIn("sandbox scenarios on one release: FAILED", self.expect("0 passed, 1 failed, 3 skipped", "./check"))
+
+    def test_a_guest_run_that_fails_in_the_background_fails_the_default_run(self):
+        self.without_a_lab()
+        self.write("tests/guests/run", "#!/bin/sh\nexit 1\n")
+        self.assertIn("guest scenarios on one release: FAILED", self.expect("1 passed, 1 failed, 3 skipped", "./check"))
 
     def test_ci_runs_each_lab_file_once(self):
         working_lab = (self.root / "lab/lab").read_text()

@@ -1,0 +1,39 @@
+"""A host that runs Open vSwitch with the userspace datapath."""
+from .host import Host
+from .waiting import wait_for
+
+
+class Switch(Host):
+    def __init__(self, name, parent_directory, release):
+        super().__init__(name, parent_directory)
+        self.environment = release.environment(self.directory)
+        self.cables = 0
+        # The kernel also sees the frames on the switch's ports, and must stay out of their networks.
+        self.sysctl("ipv6/conf/default/disable_ipv6", 1)
+        self.sysctl("ipv4/conf/all/arp_ignore", 1)
+        database, socket = self.directory / "conf.db", self.directory / "db.sock"
+        self.run("ovsdb-tool", "create", database, release.share / "openvswitch/vswitch.ovsschema")
+        self.start("ovsdb-server", database, f"--remote=punix:{socket}")
+        wait_for(socket.exists, f"the database of {name}")
+        self.vsctl("--retry", "--no-wait", "init", "--", "set", "Open_vSwitch", ".",
+                   "other_config:n-handler-threads=1", "other_config:n-revalidator-threads=1")
+        self.start("ovs-vswitchd", "--pidfile", "--disable-system")
+
+    def run(self, *command, **options):
+        return super().run(*command, **{"env": self.environment, **options})
+
+    def start(self, *command, **options):
+        return super().start(*command, **{"env": self.environment, **options})
+
+    def vsctl(self, *arguments):
+        return self.run("ovs-vsctl", "--timeout=60", *arguments).stdout
+
+    def add_bridge(self, bridge, *settings):
+        self.vsctl("add-br", bridge, "--", "set", "Bridge", bridge, "datapath_type=netdev", *settings)
+
+    def cable_from(self, host, interface, mac=None):
+        """Gives a host a new interface, and returns the name of the other end, which is not yet in a bridge."""
+        self.cables += 1
+        port = f"port{self.cables}"
+        host.cable(interface, self, port, mac)
+        return port
