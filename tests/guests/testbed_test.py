@@ -4,7 +4,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from testbed import OUTER_ADDRESSES, Connection, Testbed, wait_for
+from testbed import OUTER_ADDRESSES, ROOT, Connection, Testbed, wait_for
 
 CONFIGURATION = """
 cluster.name = "judge"
@@ -64,8 +64,11 @@ class Verdicts(unittest.TestCase):
 
     def test_a_held_connection_fails_when_it_is_cut(self):
         kept, cut = self.bed.hold([Connection(self.a1, self.a2.ip4, "tcp", port) for port in (82, 83)])
-        self.drop("tcp.dst == 83")
-        self.assertEqual([outcome.error for outcome in self.bed.check([kept, cut], timeout=2)], [None, "stalled after 0 bytes"])
+        with self.bed.keeping_busy([kept, cut], timeout=2):
+            self.drop("tcp.dst == 83")
+            wait_for(lambda: cut.client.error, "the connection to fail")
+        self.doCleanups()
+        self.assertEqual([bool(outcome) for outcome in self.bed.check([kept, cut])], [True, False])
 
     def test_the_outside_sees_the_translated_or_forged_source(self):
         server, other = self.bed.outside.host(*OUTER_ADDRESSES), self.bed.outside.host("203.0.113.9")
@@ -89,8 +92,12 @@ class Verdicts(unittest.TestCase):
         self.assertIsNone(self.bed.check(streams)[0].error)
 
 
-class Isolation(unittest.TestCase):
+class Lifetime(unittest.TestCase):
     releases = ("25.03",)
+
+    def test_a_testbed_starts_from_a_stored_database(self):
+        with Testbed({}, chassis=[], northbound=ROOT / "tests/compat/samples/c8faa6a0/external/OVN_Northbound.db") as bed:
+            self.assertEqual(bed.port("web/b")["name"], "web-b")
 
     def test_a_killed_run_leaves_no_process(self):
         def running():

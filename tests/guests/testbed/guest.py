@@ -1,6 +1,7 @@
 """A virtual machine on a logical port."""
 import ipaddress
 import json
+import signal
 
 from .host import Host
 from .ovn import as_list
@@ -68,6 +69,15 @@ class Guest(Host):
         events = {self.event_for(address) for address in self.assigned}
         wait_for(lambda: events <= set(self.dhcp_events()) and set(self.assigned) <= set(self.addresses()), describe)
         self.mtu = min((metric.get("mtu", 1500) for route in self.routes() for metric in route.get("metrics", [])), default=1500)
+
+    def renew(self):
+        """Renews the IPv4 lease by unicast, as at half of its time. Returns RENEW, or the event of a refusal."""
+        def answers():
+            return [event for event in self.dhcp_events()[known:] if event in ("RENEW", "REBIND", "NAK", "EXPIRE")]
+
+        known = len(self.dhcp_events())
+        self.dhcp_client.send_signal(signal.SIGUSR1)
+        return wait_for(answers, f"{self} to renew its lease", timeout=20)[0]
 
     def event_for(self, address):
         """Returns the event with which dhcpcd reports the address."""

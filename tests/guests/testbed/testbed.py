@@ -2,6 +2,9 @@
 import os
 import shutil
 import tempfile
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 
 import tomli_w
@@ -216,9 +219,25 @@ class Testbed:
             raise AssertionError(f"cannot open {failed}")
         return streams
 
-    def check(self, streams, timeout=5):
+    def check(self, streams, timeout=5, size=None):
         """Sends data each way through open connections, and returns an Outcome for each. One that has failed stays failed."""
-        return self.traffic.attempt([stream.client for stream in streams], timeout, self.smallest_mtu())
+        return self.traffic.attempt([stream.client for stream in streams], timeout, self.smallest_mtu(), size)
+
+    @contextmanager
+    def keeping_busy(self, streams, timeout=5):
+        """Sends data through the streams ten times a second during a `with` block. A later check() shows any failure."""
+        def send():
+            while not done.wait(0.1):
+                self.check(streams, timeout, size=2000)
+
+        done = threading.Event()
+        with ThreadPoolExecutor(1) as pool:
+            sending = pool.submit(send)
+            try:
+                yield
+            finally:
+                done.set()
+                sending.result()
 
     def clients(self, connections):
         connections = list(connections)

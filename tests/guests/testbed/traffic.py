@@ -73,21 +73,22 @@ class Client:
             self.socket.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
             self.socket.bind((connection.source_address or "", connection.source_port))
 
-    async def attempt(self, timeout, mtu):
+    async def attempt(self, timeout, mtu, size):
+        size = size or self.connection.size
         if not self.error:  # a stream that has lost data cannot be used again
             try:
-                await (self.stream(timeout) if self.connection.protocol == "tcp" else self.datagrams(timeout, mtu))
+                await (self.stream(timeout, size) if self.connection.protocol == "tcp" else self.datagrams(timeout, size, mtu))
             except OSError as error:
                 self.error = os.strerror(error.errno) if error.errno else str(error)
         return Outcome(self.connection, self.error, *self.servers.arrivals.get(self.token, (None, None)))
 
-    async def stream(self, timeout):
+    async def stream(self, timeout, size):
         loop = asyncio.get_running_loop()
         if not self.connected:
             self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             await within(timeout, loop.sock_connect(self.socket, (self.connection.address, self.connection.port)), "no answer")
             self.connected = True
-        data = self.token + os.urandom((self.connection.size or STREAM_SIZE) - TOKEN_SIZE)
+        data = self.token + os.urandom((size or STREAM_SIZE) - TOKEN_SIZE)
         sending = asyncio.create_task(loop.sock_sendall(self.socket, data))
         received = 0
         try:
@@ -100,14 +101,13 @@ class Client:
             sending.cancel()
             await asyncio.gather(sending, return_exceptions=True)
 
-    async def datagrams(self, timeout, mtu):
+    async def datagrams(self, timeout, size, mtu):
         loop = asyncio.get_running_loop()
         ipv4 = self.socket.family == socket.AF_INET
         header = bytes([8 if ipv4 else 128]) + bytes(7) if self.connection.protocol == "icmp" else b""
         for _ in range(max(1, round(timeout / RESEND_SECONDS))):
             self.socket.connect((self.connection.address, self.connection.port or 0))  # this also refreshes the path MTU
-            size = self.connection.size or min(mtu, path_mtu(self.socket)) - (28 if ipv4 else 48)
-            data = self.token.ljust(size, b"\xa5")
+            data = self.token.ljust(size or min(mtu, path_mtu(self.socket)) - (28 if ipv4 else 48), b"\xa5")
             try:
                 self.socket.send(header + data)
                 if (await asyncio.wait_for(loop.sock_recv(self.socket, 65535), RESEND_SECONDS))[len(header):] == data:
@@ -133,6 +133,10 @@ class Stream:
     def __init__(self, client):
         self.client = client
         self.connection = client.connection
+
+    @property
+    def reached(self):
+        return self.client.servers.arrivals[self.client.token][0]
 
     def __repr__(self):
         return repr(self.connection)
@@ -162,10 +166,10 @@ class Traffic:
         self.clients.append(Client(connection, self.servers))
         return self.clients[-1]
 
-    def attempt(self, clients, timeout, mtu):
+    def attempt(self, clients, timeout, mtu, size=None):
         async def one(number, client):
             await asyncio.sleep(number * START_INTERVAL)
-            return await client.attempt(timeout, mtu)
+            return await client.attempt(timeout, mtu, size)
 
         async def together():
             return await asyncio.gather(*(one(number, client) for number, client in enumerate(clients)))

@@ -1,0 +1,68 @@
+"""An uplink copes with what a physical network does: larger packets, and a next hop that is replaced."""
+import tomllib
+import unittest
+
+from testbed import OUTER_ADDRESSES, Connection, Testbed, wait_for
+
+CONFIGURATION = """
+cluster.name = "uplink"
+switches.a = { subnet = ["10.0.1.0/24", "2001:db8:1::/64"], router = "r", ports.near = {}, ports.far = {} }
+
+[routers.r]
+floating-ips = { "203.0.113.11" = "a/near", "203.0.113.12" = "a/far" }
+options.mac_binding_age_threshold = "0"   # never; before 26.03, lowering any other value has no immediate effect
+
+[[routers.r.uplink]]
+physnet = "public"
+address = ["203.0.113.2/24", "2001:db8:ffff::2/64"]
+gateway = ["203.0.113.1", "2001:db8:ffff::1"]
+nodes = ["n1"]
+snat = "auto"
+inbound = ["2001:db8:1::/64"]
+"""
+
+
+class Uplink(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.bed = cls.enterClassContext(Testbed(CONFIGURATION))
+        cls.bed.apply()
+        cls.near, cls.far = cls.bed.boot("a/near", "a/far")  # on the gateway chassis, and beyond the tunnel
+        cls.client = cls.bed.outside.host(*OUTER_ADDRESSES)
+
+    def assert_path_mtu_is_discovered(self, guest, address, headers, message):
+        self.assertEqual(self.bed.failures([Connection(self.client, address, "icmp", size=56)]), [])
+        self.assertEqual(self.client.mtu_to(address), 1500)
+        ping = self.client.run("ping", "-n", "-c", 1, "-w", 5, "-M", "do", "-s", 1500 - headers, address, check=False)
+        self.assertIn(message, ping.stdout)
+        self.assertEqual(self.client.mtu_to(address), guest.mtu)
+        full, fragmented = guest.mtu - headers, 1500 - headers
+        self.assertEqual(self.bed.failures([Connection(self.client, address, "icmp", size=full),
+                                            Connection(self.client, address, "udp", 4500, size=full),
+                                            Connection(self.client, address, "udp", 4500, size=fragmented)]), [])
+
+    def test_an_ipv4_sender_learns_the_mtu(self):
+        for guest, address in [(self.far, "203.0.113.12"), (self.near, "203.0.113.11")]:
+            self.assert_path_mtu_is_discovered(guest, address, 28, "Frag needed")
+
+    def test_an_ipv6_sender_learns_the_mtu(self):
+        for guest in (self.far, self.near):
+            self.assert_path_mtu_is_discovered(guest, guest.ip6, 48, "Packet too big")
+
+    def test_traffic_returns_after_the_next_hop_changes_its_mac_address_in_silence(self):
+        configuration = tomllib.loads(CONFIGURATION)
+        options = configuration["routers"]["r"]["options"]
+        pings = [Connection(self.far, address, "icmp") for address in self.client.addresses()]
+        self.assertEqual(self.bed.failures(pings), [])
+        self.bed.outside.router.ip("link set dev eth0 address 0a:00:00:00:00:99")
+        self.assertEqual([outcome.reached for outcome in self.bed.attempt(pings, timeout=1)], [None, None])
+
+        options["mac_binding_age_threshold"] = "2"
+        self.bed.apply(configuration)
+        wait_for(lambda: not self.bed.failures(pings, timeout=1), "traffic to return")
+
+        # The default is too long to wait for.
+        options.clear()
+        self.bed.apply(configuration)
+        router, = self.bed.rows("Logical_Router")
+        self.assertIn(int(router["options"].get("mac_binding_age_threshold", 0)), range(3, 3601))
