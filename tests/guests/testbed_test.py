@@ -9,7 +9,7 @@ from testbed import OUTER_ADDRESSES, ROOT, Connection, Testbed, wait_for
 CONFIGURATION = """
 cluster.name = "judge"
 switches.a = { subnet = ["10.0.1.0/24", "fd00:1::/64"], router = "r", ports.a1 = {}, ports.a2 = {} }
-switches.b = { subnet = ["10.0.2.0/24", "fd00:2::/64"], router = "r", ports.b1 = {} }
+switches.b = { subnet = ["10.0.2.0/24", "fd00:2::/64"], router = "r", ports.b1 = {}, ports.b2 = {} }
 routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]
 """
 
@@ -90,6 +90,16 @@ class Verdicts(unittest.TestCase):
         self.assertFalse(self.bed.attempt([Connection(self.b1, self.a1.ip4, "icmp")], timeout=1)[0])
         self.bed.reattach(self.b1, "renamed")
         self.assertIsNone(self.bed.check(streams)[0].error)
+
+    def test_a_guest_without_power_is_silent_and_can_boot_elsewhere(self):
+        old, = self.bed.boot("b/b2", chassis="n1")
+        connections = every_protocol(self.a1, old, 80)
+        self.assertEqual(self.bed.failures(connections), [])
+        old.power_off()
+        self.assertEqual([outcome.reached for outcome in self.bed.attempt(connections, timeout=1)], [None] * 6)
+        self.bed.remove(old)
+        new, = self.bed.boot("b/b2", chassis="n2")
+        self.assertEqual([outcome.reached for outcome in self.bed.attempt(connections) if outcome], [new] * 6)
 
 
 class Lifetime(unittest.TestCase):

@@ -4,6 +4,7 @@ import os
 import signal
 import socket
 import subprocess
+import tempfile
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -44,8 +45,7 @@ class Host:
 
     def __init__(self, name, parent_directory):
         self.name = name
-        self.directory = parent_directory / name.replace("/", "_")
-        self.directory.mkdir()
+        self.directory = Path(tempfile.mkdtemp(prefix=name.replace("/", "_") + ".", dir=parent_directory))
         self.daemons = []
         self.init = subprocess.Popen(
             ["unshare", "--net", "--mount", "--uts", "sh", "-ec", BOOT, "boot", self.directory], stdout=subprocess.PIPE)
@@ -79,9 +79,12 @@ class Host:
         daemon.wait()
 
     def power_off(self):
-        """Ends all programs without notice. The interfaces vanish when the last socket in the host is closed."""
+        """Ends all programs and links without notice."""
+        if not self.running:
+            return
         for daemon in self.daemons[:]:
             self.kill(daemon)
+        self.ip("link set group default down")  # the test's sockets keep the network namespace alive
         self.init.kill()
         self.init.wait()
 

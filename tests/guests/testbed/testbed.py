@@ -64,7 +64,7 @@ class Testbed:
         for host in [*self.guests.values(), *self.outside.machines(), *self.chassis.values(), self.fabric, self.central]:
             host.power_off()
         if logs := os.environ.get("KILN_GUESTS_LOGS"):
-            for file in [self.file, *self.directory.glob("*/*.log"), *self.directory.glob("central/*.db")]:
+            for file in [self.file, *self.directory.glob("*/*.log"), *self.directory.glob("central.*/*.db")]:
                 copy = Path(logs, file.relative_to(SCRATCH))
                 copy.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copyfile(file, copy)
@@ -152,6 +152,8 @@ class Testbed:
         """Returns a guest for each port, once all have their addresses. Without `chassis`, the chassis take turns."""
         guests = []
         for name in ports:
+            if name in self.guests:
+                raise ValueError(f"{name} already has a guest")
             place = chassis or list(self.chassis)[len(self.guests) % len(self.chassis)]
             self.guests[name] = Guest(name, self.directory, self.chassis[place], self.port(name), dhcp)
             guests.append(self.guests[name])
@@ -163,6 +165,12 @@ class Testbed:
                 guest.wait_until_configured()
         self.open_services()
         return guests
+
+    def remove(self, guest):
+        """Powers a guest off and unplugs it, so that its port can be booted again, also on another chassis."""
+        guest.power_off()
+        guest.chassis.vsctl("del-port", guest.tap)
+        del self.guests[guest.name]
 
     def reattach(self, guest, port):
         """Points a guest's interface at a renamed port, as a workload's `attach` does. The guest notices nothing."""
