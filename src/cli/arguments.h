@@ -9,6 +9,7 @@
 #include "cli/exit_code.h"
 #include "cli/init_answers.h"
 #include "model/database.h"
+#include "model/defaults.h"
 #include "model/spec.h"
 #include "render/diag_formats.h"
 #include "render/plan_markdown.h"
@@ -42,25 +43,26 @@ struct Arguments {
   std::size_t most_bytes = render::kMarkdownBytes;  ///< of Markdown
   std::string format;                               ///< of --format, or ""
   std::string graph;                                ///< "dot", "mermaid" or ""
-  std::string revision;                ///< of git: the files are read as they are there, if not ""
-  std::string allowed_signers;         ///< beside those of [git], or ""
-  std::string run;                     ///< of the journal: the first digits of its id, or "" for all
-  std::string cluster;                 ///< to destroy or restore, said by its name
-  std::string backup;                  ///< to restore: its folder
-  std::string folder = "backups";      ///< where backups are made
-  std::optional<Database> database;    ///< the one that is meant, or all
-  std::vector<std::string> nodes;      ///< plan and apply are about these only; if none, all
-  std::vector<std::string> excluded;   ///< and about none of these
-  bool renewals = false;               ///< and about nothing but certificates that are renewed
-  std::vector<std::string> forgotten;  ///< of recover: ids of servers that are of no node
-  std::string survivor;                ///< of backup: the node whose file is copied, or ""
-  InitAnswers init;                    ///< of import too: the hosts are its nodes
-  std::string from;                    ///< of import: "microovn", or "" for hosts
-  std::string tree;                    ///< of import: the folder with what was recorded
-  std::vector<std::string> words;      ///< of logs: nodes and daemons
-  std::string since;                   ///< of logs a time, as it was written; of plan a commit
-  std::vector<std::string> remote;     ///< of exec: the command
-  std::size_t lines = 0;               ///< of logs; 0: not said
+  std::string revision;                     ///< of git: the files are read as they are there, if not ""
+  int defaults_version = kCurrentDefaults;  ///< that the files are expanded with
+  std::string allowed_signers;              ///< beside those of [git], or ""
+  std::string run;                          ///< of the journal: the first digits of its id, or "" for all
+  std::string cluster;                      ///< to destroy or restore, said by its name
+  std::string backup;                       ///< to restore: its folder
+  std::string folder = "backups";           ///< where backups are made
+  std::optional<Database> database;         ///< the one that is meant, or all
+  std::vector<std::string> nodes;           ///< plan and apply are about these only; if none, all
+  std::vector<std::string> excluded;        ///< and about none of these
+  bool renewals = false;                    ///< and about nothing but certificates that are renewed
+  std::vector<std::string> forgotten;       ///< of recover: ids of servers that are of no node
+  std::string survivor;                     ///< of backup: the node whose file is copied, or ""
+  InitAnswers init;                         ///< of import too: the hosts are its nodes
+  std::string from;                         ///< of import: "microovn", or "" for hosts
+  std::string tree;                         ///< of import: the folder with what was recorded
+  std::vector<std::string> words;           ///< of logs: nodes and daemons
+  std::string since;                        ///< of logs a time, as it was written; of plan a commit
+  std::vector<std::string> remote;          ///< of exec: the command
+  std::size_t lines = 0;                    ///< of logs; 0: not said
   std::size_t newest = 20;
   std::size_t keep = 0;  ///< of backup; 0: all
   std::string age_file;  ///< of backup its recipients, of restore an identity; or ""

@@ -58,7 +58,7 @@ std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& fi
   const Scope scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
   const SavedSources sources(saved.sources);
   config::Loaded loaded = scope.renewals ? config::load_despite_networks(saved.file, files, sources)
-                                         : config::load(saved.file, files, sources);
+                                         : config::load(saved.file, files, sources, saved.defaults_version);
   if (loaded.diags.has_errors() || !loaded.desired) {
     screen.findings(loaded.diags, loaded.sources);
     return std::nullopt;

@@ -279,9 +279,10 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   }
   const config::Checkout checkout(world.files);
   const FileIo& documents = commit.files ? *commit.files : static_cast<const FileIo&>(checkout);
-  config::Loaded loaded = works_without_networks(arguments)
-                              ? config::load_despite_networks(arguments.file, world.files, documents)
-                              : config::load(arguments.file, world.files, documents);
+  config::Loaded loaded =
+      works_without_networks(arguments)
+          ? config::load_despite_networks(arguments.file, world.files, documents)
+          : config::load(arguments.file, world.files, documents, arguments.defaults_version);
   if (loaded.desired && !arguments.sandbox) check_target(*loaded.desired, arguments, loaded.diags);
   if (loaded.desired && !arguments.local && !arguments.sandbox && !stays_here(arguments))
     config::check_identities(*loaded.desired, world.files, loaded.diags);

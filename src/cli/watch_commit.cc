@@ -32,7 +32,7 @@ class Clone {
 
   /// A later commit is checked out first, for what its files refer to; and left again where they are not
   /// valid.
-  Result<Wanted> load(const std::string& id) const {
+  Result<Wanted> load(const std::string& id, int defaults_version) const {
     const auto head = config::find_commit(arguments_.file, "HEAD");
     const Descent descent = head ? config::git_descent(arguments_.file, id, head->id) : Descent::unknown;
     // It would keep its signers and its [watch] for ever.
@@ -44,6 +44,7 @@ class Clone {
     if (is_later) KILN_TRY(move_to(id));
     Arguments at = arguments_;
     at.revision = id;
+    at.defaults_version = defaults_version;
     std::optional<Wanted> wanted = load_wanted(at, world_, screen_);
     if (wanted && wanted->desired.cluster.name == checkout_.cluster.name) {
       if (!is_later) {
@@ -90,8 +91,9 @@ class Clone {
 }  // namespace
 
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
-                                   const std::string& patches, const Arguments& arguments, World& world,
-                                   Screen& screen, engine::Watched& watched) {
+                                   const std::string& patches, int applied_defaults,
+                                   const Arguments& arguments, World& world, Screen& screen,
+                                   engine::Watched& watched) {
   const Clone clone(checkout, arguments, world, screen);
   const std::string& file = arguments.file;
   const std::string& branch = checkout.watch.branch;
@@ -99,8 +101,13 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
     watched.errors.push_back(std::move(why));
     return std::optional<Wanted>();
   };
-  const auto load = [&](const std::string& id) {
-    Result<Wanted> wanted = clone.load(id);
+  const auto load = [&](const std::string& id, int defaults_version) {
+    Result<Wanted> wanted = clone.load(id, defaults_version);
+    if (wanted && wanted->desired.has_outdated_rows)
+      watched.notes.emplace_back(
+          "this version of kiln has new defaults for the logical networks: review them with `kiln plan`, "
+          "then run "
+          "`kiln apply`");
     return wanted ? std::move(*wanted)
                   : refuse("commit " + id.substr(0, 12) + " is refused: " + wanted.error().text());
   };
@@ -115,7 +122,7 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
       of_branch == Descent::newer ||
       config::descent_from_applied(checkout.files, tip->id, live + ' ' + patches) == Descent::newer;
   if (branch_is_newer && checkout.watch.applies("everything")) {
-    if (auto wanted = load(tip->id)) return wanted;
+    if (auto wanted = load(tip->id, kCurrentDefaults)) return wanted;
   } else if (branch_is_newer) {
     watched.notes.push_back("commit " + tip->id.substr(0, 12) + " is waiting to be applied");
   }
@@ -123,7 +130,7 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   const auto commit = config::find_commit(file, live);
   if (!commit || live.size() < 12 || !commit->id.starts_with(live))
     return refuse("the northbound database records no valid commit: run `kiln apply` from a clean commit");
-  return load(commit->id);
+  return load(commit->id, applied_defaults);
 }
 
 }  // namespace kiln::cli

@@ -13,7 +13,8 @@ namespace kiln::cli {
 /// signers of what was checked out before allow it. Nothing: `watched` has an error. `patches` is the patch
 /// record of `live`.
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
-                                   const std::string& patches, const Arguments& arguments, World& world,
-                                   Screen& screen, engine::Watched& watched);
+                                   const std::string& patches, int applied_defaults,
+                                   const Arguments& arguments, World& world, Screen& screen,
+                                   engine::Watched& watched);
 
 }  // namespace kiln::cli

@@ -65,7 +65,7 @@ class BlankedSources : public FileIo {
 enum class Networks { loaded, dropped };
 
 Loaded load_documents(const std::string& path, const FileIo& files, const FileIo& documents,
-                      Networks networks) {
+                      Networks networks, int defaults_version = kCurrentDefaults) {
   Loaded loaded;
   Document document = read_document(path, documents, loaded.diags);
   // What is not in the tree has an error, and so has each name that is defined twice.
@@ -74,6 +74,7 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     Decoded decoded = decode(*document.root, loaded.diags);
     // Every key is known and every value has its normal form, or an error says so.
     Desired& desired = decoded.desired;
+    desired.defaults_version = defaults_version;
     if (!desired.ca.places.has("dir")) desired.ca.dir = absolute_path(desired.ca.dir, path);
     find_package_files(desired.packages, files, loaded.diags);
     read_anchors(desired.ca, desired.safety, files, loaded.diags);
@@ -110,8 +111,8 @@ Loaded load(const std::string& path, const FileIo& files) {
   return load(path, files, files);
 }
 
-Loaded load(const std::string& path, const FileIo& files, const FileIo& documents) {
-  return load_documents(path, files, documents, Networks::loaded);
+Loaded load(const std::string& path, const FileIo& files, const FileIo& documents, int defaults_version) {
+  return load_documents(path, files, documents, Networks::loaded, defaults_version);
 }
 
 Loaded load_despite_networks(const std::string& path, const FileIo& files, const FileIo& documents) {

@@ -23,7 +23,8 @@ struct Loaded {
 ///
 /// `documents`: where the file and what it includes are read, if not from `files` as all else.
 Loaded load(const std::string& path, const FileIo& files);
-Loaded load(const std::string& path, const FileIo& files, const FileIo& documents);
+Loaded load(const std::string& path, const FileIo& files, const FileIo& documents,
+            int defaults_version = kCurrentDefaults);
 
 /// The same for commands that do not need the logical networks. If only these have errors, the result is the
 /// rest of the configuration with Desired::network_errors, and the errors are reported as warnings.

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/visible_text.h"
+#include "model/defaults.h"
 
 namespace kiln {
 namespace {
@@ -24,6 +26,7 @@ std::string RunRecord::text() const {
   std::vector<std::string> words;
   for (const auto member : kRecordWords)
     words.push_back((this->*member).empty() ? "-" : record_word(this->*member));
+  if (!defaults.empty()) words.push_back(record_word(defaults));
   return join(words, " ");
 }
 
@@ -37,8 +40,14 @@ std::vector<RunRecord> read_run_records(std::string_view text) {
     RunRecord& record = records.emplace_back();
     for (std::size_t at = 0; at < std::size(kRecordWords); ++at)
       record.*kRecordWords[at] = words[at] == "-" ? "" : record_word(words[at]);
+    if (words.size() > std::size(kRecordWords)) record.defaults = record_word(words[std::size(kRecordWords)]);
   }
   return records;
+}
+
+int applied_defaults(const std::vector<RunRecord>& runs) {
+  if (runs.empty()) return kCurrentDefaults;
+  return std::clamp(number_in<int>(runs.front().defaults).value_or(0), kFirstDefaults, kCurrentDefaults);
 }
 
 }  // namespace kiln

@@ -21,6 +21,7 @@ struct RunRecord {
   std::string plan;
   std::string commit;  ///< as Plan::revision
   std::string result;  ///< "complete"; "partial": changes were left out or put off; "failed", "interrupted"
+  std::string defaults = {};  ///< Desired::defaults_version; empty for kFirstDefaults
 
   /// One line of words, without its end.
   std::string text() const;
@@ -29,5 +30,7 @@ struct RunRecord {
 
 /// The first kRecordedRuns lines that are one; all their texts are fit to be shown.
 std::vector<RunRecord> read_run_records(std::string_view text);
+/// The Desired::defaults_version of the latest run.
+int applied_defaults(const std::vector<RunRecord>& runs);
 
 }  // namespace kiln

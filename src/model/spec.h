@@ -12,6 +12,7 @@
 #include "base/diag.h"
 #include "base/seams.h"
 #include "model/database.h"
+#include "model/defaults.h"
 #include "model/id.h"
 #include "model/key_scope.h"
 #include "model/places.h"
@@ -438,6 +439,9 @@ struct Desired {
   /// absent, and no plan changes them.
   std::vector<Diag> network_errors;
   std::vector<Assumption> assumptions;
+  int defaults_version = kCurrentDefaults;
+  bool has_outdated_rows = false;  ///< kCurrentDefaults would give other rows
+  std::vector<DefaultSetting> default_settings;
 
   Mode mode() const;
   /// True if someone else runs the databases.

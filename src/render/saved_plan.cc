@@ -221,6 +221,11 @@ SavedPlan read_all(const Fields& fields, Elements& elements) {
   }
   saved.sandbox = source.has("sandbox") && source.at("sandbox").flag();
   if (source.has("kiln_version")) saved.kiln_version = source.at("kiln_version").line();
+  if (source.has("defaults_version")) {
+    saved.defaults_version = static_cast<int>(source.at("defaults_version").number());
+    if (saved.defaults_version < kFirstDefaults || saved.defaults_version > kCurrentDefaults)
+      source.at("defaults_version").wrong("a version that this kiln knows");
+  }
   const Fields sources = source.at("sources");
   if (!sources.json().is_object()) sources.wrong("an object");
   for (const auto& [path, text] : sources.json().items())
@@ -278,6 +283,7 @@ std::string saved_plan_text(const SavedPlan& saved) {
         {"only", saved.scope->only}, {"exclude", saved.scope->but}, {"renewals", saved.scope->renewals}};
   if (saved.sandbox) frame["saved"]["sandbox"] = true;
   if (!saved.kiln_version.empty()) frame["saved"]["kiln_version"] = saved.kiln_version;
+  if (saved.defaults_version != kFirstDefaults) frame["saved"]["defaults_version"] = saved.defaults_version;
   std::string text = json_line(frame);
   text.pop_back();  // its brace
   add_list("changes", saved.plan.changes, text);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/error.h"
+#include "model/defaults.h"
 #include "model/run_input.h"
 #include "render/plan_json.h"
 
@@ -25,11 +26,12 @@ struct SavedPlan {
   std::optional<Scope> scope = {};
   bool sandbox = false;           ///< it was made with --sandbox
   std::string kiln_version = {};  ///< of the program that saved it; empty up to c8faa6a0
+  int defaults_version = kFirstDefaults;
   bool operator==(const SavedPlan&) const = default;
 };
 
 /// plan_json() with one key more, "saved": {"file", "sources", "made_at", "scope", "sandbox",
-/// "kiln_version"}; each change and step is one line.
+/// "kiln_version", "defaults_version"}; each change and step is one line.
 std::string saved_plan_text(const SavedPlan& saved);
 
 /// True for what saved_plan_text() makes, and never for TOML.

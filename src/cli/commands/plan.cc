@@ -100,6 +100,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     render::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
     saved.scope = desired.options.scope;
     saved.kiln_version = kiln_version();
+    saved.defaults_version = desired.defaults_version;
     saved.sandbox = arguments.sandbox;
     saved.plan.later = {};  // applying a saved plan runs only its own steps
     if (!save_plan(arguments.out, saved, world, screen)) return ExitCode::failed;

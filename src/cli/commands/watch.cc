@@ -89,7 +89,8 @@ class Pass {
     if (*in_charge != self_) watched_.in_charge = *in_charge;
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     wanted_ = load_watched(checkout_, keys[resources::kCommitKey], keys[resources::kCommitPatchesKey],
-                           arguments_, world_, screen_, watched_);
+                           applied_defaults(read_run_records(keys[kRunsKey])), arguments_, world_, screen_,
+                           watched_);
     if (!wanted_) return {};
     // From here the files are of a commit that somebody has approved.
     watched_.commit = wanted_->desired.revision;

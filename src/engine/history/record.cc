@@ -1,6 +1,8 @@
 #include "engine/history/record.h"
 
+#include <algorithm>
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "config/git/git_squash.h"
 #include "engine/execution/runner.h"
 #include "engine/observation/global_keys.h"
@@ -35,8 +37,7 @@ std::vector<HostName> changed_hosts(const Plan& plan, const Report& report, cons
   return {hosts.begin(), hosts.end()};
 }
 
-Result<> record_in_northbound(const RunRecord& record, const Plan& plan, const Desired& desired,
-                              GlobalKeys& keys) {
+Result<> record_in_northbound(RunRecord record, const Plan& plan, const Desired& desired, GlobalKeys& keys) {
   KILN_TRY_ASSIGN(TextMap now, keys.read());
   if (now[resources::kCommitKey] == record.commit) {
     const std::string& stored = now[resources::kCommitPatchesKey];
@@ -49,8 +50,17 @@ Result<> record_in_northbound(const RunRecord& record, const Plan& plan, const D
       planner::completes_rollout(plan, desired) && !rolled_out.empty() &&
       rolled_out != now[planner::kRolledOutKey])
     KILN_TRY(keys.swap(planner::kRolledOutKey, now[planner::kRolledOutKey], rolled_out));
+  const std::vector<RunRecord> runs = read_run_records(now[kRunsKey]);
+  const bool has_rows = std::ranges::any_of(plan.changes, [](const Change& change) {
+    return change.verb != Verb::defer && catalog::find_row_kind(change.id.kind) != nullptr;
+  });
+  // A run that is limited to hosts leaves the rows at their version.
+  const bool keeps_rows = !has_rows && (!plan.part.empty() || !desired.network_errors.empty());
+  if (const int version = keeps_rows ? applied_defaults(runs) : desired.defaults_version;
+      version != kFirstDefaults)
+    record.defaults = std::to_string(version);
   std::vector<std::string> lines{record.text()};
-  for (const RunRecord& earlier : read_run_records(now[kRunsKey]))
+  for (const RunRecord& earlier : runs)
     if (lines.size() < kRecordedRuns) lines.push_back(earlier.text());
   return keys.swap(kRunsKey, now[kRunsKey], join(lines, "\n"));
 }
