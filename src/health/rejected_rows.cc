@@ -335,7 +335,7 @@ std::vector<LogRule> rules_of_routers() {
                 s.entry("options", "dnat_force_snat_ip") == s.said[0];
        },
        "ignores a forced SNAT address",
-       "set it to an IPv4 address, an IPv6 address, or one of each"}};
+       "it needs options.chassis on the router, and an IPv4 address, an IPv6 address, or one of each"}};
 }
 
 std::vector<LogRule> rules_of_routes() {

@@ -87,6 +87,17 @@ void check_gateway_port(Report& report, const Row& router, const Row& port) {
         .advise("remove one of the two settings");
 }
 
+void check_forced_snat(Report& report, const Row& router) {
+  for (const std::string option : {"lb_force_snat_ip", "dnat_force_snat_ip"})
+    if (!router.option(option).empty() && router.option("chassis").empty())
+      report
+          .warning(
+              "ignored-setting", router, "options." + option,
+              fmt::format("OVN ignores `{}` of router `{}`, because the router is not bound to one chassis",
+                          option, router.label()))
+          .advise("remove it, or use a router with options.chassis and no `uplink`");
+}
+
 /// With several gateway ports, OVN picks the one whose network contains the external address.
 void check_gateway_choice(Report& report, const Row& router, const std::vector<Gateway>& gateways) {
   std::vector<Prefix> networks;
@@ -110,6 +121,7 @@ void check_gateways(Report& report) {
   for (const Row& router : report.model.all(catalog::logical_router())) {
     for (const Row& port : report.model.children(router, catalog::logical_router_port()))
       check_gateway_port(report, router, port);
+    check_forced_snat(report, router);
     const std::vector<Gateway> gateways = gateways_of(report.model, router);
     if (gateways.empty()) report_no_gateway(report, router);
     if (gateways.size() > 1) check_gateway_choice(report, router, gateways);
