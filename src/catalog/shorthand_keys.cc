@@ -75,6 +75,12 @@ std::vector<RowKey> switch_shorthands() {
                  .doc = "Domain of the ports' DNS names. Defaults to `<switch>.internal`.",
                  .format = Format::domain_name,
                  .example = "\"shop.internal\""}},
+      {.field =
+           {.name = "dns-authoritative",
+            .doc = "If false, OVN passes on the queries that it cannot answer, also those for a port's name "
+                   "or to the gateway. It then does so for the names on all switches of the router.",
+            .example = "false"},
+       .otherwise = true},
       {.field = {.name = "dns-servers",
                  .doc = "Resolvers that hosts use. OVN answers queries for the ports' names itself, and "
                         "passes the others on. Defaults to the gateway, which resolves nothing else.",

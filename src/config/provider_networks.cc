@@ -84,8 +84,7 @@ std::string provider_networks(const Desired& desired) {
     Json& declared = networks[mark_of(on)];
     declared["shared"] = std::ranges::count(desired.provider.shared_networks, name) > 0;
     declared["external"] = std::ranges::count(desired.provider.external_networks, name) > 0;
-    declared["mtu"] =
-        std::get<std::optional<int>>(on.at("mtu")).value_or(on.text("physnet").empty() ? kOverlayMtu : 1500);
+    declared["mtu"] = announced_mtu(on).value_or(kEthernetMtu);
     for (const Prefix& network : subnets_of(model, on)) {
       const RowSpec* dhcp = declared_dhcp(desired, on, network);
       declared["subnets"].push_back(

@@ -8,7 +8,7 @@ kiln_layer(engine RANK 8
     execution/quorum.cc execution/runner.cc execution/schedule.cc execution/verdict.cc
     history/audit.cc history/history_source.cc history/journal.cc history/journal_path.cc
     history/journal_read.cc history/record.cc history/remembered.cc
-    observation/addresses.cc observation/cluster.cc observation/former_nodes.cc observation/global_keys.cc
+    observation/addresses.cc observation/cluster.cc observation/defaults.cc observation/former_nodes.cc observation/global_keys.cc
     observation/global_keys_quickly.cc observation/look.cc observation/observe.cc observation/pending.cc
     observation/settle.cc
     proof/checks.cc proof/propagate.cc proof/prove.cc

@@ -58,6 +58,18 @@ bool has_northbound_transaction(const Step& step) {
   });
 }
 
+/// True if the plan creates or converts the northbound database, which may then take more defaults.
+bool brings_schema(const Planned& planned) {
+  const auto converts = [](const Action& action) {
+    const auto* conversion = std::get_if<ConvertDatabase>(&action);
+    return conversion != nullptr && conversion->database == Database::northbound;
+  };
+  return !planned.awaiting_schema.empty() &&
+         (makes_databases(planned.plan) || std::ranges::any_of(planned.plan.steps, [&](const Step& step) {
+            return std::ranges::any_of(step.actions, converts);
+          }));
+}
+
 /// `kiln destroy` also deletes rows from a database that keeps running: one that is external, that holds
 /// protected rows, or whose removal is deferred.
 std::optional<Refusal> back_up_destroyed_rows(const Plan& plan, const Desired& desired,
@@ -226,8 +238,10 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
                    .state = "no step of this plan was started",
                    .stopped = true});
     // From here hosts are changed, by the steps of this plan and nothing else.
-    const bool leads = !saved && round < planner::kMostRounds &&
-                       planner::has_next_round(plan, planned->desired, planned->facts);
+    const bool leads =
+        !saved &&
+        ((round < planner::kMostRounds && planner::has_next_round(plan, planned->desired, planned->facts)) ||
+         (round <= planner::kMostRounds && brings_schema(*planned)));
     AddressGuard guard(session.under_lease(), left, planned->desired, planned->facts);
     // The verification updates the rows that were read, and must copy them if these facts still share them.
     if (!leads && !plan.steps.empty()) planned->facts = {};
@@ -237,7 +251,7 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
                      : carry_out(left, planned->desired, policy.command, {.later = leads, .saved = limit},
                                  guard, session, observer, std::move(before));
     if (leads && all_done(run.report->steps) && !run.report->interrupted) {
-      shown.clear();
+      shown = planned->awaiting_schema;
       for (const Change& change : plan.changes)
         if (change.verb == Verb::defer) shown.insert(change.id);
       set_put_off(*planned, *run.report);  // should the next round not begin

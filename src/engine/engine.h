@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,7 @@ struct Planned {
   Diags diags;  ///< what only the hosts can tell is wrong with the file; errors: nothing may be applied
   /// The places of names that validation warned about, and that exist in the deployment.
   std::vector<Span> confirmed = {};
+  std::set<ResourceId> awaiting_schema;  ///< rows with defaults that the present schema cannot take
 };
 /// Supplies the plan in place of the planner.
 using PlanSource = std::function<Plan(const RunInput& desired)>;

@@ -5,6 +5,7 @@
 
 #include "engine/engine.h"
 #include "engine/observation/addresses.h"
+#include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/pending.h"
 #include "engine/observation/settle.h"
@@ -51,6 +52,7 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   // No node that the deployment ever had is forgotten: those that the file no longer has are to leave.
   Diags of_addresses;
   keep_addresses(planned.desired, planned.facts, of_addresses);
+  planned.awaiting_schema = fit_defaults(planned.desired, planned.facts, of_addresses);
   if (!desired.options.scope.renewals) planned.diags = std::move(of_addresses);
   resources::Placement placement;
   std::optional<resources::Context> context;

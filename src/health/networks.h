@@ -41,4 +41,7 @@ std::vector<Probe> rejection_log_probes(const Desired& desired, const resources:
 /// The rows that those logs name and that still have the rejected value.
 std::vector<Trouble> logged_rejections(const resources::Context& context);
 
+/// The schema that is served, or else the one that a new database would get; "" if neither is known.
+std::string northbound_schema(const resources::Context& context);
+
 }  // namespace kiln::health

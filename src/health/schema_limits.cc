@@ -9,6 +9,7 @@
 #include "base/version.h"
 #include "catalog/catalog.h"
 #include "health/network_parts.h"
+#include "health/networks.h"
 #include "model/bgp.h"
 #include "model/database.h"
 #include "model/fact.h"
@@ -35,7 +36,8 @@ std::vector<const RowSpec*> ports_without_network(const Desired& desired) {
   return ports;
 }
 
-/// The schema that is served, or else the one that a new database would get; "" if neither is known.
+}  // namespace
+
 std::string northbound_schema(const resources::Context& context) {
   std::vector<HostName> hosts = context.placement.centrals;
   hosts.emplace_back(kCluster);
@@ -48,8 +50,6 @@ std::string northbound_schema(const resources::Context& context) {
       if (seen->schemas.contains(Database::northbound)) return seen->schemas.at(Database::northbound);
   return "";
 }
-
-}  // namespace
 
 void check_port_networks(const resources::Context& context, Diags& diags) {
   const std::vector<const RowSpec*> ports = ports_without_network(context.desired);

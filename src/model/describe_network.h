@@ -63,6 +63,24 @@ void describe(Visitor& visit, UplinkSpec& uplink) {
          .example = "[\"2001:db8:1::/64\"]",
          .or_one = true},
         uplink.inbound);
+  visit({.name = "mtu",
+         .doc =
+             "Largest packet that passes the uplink. The sender of a larger one gets an ICMP error. Defaults "
+             "to the least MTU of the router's networks. With 0, sizes are not checked.",
+         .minimum = 0,
+         .maximum = 65535,
+         .unit = "bytes",
+         .example = "1500"},
+        uplink.mtu);
+  visit({.name = "announce",
+         .doc = "With `physnet`: if false, the gateway sends no gratuitous ARP for floating and virtual IPs.",
+         .example = "false"},
+        uplink.announce);
+  visit(
+      {.name = "source-check",
+       .doc = "If false, packets from outside may have a source in the networks of the router and its peers.",
+       .example = "false"},
+      uplink.source_check);
 }
 
 template <typename Visitor>

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "engine/observation/addresses.h"
+#include "engine/observation/defaults.h"
 #include "engine/observation/settle.h"
 #include "health/host_checks.h"
 #include "health/networks.h"
@@ -200,6 +201,7 @@ Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Lim
   with_history.history = engine::read_history(seams.history, desired, facts);
   Diags of_addresses;
   engine::keep_addresses(with_history, facts, of_addresses);
+  engine::fit_defaults(with_history, facts, of_addresses);
   Checkup checkup = judge_all(with_history, facts, seams.clock.now());
   if (engine::nobody_answers(desired, facts)) {  // all else is unknown for the same reasons
     std::erase_if(checkup.checks, [](const Examination& check) { return check.check != kHosts; });

@@ -5,6 +5,7 @@
 
 #include "catalog/catalog.h"
 #include "engine/observation/addresses.h"
+#include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
 #include "engine/observation/settle.h"
 #include "health/beside.h"
@@ -111,6 +112,7 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   settle(desired, facts, seams, limits);
   Diags of_addresses;
   engine::keep_addresses(desired, facts, of_addresses);
+  engine::fit_defaults(desired, facts, of_addresses);
   // Everything that is shown is seen, absent or unknown.
   std::vector<std::string> problems;
   const resources::Placement placement = resources::place(desired, facts, problems);

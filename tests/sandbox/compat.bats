@@ -65,6 +65,13 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
     python3 -c 'import json, sys; print(*json.load(sys.stdin)["saved"]["sources"].values())' < "$plan" > "$file"
     kiln sandbox up --ovn 25.03
     run -0 kiln apply --sandbox "$plan"
+    # The plan wrote the rows of its release. The current defaults only add to them.
+    kiln plan --sandbox --json > next.json
+    python3 -c 'import json, sys
+for change in json.load(sys.stdin)["changes"]:
+    added = change["verb"] == "update" and all(each["from"] is None for each in change["attributes"])
+    assert added or change["verb"] == "create" and ("/no-resolver." in change["id"] or "/inbound.spoofed" in change["id"]), change' < next.json
+    run -0 kiln apply --sandbox --auto-approve
     run -0 kiln plan --sandbox --detailed-exitcode
     kiln sandbox down
   done

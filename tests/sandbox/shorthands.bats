@@ -175,6 +175,19 @@ TOML
   on_each_release services
 }
 
+@test "a default yields to an option that another writer set before it" {
+  existing_ovn
+  printf 'cluster.name = "shop"\n%s\n[routers.r]\n' "$(northbound "$OVN_NB_DB")" > "$file"
+  apply
+  ovn-nbctl set Logical_Router r options:mac_binding_age_threshold=900
+  printf '[switches.web]\nsubnet = "10.0.1.0/24"\nrouter = "r"\n' >> "$file"
+  apply
+  [ "$(ovn-nbctl get Logical_Router r options)" = '{always_learn_from_arp_request="false", mac_binding_age_threshold="900"}' ]
+  assert_converged
+  ovn-nbctl set Logical_Router r options:always_learn_from_arp_request=true
+  run -2 kiln plan --detailed-exitcode
+}
+
 # received FROM TO: how many of 200 large packets arrive.
 received() {
   host "$2" count > total 2> listening &

@@ -43,6 +43,31 @@ two_applies_everything() {
   shows 'result="ok"} 1*kiln_plan_timestamp_seconds{cluster="lab"} *class="drift"} 0'
 }
 
+@test "the defaults of a newer kiln are not drift, and wait for an apply" {
+  printf '[routers.r]\n[switches.web]\nsubnet = "10.0.1.0/24"\nrouter = "r"\n' >> "$file"
+  push "Add a subnet"
+  apply
+  # The rows and the run records, as c8faa6a0 wrote them.
+  for row in "Logical_Router r" "DNS $(ovn-nbctl --bare --columns=_uuid list DNS)"; do
+    # shellcheck disable=SC2086 # a table and a row
+    ovn-nbctl clear $row options -- remove $row external_ids kiln-keys
+  done
+  set_record runs "$(record runs | sed -E 's/ 2(\\n|$)/\1/g')"
+  for round in 1 2; do
+    drift "vm$round"
+    run -0 pass one
+    shows "new defaults for the logical networks"
+    run ! has_drifted "vm$round"
+    grep -q 'class="drift"} 0' one/kiln.prom
+    [ "$(ovn-nbctl get Logical_Router r options)" = '{}' ]
+  done
+  apply
+  ovn-nbctl clear Logical_Router r options
+  run -0 pass one
+  [[ $output != *"new defaults"* ]]
+  [ "$(ovn-nbctl get Logical_Router r options:mac_binding_age_threshold)" = '"300"' ]
+}
+
 @test "only the active watcher reverts drift, and it does not apply a newer commit" {
   echo '[switches.newer]' >> "$file"
   push "Not approved yet"

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -77,7 +78,10 @@ void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSp
   for (const RowSpec* on : members) zone.add_ports(to, *on);
   const RowSpec& first = *members.front();
   to.at(first.places.at(first.places.has("dns-domain") ? "dns-domain" : "subnet"), "DNS names of ports");
-  to.add(catalog::dns(), key, {{"records", zone.take_records()}});
+  RowSpec* row = to.add(catalog::dns(), key, {{"records", zone.take_records()}});
+  // Otherwise a query for the IP version that a port lacks gets no answer, and resolvers wait for both.
+  if (row && std::ranges::all_of(members, [](const RowSpec* on) { return on->flag("dns-authoritative"); }))
+    to.set_default_options(*row, {{"ovn-owned", "true"}});
 }
 
 }  // namespace

@@ -49,6 +49,8 @@ void expand(Desired& desired, Diags& diags) {
   expand_uplinks(to);
   wire_router_ports(to);
   complete_workloads(desired);
+  to.next_step();
+  expand_router_defaults(to);
   check_advertised(desired, diags);
   check_vxlan(desired, diags);
 }
@@ -75,6 +77,19 @@ void Expansion::append(RowSpec& row, const char* key, const std::string& name) {
   auto& names = std::get<std::vector<std::string>>(row[key]);
   if (std::ranges::find(names, name) == names.end()) names.push_back(name);
   row.places.keys.emplace(key, span_);
+}
+
+void Expansion::set_default_options(RowSpec& row, const TextMap& options) {
+  for (const auto& [name, value] : options)
+    if (!std::get<TextMap>(row.at("options")).contains(name) && has_defaults(2)) {
+      std::get<TextMap>(row["options"]).emplace(name, value);
+      desired_.default_settings.push_back({row.kind, row.key(), name, row.kind == &catalog::dns()});
+    }
+}
+
+bool Expansion::has_defaults(int version) {
+  if (version > desired_.defaults_version) desired_.has_outdated_rows = true;
+  return version <= desired_.defaults_version;
 }
 
 void Expansion::add_bridge(NodeSpec& node, BridgeSpec bridge) {

@@ -36,6 +36,10 @@ class Expansion {
   void set_default(RowSpec& row, const char* key, RowValue value);
   /// Adds a name to a list of a row, unless the list has it.
   void append(RowSpec& row, const char* key, const std::string& name);
+  /// Adds the options that the user did not set, and records them in Desired::default_settings.
+  void set_default_options(RowSpec& row, const TextMap& options);
+  /// Ask this before each change that came with a version of the defaults.
+  bool has_defaults(int version);
   void add_bridge(NodeSpec& node, BridgeSpec bridge);
 
  private:
@@ -50,6 +54,8 @@ class Expansion {
 
 void expand_bgp(Expansion& to);
 void expand_uplinks(Expansion& to);
+/// Completes the routers that have an uplink or a subnet. Their ports must be wired.
+void expand_router_defaults(Expansion& to);
 /// Gives each workload its default addresses, gateways and MTU. The switches' router ports must be wired.
 void complete_workloads(Desired& desired);
 

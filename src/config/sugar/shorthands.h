@@ -68,6 +68,14 @@ void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
 void expand_security_rules(Expansion& to);
 void expand_physnet_uplinks(Expansion& to);
 
+/// True if this release of OVN has DNS.options.
+bool has_dns_options(const std::string& release);
+/// Warns about the names that guests cannot resolve on an earlier one. `release` is "" if it is only known to
+/// be earlier, and then the warning is limited to lookups with glibc.
+void warn_about_old_dns(const Desired& desired, const std::string& release, Diags& diags);
+/// Warns about keys of switches that another key makes useless.
+void warn_about_unused_keys(Expansion& to);
+
 /// Adds the port `localnet`, which bridges a switch to a physical network.
 void add_localnet(Expansion& to, const std::string& on, const std::string& physnet, std::optional<int> vlan);
 /// The domain of a switch's ports, or "" if they have no DNS names.

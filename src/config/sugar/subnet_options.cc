@@ -8,6 +8,11 @@
 
 namespace kiln::config {
 
+std::optional<int> announced_mtu(const RowSpec& on) {
+  const auto& given = std::get<std::optional<int>>(on.at("mtu"));
+  return given || !on.text("physnet").empty() ? given : std::optional(kOverlayMtu);
+}
+
 TextMap SubnetOptions::dhcp() const {
   TextMap options;
   if (!dns_servers.empty()) options["dns_server"] = match_set(dns_servers);

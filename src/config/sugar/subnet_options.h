@@ -14,6 +14,10 @@ namespace kiln::config {
 
 /// Leaves room for Geneve on an underlay with an MTU of 1500, and is the default of workloads.
 inline constexpr int kOverlayMtu = 1400;
+inline constexpr int kEthernetMtu = 1500;
+
+/// The MTU that a switch with `subnet` announces. On a physical network there is none by default.
+std::optional<int> announced_mtu(const RowSpec& on);
 
 struct SubnetOptions {
   Ip server;  ///< the address of the DHCP server

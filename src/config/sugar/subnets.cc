@@ -155,10 +155,7 @@ class SubnetExpansion {
     std::get<TextMap>((*router_port_)["ipv6-ra-configs"]).merge(options.router_advertisements());
   }
 
-  std::optional<int> mtu() const {
-    const auto& given = std::get<std::optional<int>>(on_.at("mtu"));
-    return given || !on_.text("physnet").empty() ? given : std::optional(kOverlayMtu);
-  }
+  std::optional<int> mtu() const { return announced_mtu(on_); }
 
   /// OVN answers queries to any address, but a host sends none unless the address resolves to a MAC address.
   std::vector<std::string> dns_servers(const Subnet& subnet) const {

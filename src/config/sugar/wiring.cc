@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/address.h"
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/text.h"
@@ -73,6 +74,20 @@ std::set<Ip> nat_addresses(const Desired& desired) {
       for (const std::string& text : uplink.addresses) addresses.insert(valid_prefix(text).address);
   }
   return addresses;
+}
+
+std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder) {
+  std::vector<VirtualService> services;
+  for (const network::Row* balancer : model.load_balancers_of(model.at(holder)))
+    for (const auto& [text, targets] : balancer->map("vips")) {
+      const std::optional<Endpoint> vip = Endpoint::parse(text);
+      if (!vip) continue;
+      services.push_back({balancer, valid_ip(vip->address.text), vip->port, {}});
+      for (const std::string& word : split(targets, ','))
+        if (const auto backend = Endpoint::parse(word))
+          services.back().backends.push_back(valid_ip(backend->address.text));
+    }
+  return services;
 }
 
 void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place,
@@ -145,6 +160,12 @@ std::string match_string(const std::string& text) {
 
 std::string match_set(const std::vector<std::string>& constants) {
   return constants.size() == 1 ? constants.front() : '{' + join(constants, ", ") + '}';
+}
+
+std::string port_term(const char* field, const std::vector<const RowSpec*>& ports) {
+  std::vector<std::string> names;
+  for (const RowSpec* port : ports) names.push_back(match_string(port->row_name()));
+  return fmt::format("{} == {}", field, match_set(names));
 }
 
 Ip valid_ip(const std::string& text) {

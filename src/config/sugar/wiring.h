@@ -34,6 +34,16 @@ void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, con
 /// The external addresses of NAT rules, floating IPs and uplinks.
 std::set<Ip> nat_addresses(const Desired& desired);
 
+/// A VIP of a load balancer.
+struct VirtualService {
+  const network::Row* balancer;
+  Ip address;
+  int port;
+  std::vector<Ip> backends;
+};
+/// Those that a switch or a router translates.
+std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder);
+
 /// The ports that `@group`, `switch/*` or `switch/port` names. If it names nothing that is defined, this
 /// reports an error at `place` and returns nothing.
 std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,
@@ -48,6 +58,9 @@ std::string as_key_part(std::string text);
 std::string match_string(const std::string& text);
 /// One constant, or several in braces.
 std::string match_set(const std::vector<std::string>& constants);
+
+/// `field == {…}` with the names of these ports in OVN.
+std::string port_term(const char* field, const std::vector<const RowSpec*>& ports);
 
 /// Parses text that the decoder has validated.
 Ip valid_ip(const std::string& text);

@@ -1,0 +1,247 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/ip.h"
+#include "base/number.h"
+#include "catalog/catalog.h"
+#include "config/sugar/default_options.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/security_acls.h"
+#include "config/sugar/subnet_options.h"
+#include "config/sugar/wiring.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// What a router with an uplink or a subnet needs for real guests: path MTU discovery, neighbours that expire,
+// a source check, and one chassis that sends with its MAC address on a physical network.
+
+namespace kiln::config {
+namespace {
+
+/// The MTU of the hosts on each switch, where the configuration tells it. A guess could cut working traffic.
+class SwitchMtus {
+ public:
+  explicit SwitchMtus(const Desired& desired) : desired_(desired) {
+    for (const auto& [name, workload] : desired.workloads)
+      if (const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port))
+        of_workloads_[port->parent] = std::max(of_workloads_[port->parent], workload.mtu);
+  }
+
+  std::optional<int> of(const RowSpec& on) const {
+    if (!on.texts("subnet").empty()) {
+      const std::optional<int> offered = number_in<int>(network::Row(on).entry("dhcp-options", "mtu"));
+      return offered ? offered : announced_mtu(on).value_or(kEthernetMtu);
+    }
+    std::optional<int> largest;
+    if (const auto found = of_workloads_.find(on.name); found != of_workloads_.end()) largest = found->second;
+    for (const RowSpec* port : desired_.rows_in(on, catalog::logical_switch_port()))
+      if (const RowSpec* set = desired_.find(catalog::dhcp_options(), port->text("dhcpv4-options")))
+        largest = std::max(largest, number_in<int>(network::Row(*set).option("mtu")));
+    return largest;
+  }
+
+ private:
+  const Desired& desired_;
+  std::map<std::string, int> of_workloads_;
+};
+
+/// With this option, the first ACL of a switch would close it.
+bool drops_by_default(const Desired& desired) {
+  const auto found = desired.global.options.find("default_acl_drop");
+  return found != desired.global.options.end() && found->second == "true";
+}
+
+class RouterDefaults {
+ public:
+  RouterDefaults(Expansion& to, RowSpec& router)
+      : to_(to), router_(router), row_(to.model().at(router)), gateways_(gateways_of(to.model(), row_)) {
+    for (const network::Link& link : to.model().links_of(row_))
+      if (link.on->spec() == nullptr || link.switch_port == nullptr)
+        continue;
+      else if (!router.uplinks.empty() && link.router_port->label() == router.name + "/uplink")
+        uplink_ = &link;
+      else if (!is_gateway_port(to.model(), *link.router_port))
+        inner_.push_back(&link);
+    for (const VirtualService& service : services_on(to.model(), router)) vips_.insert(service.address);
+  }
+
+  void add(const SwitchMtus& mtus) {
+    const auto has_subnet = [](const network::Link* link) { return !link->on->texts("subnet").empty(); };
+    if (uplink_ == nullptr && std::ranges::none_of(inner_, has_subnet)) return;
+    to_.set_default_options(router_, router_options());
+    limit_packet_sizes(mtus);
+    for (const network::Link* link : inner_) {
+      if (!link->on->text("physnet").empty()) keep_to_gateway(*link);
+      if (has_subnet(link)) refuse_queries_to_gateway(*link);
+    }
+    if (uplink_ == nullptr) return;
+    if (!uplink().uses_bgp() && uplink().announce) announce_addresses();
+    if (uplink().source_check) drop_inner_sources();
+  }
+
+ private:
+  const UplinkSpec& uplink() const { return router_.uplinks.front(); }
+  void set_options(const network::Row& row, const TextMap& options) {
+    to_.set_default_options(to_.desired().row(*row.kind, row.spec()->key()), options);
+  }
+
+  void limit_packet_sizes(const SwitchMtus& mtus) {
+    std::vector<std::pair<int, const network::Link*>> known;
+    for (const network::Link* link : inner_)
+      if (const std::optional<int> mtu = mtus.of(*link->on->spec())) known.emplace_back(*mtu, link);
+    std::ranges::stable_sort(known, {}, [](const auto& each) { return each.first; });
+    for (const auto& [mtu, link] : known)
+      if (mtu < known.back().first && !link->on->texts("subnet").empty())
+        set_options(*link->router_port, mtu_options(mtu));
+    if (uplink_ == nullptr) return;
+    constexpr int kLeastMtu = 576;
+    const int mtu = uplink().mtu.value_or(known.empty() ? 0 : known.front().first);
+    if (uplink().mtu && mtu > 0 && mtu < kLeastMtu)
+      to_.diags()
+          .error("out-of-range", uplink().places.at("mtu"), "the `mtu` of an uplink must be at least 576")
+          .help = "write 0 to let packets of every size pass";
+    else if (uplink().mtu)
+      std::get<TextMap>(
+          to_.desired().row(catalog::logical_router_port(), router_.name + "/uplink")["options"])
+          .merge(mtu_options(mtu));
+    else
+      set_options(*uplink_->router_port, mtu_options(mtu));
+  }
+
+  /// False if that is not known.
+  bool gateway_reaches(const std::string& physnet) const {
+    if (gateways_.size() != 1 || gateways_.front().port == nullptr) return false;
+    if (uplink_ != nullptr && uplink().physnet == physnet) return true;
+    const auto& nodes = to_.desired().nodes;
+    return std::ranges::all_of(gateways_.front().chassis(), [&](const std::string& name) {
+      return nodes.contains(name) && maps(nodes.at(name), physnet);
+    });
+  }
+
+  static bool maps(const NodeSpec& node, const std::string& physnet) {
+    return std::ranges::any_of(node.bridges,
+                               [&](const auto& named) { return named.second.physnet == physnet; });
+  }
+
+  void keep_to_gateway(const network::Link& link) {
+    const std::string& physnet = link.on->text("physnet");
+    const auto& nodes = to_.desired().nodes;
+    const auto senders = std::ranges::count_if(nodes, [&](const auto& named) {
+      const auto& options = named.second.controller_options;
+      const auto own = options.find("ovn-chassis-mac-mappings");
+      return maps(named.second, physnet) &&
+             (own == options.end() || !(',' + own->second).contains(',' + physnet + ':'));
+    });
+    if ((!nodes.empty() && senders <= 1) || !row_.option("chassis").empty()) return;
+    if (gateway_reaches(physnet))
+      set_options(*link.router_port, physical_network_options());
+    else if (link.router_port->option("reside-on-redirect-chassis").empty())
+      to_.diags()
+          .warning(
+              "flapping-router-mac", link.on->place("physnet"),
+              fmt::format("each chassis sends on physical network `{}` with the MAC address of router `{}`, "
+                          "so that address flaps in the physical switches",
+                          physnet, router_.name))
+          .help = fmt::format(
+          "give the router an `uplink` whose nodes have `{}`, or set `ovn-chassis-mac-mappings` on each "
+          "chassis",
+          physnet);
+  }
+
+  /// A router with a gateway drops UDP to its own addresses without an ICMP error, so each lookup of an
+  /// unknown name would wait for the resolver's time-out. OVN answers the other queries before this ACL.
+  void refuse_queries_to_gateway(const network::Link& link) {
+    const RowSpec& on = *link.on->spec();
+    if (gateways_.empty() || !on.flag("dns") || !on.texts("dns-servers").empty() ||
+        drops_by_default(to_.desired()) || !has_owned_names(*link.on))
+      return;
+    PeerAddresses own;
+    for (const Ip& ip : ips_of(*link.router_port))
+      if (!vips_.contains(ip) && !to_.model().nat_of(row_).contains(ip)) own.add(ip.v6, ip.text());
+    if (own.empty() || !to_.has_defaults(2)) return;
+    to_.at(on.places.at("subnet"), "subnet of switch " + on.name);
+    const std::string key = fmt::format("{}/no-resolver.{}", on.name, as_key_part(link.router_port->label()));
+    to_.add(catalog::switch_acl(), key,
+            {{"direction", "to-lport"},
+             {"priority", std::optional(0)},
+             {"match", own.term("dst") + " && udp.dst == 53"},
+             {"action", "reject"}});
+    to_.desired().default_settings.push_back({&catalog::switch_acl(), key, "", true});
+  }
+
+  /// Without that, the error would also end the lookup of a port that has only one IP version.
+  bool has_owned_names(const network::Row& on) const {
+    return std::ranges::all_of(to_.model().references(on, "dns-records"),
+                               [](const network::Row* set) { return set->option("ovn-owned") == "true"; });
+  }
+
+  void announce_addresses() {
+    const std::vector<Prefix> networks = network::networks_of(*uplink_->router_port);
+    const auto is_private = [&](const Ip& vip) {
+      return std::ranges::none_of(networks, [&](const Prefix& own) { return own.contains(vip); });
+    };
+    set_options(*uplink_->switch_port, announcement_options(std::ranges::any_of(vips_, is_private)));
+  }
+
+  /// Security groups know their peers by address, so the outside must not use these addresses.
+  void drop_inner_sources() {
+    std::set<Prefix> networks = networks_behind(to_.model(), row_);
+    networks.merge(networks_of_peers(to_.desired(), router_));
+    PeerAddresses sources;
+    for (const Prefix& network : networks) {
+      const auto overlaps = [&](const Prefix& outer) {
+        return outer.contains(network.address) || network.contains(outer.address);
+      };
+      if (std::ranges::none_of(network::networks_of(*uplink_->router_port), overlaps))
+        sources.add(network.address.v6, network.text());
+    }
+    if (sources.empty() || (uplink().uses_bgp() && drops_by_default(to_.desired())) || !to_.has_defaults(2))
+      return;
+    // A BGP uplink has many ways in, and one way to the router.
+    const std::string& on = uplink_->on->spec()->name;
+    const std::string port = uplink().uses_bgp() ? "outport == " + match_string(uplink_->switch_port->name())
+                                                 : "inport == " + match_string(on + "-localnet");
+    to_.at(uplink().places.at("source-check"), "uplink of router " + router_.name);
+    to_.add(catalog::switch_acl(), on + "/inbound.spoofed",
+            {{"direction", uplink().uses_bgp() ? "to-lport" : "from-lport"},
+             {"priority", std::optional(1002)},
+             {"match", port + " && " + sources.term("src")},
+             {"action", "drop"}});
+  }
+
+  Expansion& to_;
+  RowSpec& router_;
+  const network::Row& row_;
+  std::vector<network::Gateway> gateways_;
+  const network::Link* uplink_ = nullptr;
+  std::vector<const network::Link*> inner_;
+  std::set<Ip> vips_;
+};
+
+}  // namespace
+
+void expand_router_defaults(Expansion& to) {
+  const auto any = [&](const RowKind& kind, const auto& test) {
+    return std::ranges::any_of(to.desired().rows_of(kind),
+                               [&](const auto& named) { return test(named.second); });
+  };
+  if (!any(catalog::logical_router(), [](const RowSpec& router) { return !router.uplinks.empty(); }) &&
+      !any(catalog::logical_switch(), [](const RowSpec& on) { return !on.texts("subnet").empty(); }))
+    return;
+  // Rows are copied on their first change. Copying them now keeps the model's pointers valid.
+  for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_router_port(),
+                              &catalog::logical_switch_port(), &catalog::switch_acl()})
+    to.rows(*kind);
+  const SwitchMtus mtus(to.desired());
+  for (auto& [name, router] : to.rows(catalog::logical_router())) RouterDefaults(to, router).add(mtus);
+}
+
+}  // namespace kiln::config

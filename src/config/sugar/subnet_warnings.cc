@@ -1,0 +1,66 @@
+#include <fmt/format.h>
+
+#include <string>
+#include <tuple>
+
+#include "base/diag.h"
+#include "base/version.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "model/row.h"
+#include "model/spec.h"
+
+// Settings of a subnet that are valid, but do not work together or on the release in use.
+
+namespace kiln::config {
+
+bool has_dns_options(const std::string& release) {
+  return version_numbers(release) >= version_numbers("24.03");
+}
+
+void warn_about_old_dns(const Desired& desired, const std::string& release, Diags& diags) {
+  const RowSpec* named = nullptr;
+  const RowSpec* slow = nullptr;
+  for (const auto& [name, on] : desired.rows_of(catalog::logical_switch())) {
+    if (on.texts("subnet").empty() || dns_domain_of(on).empty()) continue;
+    if (named == nullptr) named = &on;
+    if (slow == nullptr && on.texts("dns-servers").empty() && !on.text("router").empty()) slow = &on;
+  }
+  const std::string ovn = release.empty() ? "OVN before 24.03" : "OVN " + release;
+  if (slow != nullptr)
+    diags
+        .warning("old-dns-responder", slow->places.at("subnet"),
+                 fmt::format(
+                     "{} answers no AAAA query for an IPv4 port, and no query with EDNS, so DNS lookups on "
+                     "switch `{}` time out or fail",
+                     ovn, slow->name))
+        .help =
+        "set `dns-servers` on each switch, which helps glibc's resolver, or upgrade to OVN 24.03 or later";
+  else if (named != nullptr && !release.empty())
+    diags
+        .warning(
+            "old-dns-responder", desired.packages.places.at("ovn"),
+            ovn + " answers no DNS query with EDNS, so systemd-resolved cannot resolve the names of ports")
+        .help = "upgrade to OVN 24.03 or later, or set dns = false on the switches";
+}
+
+void warn_about_unused_keys(Expansion& to) {
+  for (const auto& [name, on] : to.desired().rows_of(catalog::logical_switch())) {
+    const bool has_dhcp = on.flag("dhcp");
+    for (const auto& [key, is_used, cause] :
+         {std::tuple("dhcp-options", has_dhcp, "dhcp = false"),
+          std::tuple("dhcpv6-options", has_dhcp, "dhcp = false"),
+          std::tuple("dhcpv6-options", !has_dhcp || on.text("ipv6-mode") != "slaac",
+                     R"(ipv6-mode = "slaac")"),
+          std::tuple("dns-domain", on.flag("dns"), "dns = false"),
+          std::tuple("dns-authoritative", on.flag("dns"), "dns = false")})
+      if (!is_used && on.places.has(key))
+        to.diags()
+            .warning("ignored-setting", on.places.at(key),
+                     fmt::format("`{}` of switch `{}` has no effect with {}", key, name, cause))
+            .help = "remove one of the two settings";
+  }
+}
+
+}  // namespace kiln::config

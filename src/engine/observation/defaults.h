@@ -1,0 +1,16 @@
+#pragma once
+
+#include <set>
+
+#include "base/diag.h"
+#include "model/fact.h"
+#include "model/id.h"
+#include "model/run_input.h"
+
+namespace kiln::engine {
+
+/// Removes those Desired::default_settings that the live schema lacks, or that another writer has set on the
+/// row. Returns the rows that a new or converted database may get more defaults for.
+std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& diags);
+
+}  // namespace kiln::engine
