@@ -51,6 +51,14 @@ std::vector<RowKey> switch_shorthands() {
                  .doc = "The same for DHCPv6.",
                  .example = "{ domain_search = \"example.org\" }"},
        .otherwise = TextMap()},
+      {.field =
+           {.name = "dhcp-servers",
+            .doc = "IPv4 addresses of the DHCP servers and relays of ports that OVN does not serve. Security "
+                   "groups allow DHCP only with these. Defaults to the hosts of the subnet.",
+            .format = Format::ip,
+            .example = "[\"172.20.0.67\"]",
+            .or_one = true},
+       .otherwise = std::vector<std::string>()},
       {.field = {.name = "ipv6-mode",
                  .doc =
                      "How hosts get their IPv6 address. The two modes with SLAAC need subnets of length 64.",
@@ -126,6 +134,14 @@ std::vector<RowKey> switch_port_shorthands() {
                  .format = Format::domain_name,
                  .example = "\"www\"",
                  .own = true}},
+      {.field = {.name = "shared-addresses",
+                 .doc =
+                     "IP addresses that move between this port and others of its switch, as with keepalived. "
+                     "The ports may use them, and may exchange VRRP.",
+                 .format = Format::ip,
+                 .example = "\"10.0.1.100\"",
+                 .or_one = true},
+       .otherwise = std::vector<std::string>()},
       {.field = {.name = "security-groups",
                  .doc = "Security groups of the port. Traffic passes if any of them allows it.",
                  .format = Format::network_name,

@@ -18,7 +18,8 @@ kiln_layer(config RANK 5
     sugar/dns_names.cc sugar/floating_ips.cc sugar/forwards.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/rate_limits.cc sugar/security_groups.cc sugar/shorthands.cc
     sugar/subnets.cc sugar/subnet_options.cc sugar/security_acls.cc checks/check_provider.cc sugar/wiring.cc sugar/workload_defaults.cc
-    sugar/router_defaults.cc sugar/subnet_warnings.cc
+    sugar/audit_mode.cc sugar/router_defaults.cc sugar/security_exceptions.cc sugar/security_warnings.cc
+    sugar/shared_addresses.cc sugar/subnet_warnings.cc
     syntax/chunks.cc syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc
     syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc syntax/value.cc syntax/written.cc
     chassis_digest.cc without_networks.cc
@@ -30,6 +31,7 @@ kiln_layer(config RANK 5
     checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
-    sugar/expand_uplink_test.cc sugar/range_test.cc sugar/shorthands_test.cc sugar/workload_defaults_test.cc
+    sugar/expand_uplink_test.cc sugar/generated_rows_test.cc
+    sugar/range_test.cc sugar/shorthands_test.cc sugar/workload_defaults_test.cc
     syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
     syntax/readable_test.cc syntax/chunks_test.cc partial_load_test.cc without_networks_test.cc)

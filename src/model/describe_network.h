@@ -134,6 +134,14 @@ void describe(Visitor& visit, SecurityGroupSpec& group) {
   visit.array({.name = "egress",
                .doc = "Connections that the group's ports may start. Without this key, all are allowed."},
               group.egress);
+  visit(
+      {.name = "allow-dns",
+       .doc =
+           "With `egress`: the DNS queries that need no rule. `any` allows UDP to port 53 of every address. "
+           "`dns-servers` allows UDP and TCP to the resolvers that the ports' switches offer.",
+       .choices = {"any", "dns-servers", "none"},
+       .example = "\"dns-servers\""},
+      group.allow_dns);
   visit({.name = "log", .doc = "If true, logs the packets that the group drops.", .example = "true"},
         group.log);
   visit({.name = "mode",

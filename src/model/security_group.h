@@ -33,7 +33,8 @@ struct SecurityGroupSpec {
   std::vector<IngressRule> ingress;
   std::vector<EgressRule> egress;
   bool log = false;
-  std::string mode = "enforce";  ///< or "audit"
+  std::string mode = "enforce";   ///< or "audit"
+  std::string allow_dns = "any";  ///< or "dns-servers", "none"
   bool exclusive = false;
   Places places;
 

@@ -11,9 +11,7 @@
 #include "config/sugar/wiring.h"
 
 namespace kiln::config {
-namespace {
 
-/// OVN needs parentheses wherever && and || meet.
 std::string any_of_terms(const std::vector<std::string>& terms) {
   if (terms.size() == 1) return terms.front();
   std::vector<std::string> wrapped;
@@ -22,7 +20,18 @@ std::string any_of_terms(const std::vector<std::string>& terms) {
   return '(' + join(wrapped, " || ") + ')';
 }
 
-}  // namespace
+std::string dhcp_requests(std::set<std::string> servers) {
+  servers.insert("255.255.255.255");
+  const std::string ip4 =
+      servers.contains("0.0.0.0/0") ? "ip4" : "ip4.dst == " + match_set({servers.begin(), servers.end()});
+  return any_of_terms({ip4 + " && udp.src == 68 && udp.dst == 67",
+                       "ip6.dst == ff02::1:2 && udp.src == 546 && udp.dst == 547"});
+}
+
+std::string dhcp_replies(const std::string& ip4_condition) {
+  return any_of_terms({ip4_condition + " && udp.src == 67 && udp.dst == 68",
+                       "ip6.src == fe80::/10 && ip6.dst == fe80::/10 && udp.src == 547 && udp.dst == 546"});
+}
 
 RuleServices::RuleServices(const SecurityRule& rule) {
   add_ports("tcp", rule.tcp);
@@ -73,15 +82,20 @@ std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleSe
   return services.terms.empty() ? match : match + " && " + any_of_terms(services.terms);
 }
 
-RowValues security_acl(const std::string& group, bool is_ingress, int priority, const std::string& match,
-                       const char* action) {
+RowValues filter_acl(bool is_ingress, int priority, const std::string& match, const char* action) {
   RowValues values{{"direction", is_ingress ? "to-lport" : "from-lport"},
                    {"priority", std::optional(priority)},
-                   {"match", fmt::format("{} == @{} && {}", is_ingress ? "outport" : "inport", group, match)},
+                   {"match", match},
                    {"action", action}};
   // Egress rules then see the backend of a load balancer, not its virtual address.
   if (!is_ingress) values.emplace_back("options", TextMap{{"apply-after-lb", "true"}});
   return values;
+}
+
+RowValues security_acl(const std::string& group, bool is_ingress, int priority, const std::string& match,
+                       const char* action) {
+  return filter_acl(is_ingress, priority,
+                    fmt::format("{} == @{} && {}", is_ingress ? "outport" : "inport", group, match), action);
 }
 
 }  // namespace kiln::config

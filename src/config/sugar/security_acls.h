@@ -23,10 +23,13 @@ inline constexpr int kDropPriority = 1000;
 inline constexpr int kInfrastructurePriority = 1001;
 inline constexpr int kRulePriority = 1002;
 
-inline constexpr const char* kDhcpRequests =
-    "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))";
-inline constexpr const char* kDhcpReplies =
-    "((ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546))";
+/// The DHCP requests of a client: broadcasts, and renewals with these IPv4 servers or networks.
+std::string dhcp_requests(std::set<std::string> servers);
+/// The replies of a DHCP server other than OVN, whose own replies pass all ACLs. `ip4_condition` limits those
+/// of DHCPv4. Those of DHCPv6 are link-local.
+std::string dhcp_replies(const std::string& ip4_condition);
+/// Joins terms with `||`, and adds the parentheses that OVN needs wherever && and || meet.
+std::string any_of_terms(const std::vector<std::string>& terms);
 
 /// The protocols of a rule, as terms of a match and as words for its name.
 struct RuleServices {
@@ -56,6 +59,8 @@ struct PeerAddresses {
 /// The traffic that a rule allows.
 std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleServices& services);
 
+/// An ACL in the stage of the security groups' ingress or egress rules.
+RowValues filter_acl(bool is_ingress, int priority, const std::string& match, const char* action);
 /// An ACL for the ports of the port group `group`.
 RowValues security_acl(const std::string& group, bool is_ingress, int priority, const std::string& match,
                        const char* action);

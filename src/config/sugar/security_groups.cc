@@ -20,6 +20,7 @@
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/security_acls.h"
+#include "config/sugar/security_exceptions.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
@@ -84,9 +85,11 @@ Backends backends_of(const Desired& desired) {
 
 class GroupRules {
  public:
-  GroupRules(Expansion& to, const Backends& backends, const SecurityGroupSpec& group)
+  GroupRules(Expansion& to, const Backends& backends, const std::vector<SharedAddress>& shared,
+             const SecurityGroupSpec& group)
       : to_(to),
         backends_(backends),
+        shared_(shared),
         group_(group),
         name_(port_group_name(group.name)),
         members_(ports_of(to, '@' + name_, group.places.self).value_or(std::vector<const RowSpec*>())) {}
@@ -94,8 +97,8 @@ class GroupRules {
   void add() {
     to_.at(group_.places.at("ingress"), origin());
     add_default("ingress");
-    if (std::ranges::any_of(members_, [&](const RowSpec* port) { return needs_dhcp_replies(*port); }))
-      add_acl("ingress", "ingress.dhcp", kInfrastructurePriority, kDhcpReplies, "allow");
+    add_exception("ingress", "dhcp", dhcp_reply_match(to_, members_));
+    add_exception("ingress", "vrrp", vrrp_match(shared_, members_, true));
     for (const SecurityRule& rule : group_.ingress) add_rule("ingress", rule);
 
     to_.at(group_.places.at("egress"), origin());
@@ -104,8 +107,12 @@ class GroupRules {
       return;
     }
     add_default("egress");
-    add_acl("egress", "egress.dhcp", kInfrastructurePriority, kDhcpRequests, "allow");
-    add_acl("egress", "egress.dns", kInfrastructurePriority, "udp.dst == 53", "allow-related");
+    add_exception("egress", "dhcp", dhcp_request_match(to_, members_));
+    add_exception("egress", "vrrp", vrrp_match(shared_, members_, false));
+    if (group_.allow_dns != "none")
+      add_exception("egress", "dns",
+                    group_.allow_dns == "any" ? "udp.dst == 53" : resolver_match(to_, members_),
+                    "allow-related");
     allow_health_checks();
     for (const SecurityRule& rule : group_.egress) add_rule("egress", rule);
   }
@@ -122,15 +129,12 @@ class GroupRules {
       for (const Ip& ip : ips_of(*port))
         if (const auto found = backends_.find(ip); found != backends_.end())
           for (const Ip& source : found->second.monitors) monitors.add(source.v6, source.text());
-    if (!monitors.empty())
-      add_acl("egress", "egress.health-check", kInfrastructurePriority, monitors.term("dst"), "allow");
+    if (!monitors.empty()) add_exception("egress", "health-check", monitors.term("dst"));
   }
 
-  /// OVN's own replies pass all ACLs, but those of another DHCP server do not.
-  bool needs_dhcp_replies(const RowSpec& port) const {
-    return port.text("dhcpv4-options").empty() && port.text("dhcpv6-options").empty() &&
-           (!to_.desired().find(catalog::logical_switch(), port.parent)->flag("dhcp") ||
-            ips_of(port).empty());
+  void add_exception(const std::string& side, const char* name, const std::string& match,
+                     const char* action = "allow") {
+    if (!match.empty()) add_acl(side, side + '.' + name, kInfrastructurePriority, match, action);
   }
 
   RowSpec* add_acl(const std::string& side, const std::string& name, int priority, const std::string& match,
@@ -208,19 +212,32 @@ class GroupRules {
     std::set<Prefix> networks;
     if (selector.kind == Selector::Kind::group) {
       for (const bool v6 : {false, true}) peers.add_group(v6, port_group_name(selector.name));
+      add_shared_addresses(*ports, peers);
       return true;
     }
     if (selector.kind == Selector::Kind::whole_switch)
       networks = subnets_of(to_.model(), *to_.desired().find(catalog::logical_switch(), selector.name));
-    if (networks.empty())
+    if (networks.empty()) {
       for (const RowSpec* port : *ports)
         for (const Ip& ip : ips_of(*port)) networks.insert(Prefix::of(ip));
+      add_shared_addresses(*ports, peers);
+    }
     for (const Prefix& network : networks) peers.add(network.address.v6, network.text());
     if (networks.empty())
       to_.diags()
           .error("bad-address", place, in_backticks(text) + " has no IP address in the configuration")
           .help = "give its switch a `subnet`, or name a group that contains it";
     return !networks.empty();
+  }
+
+  /// An address that another port may use too would admit that port.
+  void add_shared_addresses(const std::vector<const RowSpec*>& ports, PeerAddresses& peers) {
+    if (shared_.empty()) return;
+    const std::set<const RowSpec*> named(ports.begin(), ports.end());
+    for (const SharedAddress& address : shared_)
+      if (std::ranges::all_of(address.users, [&](const RowSpec* port) { return named.contains(port); }) &&
+          to_.has_defaults(2))
+        peers.add(address.ip.v6, address.ip.text());
   }
 
   bool read_address_set(const std::string& text, const Span& place, PeerAddresses& peers) {
@@ -267,6 +284,7 @@ class GroupRules {
 
   Expansion& to_;
   const Backends& backends_;
+  const std::vector<SharedAddress>& shared_;
   const SecurityGroupSpec& group_;
   std::string name_;
   std::vector<const RowSpec*> members_;
@@ -311,10 +329,11 @@ void expand_group_members(Expansion& to) {
           text = port_group_name(text);
 }
 
-void expand_security_rules(Expansion& to) {
+void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared) {
   if (to.desired().security_groups.empty()) return;
   const Backends backends = backends_of(to.desired());
-  for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, backends, group).add();
+  for (const auto& [name, group] : to.desired().security_groups)
+    GroupRules(to, backends, shared, group).add();
 }
 
 }  // namespace kiln::config

@@ -64,7 +64,9 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   if (diags.has_errors()) return;
   to.next_step();
   expand_group_members(to);
+  allow_shared_addresses(to);
   const MonitorAddresses monitors = expand_port_addresses(to, subnets, live);
+  const std::vector<SharedAddress> shared = check_shared_addresses(to);
   if (diags.has_errors()) return;
   expand_dns_names(to);
   expand_rate_limits(to);
@@ -72,8 +74,13 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   expand_floating_ips(to);
   expand_forwards(to);
   expand_load_balancers(to, monitors);
-  expand_security_rules(to);
   to.next_step();
+  expand_security_rules(to, shared);
+  if (!diags.has_errors()) check_security_groups(to);
+  if (!diags.has_errors()) fit_audit_mode(to);
+  warn_about_unused_keys(to);
+  if (const std::string& release = desired.packages.ovn; !release.empty() && !has_dns_options(release))
+    warn_about_old_dns(desired, release, diags);
   expand_physnet_uplinks(to);
   const bool reads_live_addresses =
       std::ranges::any_of(to.rows(catalog::logical_switch_port()),

@@ -10,6 +10,7 @@
 #include "base/diag.h"
 #include "base/ip.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/shared_addresses.h"
 #include "model/row.h"
 #include "model/spec.h"
 
@@ -65,7 +66,9 @@ void expand_peers(Expansion& to);
 void expand_floating_ips(Expansion& to);
 void expand_forwards(Expansion& to);
 void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
-void expand_security_rules(Expansion& to);
+void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared);
+void check_security_groups(Expansion& to);
+void fit_audit_mode(Expansion& to);
 void expand_physnet_uplinks(Expansion& to);
 
 /// True if this release of OVN has DNS.options.

@@ -7,6 +7,7 @@
 
 #include "catalog/catalog.h"
 #include "config/sugar/uplink_rows.h"
+#include "serve/networking/dhcp.h"
 #include "serve/networking/handlers.h"
 #include "serve/store/other_rows.h"
 
@@ -130,6 +131,7 @@ void add_network_rows(Call& call, const Object* before, const Object* after, Row
            config::localnet_port(text(after->doc, kPhysnet), vlan == 0 ? std::nullopt : std::optional(vlan)),
            {{"name", "localnet-" + after->id()}, {"tag", vlan == 0 ? ovsdb::Value() : ovsdb::Value(vlan)}},
            after->row);
+  allow_physical_dhcp(call, *after, localnet, rows);
 }
 
 }  // namespace

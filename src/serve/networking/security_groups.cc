@@ -78,17 +78,16 @@ void present_security_group(Call& call, const Object& group, Json& shown) {
     rules.push_back(present(call, Type::security_group_rule, *rule));
 }
 
-/// DHCP passes, and so does neighbour discovery, which OVN never filters.
+/// DHCP broadcasts pass, and so does neighbour discovery, which OVN never filters. dhcp.h has the exceptions
+/// that depend on the network.
 void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows) {
-  for (const bool is_ingress : {true, false}) {
-    const std::string side = is_ingress ? "ingress" : "egress";
-    rows.add(catalog::acl(), rows.uuid_for(side + ".drop"),
+  for (const bool is_ingress : {true, false})
+    rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
              config::security_acl(name, is_ingress, config::kDropPriority, "ip", "drop"), {}, group);
-    rows.add(catalog::acl(), rows.uuid_for(side + ".dhcp"),
-             config::security_acl(name, is_ingress, config::kInfrastructurePriority,
-                                  is_ingress ? config::kDhcpReplies : config::kDhcpRequests, "allow"),
-             {}, group);
-  }
+  rows.add(
+      catalog::acl(), rows.uuid_for("egress.dhcp"),
+      config::security_acl(name, false, config::kInfrastructurePriority, config::dhcp_requests({}), "allow"),
+      {}, group);
 }
 
 /// The groups of oVirt's provider have no drops.

@@ -25,13 +25,21 @@ void keep_differences(const ovsdb::Row& stored, rows::Edit& edit) {
   edit.columns = std::move(differing);
 }
 
+/// The ACLs of switches and of port groups are in one table.
+bool is_of_kind(const Store& store, const RowKind& kind, const Uuid& uuid) {
+  if (&kind != &catalog::acl()) return true;
+  const std::vector<Uuid> parents = store.parents_of(kind, uuid);
+  return parents.empty() || store.row(kind.parent(), parents.front()) != nullptr;
+}
+
 }  // namespace
 
 void RowSet::begin(Type type, const std::string& id) {
   type_ = type;
   mark_ = mark_for(type, id);
   for (const RowKind* kind : store_.kinds())
-    for (const Uuid& uuid : store_.marked(*kind, mark_)) adopt(*kind, uuid);
+    for (const Uuid& uuid : store_.marked(*kind, mark_))
+      if (is_of_kind(store_, *kind, uuid)) adopt(*kind, uuid);
 }
 
 Uuid RowSet::uuid_for(const std::string& role) const {

@@ -24,8 +24,8 @@ bool is_released(const ovsdb::Row& port) {
 Store::Store(const Settings& settings)
     : RowStore({&catalog::logical_switch(), &catalog::logical_switch_port(), &catalog::logical_router(),
                 &catalog::logical_router_port(), &catalog::static_route(), &catalog::nat(),
-                &catalog::port_group(), &catalog::acl(), &catalog::dhcp_options(), &catalog::dns(),
-                &catalog::ha_chassis_group(), &catalog::ha_chassis()}),
+                &catalog::port_group(), &catalog::acl(), &catalog::switch_acl(), &catalog::dhcp_options(),
+                &catalog::dns(), &catalog::ha_chassis_group(), &catalog::ha_chassis()}),
       settings_(settings) {}
 
 ovsdb::TableColumns Store::monitored() {

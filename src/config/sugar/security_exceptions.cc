@@ -1,0 +1,145 @@
+#include "config/sugar/security_exceptions.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/security_acls.h"
+#include "config/sugar/wiring.h"
+
+namespace kiln::config {
+namespace {
+
+const RowSpec& switch_of(Expansion& to, const RowSpec& port) {
+  return *to.desired().find(catalog::logical_switch(), port.parent);
+}
+
+/// The addresses in an option of the DHCP option sets that serve these ports.
+std::set<Ip> offered_addresses(Expansion& to, const Members& members, const std::string& option) {
+  std::set<std::string> names;
+  for (const RowSpec* port : members)
+    names.insert({port->text("dhcpv4-options"), port->text("dhcpv6-options")});
+  std::set<Ip> addresses;
+  for (const std::string& name : names) {
+    const RowSpec* set = to.desired().find(catalog::dhcp_options(), name);
+    std::string text = set == nullptr ? "" : network::Row(*set).option(option);
+    std::ranges::replace_if(text, [](char c) { return c == '{' || c == '}' || c == ','; }, ' ');
+    for (const std::string& word : split(text, ' '))
+      if (const std::optional<Ip> ip = Ip::parse(word)) addresses.insert(*ip);
+  }
+  return addresses;
+}
+
+/// The members that another DHCP server than OVN may serve, by switch.
+std::map<std::string, Members> externally_served(Expansion& to, const Members& members) {
+  std::map<std::string, Members> served;
+  for (const RowSpec* port : members) {
+    if (!port->text("dhcpv4-options").empty()) continue;
+    const RowSpec& on = switch_of(to, *port);
+    if (on.places.has("dhcp-servers") ||
+        (port->text("dhcpv6-options").empty() && (!on.flag("dhcp") || ips_of(*port).empty())))
+      served[on.name].push_back(port);
+  }
+  return served;
+}
+
+std::set<std::string> ip4_subnets_of(Expansion& to, const RowSpec& on) {
+  std::set<std::string> subnets;
+  for (const Prefix& subnet : subnets_of(to.model(), on))
+    if (!subnet.address.v6) subnets.insert(subnet.text());
+  return subnets;
+}
+
+/// The IPv4 servers and relays of a switch. On a switch with no known subnet, they can have any address.
+std::set<std::string> external_servers(Expansion& to, const RowSpec& on) {
+  std::set<std::string> servers;
+  if (on.places.has("dhcp-servers")) {
+    for (const std::string& text : on.texts("dhcp-servers"))
+      if (!text.contains(':')) servers.insert(text);
+    return servers;
+  }
+  servers = ip4_subnets_of(to, on);
+  if (servers.empty()) return {"0.0.0.0/0"};
+  for (const network::Link& link : to.model().links_of(to.model().at(on)))
+    if (const network::Row* relay = to.model().reference(*link.router_port, "dhcp-relay"))
+      servers.insert(relay->text("servers"));
+  return servers;
+}
+
+}  // namespace
+
+std::string dhcp_request_match(Expansion& to, const Members& members) {
+  if (!to.has_defaults(2))
+    return "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))";
+  std::set<std::string> servers;
+  for (const Ip& ip : offered_addresses(to, members, "server_id"))
+    if (!ip.v6) servers.insert(ip.text());
+  std::vector<std::string> others;
+  for (const auto& [name, ports] : externally_served(to, members)) {
+    const std::set<std::string> own = external_servers(to, switch_of(to, *ports.front()));
+    if (!own.empty()) others.push_back(port_term("inport", ports) + " && " + dhcp_requests(own));
+  }
+  others.insert(others.begin(), dhcp_requests(std::move(servers)));
+  return any_of_terms(others);
+}
+
+std::string dhcp_reply_match(Expansion& to, const Members& members) {
+  const std::map<std::string, Members> served = externally_served(to, members);
+  if (served.empty()) return "";
+  if (!to.has_defaults(2))
+    return "((ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546))";
+  std::vector<std::string> terms;
+  for (const auto& [name, ports] : served) {
+    PeerAddresses servers;
+    for (const std::string& server : external_servers(to, switch_of(to, *ports.front())))
+      servers.add(false, server);
+    if (!servers.empty())
+      terms.push_back(port_term("outport", ports) + " && " + dhcp_replies(servers.term("src")));
+  }
+  return terms.empty() ? "" : any_of_terms(terms);
+}
+
+std::string resolver_match(Expansion& to, const Members& members) {
+  std::set<Ip> resolvers = offered_addresses(to, members, "dns_server");
+  std::set<const RowSpec*> switches;
+  for (const RowSpec* port : members) switches.insert(&switch_of(to, *port));
+  for (const RowSpec* on : switches) {
+    for (const std::string& text : on->texts("dns-servers")) resolvers.insert(valid_ip(text));
+    for (const network::Link& link : to.model().links_of(to.model().at(*on)))
+      if (const std::optional<Ip> ip = Ip::parse(link.router_port->entry("ipv6-ra-configs", "rdnss")))
+        resolvers.insert(*ip);
+  }
+  PeerAddresses servers;
+  for (const Ip& ip : resolvers) servers.add(ip.v6, ip.text());
+  // Egress rules see the backend of a load balancer.
+  for (const RowSpec* on : switches)
+    for (const VirtualService& service : services_on(to.model(), *on))
+      if (resolvers.contains(service.address) && (service.port == 0 || service.port == 53))
+        for (const Ip& backend : service.backends) servers.add(backend.v6, backend.text());
+  return servers.empty() ? "" : servers.term("dst") + " && (udp.dst == 53 || tcp.dst == 53)";
+}
+
+std::string vrrp_match(const std::vector<SharedAddress>& shared, const Members& members, bool is_ingress) {
+  if (shared.empty()) return "";
+  const std::set<const RowSpec*> own(members.begin(), members.end());
+  std::set<std::string> terms;
+  for (const SharedAddress& address : shared) {
+    const Members& peers = address.vrrp_peers;
+    if (std::ranges::none_of(peers, [&](const RowSpec* port) { return own.contains(port); })) continue;
+    PeerAddresses destinations;
+    destinations.add(false, "224.0.0.18");
+    destinations.add(true, "ff02::12");
+    for (const RowSpec* port : peers)
+      for (const Ip& ip : ips_of(*port)) destinations.add(ip.v6, ip.text());
+    terms.insert(port_term("inport", peers) + " && " +
+                 (is_ingress ? port_term("outport", peers) : destinations.term("dst")));
+  }
+  return terms.empty() ? "" : "ip.proto == 112 && " + any_of_terms({terms.begin(), terms.end()});
+}
+
+}  // namespace kiln::config

@@ -1,0 +1,289 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/diag.h"
+#include "base/ip.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/security_exceptions.h"
+#include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
+#include "model/row.h"
+#include "model/security_group.h"
+#include "model/traffic.h"
+
+// Security groups that admit more or less than their rules suggest.
+
+namespace kiln::config {
+namespace {
+
+/// The sets of switches and routers that are connected without an uplink.
+class RoutingDomains {
+ public:
+  explicit RoutingDomains(const network::Model& model) : model_(model) {}
+
+  struct Domain {
+    const network::Row* router_with_uplink = nullptr;
+    bool is_routed_outside = false;  ///< its addresses may arrive elsewhere untranslated
+  };
+
+  const Domain* of(const RowSpec& port) {
+    const network::Row* on = model_.find(catalog::logical_switch(), port.parent);
+    if (const auto known = by_row_.find(on); known != by_row_.end()) return known->second;
+    Domain* domain = &domains_[on];
+    for (std::vector<const network::Row*> open{on}; !open.empty();) {
+      const network::Row* row = open.back();
+      open.pop_back();
+      if (by_row_.emplace(row, domain).second) visit(*row, *domain, open);
+    }
+    return domain;
+  }
+
+ private:
+  void visit(const network::Row& row, Domain& domain, std::vector<const network::Row*>& open) const {
+    for (const network::Link& link : model_.links_of(row)) open.insert(open.end(), {link.on, &link.router()});
+    if (row.kind == &catalog::logical_switch()) {
+      domain.is_routed_outside = domain.is_routed_outside || !model_.localnets_of(row).empty();
+      return;
+    }
+    for (const network::Row& port : model_.children(row, catalog::logical_router_port()))
+      if (const network::Row* peer = model_.named(catalog::logical_router_port(), network::peer_of(port)))
+        open.push_back(peer->parent);
+    for (const UplinkSpec& uplink : row.spec()->uplinks) {
+      domain.router_with_uplink = &row;
+      domain.is_routed_outside = domain.is_routed_outside || uplink.snat != "auto" || !uplink.inbound.empty();
+    }
+    domain.is_routed_outside = domain.is_routed_outside || row.flag("partly-managed");
+  }
+
+  const network::Model& model_;
+  std::map<const network::Row*, Domain> domains_;  ///< by their first switch
+  std::map<const network::Row*, const Domain*> by_row_;
+};
+
+class GroupWarnings {
+ public:
+  explicit GroupWarnings(Expansion& to) : to_(to), domains_(to.model()) {}
+
+  void check(const SecurityGroupSpec& group) {
+    const Members& members = members_of('@' + group.name);
+    if (!group.filters_egress() && group.places.has("allow-dns"))
+      to_.diags()
+          .warning(
+              "ignored-setting", group.places.at("allow-dns"),
+              fmt::format("security group `{}` has no `egress`, so it allows all DNS queries", group.name))
+          .help = "add `egress`, or remove `allow-dns`";
+    if (group.mode == "audit" || members.empty()) return;
+    for (const SecurityRule& rule : group.ingress)
+      for (const std::string& peer : rule.peers)
+        if (peer.starts_with('@')) check_sources(group, rule, peer, members);
+    if (!group.filters_egress()) return;
+    if (has_open_dns(group)) with_open_dns_.push_back(&group);
+    check_other_groups(group, members);
+    check_virtual_addresses(group, members);
+  }
+
+  void report_open_dns() {
+    if (with_open_dns_.empty()) return;
+    const SecurityGroupSpec& first = *with_open_dns_.front();
+    Diag& diag = to_.diags().warning(
+        "open-dns", first.places.at("egress"),
+        fmt::format("security group `{}` limits egress, but still allows UDP to port 53 of any address",
+                    first.name));
+    if (with_open_dns_.size() > 1)
+      diag.notes.push_back(
+          {.text = fmt::format("also {}, such as `{}`",
+                               count_of(with_open_dns_.size() - 1, "other group", "other groups"),
+                               with_open_dns_[1]->name),
+           .span = with_open_dns_[1]->places.at("egress")});
+    diag.help =
+        R"(set allow-dns = "dns-servers" to allow only the resolvers of its switches, or allow-dns = "any" )"
+        "to keep this";
+  }
+
+ private:
+  const Members& members_of(const std::string& selector) {
+    const auto [known, is_new] = members_.try_emplace(selector);
+    if (is_new) known->second = ports_of(to_, selector, {}).value_or(Members());
+    return known->second;
+  }
+
+  static bool has_open_dns(const SecurityGroupSpec& group) {
+    const auto allows_all_dns = [](const SecurityRule& rule) {
+      const bool has_services =
+          !rule.tcp.empty() || !rule.udp.empty() || !rule.sctp.empty() || rule.icmp || rule.protocol;
+      const auto is_anywhere = [](const std::string& peer) { return peer == "*" || peer == "0.0.0.0/0"; };
+      const auto has_dns = [](const PortRange& range) { return range.first <= 53 && 53 <= range.last; };
+      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) &&
+             (!has_services || std::ranges::any_of(rule.udp, has_dns));
+    };
+    return !group.places.has("allow-dns") && std::ranges::none_of(group.egress, allows_all_dns);
+  }
+
+  /// True for a common group with `egress = []`, to which a narrower group adds all egress on purpose.
+  bool is_baseline_of(const SecurityGroupSpec& group, const SecurityGroupSpec& other) {
+    const Members& narrower = members_of('@' + other.name);
+    return group.egress.empty() && narrower.size() < members_of('@' + group.name).size() &&
+           std::ranges::all_of(
+               narrower,
+               [&](const RowSpec* port) {
+                 return std::ranges::count(port->texts("security-groups"), group.name) > 0;
+               });
+  }
+
+  void check_other_groups(const SecurityGroupSpec& group, const Members& members) {
+    std::set<std::string> seen;
+    for (const RowSpec* port : members)
+      for (const std::string& name : port->texts("security-groups")) {
+        const SecurityGroupSpec& other = to_.desired().security_groups.at(name);
+        if (other.filters_egress() || other.mode == "audit" || !seen.insert(name).second ||
+            is_baseline_of(group, other) || !with_open_egress_.insert(name).second)
+          continue;
+        Diag& diag = to_.diags().warning("open-egress", port->places.at("security-groups"),
+                                         fmt::format("security group `{}` has no `egress`, so it allows all "
+                                                     "egress of port `{}`, which `{}` limits",
+                                                     name, port->key(), group.name));
+        diag.notes.push_back({.text = "egress is limited here", .span = group.places.at("egress")});
+        diag.help =
+            fmt::format("add egress = [] to `{}`, or egress = [{{}}] if it should allow everything", name);
+      }
+  }
+
+  std::vector<Prefix> networks_of(const std::string& peer) {
+    std::vector<Prefix> networks;
+    const RowSpec* set =
+        peer.starts_with('$') ? to_.desired().find(catalog::address_set(), peer.substr(1)) : nullptr;
+    for (const std::string& text : set == nullptr ? std::vector{peer} : network::address_entries(*set))
+      if (const std::optional<Prefix> network = Prefix::parse(text)) networks.push_back(*network);
+    return networks;
+  }
+
+  bool allows(const SecurityRule& rule, const Ip& ip) {
+    return rule.peers.empty() || std::ranges::any_of(rule.peers, [&](const std::string& peer) {
+             if (peer == "*" || peer.starts_with('$') || Prefix::parse(peer))
+               return peer == "*" || std::ranges::any_of(networks_of(peer), [&](const Prefix& each) {
+                        return each.contains(ip);
+                      });
+             return std::ranges::any_of(members_of(peer), [&](const RowSpec* port) {
+               return std::ranges::count(ips_of(*port), ip) > 0;
+             });
+           });
+  }
+
+  /// Egress rules apply after the load balancers of the switch.
+  void check_virtual_addresses(const SecurityGroupSpec& group, const Members& members) {
+    std::set<std::string> switches;
+    for (const RowSpec* port : members) switches.insert(port->parent);
+    std::set<const SecurityRule*> reported;
+    for (const std::string& on : switches)
+      for (const VirtualService& service :
+           services_on(to_.model(), *to_.desired().find(catalog::logical_switch(), on)))
+        for (const SecurityRule& rule : group.egress)
+          if (misses_backends(group, rule, service) && reported.insert(&rule).second)
+            to_.diags()
+                .warning("rule-for-vip", rule.places.at("to"),
+                         fmt::format(
+                             "this rule of security group `{}` does not allow VIP {} of load balancer `{}`, "
+                             "because egress rules see the backend's address",
+                             group.name, service.address.text(), service.balancer->label()))
+                .help = fmt::format("allow the backends, such as {}, with their port",
+                                    service.backends.front().text());
+  }
+
+  bool misses_backends(const SecurityGroupSpec& group, const SecurityRule& rule,
+                       const VirtualService& service) {
+    const auto has_port = [&](const PortRange& range) {
+      return range.first <= service.port && service.port <= range.last;
+    };
+    const bool has_ports = !rule.tcp.empty() || !rule.udp.empty() || !rule.sctp.empty();
+    if (service.port != 0 && (has_ports || rule.icmp || rule.protocol) &&
+        std::ranges::none_of(rule.tcp, has_port) && std::ranges::none_of(rule.udp, has_port) &&
+        std::ranges::none_of(rule.sctp, has_port))
+      return false;
+    const auto names_vip = [&](const std::string& peer) {
+      return std::ranges::any_of(networks_of(peer),
+                                 [&](const Prefix& each) { return each.contains(service.address); });
+    };
+    const auto is_allowed = [&](const Ip& backend) {
+      return std::ranges::any_of(group.egress, [&](const SecurityRule& other) {
+        return (&other == &rule || !other.peers.empty()) && allows(other, backend);
+      });
+    };
+    return std::ranges::any_of(rule.peers, names_vip) && !std::ranges::all_of(service.backends, is_allowed);
+  }
+
+  const std::set<const RoutingDomains::Domain*>& domains_of(const Members& members) {
+    const auto [known, is_new] = domains_of_.try_emplace(&members);
+    if (is_new)
+      for (const RowSpec* port : members) known->second.insert(domains_.of(*port));
+    return known->second;
+  }
+
+  /// A rule knows the members of a group only by address. In another routing domain, that address is not
+  /// theirs.
+  void check_sources(const SecurityGroupSpec& group, const SecurityRule& rule, const std::string& peer,
+                     const Members& members) {
+    const Members& sources = members_of(peer);
+    for (const RoutingDomains::Domain* domain : domains_of(members)) {
+      if (domains_of(sources) == std::set{domain}) continue;
+      for (const RowSpec* source : sources) {
+        if (domains_.of(*source) == domain) continue;
+        const std::string user = other_user(*source, sources, *domain);
+        if (user.empty()) continue;
+        to_.diags()
+            .warning(
+                "ambiguous-group-address", rule.places.at("from"),
+                fmt::format(
+                    "`{}` admits {} to security group `{}`, if it sends from the address of member `{}`, "
+                    "which is on an unconnected network",
+                    peer, user, group.name, source->key()))
+            .help = "give networks that are not connected their own security groups";
+        return;
+      }
+    }
+  }
+
+  /// Something in `domain` that can have an address of `source` without being among `sources`; or "".
+  std::string other_user(const RowSpec& source, const Members& sources,
+                         const RoutingDomains::Domain& domain) {
+    if (ports_.empty())
+      for (const auto& [key, port] : to_.desired().rows_of(catalog::logical_switch_port()))
+        for (const Ip& ip : ips_of(port)) ports_[{domains_.of(port), ip}] = &port;
+    for (const Ip& ip : ips_of(source)) {
+      const auto twin = ports_.find({&domain, ip});
+      if (twin != ports_.end() && std::ranges::count(sources, twin->second) == 0)
+        return "port `" + twin->second->key() + '`';
+      if (twin == ports_.end() && domain.router_with_uplink != nullptr &&
+          !domains_.of(source)->is_routed_outside)
+        return "a host outside";
+    }
+    return "";
+  }
+
+  Expansion& to_;
+  RoutingDomains domains_;
+  std::vector<const SecurityGroupSpec*> with_open_dns_;
+  std::set<std::string> with_open_egress_;
+  std::map<std::string, Members> members_;  ///< by selector
+  std::map<const Members*, std::set<const RoutingDomains::Domain*>> domains_of_;
+  std::map<std::pair<const RoutingDomains::Domain*, Ip>, const RowSpec*> ports_;
+};
+
+}  // namespace
+
+void check_security_groups(Expansion& to) {
+  if (to.desired().security_groups.empty()) return;
+  GroupWarnings warnings(to);
+  for (const auto& [name, group] : to.desired().security_groups) warnings.check(group);
+  warnings.report_open_dns();
+}
+
+}  // namespace kiln::config
