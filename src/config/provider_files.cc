@@ -27,6 +27,11 @@ class DottedLines {
   void operator()(const Field& field, const std::optional<int>& value) {
     if (value) add(field, *value);
   }
+  void operator()(const Field& field, const TextMap& values) {
+    for (const auto& [key, value] : values)
+      lines.push_back(prefix_ + std::string(field.name) + '.' + nlohmann::json(key).dump() + " = " +
+                      nlohmann::json(value).dump());
+  }
   void operator()(const Field& field, int value) { add(field, value); }
   void operator()(const Field& field, bool value) { add(field, value); }
   void operator()(const Field& field, const SecretReference& secret) {

@@ -96,6 +96,27 @@ void describe(Visitor& visit, ProviderDefaults& defaults) {
          .example = R"(["192.0.2.53"])",
          .or_one = true},
         defaults.dns_servers);
+  visit({.name = "router-options",
+         .doc = "Logical_Router.options of every router. They override those that kiln sets.",
+         .example = R"({ mac_binding_age_threshold = "600" })"},
+        defaults.router_options);
+  visit({.name = "gateway-mtu",
+         .doc = "Largest packet that passes a router's gateway. Defaults to the least MTU of the router's "
+                "networks. With 0, and by default with oVirt compatibility, sizes are not checked.",
+         .minimum = 0,
+         .maximum = 65535,
+         .unit = "bytes",
+         .example = "1500"},
+        defaults.gateway_mtu);
+  visit({.name = "announce",
+         .doc = "If false, gateways send no gratuitous ARP for floating IPs.",
+         .example = "false"},
+        defaults.announce);
+  visit({.name = "reside-on-gateway",
+         .doc = "If false, every chassis routes for a router's VLAN and flat networks, and needs "
+                "`ovn-chassis-mac-mappings`. By default, only the router's gateway does.",
+         .example = "false"},
+        defaults.reside_on_gateway);
 }
 
 template <typename Visitor>

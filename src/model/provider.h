@@ -39,6 +39,10 @@ struct ProviderDefaults {
   std::optional<int> mtu;
   bool port_security = true;
   std::vector<std::string> dns_servers;
+  std::map<std::string, std::string> router_options;
+  std::optional<int> gateway_mtu;
+  bool announce = true;
+  bool reside_on_gateway = true;
   Places places;
 };
 

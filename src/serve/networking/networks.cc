@@ -9,6 +9,7 @@
 #include "config/sugar/uplink_rows.h"
 #include "serve/networking/dhcp.h"
 #include "serve/networking/handlers.h"
+#include "serve/networking/routers.h"
 #include "serve/store/other_rows.h"
 
 // A network is a logical switch. One on a physical network also has a port of type `localnet`.
@@ -83,9 +84,11 @@ Outcome<> check_network(Call& call, Revision& network) {
                       "A network with an IPv6 subnet needs an mtu of at least 1280.");
     call.draft.touch(Type::subnet, subnet->id());
   }
-  for (const Object* port : call.draft.find(Type::port, "network_id", network.id()))
+  for (const Object* port : call.draft.find(Type::port, "network_id", network.id())) {
+    if (is_router_port(port->doc)) touch_router_ports(call, text(port->doc, "device_id"));
     if (is_router_port(port->doc) || !port->doc.at("extra_dhcp_opts").empty())
       call.draft.touch(Type::port, port->id());
+  }
   return {};
 }
 

@@ -9,12 +9,14 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "catalog/port_security.h"
+#include "config/sugar/default_options.h"
 #include "config/sugar/uplink_rows.h"
 #include "model/bgp.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/dhcp.h"
 #include "serve/networking/migration.h"
 #include "serve/networking/pools.h"
+#include "serve/networking/routers.h"
 #include "serve/networking/security_groups.h"
 
 namespace kiln::serve {
@@ -126,11 +128,54 @@ class PortRows {
     return group;
   }
 
+  /// The networks of oVirt's provider may not state the MTU that their guests use.
+  std::set<int> mtus_of(const Object& router, std::string_view owner) const {
+    std::set<int> mtus;
+    for (const Object* port : ports_of_router(call_, router.id(), owner))
+      if (const Object* network = call_.draft.get(Type::network, text(port->doc, "network_id"));
+          network != nullptr && !call_.settings.is_ovirt)
+        mtus.insert(number(network->doc, "mtu"));
+    return mtus;
+  }
+
+  TextMap gateway_options(const Object& router) const {
+    std::set<int> mtus = mtus_of(router, kInterfaceOwner);
+    mtus.merge(mtus_of(router, kGatewayOwner));
+    return config::mtu_options(
+        call_.settings.provider.defaults.gateway_mtu.value_or(mtus.empty() ? 0 : *mtus.begin()));
+  }
+
+  TextMap interface_options(const Object& router) const {
+    const Settings& settings = call_.settings;
+    const std::set<int> mtus = mtus_of(router, kInterfaceOwner);
+    const int own = number(network_.doc, "mtu");
+    const bool is_limit =
+        !mtus.empty() && own < *mtus.rbegin() && settings.provider.defaults.gateway_mtu != 0;
+    TextMap options = config::mtu_options(is_limit ? own : 0);
+    const std::string& physnet = text(network_.doc, "provider:physical_network");
+    const Object* outer =
+        call_.draft.get(Type::network, text(router.doc.at("external_gateway_info"), "network_id"));
+    if (physnet.empty() || outer == nullptr || settings.is_ovirt ||
+        !settings.provider.defaults.reside_on_gateway)
+      return options;
+    const std::string& outer_physnet = text(outer->doc, "provider:physical_network");
+    const std::vector<std::string> gateways = settings.gateways_for(outer_physnet);
+    const auto mapped = settings.physnet_chassis.find(physnet);
+    const auto reaches_network = [&](const std::string& chassis) {
+      return physnet == outer_physnet ||
+             (mapped != settings.physnet_chassis.end() && std::ranges::count(mapped->second, chassis) > 0);
+    };
+    if (!gateways.empty() && std::ranges::all_of(gateways, reaches_network))
+      options.merge(config::physical_network_options());
+    return options;
+  }
+
   void add_router_link(const Object& router) {
     const bool is_gateway = text(doc_, "device_owner") == kGatewayOwner;
     const std::string name = router_port_name(port_.id());
     TextMap options{{"router-port", name}};
-    if (is_gateway) options["nat-addresses"] = "router";
+    if (is_gateway && call_.settings.provider.defaults.announce)
+      options.merge(config::announcement_options(false));
     // `kiln apply` allocates no address that this key lists.
     rows_.add_main(port_,
                    {{"name", port_.id()},
@@ -153,13 +198,14 @@ class PortRows {
         advertisements = announcements_of(call_, subnet->doc).router_advertisements();
     }
     const std::vector<Uuid> existing = store_.named(catalog::logical_router_port(), name);
-    rows_.add(catalog::logical_router_port(),
-              existing.empty() ? rows_.uuid_for("router port") : existing.front(),
+    const Uuid uuid = existing.empty() ? rows_.uuid_for("router port") : existing.front();
+    rows_.add(catalog::logical_router_port(), uuid,
               {{"name", name},
                {"mac", text(doc_, "mac_address")},
                {"networks", std::move(networks)},
                {"ipv6-ra-configs", std::move(advertisements)}},
               {{"ha_chassis_group", is_gateway ? add_gateway_chassis(router) : ovsdb::Value()}}, router.row);
+    rows_.set_default_options(uuid, is_gateway ? gateway_options(router) : interface_options(router));
   }
 
   Call& call_;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "catalog/catalog.h"
+#include "config/sugar/default_options.h"
 #include "config/sugar/uplink_rows.h"
 #include "serve/networking/addresses.h"
 #include "serve/networking/pools.h"
@@ -165,6 +166,9 @@ void add_router_rows(Call& call, const Object* before, const Object* after, RowS
   if (after == nullptr) return;
   rows.add_main(*after, {{"enabled", flag(after->doc, "admin_state_up")}},
                 {{"name", "router-" + after->id()}});
+  TextMap options = call.settings.provider.defaults.router_options;
+  options.merge(config::router_options());
+  rows.set_default_options(after->row, options);
   for (const Json& route : after->doc.at("routes"))
     rows.add(catalog::static_route(), rows.uuid_for(to_text(route)),
              {{"ip-prefix", text(route, "destination")}, {"nexthop", text(route, "nexthop")}}, {},
@@ -178,6 +182,11 @@ std::vector<const Object*> ports_of_router(Call& call, const std::string& router
   std::vector<const Object*> ports = call.draft.find(Type::port, "device_id", router);
   std::erase_if(ports, [&](const Object* port) { return text(port->doc, "device_owner") != owner; });
   return ports;
+}
+
+void touch_router_ports(Call& call, const std::string& router) {
+  for (const Object* port : call.draft.find(Type::port, "device_id", router))
+    if (is_router_port(port->doc) && port->origin != Origin::ovirt) call.draft.touch(Type::port, port->id());
 }
 
 Outcome<> check_router_links(Call& call, const std::string& id) {
@@ -203,6 +212,7 @@ Outcome<> check_router_links(Call& call, const std::string& id) {
               " needs the router's gateway, and its interface to the port. Disassociate it first.");
   }
   call.draft.touch(Type::router, id);
+  touch_router_ports(call, id);
   return {};
 }
 

@@ -22,4 +22,7 @@ Outcome<const Object*> create_router_port(Call& call, const Json& router, const 
 Outcome<Json> add_router_interface(Call& call, const std::string& router, const Json& body);
 Outcome<Json> remove_router_interface(Call& call, const std::string& router, const Json& body);
 
+/// Recomputes the rows of a router's ports, whose options depend on each other's networks.
+void touch_router_ports(Call& call, const std::string& router);
+
 }  // namespace kiln::serve

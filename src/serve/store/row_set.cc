@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "catalog/catalog.h"
+#include "model/id.h"
 #include "rows/columns.h"
+#include "rows/map_keys.h"
 
 namespace kiln::serve {
 namespace {
@@ -74,6 +77,24 @@ void RowSet::add(const RowKind& kind, const Uuid& uuid, const RowValues& values,
   columns["external_ids"] = ovsdb::Value::strings(ids);
   wanted_[uuid] = {
       .kind = &kind, .uuid = uuid, .columns = std::move(columns), .parent = parent, .shares_parent = true};
+}
+
+void RowSet::set_default_options(const Uuid& uuid, const TextMap& options) {
+  rows::Edit& edit = wanted_.at(uuid);
+  const ovsdb::Row* stored = store_.row(*edit.kind, uuid);
+  const std::string old_note = stored == nullptr ? "" : rows::seen_note(*stored);
+  TextMap all = stored == nullptr ? TextMap() : ovsdb::column(*stored, "options").as_string_map();
+  const std::vector<std::string> own = split(old_note, ' ');
+  std::erase_if(all,
+                [&](const auto& option) { return std::ranges::count(own, "options:" + option.first) > 0; });
+  std::vector<std::string> note;
+  for (const auto& [name, value] : options)
+    if (all.emplace(name, value).second) note.push_back("options:" + name);
+  edit.columns["options"] = ovsdb::Value::strings(all);
+  if (note.empty() && old_note.empty()) return;
+  TextMap ids = edit.columns["external_ids"].as_string_map();
+  ids[kKeysKey] = join(note, " ");
+  edit.columns["external_ids"] = ovsdb::Value::strings(ids);
 }
 
 void RowSet::set_membership(const Uuid& group, const Uuid& port, bool is_member) {

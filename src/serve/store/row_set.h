@@ -29,6 +29,8 @@ class RowSet {
   /// `columns` are those that `values` cannot express.
   void add(const RowKind& kind, const Uuid& uuid, const RowValues& values, ovsdb::Row columns = {},
            std::optional<Uuid> parent = {});
+  /// Sets `options` of a row that was added. Options that another writer has set keep their values.
+  void set_default_options(const Uuid& uuid, const TextMap& options);
   /// Counts a row without a mark among those of the current object.
   void adopt(const RowKind& kind, const Uuid& uuid);
   void set_membership(const Uuid& group, const Uuid& port, bool is_member);
