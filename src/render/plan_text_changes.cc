@@ -287,13 +287,15 @@ std::string differences_text(const Change& change, const Style& style, bool verb
   const bool obvious = change.verb == Verb::create || change.verb == Verb::remove;
   if (!verbose && obvious) return text;
   // Each address of a port has two records, which only repeat the changes of the ports.
-  if (!verbose && !change.shorthand.empty() && change.id.kind == catalog::dns().name)
-    return text + hanging("      ",
-                          count_of(change.attributes.size(), "record changes", "records change") +
-                              " (-v lists them)",
-                          style);
+  const bool counts_records = !verbose && !change.shorthand.empty() && change.id.kind == catalog::dns().name;
+  std::size_t records = 0;
   for (const AttributeChange& attribute : change.attributes)
-    text += attribute_text(attribute, change, style, verbose);
+    if (counts_records && attribute.path.starts_with("records:"))
+      ++records;
+    else
+      text += attribute_text(attribute, change, style, verbose);
+  if (records > 0)
+    text += hanging("      ", count_of(records, "record changes", "records change") + " (-v lists them)", style);
   return text;
 }
 
