@@ -17,11 +17,20 @@ sample_database() { # FILE
   sed "s|^remote = .*|remote = \"$OVN_NB_DB\"|" "$samples/external/kiln.toml" > "$file"
 }
 
+# The rows are those of the earlier release. The current defaults only add options and ACLs to them.
+lacks_only_defaults() { # [ARGUMENT…]
+  kiln plan --json "$@" | python3 -c 'import json, sys
+for change in json.load(sys.stdin)["changes"]:
+    options = all(each["path"].startswith("options:") and each["from"] is None for each in change["attributes"])
+    acl = "/no-resolver." in change["resource"] or change["resource"].endswith("/inbound.spoofed")
+    assert change["verb"] == "update" and options or change["verb"] == "create" and acl, change'
+}
+
 provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/external"; }
 
 @test "the marks and records in an external database are understood" {
   sample_database external/OVN_Northbound.db
-  run -0 kiln plan --detailed-exitcode
+  lacks_only_defaults
   run -0 kiln history
   shows "apply*root@control"
   sed -i '/^options = /d; s/^\[switches.web.ports.b\]/[switches.web.ports.a]\n&/' "$file"
@@ -37,7 +46,7 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   sample_database external/OVN_Northbound.db
   ovn-nbctl ls-del web
   run -0 kiln restore "$samples/external/backup" --db nb --name sample
-  assert_converged
+  lacks_only_defaults
 }
 
 @test "the provider accepts the tokens, shows the objects and serves every route" {
@@ -65,12 +74,7 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
     python3 -c 'import json, sys; print(*json.load(sys.stdin)["saved"]["sources"].values())' < "$plan" > "$file"
     kiln sandbox up --ovn 25.03
     run -0 kiln apply --sandbox "$plan"
-    # The plan wrote the rows of its release. The current defaults only add to them.
-    kiln plan --sandbox --json > next.json
-    python3 -c 'import json, sys
-for change in json.load(sys.stdin)["changes"]:
-    added = change["verb"] == "update" and all(each["from"] is None for each in change["attributes"])
-    assert added or change["verb"] == "create" and ("/no-resolver." in change["id"] or "/inbound.spoofed" in change["id"]), change' < next.json
+    lacks_only_defaults --sandbox
     run -0 kiln apply --sandbox --auto-approve
     run -0 kiln plan --sandbox --detailed-exitcode
     kiln sandbox down
