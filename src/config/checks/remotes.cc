@@ -79,6 +79,8 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.rows = desired.rows;
   local.global = desired.global;
   local.unexpanded = desired.unexpanded;
+  local.defaults_version = desired.defaults_version;
+  local.default_settings = desired.default_settings;
   local.assumptions = desired.assumptions;
   local.files = desired.files;
   return local;

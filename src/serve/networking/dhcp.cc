@@ -9,9 +9,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "catalog/catalog.h"
 #include "catalog/dhcp_option_types.h"
-#include "config/sugar/security_acls.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
 #include "serve/networking/pools.h"
@@ -67,42 +65,7 @@ std::optional<std::string> ovn_option_value(const std::string& value, catalog::D
                                                                      : std::nullopt;
 }
 
-void add_dhcp_exception(const Object& network, bool is_ingress, const std::string& match, RowSet& rows) {
-  rows.add(catalog::switch_acl(), rows.uuid_for(is_ingress ? "ingress.dhcp" : "egress.dhcp"),
-           config::filter_acl(is_ingress, config::kInfrastructurePriority, match, "allow"), {}, network.row);
-}
-
 }  // namespace
-
-void allow_dhcp_renewals(Call& call, const Object& subnet, RowSet& rows) {
-  const Object* network = call.draft.get(Type::network, text(subnet.doc, "network_id"));
-  if (network != nullptr && flag(subnet.doc, "enable_dhcp") && number(subnet.doc, "ip_version") == 4)
-    add_dhcp_exception(*network, false,
-                       config::dhcp_requests({announcements_of(call, subnet.doc).server.text()}), rows);
-}
-
-void allow_physical_dhcp(Call& call, const Object& network, const Uuid& localnet, RowSet& rows) {
-  config::PeerAddresses hosts;
-  for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id())) {
-    if (number(subnet->doc, "ip_version") != 4) continue;
-    if (flag(subnet->doc, "enable_dhcp")) return;
-    hosts.add(false, text(subnet->doc, "cidr"));
-  }
-  if (hosts.empty()) hosts.add(false, "0.0.0.0/0");
-  const ovsdb::Row* stored = call.draft.store().row(catalog::logical_switch_port(), localnet);
-  const std::string name = stored == nullptr ? "localnet-" + network.id()
-                                             : ovsdb::column(*stored, "name").as_string().value_or("");
-  add_dhcp_exception(
-      network, true,
-      "inport == " + config::match_string(name) + " && " + config::dhcp_replies(hosts.term("src")), rows);
-  add_dhcp_exception(network, false, config::dhcp_requests(hosts.by_version[0]), rows);
-}
-
-void touch_physical_network(Call& call, const std::string& id) {
-  const Object* network = call.draft.get(Type::network, id);
-  if (network != nullptr && !network->doc.at("provider:physical_network").is_null())
-    call.draft.touch(Type::network, id);
-}
 
 config::SubnetOptions announcements_of(Call& call, const Json& subnet) {
   const Prefix cidr = prefix_in(subnet, "cidr");

@@ -6,7 +6,6 @@
 
 #include "catalog/catalog.h"
 #include "serve/networking/addresses.h"
-#include "serve/networking/dhcp.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/port_rows.h"
 #include "serve/networking/routers.h"
@@ -134,9 +133,6 @@ Outcome<> check_port(Call& call, Revision& port) {
     return bad_input("binding:host_id", "it must name one host");
   KILN_TRY(assign_addresses(call, *network, port));
   complete_address_pairs(port.doc);
-  // An earlier release had the exception for DHCP in each group.
-  if (port.changes("security_groups") && flag(port.doc, "port_security_enabled"))
-    touch_physical_network(call, network_id);
   if (port.is_new() || !port.changes("fixed_ips")) return {};
   drop_floating_ips(call, port.id(), port.doc["fixed_ips"]);
   if (!is_router_port(port.doc)) return {};

@@ -127,7 +127,6 @@ Outcome<> check_subnet(Call& call, Revision& subnet) {
     doc["ipv6_address_mode"] = ipv6_mode_of(doc);
   KILN_TRY(check_ipv6_modes(doc, network->doc));
   KILN_TRY(check_pools(doc));
-  touch_physical_network(call, network_id);
   return subnet.is_new() ? address_existing_ports(call, doc, *network) : update_ports_of_subnet(call, subnet);
 }
 
@@ -153,7 +152,6 @@ Outcome<> release_subnet(Call& call, const Json& subnet) {
                   [&](const Json& fixed) { return text(fixed, "subnet_id") == id; });
     call.revise(Type::port, std::move(doc));
   }
-  touch_physical_network(call, network);
   return {};
 }
 
@@ -162,9 +160,9 @@ void present_subnet(Call& /*call*/, const Object& /*subnet*/, Json& shown) {
 }
 
 void add_subnet_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
-  if (after == nullptr) return;
-  rows.add_main(*after, {{"cidr", text(after->doc, "cidr")}, {"options", dhcp_options_of(call, after->doc)}});
-  allow_dhcp_renewals(call, *after, rows);
+  if (after != nullptr)
+    rows.add_main(*after,
+                  {{"cidr", text(after->doc, "cidr")}, {"options", dhcp_options_of(call, after->doc)}});
 }
 
 }  // namespace
