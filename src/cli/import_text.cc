@@ -197,7 +197,9 @@ std::string row_text(const Desired& desired, const RowSpec& row) {
     for (const RowSpec* each : desired.rows_in(row, *kind)) below += row_text(desired, *each);
   for (const UplinkSpec& uplink : row.uplinks)
     below += "[[" + path + ".uplink]]\nbgp = " + list_of(uplink.bgp) + '\n' + entry("snat", uplink.snat) +
-             entry("address", uplink.address()) + '\n';
+             (uplink.mtu ? "mtu = " + std::to_string(*uplink.mtu) + '\n' : "") +
+             (uplink.source_check ? "" : "source-check = false\n") + entry("address", uplink.address()) +
+             '\n';
   return (keys.empty() && !below.empty() ? "" : '[' + path + "]\n" + keys + '\n') + below;
 }
 

@@ -84,6 +84,10 @@ void import_uplink(Desired& desired, const std::string& router) {
       uplink.snat = "auto";
       uplink.addresses = {rule->text("external-ip")};
     }
+  if (const RowSpec* port = desired.find(catalog::logical_router_port(), router + "/uplink"))
+    uplink.mtu = number_in<int>(option_of(*port, "gateway_mtu")).value_or(0);
+  uplink.source_check =
+      desired.find(catalog::switch_acl(), "uplink." + router + "/inbound.spoofed") != nullptr;
   row.uplinks = {uplink};
   erase_rows(desired, "uplink." + router, "/");
   for (const std::string& node : uplink.bgp) erase_rows(desired, fallback_router(router, node), "/");
