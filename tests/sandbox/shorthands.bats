@@ -188,6 +188,21 @@ TOML
   run -2 kiln plan --detailed-exitcode
 }
 
+@test "no default ACL closes a switch where another writer drops by default" {
+  existing_ovn
+  cat > "$file" << TOML
+cluster.name = "shop"
+switches.web = { subnet = "10.0.1.0/24", router = "r" }
+routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", nodes = "sandbox", snat = "auto" }]
+$(northbound "$OVN_NB_DB")
+TOML
+  run -0 kiln plan -v
+  shows "web/no-resolver"
+  ovn-nbctl set NB_Global . options:default_acl_drop=true
+  run -0 kiln plan -v
+  [[ $output != *no-resolver* ]]
+}
+
 # received FROM TO: how many of 200 large packets arrive.
 received() {
   host "$2" count > total 2> listening &

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 
 #include "model/row.h"
@@ -38,8 +39,14 @@ inline TextMap mtu_options(int mtu) {
   return mtu == 0 ? TextMap() : TextMap{{"gateway_mtu", std::to_string(mtu)}};
 }
 
+/// The limit for a gateway to networks with this least MTU. IPv6 needs 1280, which its own networks have.
+inline int gateway_mtu_for(int least, bool has_ipv6) {
+  return least == 0 || !has_ipv6 ? least : std::max(least, 1280);
+}
+
 /// For a router port on a physical network. If every chassis sent with the router's MAC address, that address
-/// would flap between the ports of the physical switches.
+/// would flap between the ports of the physical switches. All inner networks of the router must be physical:
+/// OVN routes from an overlay on the sender's chassis, which would then get no replies.
 inline TextMap physical_network_options() {
   return {{"reside-on-redirect-chassis", "true"}};
 }

@@ -1,8 +1,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -53,12 +55,6 @@ class SwitchMtus {
   std::map<std::string, int> of_workloads_;
 };
 
-/// With this option, the first ACL of a switch would close it.
-bool drops_by_default(const Desired& desired) {
-  const auto found = desired.global.options.find("default_acl_drop");
-  return found != desired.global.options.end() && found->second == "true";
-}
-
 class RouterDefaults {
  public:
   RouterDefaults(Expansion& to, RowSpec& router)
@@ -98,22 +94,33 @@ class RouterDefaults {
     for (const network::Link* link : inner_)
       if (const std::optional<int> mtu = mtus.of(*link->on->spec())) known.emplace_back(*mtu, link);
     std::ranges::stable_sort(known, {}, [](const auto& each) { return each.first; });
+    const int outer = uplink_ == nullptr ? 0 : limit_uplink(known.empty() ? 0 : known.front().first);
     for (const auto& [mtu, link] : known)
-      if (mtu < known.back().first && !link->on->texts("subnet").empty())
+      if (mtu < std::max(known.back().first, outer) && !link->on->texts("subnet").empty())
         set_options(*link->router_port, mtu_options(mtu));
-    if (uplink_ == nullptr) return;
-    constexpr int kLeastMtu = 576;
-    const int mtu = uplink().mtu.value_or(known.empty() ? 0 : known.front().first);
-    if (uplink().mtu && mtu > 0 && mtu < kLeastMtu)
+  }
+
+  /// Returns the limit.
+  int limit_uplink(int least_mtu) {
+    const bool has_ipv6 =
+        std::ranges::any_of(networks_behind(to_.model(), row_),
+                            [](const Prefix& each) { return each.address.v6; }) ||
+        std::ranges::any_of(uplink().addresses, [](const std::string& text) { return text.contains(':'); });
+    const int mtu = uplink().mtu.value_or(gateway_mtu_for(least_mtu, has_ipv6));
+    const int least = gateway_mtu_for(576, has_ipv6);
+    if (!uplink().mtu)
+      set_options(*uplink_->router_port, mtu_options(mtu));
+    else if (mtu > 0 && mtu < least)
       to_.diags()
-          .error("out-of-range", uplink().places.at("mtu"), "the `mtu` of an uplink must be at least 576")
+          .error("out-of-range", uplink().places.at("mtu"),
+                 fmt::format("the `mtu` of an uplink{} must be at least {}", has_ipv6 ? " with IPv6" : "",
+                             least))
           .help = "write 0 to let packets of every size pass";
-    else if (uplink().mtu)
+    else
       std::get<TextMap>(
           to_.desired().row(catalog::logical_router_port(), router_.name + "/uplink")["options"])
           .merge(mtu_options(mtu));
-    else
-      set_options(*uplink_->router_port, mtu_options(mtu));
+    return mtu;
   }
 
   /// False if that is not known.
@@ -141,7 +148,13 @@ class RouterDefaults {
              (own == options.end() || !(',' + own->second).contains(',' + physnet + ':'));
     });
     if ((!nodes.empty() && senders <= 1) || !row_.option("chassis").empty()) return;
-    if (gateway_reaches(physnet))
+    const auto is_physical = [&](const network::Link* each) {
+      return !to_.model().localnets_of(*each->on).empty();
+    };
+    const bool has_only_physical_networks =
+        std::ranges::all_of(inner_, is_physical) &&
+        to_.model().children(row_, catalog::logical_router_port()).size() == inner_.size() + 1;
+    if (gateway_reaches(physnet) && has_only_physical_networks)
       set_options(*link.router_port, physical_network_options());
     else if (link.router_port->option("reside-on-redirect-chassis").empty())
       to_.diags()
@@ -151,8 +164,9 @@ class RouterDefaults {
                           "so that address flaps in the physical switches",
                           physnet, router_.name))
           .help = fmt::format(
-          "give the router an `uplink` whose nodes have `{}`, or set `ovn-chassis-mac-mappings` on each "
-          "chassis",
+          "set `ovn-chassis-mac-mappings` on each chassis, or use a router with only physical networks, and "
+          "an "
+          "`uplink` whose nodes have `{}`",
           physnet);
   }
 
@@ -161,7 +175,7 @@ class RouterDefaults {
   void refuse_queries_to_gateway(const network::Link& link) {
     const RowSpec& on = *link.on->spec();
     if (gateways_.empty() || !on.flag("dns") || !on.texts("dns-servers").empty() ||
-        drops_by_default(to_.desired()) || !has_owned_names(*link.on))
+        !has_owned_names(*link.on))
       return;
     PeerAddresses own;
     for (const Ip& ip : ips_of(*link.router_port))
@@ -191,20 +205,31 @@ class RouterDefaults {
     set_options(*uplink_->switch_port, announcement_options(std::ranges::any_of(vips_, is_private)));
   }
 
-  /// Security groups know their peers by address, so the outside must not use these addresses.
+  /// Security groups know their peers by address, so the outside must not use an address that is routed
+  /// inwards.
   void drop_inner_sources() {
     std::set<Prefix> networks = networks_behind(to_.model(), row_);
-    networks.merge(networks_of_peers(to_.desired(), router_));
+    std::vector<Prefix> outside = network::networks_of(*uplink_->router_port);
+    const std::size_t connected = outside.size();
+    for (const RowSpec* route : to_.desired().rows_in(router_, catalog::static_route())) {
+      const Prefix prefix = valid_prefix(route->text("ip-prefix")).network();
+      const std::optional<Ip> hop = Ip::parse(route->text("nexthop"));
+      if (prefix.length == 0 || !hop || route->text("policy") == "src-ip") continue;
+      if (route->text("output-port") == uplink_->router_port->name() ||
+          std::ranges::any_of(outside | std::views::take(connected),
+                              [&](const Prefix& own) { return own.contains(*hop); }))
+        outside.push_back(prefix);
+      else if (route->text("route-table").empty())
+        networks.insert(prefix);
+    }
     PeerAddresses sources;
     for (const Prefix& network : networks) {
-      const auto overlaps = [&](const Prefix& outer) {
-        return outer.contains(network.address) || network.contains(outer.address);
+      const auto is_outside_too = [&](const Prefix& outer) {
+        return outer.length >= network.length && network.contains(outer.address);
       };
-      if (std::ranges::none_of(network::networks_of(*uplink_->router_port), overlaps))
-        sources.add(network.address.v6, network.text());
+      if (std::ranges::none_of(outside, is_outside_too)) sources.add(network.address.v6, network.text());
     }
-    if (sources.empty() || (uplink().uses_bgp() && drops_by_default(to_.desired())) || !to_.has_defaults(2))
-      return;
+    if (sources.empty() || !to_.has_defaults(2)) return;
     // A BGP uplink has many ways in, and one way to the router.
     const std::string& on = uplink_->on->spec()->name;
     const std::string port = uplink().uses_bgp() ? "outport == " + match_string(uplink_->switch_port->name())
@@ -215,6 +240,8 @@ class RouterDefaults {
              {"priority", std::optional(1002)},
              {"match", port + " && " + sources.term("src")},
              {"action", "drop"}});
+    if (uplink().uses_bgp())
+      to_.desired().default_settings.push_back({&catalog::switch_acl(), on + "/inbound.spoofed", ""});
   }
 
   Expansion& to_;

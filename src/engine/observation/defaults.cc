@@ -11,6 +11,7 @@
 #include "catalog/catalog.h"
 #include "config/sugar/shorthands.h"
 #include "health/networks.h"
+#include "network/model.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/ids.h"
@@ -49,10 +50,15 @@ std::vector<DefaultSetting> unfit_defaults(const RunInput& desired, const Facts&
   const resources::Context context(desired, placement, facts);
   const std::optional<bool> has_options = has_dns_options(context);
   if (has_options == false && desired.packages.ovn.empty()) config::warn_about_old_dns(desired, "", diags);
+  // With this option, the first ACL of a switch would close it.
+  const bool drops_by_default = network::Model(desired).global_option("default_acl_drop") == "true" ||
+                                resources::live_model(context).global_option("default_acl_drop") == "true";
   std::vector<DefaultSetting> unfit;
   for (DefaultSetting setting : desired.default_settings) {
     setting.needs_dns_options = setting.needs_dns_options && has_options != true;
-    if (setting.needs_dns_options || is_set_by_another(context, setting)) unfit.push_back(std::move(setting));
+    if (setting.needs_dns_options || (setting.option.empty() && drops_by_default) ||
+        is_set_by_another(context, setting))
+      unfit.push_back(std::move(setting));
   }
   return unfit;
 }

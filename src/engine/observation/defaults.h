@@ -9,8 +9,9 @@
 
 namespace kiln::engine {
 
-/// Removes those Desired::default_settings that the live schema lacks, or that another writer has set on the
-/// row. Returns the rows that a new or converted database may get more defaults for.
+/// Removes those Desired::default_settings that the live schema lacks, that another writer has set on the
+/// row, or that would close a switch. Returns the rows that a new or converted database may get more defaults
+/// for.
 std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& diags);
 
 }  // namespace kiln::engine
