@@ -60,6 +60,17 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   run -1 ovn-nbctl get DNS "$sequence" external_ids:kiln-api-waiting
 }
 
+@test "the provider narrows the DHCP exception of an earlier group only together with those of the networks" {
+  sample_database external/OVN_Northbound.db
+  dhcp_acls() { ovn-nbctl --bare --columns=match list ACL | grep "$1" | grep -c 'udp.dst == 67'; }
+  run -1 dhcp_acls '^(('
+  serve --auth none
+  group=$(curl --silent --fail "$api/v2.0/security-groups" | field security_groups.0.id)
+  curl --silent --fail -X PUT --json '{"security_group": {"description": "new"}}' "$api/v2.0/security-groups/$group"
+  [ "$(dhcp_acls '^inport.*255.255.255.255')" = 1 ]
+  dhcp_acls '^(('
+}
+
 @test "the provider reads the deployed list of networks" {
   sample_database marks/OVN_Northbound.db
   serve --auth none --networks "$samples/marks/etc/kiln/provider/networks.json"

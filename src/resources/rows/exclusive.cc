@@ -8,6 +8,7 @@
 #include "base/uuid.h"
 #include "catalog/catalog.h"
 #include "model/fact.h"
+#include "model/id.h"
 #include "model/row.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
@@ -35,8 +36,9 @@ UnmanagedAcls unmanaged_acls(const Context& context, const RowSpec& spec, const 
   const RowsSeen* acls = rows_seen(context.facts, kind);
   if (acls == nullptr) return found;
   for (const Uuid& uuid : column(holder, "acls").as_uuids())
-    if (const auto acl = acls->rows().find(uuid);
-        acl != acls->rows().end() && !is_of(acl->second, context.desired.cluster.name))
+    if (const auto acl = acls->rows().find(uuid); acl != acls->rows().end() &&
+                                                  !is_of(acl->second, context.desired.cluster.name) &&
+                                                  !is_of(acl->second, kApiOwner))
       found.emplace(uuid, describe_acl(acl->second) + " (" + uuid.text().substr(0, 8) + ')');
   if (found.empty()) return found;
   for (const RowSpec* acl : context.desired.rows_in(spec, kind))

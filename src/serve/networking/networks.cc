@@ -7,7 +7,7 @@
 
 #include "catalog/catalog.h"
 #include "config/sugar/uplink_rows.h"
-#include "serve/networking/dhcp.h"
+#include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/routers.h"
 #include "serve/store/other_rows.h"
@@ -114,7 +114,7 @@ void present_network(Call& call, const Object& network, Json& shown) {
     if (shown[key].is_null()) shown.erase(key);
 }
 
-void add_network_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
+void add_switch_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
   const RowKind& ports = catalog::logical_switch_port();
   const Store& store = call.draft.store();
   Uuid localnet = rows.uuid_for("localnet");
@@ -134,7 +134,12 @@ void add_network_rows(Call& call, const Object* before, const Object* after, Row
            config::localnet_port(text(after->doc, kPhysnet), vlan == 0 ? std::nullopt : std::optional(vlan)),
            {{"name", "localnet-" + after->id()}, {"tag", vlan == 0 ? ovsdb::Value() : ovsdb::Value(vlan)}},
            after->row);
-  allow_physical_dhcp(call, *after, localnet, rows);
+}
+
+void add_network_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
+  add_switch_rows(call, before, after, rows);
+  if (const Object* network = after == nullptr ? before : after)
+    update_dhcp_exceptions(call, network->id(), rows);
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "model/bgp.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/dhcp.h"
+#include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/migration.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/routers.h"
@@ -138,20 +139,31 @@ class PortRows {
     return mtus;
   }
 
-  TextMap gateway_options(const Object& router) const {
+  int gateway_mtu(const Object& router) const {
     std::set<int> mtus = mtus_of(router, kInterfaceOwner);
     mtus.merge(mtus_of(router, kGatewayOwner));
-    return config::mtu_options(
-        call_.settings.provider.defaults.gateway_mtu.value_or(mtus.empty() ? 0 : *mtus.begin()));
+    const bool has_ipv6 =
+        std::ranges::any_of(ports_of_router(call_, router.id(), kGatewayOwner), [](const Object* port) {
+          return std::ranges::any_of(port->doc.at("fixed_ips"),
+                                     [](const Json& fixed) { return ip_in(fixed, "ip_address").v6; });
+        });
+    return config::gateway_mtu_for(
+        call_.settings.provider.defaults.gateway_mtu.value_or(mtus.empty() ? 0 : *mtus.begin()), has_ipv6);
+  }
+
+  bool has_only_physical_networks(const Object& router) const {
+    return std::ranges::all_of(ports_of_router(call_, router.id(), kInterfaceOwner), [&](const Object* port) {
+      const Object* network = call_.draft.get(Type::network, text(port->doc, "network_id"));
+      return network != nullptr && !text(network->doc, "provider:physical_network").empty();
+    });
   }
 
   TextMap interface_options(const Object& router) const {
     const Settings& settings = call_.settings;
     const std::set<int> mtus = mtus_of(router, kInterfaceOwner);
     const int own = number(network_.doc, "mtu");
-    const bool is_limit =
-        !mtus.empty() && own < *mtus.rbegin() && settings.provider.defaults.gateway_mtu != 0;
-    TextMap options = config::mtu_options(is_limit ? own : 0);
+    const bool is_limit = !mtus.empty() && own < std::max(*mtus.rbegin(), gateway_mtu(router));
+    TextMap options = config::mtu_options(is_limit && settings.provider.defaults.gateway_mtu != 0 ? own : 0);
     const std::string& physnet = text(network_.doc, "provider:physical_network");
     const Object* outer =
         call_.draft.get(Type::network, text(router.doc.at("external_gateway_info"), "network_id"));
@@ -165,7 +177,8 @@ class PortRows {
       return physnet == outer_physnet ||
              (mapped != settings.physnet_chassis.end() && std::ranges::count(mapped->second, chassis) > 0);
     };
-    if (!gateways.empty() && std::ranges::all_of(gateways, reaches_network))
+    if (!gateways.empty() && has_only_physical_networks(router) &&
+        std::ranges::all_of(gateways, reaches_network))
       options.merge(config::physical_network_options());
     return options;
   }
@@ -205,7 +218,8 @@ class PortRows {
                {"networks", std::move(networks)},
                {"ipv6-ra-configs", std::move(advertisements)}},
               {{"ha_chassis_group", is_gateway ? add_gateway_chassis(router) : ovsdb::Value()}}, router.row);
-    rows_.set_default_options(uuid, is_gateway ? gateway_options(router) : interface_options(router));
+    rows_.set_default_options(
+        uuid, is_gateway ? config::mtu_options(gateway_mtu(router)) : interface_options(router));
   }
 
   Call& call_;
@@ -226,10 +240,13 @@ void add_port_rows(Call& call, const Object* before, const Object* after, RowSet
       rows.adopt(catalog::logical_router_port(), uuid);
   const Object* network =
       after == nullptr ? nullptr : call.draft.get(Type::network, text(after->doc, "network_id"));
+  if (before != nullptr && after == nullptr)
+    keep_dhcp_exceptions(call, text(before->doc, "network_id"), true, rows);
   if (network == nullptr) return;
   PortRows(call, *after, *network, rows).add();
   if (!network->is_writable()) rows.guard_ports(network->row);
   add_memberships(call, before, *after, rows);
+  if (flag(after->doc, "port_security_enabled")) keep_dhcp_exceptions(call, network->id(), false, rows);
 }
 
 }  // namespace kiln::serve

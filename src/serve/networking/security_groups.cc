@@ -7,6 +7,7 @@
 
 #include "catalog/catalog.h"
 #include "config/sugar/security_acls.h"
+#include "serve/networking/dhcp_exceptions.h"
 
 // A security group is a port group with default drops, as in the configuration. Its rules are objects of
 // their own.
@@ -78,9 +79,9 @@ void present_security_group(Call& call, const Object& group, Json& shown) {
     rules.push_back(present(call, Type::security_group_rule, *rule));
 }
 
-/// DHCP broadcasts pass, and so does neighbour discovery, which OVN never filters. dhcp.h has the exceptions
-/// that depend on the network.
-void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows) {
+/// DHCP broadcasts pass, and so does neighbour discovery, which OVN never filters. dhcp_exceptions.h has the
+/// exceptions that depend on the network.
+void add_default_drops(Call& call, const std::string& name, const Uuid& group, RowSet& rows) {
   for (const bool is_ingress : {true, false})
     rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
              config::security_acl(name, is_ingress, config::kDropPriority, "ip", "drop"), {}, group);
@@ -88,6 +89,8 @@ void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows)
       catalog::acl(), rows.uuid_for("egress.dhcp"),
       config::security_acl(name, false, config::kInfrastructurePriority, config::dhcp_requests({}), "allow"),
       {}, group);
+  if (call.draft.store().row(catalog::acl(), rows.uuid_for("ingress.dhcp")) != nullptr)
+    add_missing_dhcp_exceptions(call, rows);
 }
 
 /// The groups of oVirt's provider have no drops.
@@ -98,7 +101,8 @@ bool has_own_drops(const Call& call, const Object& group) {
 void add_security_group_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
   if (after == nullptr) return;
   rows.add_main(*after, {}, {{"name", own_port_group_name(after->id())}});
-  if (has_own_drops(call, *after)) add_default_drops(own_port_group_name(after->id()), after->row, rows);
+  if (has_own_drops(call, *after))
+    add_default_drops(call, own_port_group_name(after->id()), after->row, rows);
 }
 
 /// `seed`, with a number if a configuration has taken over the port group that it stands for.
@@ -161,7 +165,7 @@ void add_memberships(Call& call, const Object* before, const Object& port, RowSe
   if (!wanted.contains(derived_uuid(closed))) return;
   rows.begin(Type::security_group, closed);
   rows.add(catalog::port_group(), derived_uuid(closed), {}, {{"name", closed}});
-  add_default_drops(closed, derived_uuid(closed), rows);
+  add_default_drops(call, closed, derived_uuid(closed), rows);
 }
 
 Handlers security_group_handlers() {

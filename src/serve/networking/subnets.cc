@@ -7,6 +7,7 @@
 
 #include "serve/networking/addresses.h"
 #include "serve/networking/dhcp.h"
+#include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/pools.h"
 
@@ -159,10 +160,12 @@ void present_subnet(Call& /*call*/, const Object& /*subnet*/, Json& shown) {
   shown["subnetpool_id"] = nullptr;
 }
 
-void add_subnet_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
+void add_subnet_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
   if (after != nullptr)
     rows.add_main(*after,
                   {{"cidr", text(after->doc, "cidr")}, {"options", dhcp_options_of(call, after->doc)}});
+  if (const Object* subnet = after == nullptr ? before : after)
+    update_dhcp_exceptions(call, text(subnet->doc, "network_id"), rows);
 }
 
 }  // namespace

@@ -385,6 +385,10 @@ class Declared(Case):
         port = self.api.port(subnet, name="guest")
         self.assertEqual(ip_of(port), "10.0.1.101")
         self.assertNotEqual(nbctl("get", "Logical_Switch_Port", port["id"], "dhcpv4_options"), "[]")
+        self.assertIn("{10.0.1.1, 255.255.255.255}", nbctl("acl-list", "web"))
+        self.api.delete("ports", port)
+        self.assertEqual(nbctl("acl-list", "web"), "")
+        self.api.port(subnet, name="guest", fixed_ips=[{"subnet_id": subnet["id"]}])
         (declared,) = admin.list("ports", "name=web-web1")
         self.assertEqual(ip_of(declared), "10.0.1.100")
         for collection, thing in (("networks", network), ("subnets", subnet), ("ports", declared), ("routers", admin.list("routers")[0])):
