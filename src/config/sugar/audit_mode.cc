@@ -28,7 +28,9 @@ bool is_dropping(const network::Row* acl) {
 
 /// True if the ACLs of an audited group are evaluated before this one, or with it.
 bool is_outranked(const network::Row* acl) {
-  return is_dropping(acl) &&
+  const bool is_in_their_stage =
+      acl->text("direction") == "to-lport" || acl->option("apply-after-lb") == "true";
+  return is_dropping(acl) && is_in_their_stage &&
          (acl->number("tier").value_or(0) > 0 || acl->number("priority").value_or(0) <= kAuditedRulePriority);
 }
 

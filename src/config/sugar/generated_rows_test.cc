@@ -75,6 +75,10 @@ TEST(RouterDefaults, the_uplink_has_the_least_mtu_that_is_known) {
             "9000");
   EXPECT_EQ(mtu_of(with_uplink("", "mtu = 1300")), "1300");
   EXPECT_EQ(mtu_of(with_uplink("", "mtu = 0")), "");
+  EXPECT_EQ(mtu_of(with_uplink("", "mtu = 1500"), "r/a"), "1400");
+  const std::string small = "switches.a.mtu = 1200\nswitches.b = { subnet = 'fd00::/64', router = 'r' }";
+  EXPECT_EQ(mtu_of(with_uplink(small)), "1280");
+  EXPECT_EQ(mtu_of(with_uplink(small), "r/a"), "1200");
   EXPECT_THAT(slugs_of(with_uplink("", "mtu = 100")), ElementsAre("out-of-range"));
 }
 
@@ -104,6 +108,18 @@ TEST(RouterDefaults, only_a_gateway_on_the_physical_network_routes_for_it) {
                       catalog::logical_router_port(), "r/a", "reside-on-redirect-chassis"),
             "true");
   EXPECT_THAT(slugs_of(with_uplink("switches.a.physnet = 'other'")), ElementsAre("flapping-router-mac"));
+  EXPECT_THAT(slugs_of(with_uplink("switches.a.physnet = 'public'\nswitches.a.vlan = 5\n"
+                                   "switches.b = { subnet = '10.0.2.0/24', router = 'r' }")),
+              ElementsAre("flapping-router-mac"));
+}
+
+TEST(RouterDefaults, the_uplink_drops_the_sources_that_are_routed_only_inwards) {
+  EXPECT_EQ(
+      match_of(with_uplink("routers.r.routes.in = { ip-prefix = '10.4.0.0/16', nexthop = '10.0.1.9' }\n"
+                           "routers.r.routes.most = { ip-prefix = '10.5.0.0/16', nexthop = '10.0.1.9' }\n"
+                           "routers.r.routes.out = { ip-prefix = '10.5.5.0/24', nexthop = '203.0.113.9' }"),
+               "uplink.r/inbound.spoofed", catalog::switch_acl()),
+      R"(inport == "uplink.r-localnet" && ip4.src == {10.0.1.0/24, 10.4.0.0/16})");
 }
 
 TEST(RouterDefaults, the_gateway_refuses_queries_unless_it_leads_to_a_resolver) {
@@ -136,6 +152,18 @@ TEST(SecurityExceptions, dns_follows_a_resolver_behind_a_vip) {
   EXPECT_THAT(slugs_of(lines + "security-groups.g.egress = [{ udp = 53 }]"), IsEmpty());
 }
 
+TEST(SecurityExceptions, a_backend_may_have_another_port_than_its_vip) {
+  const std::string lines = with_uplink(
+      "switches.a.dns-servers = '10.0.9.53'\nswitches.a.ports.p.security-groups = 'g'\n"
+      "load-balancers.l = { router = 'r', protocol = 'udp', vips = { '10.0.9.53:53' = '10.0.1.9:5353' } }");
+  EXPECT_THAT(
+      match_of(lines + "security-groups.g = { egress = [], allow-dns = 'dns-servers' }", "g/egress.dns"),
+      HasSubstr("ip4.dst == 10.0.1.9 && (udp.dst == 5353"));
+  const std::string group = "security-groups.g.allow-dns = 'none'\nsecurity-groups.g.egress = ";
+  EXPECT_THAT(slugs_of(lines + group + "[{ to = '10.0.0.0/8', udp = 53 }]"), ElementsAre("rule-for-vip"));
+  EXPECT_THAT(slugs_of(lines + group + "[{ to = '10.0.0.0/8', udp = [53, 5353] }]"), IsEmpty());
+}
+
 TEST(SecurityExceptions, dhcp_servers_replace_the_subnet) {
   const std::string lines = with_uplink(
       "switches.a.dhcp = false\nswitches.a.ports.p.security-groups = 'g'\nsecurity-groups.g = {}");
@@ -153,6 +181,10 @@ TEST(SharedAddresses, a_group_has_one_only_if_all_its_users_are_members) {
   EXPECT_THAT(
       match_of(lines + "switches.a.ports.q.allowed-addresses = ['10.0.1.100']", "g/ingress.all.from:@g"),
       Not(HasSubstr("10.0.1.100")));
+  EXPECT_THAT(
+      match_of(lines + "switches.a.ports.q = { security-groups = 'g', allowed-addresses = ['198.51.100.7'] }",
+               "g/ingress.all.from:@g"),
+      Not(HasSubstr("198.51.100.7")));
 }
 
 TEST(SharedAddresses, must_be_free_and_in_the_subnet) {

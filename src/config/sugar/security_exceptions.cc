@@ -1,5 +1,7 @@
 #include "config/sugar/security_exceptions.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -14,6 +16,8 @@
 
 namespace kiln::config {
 namespace {
+
+constexpr int kDnsPort = 53;
 
 const RowSpec& switch_of(Expansion& to, const RowSpec& port) {
   return *to.desired().find(catalog::logical_switch(), port.parent);
@@ -57,13 +61,10 @@ std::set<std::string> ip4_subnets_of(Expansion& to, const RowSpec& on) {
 
 /// The IPv4 servers and relays of a switch. On a switch with no known subnet, they can have any address.
 std::set<std::string> external_servers(Expansion& to, const RowSpec& on) {
-  std::set<std::string> servers;
   if (on.places.has("dhcp-servers")) {
-    for (const std::string& text : on.texts("dhcp-servers"))
-      if (!text.contains(':')) servers.insert(text);
-    return servers;
+    return {on.texts("dhcp-servers").begin(), on.texts("dhcp-servers").end()};
   }
-  servers = ip4_subnets_of(to, on);
+  std::set<std::string> servers = ip4_subnets_of(to, on);
   if (servers.empty()) return {"0.0.0.0/0"};
   for (const network::Link& link : to.model().links_of(to.model().at(on)))
     if (const network::Row* relay = to.model().reference(*link.router_port, "dhcp-relay"))
@@ -114,14 +115,19 @@ std::string resolver_match(Expansion& to, const Members& members) {
       if (const std::optional<Ip> ip = Ip::parse(link.router_port->entry("ipv6-ra-configs", "rdnss")))
         resolvers.insert(*ip);
   }
-  PeerAddresses servers;
-  for (const Ip& ip : resolvers) servers.add(ip.v6, ip.text());
+  std::map<int, PeerAddresses> by_port;
+  for (const Ip& ip : resolvers) by_port[kDnsPort].add(ip.v6, ip.text());
   // Egress rules see the backend of a load balancer.
   for (const RowSpec* on : switches)
     for (const VirtualService& service : services_on(to.model(), *on))
-      if (resolvers.contains(service.address) && (service.port == 0 || service.port == 53))
-        for (const Ip& backend : service.backends) servers.add(backend.v6, backend.text());
-  return servers.empty() ? "" : servers.term("dst") + " && (udp.dst == 53 || tcp.dst == 53)";
+      if (resolvers.contains(service.address) && (service.port == 0 || service.port == kDnsPort))
+        for (const auto& [ip, port] : service.backends)
+          by_port[port == 0 ? kDnsPort : port].add(ip.v6, ip.text());
+  std::vector<std::string> terms;
+  terms.reserve(by_port.size());
+  for (const auto& [port, servers] : by_port)
+    terms.push_back(fmt::format("{0} && (udp.dst == {1} || tcp.dst == {1})", servers.term("dst"), port));
+  return terms.empty() ? "" : any_of_terms(terms);
 }
 
 std::string vrrp_match(const std::vector<SharedAddress>& shared, const Members& members, bool is_ingress) {

@@ -87,6 +87,12 @@ class GroupWarnings {
         if (peer.starts_with('@')) check_sources(group, rule, peer, members);
     if (!group.filters_egress()) return;
     if (has_open_dns(group)) with_open_dns_.push_back(&group);
+    if (group.allow_dns == "dns-servers" && resolver_match(to_, members).empty())
+      to_.diags()
+          .warning("ignored-setting", group.places.at("allow-dns"),
+                   fmt::format("security group `{}` allows no DNS, because its ports are offered no resolver",
+                               group.name))
+          .help = "set `dns-servers` on their switches";
     check_other_groups(group, members);
     check_virtual_addresses(group, members);
   }
@@ -118,12 +124,8 @@ class GroupWarnings {
 
   static bool has_open_dns(const SecurityGroupSpec& group) {
     const auto allows_all_dns = [](const SecurityRule& rule) {
-      const bool has_services =
-          !rule.tcp.empty() || !rule.udp.empty() || !rule.sctp.empty() || rule.icmp || rule.protocol;
       const auto is_anywhere = [](const std::string& peer) { return peer == "*" || peer == "0.0.0.0/0"; };
-      const auto has_dns = [](const PortRange& range) { return range.first <= 53 && 53 <= range.last; };
-      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) &&
-             (!has_services || std::ranges::any_of(rule.udp, has_dns));
+      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) && has_port(rule, 53);
     };
     return !group.places.has("allow-dns") && std::ranges::none_of(group.egress, allows_all_dns);
   }
@@ -195,29 +197,31 @@ class GroupWarnings {
                              "because egress rules see the backend's address",
                              group.name, service.address.text(), service.balancer->label()))
                 .help = fmt::format("allow the backends, such as {}, with their port",
-                                    service.backends.front().text());
+                                    service.backends.front().first.text());
+  }
+
+  /// A port of 0 stands for any.
+  static bool has_port(const SecurityRule& rule, int port) {
+    const auto contains = [&](const PortRange& range) { return range.first <= port && port <= range.last; };
+    const bool has_services =
+        !rule.tcp.empty() || !rule.udp.empty() || !rule.sctp.empty() || rule.icmp || rule.protocol;
+    return port == 0 || !has_services || std::ranges::any_of(rule.tcp, contains) ||
+           std::ranges::any_of(rule.udp, contains) || std::ranges::any_of(rule.sctp, contains);
   }
 
   bool misses_backends(const SecurityGroupSpec& group, const SecurityRule& rule,
                        const VirtualService& service) {
-    const auto has_port = [&](const PortRange& range) {
-      return range.first <= service.port && service.port <= range.last;
-    };
-    const bool has_ports = !rule.tcp.empty() || !rule.udp.empty() || !rule.sctp.empty();
-    if (service.port != 0 && (has_ports || rule.icmp || rule.protocol) &&
-        std::ranges::none_of(rule.tcp, has_port) && std::ranges::none_of(rule.udp, has_port) &&
-        std::ranges::none_of(rule.sctp, has_port))
-      return false;
     const auto names_vip = [&](const std::string& peer) {
       return std::ranges::any_of(networks_of(peer),
                                  [&](const Prefix& each) { return each.contains(service.address); });
     };
-    const auto is_allowed = [&](const Ip& backend) {
+    const auto is_allowed = [&](const std::pair<Ip, int>& backend) {
       return std::ranges::any_of(group.egress, [&](const SecurityRule& other) {
-        return (&other == &rule || !other.peers.empty()) && allows(other, backend);
+        return has_port(other, backend.second) && allows(other, backend.first);
       });
     };
-    return std::ranges::any_of(rule.peers, names_vip) && !std::ranges::all_of(service.backends, is_allowed);
+    return has_port(rule, service.port) && std::ranges::any_of(rule.peers, names_vip) &&
+           !std::ranges::all_of(service.backends, is_allowed);
   }
 
   const std::set<const RoutingDomains::Domain*>& domains_of(const Members& members) {

@@ -61,17 +61,19 @@ void add_owner(Expansion& to, const network::Row& owner, AddressesOfSwitch& addr
   }
 }
 
-void check_subnet(Expansion& to, const RowSpec& on, const SharedAddress& address) {
+/// Returns false for an address that may belong to a host elsewhere.
+bool check_subnet(Expansion& to, const RowSpec& on, const SharedAddress& address) {
   const std::set<Prefix> subnets = subnets_of(to.model(), on);
-  if (address.vrrp_peers.empty() || subnets.empty() ||
-      std::ranges::any_of(
-          subnets, [&](const Prefix& subnet) { return IpRange::hosts_of(subnet).contains(address.ip); }))
-    return;
-  to.diags()
-      .error("bad-address", address.vrrp_peers.front()->places.at("shared-addresses"),
-             fmt::format("shared address {} is not a host address in a subnet of switch `{}`",
-                         address.ip.text(), on.name))
-      .help = "use a free address of the subnet; an address from elsewhere belongs in `allowed-addresses`";
+  const bool is_inside = std::ranges::any_of(
+      subnets, [&](const Prefix& subnet) { return IpRange::hosts_of(subnet).contains(address.ip); });
+  if (address.vrrp_peers.empty()) return is_inside && to.model().localnets_of(to.model().at(on)).empty();
+  if (!is_inside && !subnets.empty())
+    to.diags()
+        .error("bad-address", address.vrrp_peers.front()->places.at("shared-addresses"),
+               fmt::format("shared address {} is not a host address in a subnet of switch `{}`",
+                           address.ip.text(), on.name))
+        .help = "use a free address of the subnet; an address from elsewhere belongs in `allowed-addresses`";
+  return true;
 }
 
 }  // namespace
@@ -95,10 +97,8 @@ std::vector<SharedAddress> check_shared_addresses(Expansion& to) {
       add_owner(to, *port, addresses);
     for (const network::Link& link : to.model().links_of(to.model().at(on)))
       add_owner(to, *link.router_port, addresses);
-    for (auto& [ip, address] : addresses) {
-      check_subnet(to, on, address);
-      all.push_back(std::move(address));
-    }
+    for (auto& [ip, address] : addresses)
+      if (check_subnet(to, on, address)) all.push_back(std::move(address));
   }
   return all;
 }

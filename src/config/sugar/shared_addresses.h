@@ -6,8 +6,8 @@
 #include "config/sugar/expand.h"
 #include "model/row.h"
 
-/// Addresses that a port may use besides its own: `shared-addresses`, and single hosts in
-/// `allowed-addresses`.
+/// Addresses that a port may use besides its own: `shared-addresses`, and single hosts of its own overlay
+/// subnet in `allowed-addresses`.
 
 namespace kiln::config {
 

@@ -47,6 +47,12 @@ void warn_about_old_dns(const Desired& desired, const std::string& release, Diag
 
 void warn_about_unused_keys(Expansion& to) {
   for (const auto& [name, on] : to.desired().rows_of(catalog::logical_switch())) {
+    for (const std::string& text : on.texts("dhcp-servers"))
+      if (text.contains(':'))
+        to.diags()
+            .error("bad-address", on.places.at("dhcp-servers"),
+                   "DHCP server " + text + " is not an IPv4 address")
+            .help = "remove it; DHCPv6 is link-local, and needs no entry";
     const bool has_dhcp = on.flag("dhcp");
     for (const auto& [key, is_used, cause] :
          {std::tuple("dhcp-options", has_dhcp, "dhcp = false"),

@@ -85,7 +85,7 @@ std::vector<VirtualService> services_on(const network::Model& model, const RowSp
       services.push_back({balancer, valid_ip(vip->address.text), vip->port, {}});
       for (const std::string& word : split(targets, ','))
         if (const auto backend = Endpoint::parse(word))
-          services.back().backends.push_back(valid_ip(backend->address.text));
+          services.back().backends.emplace_back(valid_ip(backend->address.text), backend->port);
     }
   return services;
 }

@@ -3,6 +3,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -39,7 +40,7 @@ struct VirtualService {
   const network::Row* balancer;
   Ip address;
   int port;
-  std::vector<Ip> backends;
+  std::vector<std::pair<Ip, int>> backends;  ///< each with its port
 };
 /// Those that a switch or a router translates.
 std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder);
