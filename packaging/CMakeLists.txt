@@ -22,7 +22,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 # As Debian 12 has them, where it is built; the other libraries come with it (finish.py).
 set(CPACK_DEBIAN_PACKAGE_DEPENDS
-  "libc6 (>= 2.36), libstdc++6 (>= 12), libssl3, libcrypt1, libgssapi-krb5-2, libpcre2-8-0, zlib1g, openssh-client")
+  "libc6 (>= 2.36), libstdc++6 (>= 12), libssl3, libcrypt1, libgssapi-krb5-2, libidn2-0, libpcre2-8-0, zlib1g, openssh-client")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, curl, age, gpgv")
 set(CPACK_STRIP_FILES ON)
 include(CPack)

@@ -9,6 +9,7 @@
 
 #include "base/address.h"
 #include "base/bit_rate.h"
+#include "base/idna.h"
 #include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -400,12 +401,11 @@ Normal ip_range(std::string_view text) {
 }
 
 Normal domain_name(std::string_view text) {
-  constexpr std::size_t kLongest = 189;  // leaves room for one more label
   std::string lower(text.ends_with('.') ? text.substr(0, text.size() - 1) : text);
   for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  if (lower.empty() || lower.size() > kLongest || !std::ranges::all_of(split(lower, '.'), is_label))
-    return refuse(Format::domain_name, "bad-name");
-  return lower;
+  const bool fits = !lower.empty() && lower.size() <= 189;  // leaves room for one more label
+  if (fits && std::ranges::all_of(split(lower, '.'), is_label)) return lower;
+  return refuse(Format::domain_name, "bad-name", {}, idna_advice(lower));
 }
 
 }  // namespace

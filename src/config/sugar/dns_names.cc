@@ -1,11 +1,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/diag.h"
+#include "base/idna.h"
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -20,13 +24,52 @@
 namespace kiln::config {
 namespace {
 
-/// A name as one DNS label, or "" if no letter or digit of it is ASCII.
-std::string as_dns_label(const std::string& name) {
+constexpr std::size_t kLongestDnsLabel = 63;
+constexpr std::size_t kLongestDnsName = 253;
+
+/// The name in lower case. Each byte that `is_kept` refuses becomes a hyphen, or is dropped at the ends.
+template <typename IsKept>
+std::string hyphenated(const std::string& name, const IsKept& is_kept) {
   std::string label;
-  for (const char c : with_hyphens(name)) label += (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ? c : '-';
+  for (const char c : with_hyphens(name)) label += is_kept(c) ? c : '-';
   label.erase(0, label.find_first_not_of('-'));
   label.erase(label.find_last_not_of('-') + 1);
   return label;
+}
+
+bool is_letter_or_digit(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+}
+
+/// The ASCII letters and digits of a name: "b--ro" for "büro". Earlier releases gave every port and switch
+/// this label, so guests may depend on it.
+std::string ascii_label(const std::string& name) {
+  return hyphenated(name, is_letter_or_digit);
+}
+
+/// The label that a client queries for a name: "xn--bro-hoa" for "büro". It is "" if there is none.
+std::string as_dns_label(const std::string& name) {
+  if (is_ascii(name)) {
+    const std::string label = ascii_label(name);
+    return label.size() <= kLongestDnsLabel ? label : "";
+  }
+  const std::string label =
+      idna_name(hyphenated(name, [](char c) { return is_letter_or_digit(c) || !is_ascii({&c, 1}); }));
+  // IDNA maps some characters to ASCII punctuation, such as a dot.
+  return label == ascii_label(label) ? label : "";
+}
+
+bool has_derived_domain(const RowSpec& on) {
+  return !on.places.has("dns-domain") && !on.texts("subnet").empty();
+}
+
+std::string internal_domain(const std::string& label) {
+  return label.empty() ? "internal" : label + ".internal";
+}
+
+/// "" if there is no host, or the name is too long to be queried.
+std::string dns_name_in(const std::string& domain, const std::string& host) {
+  return host.empty() || host.size() + 1 + domain.size() > kLongestDnsName ? "" : host + '.' + domain;
 }
 
 std::string reverse_dns_name(const Ip& ip) {
@@ -40,42 +83,106 @@ std::string reverse_dns_name(const Ip& ip) {
 }
 
 /// The records of the switches of one router, or of one switch without a router.
+///
+/// A name in ASCII has precedence over a converted one, and an existing name over a new one. So a name that
+/// is added to the configuration later cannot silently take the place of one that works.
 class DnsZone {
  public:
-  void add_ports(Expansion& to, const RowSpec& on) {
+  explicit DnsZone(Diags& diags) : diags_(diags) {}
+
+  void add_ports(const Desired& desired, const RowSpec& on) {
     const std::string domain = dns_domain_of(on);
-    for (const RowSpec* port : to.desired().rows_in(on, catalog::logical_switch_port())) {
-      const std::string host =
-          port->places.has("dns-name") ? port->text("dns-name") : as_dns_label(port->name);
-      if (!host.empty()) add(to, *port, fmt::format("{}.{}", host, domain));
+    const std::string ascii_domain = has_derived_domain(on) ? internal_domain(ascii_label(on.name)) : domain;
+    for (const RowSpec* port : desired.rows_in(on, catalog::logical_switch_port())) {
+      std::vector<Ip> ips = ips_of(*port);
+      if (ips.empty()) continue;
+      const bool is_written = port->places.has("dns-name");
+      const std::string host = is_written ? port->text("dns-name") : as_dns_label(port->name);
+      const std::string ascii_host = is_written || is_ascii(port->name) ? host : ascii_label(port->name);
+      Host named{.port = port, .ips = std::move(ips), .name = dns_name_in(domain, host)};
+      if (!named.name.empty() && host == ascii_host && domain == ascii_domain) {
+        if (claim(named.name, named)) add_records(named.name, named);
+        continue;
+      }
+      if (!named.name.empty() && !ascii_host.empty() &&
+          !claim(fmt::format("{} {}.{}", named.name, ascii_host, ascii_domain), named))
+        continue;
+      named.aliases = {dns_name_in(ascii_domain, ascii_host), dns_name_in(domain, ascii_host)};
+      std::erase_if(named.aliases, [](const std::string& alias) { return alias.empty(); });
+      converted_.push_back(std::move(named));
     }
   }
-  TextMap take_records() { return std::move(records_); }
+
+  TextMap take_records() {
+    std::map<std::string, std::vector<const Host*>> aliases;
+    for (const Host& host : converted_)
+      for (const std::string& alias : host.aliases) aliases[alias].push_back(&host);
+    std::erase_if(aliases, [&](const auto& alias) {
+      return alias.second.size() > 1 || records_.contains(alias.first);
+    });
+    for (const Host& host : converted_) {
+      const auto alias = aliases.find(host.name);
+      if (host.name.empty() || records_.contains(host.name) ||
+          (alias != aliases.end() && alias->second.front() != &host))
+        warn_of_missing_name(host);
+      else
+        add_records(host.name, host);
+    }
+    for (const auto& [alias, hosts] : aliases) add_records(alias, *hosts.front());
+    return std::move(records_);
+  }
 
  private:
-  void add(Expansion& to, const RowSpec& port, const std::string& name) {
+  struct Host {
+    const RowSpec* port;
+    std::vector<Ip> ips;
+    std::string name;                    ///< or ""
+    std::set<std::string> aliases = {};  ///< made with ascii_label(); one that is ambiguous gets no record
+  };
+
+  /// Reports an error and returns false if another port has the same `spelling` of the name.
+  bool claim(const std::string& spelling, const Host& host) {
+    const Span place = host.port->places.at("dns-name");
+    const auto* first = names_.claim(spelling, host.port->key(), place);
+    if (first == nullptr) return true;
+    report_twice(diags_, "duplicate-entry", place,
+                 fmt::format("ports `{}` and `{}` would both have the DNS name {}", first->by,
+                             host.port->key(), host.name),
+                 *first)
+        .help = "set `dns-name` on one of them";
+    return false;
+  }
+
+  /// The first name of an address is its reverse name.
+  void add_records(const std::string& name, const Host& host) {
     std::vector<std::string> addresses;
-    for (const Ip& ip : ips_of(port)) {
+    for (const Ip& ip : host.ips) {
       addresses.push_back(ip.text());
       records_.emplace(reverse_dns_name(ip), name);
     }
-    if (addresses.empty()) return;
     records_[name] = join(addresses, " ");
-    if (const auto* first = names_.claim(name, port.key(), port.places.at("dns-name")))
-      report_twice(
-          to.diags(), "duplicate-entry", port.places.at("dns-name"),
-          fmt::format("ports `{}` and `{}` would both have the DNS name {}", first->by, port.key(), name),
-          *first)
-          .help = "set `dns-name` on one of them";
   }
 
+  void warn_of_missing_name(const Host& host) {
+    const RowSpec& port = *host.port;
+    diags_
+        .warning("no-dns-name", port.places.at("dns-name"),
+                 host.name.empty()
+                     ? fmt::format("the name of port `{}` cannot be written as a DNS name", port.key())
+                     : fmt::format("port `{}` does not get the DNS name {}, because another port has it",
+                                   port.key(), host.name))
+        .help = "set `dns-name` to a short name of letters, digits and hyphens";
+  }
+
+  Diags& diags_;
   TextMap records_;
   FirstUse names_;
+  std::vector<Host> converted_;  ///< those whose name is missing or has an IDNA label
 };
 
 void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSpec*>& members) {
-  DnsZone zone;
-  for (const RowSpec* on : members) zone.add_ports(to, *on);
+  DnsZone zone(to.diags());
+  for (const RowSpec* on : members) zone.add_ports(to.desired(), *on);
   const RowSpec& first = *members.front();
   to.at(first.places.at(first.places.has("dns-domain") ? "dns-domain" : "subnet"), "DNS names of ports");
   RowSpec* row = to.add(catalog::dns(), key, {{"records", zone.take_records()}});
@@ -88,15 +195,21 @@ void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSp
 
 std::string dns_domain_of(const RowSpec& on) {
   if (!on.flag("dns")) return "";
-  if (on.places.has("dns-domain") || on.texts("subnet").empty()) return on.text("dns-domain");
+  if (!has_derived_domain(on)) return on.text("dns-domain");
   const std::string label = as_dns_label(on.name);
-  return label.empty() ? "internal" : label + ".internal";
+  return internal_domain(label.empty() ? ascii_label(on.name) : label);
 }
 
 void expand_dns_names(Expansion& to) {
   std::map<std::string, std::vector<RowSpec*>> zones;
   for (auto& [name, on] : to.rows(catalog::logical_switch())) {
     if (dns_domain_of(on).empty()) continue;
+    if (has_derived_domain(on) && !is_ascii(name) && as_dns_label(name).empty())
+      to.diags()
+          .warning("no-dns-name", on.places.self,
+                   fmt::format("the name of switch `{}` cannot be written as a DNS name, so its domain is {}",
+                               name, dns_domain_of(on)))
+          .help = "set `dns-domain`";
     bool is_routed = false;
     for (const network::Link& link : to.model().links_of(to.model().at(on))) {
       if (is_gateway_port(to.model(), *link.router_port)) continue;

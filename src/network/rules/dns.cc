@@ -2,6 +2,7 @@
 #include <cctype>
 
 #include "base/address.h"
+#include "base/idna.h"
 #include "base/text.h"
 #include "network/rules.h"
 
@@ -40,6 +41,12 @@ void check_dns_record(const Row& set, const std::string& name, const std::string
                fmt::format("`{}` in DNS record set `{}` is `{}`; expected IP addresses", name, set.label(),
                            value))
         .help = "list the addresses, separated by spaces; OVN has no alias records";
+  else if (const std::string ascii = is_ascii(name) ? "" : idna_name(name); !ascii.empty())
+    report
+        .warning("ignored-setting", set, key,
+                 fmt::format("`{}` in DNS record set `{}` is not ASCII, but clients query its IDNA form",
+                             name, set.label()))
+        .help = fmt::format("write \"{}\"", ascii);
 }
 
 }  // namespace
