@@ -190,7 +190,7 @@ Ending ending_of(const Report& report) {
   if (report.taken_back() == TakenBack::failed) return Ending::roll_back_failed;
   const bool complete = all_done(report.steps) && report.remaining.empty();
   if (report.interrupted || (!complete && report.mutations > 0)) return Ending::partly;
-  return complete && all_done(report.checks) ? Ending::done : Ending::failed;
+  return report.succeeded() ? Ending::done : Ending::failed;
 }
 
 Converged converge(const RunInput& desired, Session& session, const Policy& policy, Observer& observer,

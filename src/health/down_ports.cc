@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "catalog/catalog.h"
@@ -8,7 +9,6 @@
 #include "health/works.h"
 #include "model/fact.h"
 #include "model/id.h"
-#include "model/look.h"
 #include "model/spec.h"
 #include "model/trouble.h"
 #include "ovsdb/value.h"
@@ -16,6 +16,7 @@
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/stopped_guests.h"
 
 namespace kiln::health {
 namespace {
@@ -37,38 +38,42 @@ bool explains_down_port(const Trouble& trouble, const WorkloadSpec& workload) {
          trouble.resource == resources::openvswitch_id(workload.node);
 }
 
+/// The port that the workload should have bound, or null.
+const network::Row* expected_port(const resources::Context& context, const WorkloadSpec& workload) {
+  const network::Model& model = resources::live_model(context);
+  if (resources::lacks_attached_interface(workload, context.facts)) return nullptr;
+  if (!workload.iface_id.empty())
+    return workload.has_namespace() ? nullptr
+                                    : model.named(catalog::logical_switch_port(), workload.iface_id);
+  const network::Row* port = model.find(catalog::logical_switch_port(), workload.port);
+  return port != nullptr && port->spec() != nullptr && port->name() == port->spec()->row_name() ? port
+                                                                                                : nullptr;
+}
+
 }  // namespace
 
 void add_down_port_troubles(const resources::Context& context, std::vector<Trouble>& troubles) {
-  std::vector<const WorkloadSpec*> down;
-  for (const auto& [name, workload] : context.desired.workloads) {
-    const network::Row* port =
-        resources::live_model(context).find(catalog::logical_switch_port(), workload.port);
-    if (port != nullptr && port->spec() != nullptr && port->name() == port->spec()->row_name() &&
-        port->flag("enabled") && !port->column("up").as_bool().value_or(false))
-      down.push_back(&workload);
-  }
+  std::vector<std::pair<const WorkloadSpec*, std::string>> down;
+  for (const auto& [name, workload] : context.desired.workloads)
+    if (const network::Row* port = expected_port(context, workload);
+        port != nullptr && port->flag("enabled") && !port->column("up").as_bool().value_or(false))
+      down.emplace_back(&workload, port->name());
   if (down.empty()) return;
   auto plugged = nodes_by_iface_id(context);
   const std::vector<const NodeSpec*> at_work = chassis_at_work(context);
-  for (const WorkloadSpec* workload : down) {
-    const std::string port = context.desired.find(catalog::logical_switch_port(), workload->port)->row_name();
+  for (const auto& [workload, port] : down) {
     // A missing interface or a stopped ovn-controller is a change of the plan. Two interfaces take the port
     // from each other in turn, which the check `iface-ids` reports.
     if (plugged[port] != std::vector{workload->node} ||
         std::ranges::find(at_work, workload->node, &NodeSpec::name) == at_work.end() ||
         std::ranges::any_of(troubles, [&](const Trouble& one) { return explains_down_port(one, *workload); }))
       continue;
-    // The owner of an attached interface may delete it at any time, as a stopped VM does.
-    if (const auto* host = context.facts.seen<HostSeen>(workload->node, HostLook{});
-        !workload->has_namespace() && host != nullptr && host->find_link(workload->attach) == nullptr)
-      continue;
     troubles.push_back(
         {resources::workload_id(workload->name), workload->node,
          "port " + port + " is down: its interface exists, but ovn-controller has not bound it",
          "check `requested-chassis` and `iface-id-ver` in the port's options, then run `kiln logs " +
              workload->node + " ovn-controller`",
-         Passing::soon, workload->places.at("port")});
+         Passing::soon, workload->places.at(workload->iface_id.empty() ? "port" : "iface-id")});
   }
 }
 

@@ -18,6 +18,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/ovs/unwanted_workload.h"
 #include "resources/paths.h"
 
 namespace kiln::health {
@@ -93,6 +94,8 @@ class Judge {
         if (!owner) continue;
         const std::string error = column(row, "error").as_string().value_or("");
         if (error.empty() && column(row, "ofport").as_integer() != -1) continue;
+        // The guest has stopped.
+        if (column(row, "external_ids").at(kLinkTypeKey) == kAttached && !host.find_link(name)) continue;
         add(*owner, node.name,
             "Open vSwitch has no port for interface " + name + (error.empty() ? "" : ": " + error),
             mend_of(node, name));

@@ -68,6 +68,9 @@ std::string describe(const Condition& condition) {
     }
     std::string operator()(const RelayConnected&) const { return "the relay serves OVN_Southbound"; }
     std::string operator()(const ProviderAnswers&) const { return "the network provider answers"; }
+    std::string operator()(const LinkOpened& wait) const {
+      return "link " + wait.link + (wait.open ? " opened" : " closed") + " by Open vSwitch";
+    }
     std::string operator()(const AddressLeased& wait) const {
       return wait.network_namespace + " has leased " + wait.address;
     }

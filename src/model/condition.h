@@ -302,6 +302,18 @@ struct AddressLeased {
   bool operator==(const AddressLeased&) const = default;
 };
 
+/// The userspace datapath of the host has opened this link, or closed it. It also holds if the link is gone.
+struct LinkOpened {
+  static constexpr const char* kType = "link-opened";
+  std::string link;
+  bool open = true;
+  static void fields(auto& visit, auto& it) {
+    visit({"link"}, it.link);
+    visit({"open", "if false, Open vSwitch must have closed the link"}, it.open);
+  }
+  bool operator==(const LinkOpened&) const = default;
+};
+
 /// The network provider on the host answers, and has its database.
 struct ProviderAnswers {
   static constexpr const char* kType = "provider-answers";
@@ -326,13 +338,12 @@ struct RelayConnected {
   bool operator==(const RelayConnected&) const = default;
 };
 
-using Condition =
-    LargeVariant<std::variant<DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning,
-                              CertificateServed, PortUp, PingAnswered, ControllerConnected, MemberGone,
-                              ElectionTimer, LinkGone, MemberFollows, NorthdActive, ChassisGone, Rebooted,
-                              QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade,
-                              MembersUnderstand, SchemaServed, BgpEstablished, HandshakeSucceeds,
-                              PortRequested, PortBound, AddressLeased, ProviderAnswers, RelayConnected>>;
+using Condition = LargeVariant<std::variant<
+    DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning, CertificateServed, PortUp,
+    PingAnswered, ControllerConnected, MemberGone, ElectionTimer, LinkGone, MemberFollows, NorthdActive,
+    ChassisGone, Rebooted, QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade, MembersUnderstand,
+    SchemaServed, BgpEstablished, HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers,
+    RelayConnected, LinkOpened>>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

@@ -23,7 +23,9 @@ bool all_done(const std::vector<StepReport>& steps) {
 }
 
 bool Report::succeeded() const {
-  return !interrupted && remaining.empty() && all_done(steps) && all_done(checks);
+  // A check that needs a stopped guest is skipped.
+  return !interrupted && remaining.empty() && all_done(steps) &&
+         std::ranges::count(checks, StepStatus::failed, &StepReport::status) == 0;
 }
 
 TakenBack Report::taken_back() const {

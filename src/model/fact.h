@@ -53,6 +53,7 @@ struct LinkSeen {
   std::string lower{};   ///< the link that it stands on: a VLAN's or a macvlan's; of a veth the other end, if
                          ///< it is here
   bool carrier = true;   ///< false: it is up, and what is at its other end is not
+  bool promiscuous = false;  ///< the userspace datapath sets this on each link that it has open
   bool operator==(const LinkSeen&) const = default;
 };
 struct HostSeen {

@@ -46,7 +46,7 @@ RunResult result_of(const Report& report) {
   const bool done = all_done(report.steps) && report.remaining.empty();
   if (!done) return report.mutations == 0 ? RunResult::unchanged : RunResult::partly;
   if (report.interrupted) return RunResult::partly;
-  if (!all_done(report.checks)) return RunResult::check_failed;
+  if (!report.succeeded()) return RunResult::check_failed;
   return report.steps.empty() ? RunResult::nothing : RunResult::applied;
 }
 

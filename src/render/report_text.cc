@@ -123,9 +123,11 @@ std::string remains(const Report& report) {
 }
 
 std::string checks_sentence(const std::vector<StepReport>& checks) {
-  const std::size_t passed = count(checks, StepStatus::done);
-  if (passed == checks.size()) return count_of(passed, "check", "checks") + " passed";
-  return fmt::format("{} of {} failed", checks.size() - passed, count_of(checks.size(), "check", "checks"));
+  const std::size_t failed = count(checks, StepStatus::failed);
+  const std::size_t skipped = count(checks, StepStatus::skipped);
+  return (failed == 0 ? count_of(checks.size() - skipped, "check", "checks") + " passed"
+                      : fmt::format("{} of {} failed", failed, count_of(checks.size(), "check", "checks"))) +
+         (skipped == 0 ? "" : fmt::format(", {} skipped", skipped));
 }
 
 }  // namespace
@@ -173,7 +175,7 @@ std::string last_sentence(const Report& report) {
                           : done == 1 ? "1 step done"
                                       : fmt::format("all {} steps done", done);
   if (report.interrupted) return all + ", but the result was not verified; " + again;
-  const bool passed = count(report.checks, StepStatus::done) == report.checks.size();
+  const bool passed = count(report.checks, StepStatus::failed) == 0;
   if (done == 0 && !report.remaining.empty())
     return "nothing was changed; " + remains(report) + (passed ? "" : ", " + checks_sentence(report.checks));
   if (!report.remaining.empty()) {

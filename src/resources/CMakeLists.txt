@@ -5,7 +5,7 @@ kiln_layer(resources RANK 5
     host/apt.cc host/guard.cc host/openvswitch_package.cc host/package_files.cc host/packages.cc host/authority.cc host/holders.cc host/mark.cc host/modes.cc host/own_certificate.cc host/trust.cc host/certificate.cc host/logging.cc host/tls_checks.cc
     central/database.cc central/unwanted_database.cc central/election_timer.cc central/joining.cc central/membership.cc central/firewall.cc central/firewalld.cc central/admitted.cc central/rbac.cc central/reach.cc central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc central/upgrade.cc central/trace.cc central/listener.cc central/northd.cc central/quorum_needed.cc central/client.cc central/listen_target.cc
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc
-    ovs/bridge_ports.cc ovs/chassis_options.cc ovs/shared_list.cc ovs/port_move.cc ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
+    ovs/bridge_ports.cc ovs/chassis_options.cc ovs/shared_list.cc ovs/port_move.cc ovs/reopen_link.cc ovs/stopped_guests.cc ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
     provider/files.cc provider/provider.cc provider/seen.cc provider/user.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc

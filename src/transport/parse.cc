@@ -64,6 +64,7 @@ Result<LinkSeen> link_from(const nlohmann::json& json) {
   for (const auto& flag : json.value("flags", nlohmann::json::array())) {
     link.up = link.up || flag == "UP";
     link.carrier = link.carrier && flag != "NO-CARRIER";
+    link.promiscuous = link.promiscuous || flag == "PROMISC";
   }
   for (const auto& address : json.value("addr_info", nlohmann::json::array())) {
     if (address.value("scope", "") == "link") continue;

@@ -252,6 +252,11 @@ void sync_bridge_links(FakeHost& host) {
   std::erase_if(host.links, [&](const auto& entry) {
     return entry.first.starts_with("br-") && !bridges.contains(entry.first);
   });
+  // The userspace datapath makes an attached link promiscuous.
+  for (const auto& [uuid, row] : host.switch_database->table("Interface"))
+    if (const auto link = host.links.find(text_in(row, "name"));
+        link != host.links.end() && column(row, "external_ids").at("kiln-type") == "attach")
+      link->second.seen.promiscuous = true;
   for (const std::string& name : bridges) {
     if (host.links.contains(name)) continue;
     FakeLink& link = host.links[name];

@@ -15,7 +15,10 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
-  const std::vector<StepReport> checks = engine::verify(desired, session.seams(), session.limits());
+  std::vector<StepReport> checks = engine::verify(desired, session.seams(), session.limits());
+  // An apply skips the checks of a stopped guest. Here they are the question, and the answer is no.
+  for (StepReport& check : checks)
+    if (check.status == StepStatus::skipped) check.status = StepStatus::failed;
   screen.result([&] { return render::checks_text(checks, screen.out_style()); },
                 [&] { return render::json_text(render::checks_json(checks)); });
   return all_done(checks) ? ExitCode::done : ExitCode::failed;

@@ -114,6 +114,9 @@ struct ProbesOf {
   std::vector<Probe> operator()(const PortBound&) const {
     return {{kCluster, port_chassis_look()}, {kCluster, chassis_look()}, {host, interfaces_look()}};
   }
+  std::vector<Probe> operator()(const LinkOpened&) const {
+    return {{host, HostLook{}}, {host, interfaces_look()}};
+  }
   std::vector<Probe> operator()(const AddressLeased& wait) const {
     return {{host, NamespaceLook{wait.network_namespace}}};
   }
@@ -366,6 +369,20 @@ struct GateJudge {
           ids.at("iface-id") == wait.port && ids.at("ovn-installed") == "true")
         return holds("bound on " + host);
     return not_yet(host + " has not installed the port's flows");
+  }
+
+  Verdict operator()(const LinkOpened& wait) const {
+    const auto* seen = facts.seen<HostSeen>(host, HostLook{});
+    if (!seen) return not_seen(host, HostLook{}, facts, "the host does not report its links");
+    const LinkSeen* link = seen->find_link(wait.link);
+    if (!link) return holds("the link is gone");
+    if (wait.open) return link->promiscuous ? holds("open") : not_yet("not open");
+    const auto* rows = facts.seen<RowsSeen>(host, interfaces_look());
+    if (!rows) return not_seen(host, interfaces_look(), facts, "the database does not exist");
+    const auto named = rows->names().find(wait.link);
+    return named == rows->names().end() || column(rows->rows().at(named->second), "ofport").as_integer() == -1
+               ? holds("closed")
+               : not_yet("it still has an OpenFlow port");
   }
 
   Verdict operator()(const AddressLeased& wait) const {

@@ -53,9 +53,21 @@ bool can_pass(const RunInput& desired, const CheckSpec& check) {
   return true;
 }
 
-StepReport prove_one(const Check& check, const Means& means) {
+bool expects_traffic_of(const CheckSpec& check, const WorkloadSpec& workload) {
+  if (check.is_ping()) return check.from == workload.name || check.to == workload.name;
+  const auto is_in = [&](const std::vector<std::string>& ends) {
+    return std::ranges::count(ends, workload.name) + std::ranges::count(ends, workload.port) > 0;
+  };
+  const TrafficSpec& traffic = check.traffic;
+  return traffic.expects_allow() && (is_in(traffic.from) || is_in(traffic.to)) && !is_in(traffic.except);
+}
+
+StepReport prove_one(const Check& check, const Desired& desired, const resources::StoppedGuests& stopped,
+                     const Means& means) {
   StepReport report{check.id, check.gate.host, check.title, StepStatus::failed, check.problem, {}};
   if (!check.problem.empty()) return report;
+  skip_if_guest_stopped(desired, stopped, report);
+  if (report.status == StepStatus::skipped) return report;
   const Duration start = means.clock.monotonic();
   means.announcer.say(check.gate.host, StepStarted{check.id});
   const Result<std::string> seen = wait_for(check.gate, check.id, means);
@@ -80,15 +92,28 @@ std::string title_of_ping(const CheckSpec& check) {
 }
 
 std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
-                                   Duration deadline, const std::map<HostName, std::string>& silent) {
+                                   Duration deadline, const std::map<HostName, std::string>& silent,
+                                   const resources::StoppedGuests& stopped) {
   std::vector<Check> checks;
   for (std::size_t at = 0; at < desired.checks.size(); ++at)
     if (desired.checks[at].is_ping() && can_pass(desired, desired.checks[at]))
       checks.push_back(make_check(desired, desired.checks[at], at + 1, deadline, silent));
   std::vector<StepReport> reports(checks.size());
   for_each(runner, reports.size(), means.limits.parallel_hosts,
-           [&](std::size_t at) { reports[at] = prove_one(checks[at], means); });
+           [&](std::size_t at) { reports[at] = prove_one(checks[at], desired, stopped, means); });
   return reports;
+}
+
+void skip_if_guest_stopped(const Desired& desired, const resources::StoppedGuests& stopped,
+                           StepReport& report) {
+  const CheckSpec* check = stopped.empty() ? nullptr : check_of(desired, report.step);
+  if (check == nullptr) return;
+  for (const auto& [name, why] : stopped)
+    if (expects_traffic_of(*check, desired.workloads.at(name))) {
+      report.status = StepStatus::skipped;
+      report.text = "workload " + name + " is down: " + why;
+      return;
+    }
 }
 
 std::vector<Probe> probes_of_checks(const Desired& desired) {

@@ -6,6 +6,7 @@
 
 #include "engine/execution/means.h"
 #include "model/run_input.h"
+#include "resources/ovs/stopped_guests.h"
 
 namespace kiln::engine {
 
@@ -22,11 +23,17 @@ std::string id_of_check(std::size_t number);
 std::string title_of_ping(const CheckSpec& check);
 
 /// Proves every `ping` of [[checks]], in the order of the file: "check/1", "check/2", … One that needs a node
-/// of the `silent` (model/silence.h) fails at once.
+/// of the `silent` (model/silence.h) fails at once, and one that needs a stopped guest is skipped.
 std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, Runner& runner,
-                                   Duration deadline, const std::map<HostName, std::string>& silent);
+                                   Duration deadline, const std::map<HostName, std::string>& silent,
+                                   const resources::StoppedGuests& stopped);
 
-/// What tells which nodes of the entries are silent.
+/// Marks the report as skipped if its check expects traffic from or to a stopped guest, which it names by its
+/// workload or its port.
+void skip_if_guest_stopped(const Desired& desired, const resources::StoppedGuests& stopped,
+                           StepReport& report);
+
+/// What tells which nodes of the entries are silent, and which guests are stopped.
 std::vector<Probe> probes_of_checks(const Desired& desired);
 
 /// The entry that a report of run_checks() is about, or null.

@@ -112,15 +112,16 @@ void add_late_rejections(const Planned& looked, Seams& seams, const Limits& limi
 /// Why pings were not answered, as far as a look shows it.
 void explain_failures(const RunInput& desired, Seams& seams, const Limits& limits, Runner& runner,
                       std::vector<StepReport>& reports) {
-  if (std::ranges::all_of(reports,
-                          [](const StepReport& report) { return report.status == StepStatus::done; }))
-    return;
+  if (std::ranges::count(reports, StepStatus::failed, &StepReport::status) == 0) return;
   const Facts facts = observe_with(desired, plan_probes(desired), seams, limits, runner);
   std::vector<std::string> unplaced;
   const resources::Placement placement = resources::place(desired, facts, unplaced);
   const resources::Context context(desired, placement, facts);
+  const resources::StoppedGuests stopped = resources::stopped_guests(desired, facts);
   for (StepReport& report : reports) {
-    if (report.status == StepStatus::done) continue;
+    // A guest may have stopped since the checks began.
+    if (report.status == StepStatus::failed) skip_if_guest_stopped(desired, stopped, report);
+    if (report.status != StepStatus::failed) continue;
     const CheckSpec* check = check_of(desired, report.step);
     const auto found = check ? health::in_the_way(context, *check) : std::vector<std::string>{};
     if (!found.empty()) report.text += "; possible cause: " + join(found, "; ");
@@ -201,16 +202,21 @@ void set_put_off(const Planned& planned, Report& report) {
 
 std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const Limits& limits,
                                     Runner& runner, Waiter& waiter, Duration deadline,
-                                    const std::map<HostName, std::string>& silent) {
+                                    const std::map<HostName, std::string>& silent,
+                                    const resources::StoppedGuests& stopped) {
   Announcer announcer(seams.events, seams.clock);
   Cluster cluster(desired, seams.transport, limits.look_timeout);
   const std::atomic<bool> interrupted{false};
   const Means means{seams.transport, seams.clock, limits, nullptr, announcer, cluster, waiter, interrupted};
-  std::vector<StepReport> reports = run_checks(desired, means, runner, deadline, silent);
+  std::vector<StepReport> reports = run_checks(desired, means, runner, deadline, silent, stopped);
   explain_failures(desired, seams, limits, runner, reports);
   if (std::ranges::all_of(desired.checks, &CheckSpec::is_ping)) return reports;
   KILN_ASSERT(seams.traffic != nullptr);
-  std::ranges::move(seams.traffic(desired, silent), std::back_inserter(reports));
+  for (StepReport& report : seams.traffic(desired, silent)) {
+    // In a sandbox copy every guest runs. A failure there is one of the rules, so it stands.
+    if (report.status == StepStatus::done) skip_if_guest_stopped(desired, stopped, report);
+    reports.push_back(std::move(report));
+  }
   std::ranges::sort(reports, natural_less, &StepReport::step);
   return reports;
 }
@@ -222,7 +228,8 @@ std::vector<StepReport> verify(const RunInput& configured, Seams& seams, const L
   ThreadWaiter waiter;
   // Whoever is off now is off for as long as a check would wait for him.
   const Facts facts = observe_with(desired, probes_of_checks(desired), seams, limits, runner);
-  return verify_with(desired, seams, limits, runner, waiter, kCheckDeadline, silent_nodes(desired, facts));
+  return verify_with(desired, seams, limits, runner, waiter, kCheckDeadline, silent_nodes(desired, facts),
+                     resources::stopped_guests(desired, facts));
 }
 
 void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report, const Plan* saved) {
@@ -238,7 +245,8 @@ void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& 
   ThreadRunner runner;
   report.checks = verify_with(looked.desired, seams, limits, runner, waiter,
                               report.remaining.empty() ? kCheckDeadline : kUnfinishedCheckDeadline,
-                              silent_nodes(looked.desired, looked.facts));
+                              silent_nodes(looked.desired, looked.facts),
+                              resources::stopped_guests(looked.desired, looked.facts));
   const Duration took = seams.clock.monotonic() - start;
   report.took += took;
   report.waited_for_hosts += took;

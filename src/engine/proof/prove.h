@@ -8,6 +8,7 @@
 #include "engine/engine.h"
 #include "engine/execution/runner.h"
 #include "model/run_input.h"
+#include "resources/ovs/stopped_guests.h"
 
 namespace kiln::engine {
 
@@ -48,6 +49,7 @@ void await_renewed_members(const Planned& done, Seams& seams, const Limits& limi
 /// As verify(), with the threads and the sleep of the caller: tests bring their own. Who is `silent` is told.
 std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const Limits& limits,
                                     Runner& runner, Waiter& waiter, Duration deadline,
-                                    const std::map<HostName, std::string>& silent = {});
+                                    const std::map<HostName, std::string>& silent = {},
+                                    const resources::StoppedGuests& stopped = {});
 
 }  // namespace kiln::engine

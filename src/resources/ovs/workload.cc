@@ -11,7 +11,9 @@
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/port_move.h"
+#include "resources/ovs/reopen_link.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/stopped_guests.h"
 #include "resources/ovs/unwanted_workload.h"
 #include "resources/ovs/workload_unit.h"
 #include "resources/paths.h"
@@ -27,6 +29,8 @@ namespace {
 
 constexpr const char* kPortPrefix = "port";
 constexpr const char* kLinkState = "link";  ///< attribute: of both ends, "up" or "down"
+/// An attribute of an attached interface on the userspace datapath: "open" or "closed" (reopen_link.h).
+constexpr const char* kSocketState = "socket";
 
 /// What is known of a workload and its port elsewhere.
 struct Elsewhere {
@@ -83,7 +87,10 @@ class Workload : public Resource {
       unit_.keep_defaults_of(saved.at(id()));
     else if (const FileSeen* file = unit_file(context.facts))
       unit_.keep_defaults_of(file->content);
-    if (port) move_ = PortMove(context, spec, *port, only_holder(spec.name, port_, elsewhere_));
+    is_stopped_ = lacks_attached_interface(spec, context.facts) && !has_running_predecessor(context.facts);
+    if (port)
+      move_ = PortMove(context, spec, *port,
+                       is_stopped_ ? std::nullopt : only_holder(spec.name, port_, elsewhere_));
     if (const LeftWorkload* previous = std::exchange(elsewhere_.same_interface, nullptr)) {
       inherits_interface_ = true;
       std::erase(elsewhere_.left, previous);
@@ -121,6 +128,7 @@ class Workload : public Resource {
     if (move_.overlaps() || move_.is_unfinished()) state["move"] = std::string("finished");
     if (!spec().has_namespace()) {
       state["attach"] = spec().attach;
+      if (unit_.userspace) state[kSocketState] = std::string("open");
       return state;
     }
     state.insert({{"mac", unit_.mac}, {"mtu", std::int64_t{spec().mtu}}, {kLinkState, std::string("up")}});
@@ -143,12 +151,12 @@ class Workload : public Resource {
     if (auto why = add_unit_seen(facts, state)) return Unknown{*why};
     // A namespace that no unit of kiln's has created is unmanaged.
     if (!state.empty() || own_row(facts, ports_look()) || adopts_) add_namespace(facts, state);
-    if (const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look()))
-      if (const auto named = rows->names().find(spec().link());
-          named != rows->names().end() && !inherits_interface_ &&
-          column(rows->rows().at(named->second), "external_ids").at(kOwnerKey) != mark_)
-        return Foreign{"interface " + spec().link() + " on " + host() +
-                       " already exists and is not managed by kiln"};
+    if (is_left_to_guest(facts))
+      state.insert({{"iface-id", port_}, {"attach", spec().attach}});
+    else if (unmanaged_interface(facts))
+      return Foreign{"interface " + spec().link() + " on " + host() +
+                     " already exists and is not managed by kiln" +
+                     (spec().has_namespace() ? "" : ": set its `external_ids:iface-id` to " + port_)};
     add_interface(facts, state);
     for (const Silent& other : elsewhere_.silent)
       if (other.name != host() && std::ranges::count(move_.requested(), other.name) > 0)
@@ -158,8 +166,10 @@ class Workload : public Resource {
     if (!port && state.empty()) return observe_missing(facts);
     if (!elsewhere_.out_of_reach.empty() && state["iface-id"] != AttributeValue(port_))
       return Unknown{elsewhere_.out_of_reach + ": two hosts would compete for the port"};
-    state["protect"] = port && !protection(port->second).empty();
+    state["protect"] = port ? !protection(port->second).empty() : is_left_to_guest(facts) && spec().protect;
     if (port) add_port_columns_seen(port->second, kPortPrefix, state);
+    if (const auto* row = own_row(facts, interfaces_look()); unit_.userspace && !spec().has_namespace())
+      state[kSocketState] = std::string(row && must_reopen(spec(), row->second, facts) ? "closed" : "open");
     if (move_.is_unfinished()) state["move"] = std::string("unfinished");
     return state;
   }
@@ -167,11 +177,14 @@ class Workload : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const bool has_rows = own_row(facts, interfaces_look()) != nullptr;
     const bool replaces = has_rows && (change.touches("type") || change.touches("attach"));
-    const bool inserts = !has_rows || replaces;
-    if (inserts || change.touches("iface-id")) KILN_TRY(check_connectable(facts, inserts));
+    const bool connects = !is_left_to_guest(facts) && (!is_stopped_ || !replaces);
+    const bool inserts = connects && (!has_rows || replaces);
+    if (inserts || (connects && change.touches("iface-id"))) KILN_TRY(check_connectable(facts, inserts));
     std::vector<Step> steps;
     if (replaces || (!spec().has_namespace() && unit_file(facts)))
       steps.push_back(unplug_step(change, facts));
+    if (has_rows && !replaces && change.touches(kSocketState))
+      add_reopen_steps(change, spec(), own_row(facts, interfaces_look())->first, steps);
     if (inserts && spec().is_internal()) {
       Step step = make_step(change, "interface", "create internal port " + spec().link());
       step.actions.push_back(Transact{Database::open_vswitch, insert_rows(false)});
@@ -182,7 +195,7 @@ class Workload : public Resource {
       add_step(steps, move_.request_step(change, !inserts && !change.touches("iface-id")));
     else if (move_.is_unfinished())
       steps.push_back(move_.finish_step(change));
-    add_step(steps, plug_step(change, facts, inserts));
+    if (connects) add_step(steps, plug_step(change, facts, inserts));
     if (move_.overlaps()) steps.push_back(move_.hand_over_step(change));
     if (!lease_.empty()) {
       Step step = make_step(change, kLeaseStep, "");
@@ -197,7 +210,7 @@ class Workload : public Resource {
   Span span_of(const std::string& attribute) const override {
     if (attribute == "iface-id" && spec().iface_id.empty()) return spec().places.at("port");
     if (attribute == "address") return spec().places.at("ip");
-    if (attribute == kLinkState) return spec().places.self;
+    if (attribute == kLinkState || attribute == kSocketState) return spec().places.self;
     return spec().places.at(attribute);
   }
 
@@ -218,6 +231,33 @@ class Workload : public Resource {
     const auto* rows = facts.seen<RowsSeen>(host(), look);
     const auto owned = rows ? rows->owned(mark_) : std::vector<Uuid>{};
     return owned.empty() ? nullptr : &*rows->rows().find(owned.front());
+  }
+
+  /// The row of the workload's interface if it belongs to neither this workload nor its predecessor, or null.
+  const ovsdb::Row* unmanaged_interface(const Facts& facts) const {
+    const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look());
+    if (!rows || inherits_interface_) return nullptr;
+    const auto named = rows->names().find(spec().link());
+    if (named == rows->names().end()) return nullptr;
+    const ovsdb::Row& row = rows->rows().at(named->second);
+    return column(row, "external_ids").at(kOwnerKey) == mark_ ? nullptr : &row;
+  }
+
+  /// True if connecting the workload would disconnect another interface that exists.
+  bool has_running_predecessor(const Facts& facts) const {
+    const auto* seen = facts.seen<HostSeen>(host(), HostLook{});
+    const auto* own = own_row(facts, interfaces_look());
+    return std::ranges::any_of(elsewhere_.left, &LeftWorkload::has_link) ||
+           (own && facts.seen<NamespaceSeen>(host(), NamespaceLook{spec().name}) && unit_file(facts)) ||
+           (own && seen && seen->find_link(text_in(own->second, "name")));
+  }
+
+  /// True if an attached interface needs no rows from kiln: it does not exist, or its owner has connected it
+  /// to the port. libvirt, for example, adds the rows when a VM starts and deletes them when it stops.
+  bool is_left_to_guest(const Facts& facts) const {
+    if (spec().has_namespace() || inherits_interface_ || own_row(facts, interfaces_look())) return false;
+    const ovsdb::Row* row = unmanaged_interface(facts);
+    return is_stopped_ || (row && column(*row, "external_ids").at("iface-id") == port_);
   }
 
   static ResourceId northd_id_of_any(const Context& context) {
@@ -314,7 +354,7 @@ class Workload : public Resource {
                     "logical switch port " + port_ + " does not exist: create it, or correct `iface-id`");
     }
     const auto* seen = facts.seen<HostSeen>(host(), HostLook{});
-    if (spec().has_namespace() || !inserts || !seen) return {};
+    if (spec().has_namespace() || !inserts || !seen || is_stopped_) return {};
     const std::string what = "interface " + spec().attach + " on " + host();
     const LinkSeen* link = seen->find_link(spec().attach);
     if (!link) return fail(ErrorCode::precondition, what + " does not exist: create it, or correct `attach`");
@@ -387,10 +427,13 @@ class Workload : public Resource {
       empty_port_columns(change, port->first, kPortPrefix, empty);
       if (!empty.empty()) add(std::move(empty));
     }
-    // In maintenance nobody binds the port.
+    if (inserts && unit_.userspace && !spec().has_namespace())
+      step.gates.push_back(link_opened_gate(spec(), true));
+    // In maintenance nobody binds the port. An attached interface may be gone by the time this step runs, so
+    // the health checks after the last step wait for its port instead.
     if (move_.overlaps())
       step.gates.push_back({host(), PortBound{port_, false}, Duration{30000}});
-    else if (!drained_)
+    else if (!drained_ && spec().has_namespace())
       step.gates.push_back({kCluster, PortUp{port_}, Duration{30000}});
     step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
     return step;
@@ -442,6 +485,7 @@ class Workload : public Resource {
   bool adopts_;
   bool switch_stopped_;
   bool inherits_interface_ = false;  ///< from a workload that this plan deletes
+  bool is_stopped_ = false;          ///< its attached interface is missing, and no other one has its place
   Elsewhere elsewhere_;
   PortMove move_;
   std::vector<Need> needs_;
@@ -532,6 +576,13 @@ std::vector<std::string> warnings_of_workloads(const Desired& desired, const Fac
                          " was created without addresses and stays as it is; set `ip = \"" + spec.ip +
                          "\"` to recreate it with that address, or `ip = []` to keep it");
   }
+  std::vector<std::string> missing;
+  for (const auto& [name, spec] : desired.workloads)
+    if (lacks_attached_interface(spec, facts))
+      missing.push_back(name + " (" + spec.attach + " on " + spec.node + ')');
+  if (!missing.empty())
+    warnings.push_back("these workloads are down, because their interfaces do not exist: " +
+                       names_in_short(std::move(missing)));
   return warnings;
 }
 
