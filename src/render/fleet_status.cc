@@ -143,6 +143,8 @@ class FleetProblems {
     for (const survey::VipStatus& vip : status_.networks.vips)
       for (const auto& [backend, health] : vip.health)
         if (health == "offline") warning("load balancers", backend, "backend of " + vip.vip + " is offline");
+    for (const Trouble& one : status_.networks.warnings)
+      warning("guests and VIPs", one.resource.text(), one.seen + place_suffix(one.place), one.mend);
     for (const std::string& unchecked : status_.networks.unchecked) warning("networks", "", unchecked);
     if (!status_.older_commit.empty()) warning("commits", "", status_.older_commit);
     if (!status_.newer_commit.empty())

@@ -186,6 +186,8 @@ std::string status_problems_html(const survey::Status& status) {
   list.add(status.troubles);
   for (const std::string& error : status.pending.errors) list.problem(error);
   for (const std::string& pause : status.pauses) list.warning("warning:", pause);
+  for (const Trouble& warning : status.networks.warnings)
+    list.warning("warning:", warning.seen + place_suffix(warning.place) + "; fix: " + warning.mend);
   for (const std::string& unchecked : status.networks.unchecked) list.warning("unknown:", unchecked);
   list.warning("warning:", status.older_commit);
   list.warning("unknown:", engine::unknown_in_short(status.pending));

@@ -32,9 +32,9 @@ std::vector<NetworkTable> network_tables(const survey::NetworkStatus& networks, 
     for (const auto& [backend, health] : vip.health)
       backends.lines.push_back({{backend, vip.vip, health}, health != "offline"});
   }
-  // A shortened table still shows those that are offline.
+  // A shortened table still shows those that are not online.
   std::ranges::stable_partition(backends.lines,
-                                [](const auto& line) { return line.cells.back() == "offline"; });
+                                [](const auto& line) { return line.cells.back() != "online"; });
   NetworkTable ports{"Ports that are down", {"port", "workload", "defined at"}, {}};
   for (const survey::DownPort& port : networks.down_ports)
     ports.lines.push_back(

@@ -132,6 +132,7 @@ json status_json(const survey::Status& status) {
           {"vips", list_of(status.networks.vips, vip_json)},
           {"down_ports", list_of(status.networks.down_ports, down_port_json)},
           {"unchecked", status.networks.unchecked},
+          {"warnings", troubles_json(status.networks.warnings)},
           {"troubles", troubles_json(status.troubles)},
           {"beside", beside_json(status.beside)},
           {"pending",

@@ -62,6 +62,12 @@ TEST(StatusText, logical_networks) {
       .vips = {{"web", "203.0.113.80:80", "tcp", {"10.0.1.11:80", "10.0.1.12:80"}, {"edge", "web"}}},
       .down_ports = {{"web-vm1", "vm1", "n3", {.file = "kiln.toml", .line = 12}}},
       .unchecked = {"kiln cannot check physnet public: add a [southbound] table"}};
+  status.networks.warnings = {{{"load-balancer", "web"},
+                               kCluster,
+                               "VIP 203.0.113.80:80 has no live backend: 2 with a port that is down",
+                               "start a backend",
+                               Passing::by_hand,
+                               {.file = "kiln.toml", .line = 20}}};
   status.troubles = {{{"logical-router", "vpn"},
                       kCluster,
                       "the gateway is unbound: chassis n3 has not claimed it",

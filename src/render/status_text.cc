@@ -177,6 +177,9 @@ std::string networks_text(const survey::NetworkStatus& networks, const Style& st
     }
     text += section(one.heading, table, {}, style);
   }
+  for (const Trouble& warning : networks.warnings)
+    text += hanging("warning: ", one_line(warning.seen + place_suffix(warning.place)), style, Tone::warn) +
+            hanging("    fix: ", one_line(warning.mend), style) + '\n';
   for (const std::string& unchecked : networks.unchecked)
     text += hanging("warning: ", one_line(unchecked), style, Tone::warn) + '\n';
   return text;
@@ -230,12 +233,14 @@ std::string status_text(const survey::Status& status, const Style& style, bool v
                        certificates_text(status, style) + troubles_text(status.troubles, style) +
                        pending_text(status.pending, style) + commit_text(status, style) +
                        beside_text(status.beside, style, verbose);
-  std::string sentence = !status.healthy()       ? "unhealthy; see the problems above"
-                         : status.pauses.empty() ? "healthy"
-                                                 : "healthy; paused resources were not compared";
-  if (status.healthy() && !status.networks.unchecked.empty()) sentence += "; some parts were not checked";
-  return text + style.paint(status.healthy() ? Tone::good : Tone::bad, status.cluster + ": " + sentence) +
-         '\n';
+  if (!status.healthy())
+    return text + style.paint(Tone::bad, status.cluster + ": unhealthy; see the problems above") + '\n';
+  const std::size_t warnings = status.networks.warnings.size();
+  std::string sentence = status.cluster + ": healthy";
+  if (warnings > 0) sentence += ", but see " + count_of(warnings, "warning", "warnings") + " above";
+  if (!status.pauses.empty()) sentence += "; paused resources were not compared";
+  if (!status.networks.unchecked.empty()) sentence += "; some parts were not checked";
+  return text + style.paint(warnings > 0 ? Tone::warn : Tone::good, sentence) + '\n';
 }
 
 }  // namespace kiln::render

@@ -11,6 +11,7 @@
 #include "engine/observation/defaults.h"
 #include "engine/observation/settle.h"
 #include "health/host_checks.h"
+#include "health/live_vips.h"
 #include "health/networks.h"
 #include "health/works.h"
 #include "model/silence.h"
@@ -19,6 +20,7 @@
 #include "resources/resources.h"
 #include "survey/doctor_parts.h"
 #include "survey/doctor_scale.h"
+#include "survey/doctor_services.h"
 #include "survey/external.h"
 #include "survey/status_parts.h"
 
@@ -145,7 +147,7 @@ std::vector<Probe> doctor_probes(const RunInput& desired) {
   for (std::vector<Probe> more :
        {node_probes(desired), doctor_daemon_probes(desired), doctor_network_probes(desired),
         doctor_host_probes(desired), doctor_member_probes(desired), doctor_chassis_probes(),
-        external_probes(desired)})
+        external_probes(desired), health::live_vip_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
   if (!desired.has_external_databases()) return probes;
   std::erase_if(probes, [&](const Probe& probe) {
@@ -153,8 +155,9 @@ std::vector<Probe> doctor_probes(const RunInput& desired) {
     return probe.host == kCluster &&
            (!desired.connects_directly() || (rows && rows->database != Database::northbound));
   });
-  for (Probe& probe : health::network_probes(desired, resources::widest(desired)))
-    probes.push_back(std::move(probe));
+  for (std::vector<Probe> more :
+       {health::network_probes(desired, resources::widest(desired)), health::live_vip_probes(desired)})
+    probes.insert(probes.end(), more.begin(), more.end());
   return probes;
 }
 
@@ -177,7 +180,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
     if (check.judge != judge_hosts) found.set_aside(silent);
     const bool ends = check.judge == judge_deployment && has_lost_centrals(patient, found);
     checkup.checks.push_back(std::move(found));
-    if (ends) break;
+    if (ends) return checkup;
   }
   if (checkup.checks.size() > 1)
     for (Examination& found : examine_scale(patient)) {
@@ -187,6 +190,10 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   if (desired.connects_directly()) {
     const std::vector<Examination> external = examine_external(patient);
     checkup.checks.insert(checkup.checks.end() - 1, external.begin(), external.end());
+  }
+  for (Examination& found : examine_services(patient)) {
+    found.set_aside(silent);
+    checkup.checks.push_back(std::move(found));
   }
   return checkup;
 }

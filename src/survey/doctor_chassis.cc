@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/address.h"
+#include "health/chassis_doubts.h"
 #include "health/works.h"
 #include "resources/nb/roster.h"
 #include "resources/ovs/rows.h"
@@ -19,11 +20,6 @@ namespace {
 using resources::encaps_look;
 
 constexpr std::int64_t kFollowWithinMs = 60000;
-
-/// When ovn-northd had written the last `nb_cfg` into the southbound (ovn-nb(5)).
-RowsLook timestamp_look() {
-  return {Database::northbound, "NB_Global", {"sb_cfg_timestamp"}};
-}
 
 std::string text_of(const ovsdb::Row& row, const std::string& name) {
   return column(row, name).as_string().value_or("");
@@ -81,14 +77,14 @@ void judge_stranger(const Patient& patient, const std::string& name, const ovsdb
 void judge_followers(const Patient& patient, const RowsSeen& chassis, Examination& found) {
   const Facts& facts = patient.facts();
   for (const RowsLook& look :
-       {health::chassis_sequence_look(), health::southbound_sequence_look(), timestamp_look()})
+       {health::chassis_sequence_look(), health::southbound_sequence_look(), health::sequence_time_look()})
     if (note_unknown(patient, kCluster, look, found)) return;
   const auto* rows = facts.seen<RowsSeen>(kCluster, health::chassis_sequence_look());
   if (!rows) return;
   const std::int64_t asked =
       health::sequence_of(facts.seen<RowsSeen>(kCluster, health::southbound_sequence_look()), "nb_cfg");
   const std::int64_t at_ms =
-      health::sequence_of(facts.seen<RowsSeen>(kCluster, timestamp_look()), "sb_cfg_timestamp");
+      health::sequence_of(facts.seen<RowsSeen>(kCluster, health::sequence_time_look()), "sb_cfg_timestamp");
   const std::int64_t ago_ms =
       std::chrono::duration_cast<Duration>(patient.now.time_since_epoch()).count() - at_ms;
   for (const auto& [name, uuid] : rows->names()) {
@@ -171,7 +167,7 @@ void judge_duplicate_chassis(const Patient& patient, Examination& found) {
 std::vector<Probe> doctor_chassis_probes() {
   std::vector<Probe> probes;
   for (const RowsLook& look : {registered_look(), encaps_look(), health::chassis_sequence_look(),
-                               health::southbound_sequence_look(), timestamp_look()})
+                               health::southbound_sequence_look(), health::sequence_time_look()})
     probes.push_back({kCluster, look});
   return probes;
 }

@@ -10,6 +10,7 @@
 #include "engine/observation/settle.h"
 #include "health/beside.h"
 #include "health/live_network.h"
+#include "health/live_vips.h"
 #include "health/works.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/readiness.h"
@@ -63,7 +64,7 @@ std::vector<Probe> status_probes(const RunInput& desired) {
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
   for (std::vector<Probe> more :
        {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired),
-        external_probes(desired), backend_health_probes(desired)})
+        external_probes(desired), health::live_vip_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
   if (desired.mode() != Mode::chassis && !desired.rows_of(catalog::logical_router()).empty())
     for (Probe& probe : health::binding_probes()) probes.push_back(std::move(probe));
@@ -134,7 +135,7 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   const resources::Context context(desired, placement, facts);
   status.certificates = certificates_of(context, seams.clock.now());
   status.bgp = bgp_of(desired, facts);
-  status.networks = networks_of(context);
+  status.networks = networks_of(context, seams.clock.now());
   status.readiness = resources::readiness(context);
   status.beside = health::beside(context);
   for (Trouble& trouble : health::troubles(context))

@@ -100,7 +100,7 @@ struct VipStatus {
   std::string protocol;
   std::vector<std::string> backends;
   std::vector<std::string> attached_to;  ///< names of switches and routers
-  /// By backend: "online", "offline" or "unknown". Empty if the address has no health check.
+  /// By backend: "online", "offline", or "unknown" without a current result. Empty without a health check.
   std::map<std::string, std::string> health = {};
 };
 /// A managed VM port that no chassis has bound. Only a port with a workload is expected to be up.
@@ -115,6 +115,7 @@ struct NetworkStatus {
   std::vector<VipStatus> vips;
   std::vector<DownPort> down_ports;    ///< those with a workload come first
   std::vector<std::string> unchecked;  ///< what could not be checked, and why
+  std::vector<Trouble> warnings = {};  ///< about guests and VIPs; they do not make the status unhealthy
 };
 
 struct Status {

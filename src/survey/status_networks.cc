@@ -1,7 +1,7 @@
 #include "survey/status_networks.h"
 
 #include <algorithm>
-#include <cstdint>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -9,14 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/address.h"
+#include "base/seams.h"
 #include "base/text.h"
-#include "base/uuid.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
+#include "health/live_vips.h"
 #include "health/networks.h"
-#include "model/fact.h"
-#include "model/look.h"
+#include "health/service_warnings.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
@@ -46,64 +45,16 @@ std::vector<RouterStatus> router_statuses(const resources::Context& context) {
   return routers;
 }
 
-RowsLook service_monitors_look() {
-  return {Database::southbound, "Service_Monitor", {"ip", "logical_port", "port", "protocol", "status"}};
-}
-
-/// The results of OVN's health checks.
-class BackendHealth {
- public:
-  explicit BackendHealth(const resources::Context& context) {
-    const auto* seen = context.facts.seen<RowsSeen>(kCluster, service_monitors_look());
-    if (seen == nullptr) return;
-    for (const auto& [uuid, row] : seen->rows()) {
-      const std::string protocol = text_in(row, "protocol");
-      results_[{text_in(row, "logical_port"), normal_words(text_in(row, "ip")),
-                column(row, "port").as_integer().value_or(0), protocol.empty() ? "tcp" : protocol}] =
-          text_in(row, "status");
-    }
+VipStatus vip_status(const health::LiveVip& live) {
+  using State = health::LiveBackend::State;
+  VipStatus vip{live.load_balancer, live.address, live.protocol, {}, live.attached_to};
+  for (const health::LiveBackend& backend : live.backends) {
+    vip.backends.push_back(backend.address);
+    if (!live.has_health_check) continue;
+    const char* const otherwise = backend.state == State::offline ? "offline" : "unknown";
+    vip.health[backend.address] = backend.state == State::online ? "online" : otherwise;
   }
-
-  void add(const network::Row& balancer, VipStatus& vip) const {
-    for (const std::string& text : vip.backends) {
-      const Endpoint backend = Endpoint::parse(text).value_or(Endpoint{});
-      const std::string port =
-          network::read_backend_mapping(balancer.entry("ip-port-mappings", backend.address.bracketed())).port;
-      const auto result = results_.find({port, backend.address.text, backend.port, vip.protocol});
-      const bool is_known =
-          result != results_.end() && (result->second == "online" || result->second == "offline");
-      vip.health[text] = is_known ? result->second : "unknown";
-    }
-  }
-
- private:
-  /// By logical port, address, port number and protocol.
-  std::map<std::tuple<std::string, std::string, std::int64_t, std::string>, std::string> results_;
-};
-
-std::vector<VipStatus> vip_statuses(const resources::Context& context) {
-  std::map<Uuid, std::set<std::string>> holders;
-  const network::Model& model = resources::live_model(context);
-  for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
-    for (const network::Row& holder : model.all(*kind))
-      for (const network::Row* balancer : model.load_balancers_of(holder))
-        holders[balancer->uuid].insert(holder.name());
-  const BackendHealth health(context);
-  std::vector<VipStatus> vips;
-  for (const network::Row& row : model.all(catalog::load_balancer())) {
-    if (row.manager() != Manager::configuration) continue;
-    const std::set<std::string>& on = holders[row.uuid];
-    for (const auto& [vip, list] : row.map("vips")) {
-      std::vector<std::string> backends;
-      for (const std::string& backend : split(list, ',')) backends.emplace_back(trim(backend));
-      vips.push_back({row.name(), vip, row.value("protocol").as_string().value_or("tcp"), std::move(backends),
-                      std::vector(on.begin(), on.end())});
-      for (const network::Row& check : model.children(row, catalog::health_check()))
-        if (check.column("vip").as_string() == vip) health.add(row, vips.back());
-    }
-  }
-  std::ranges::sort(vips, {}, [](const VipStatus& one) { return std::tie(one.load_balancer, one.vip); });
-  return vips;
+  return vip;
 }
 
 std::vector<DownPort> ports_that_are_down(const resources::Context& context) {
@@ -128,14 +79,18 @@ std::vector<DownPort> ports_that_are_down(const resources::Context& context) {
 
 }  // namespace
 
-std::vector<Probe> backend_health_probes(const Desired& desired) {
-  if (desired.mode() == Mode::chassis || desired.rows_of(catalog::health_check()).empty()) return {};
-  return {{kCluster, service_monitors_look()}};
-}
-
-NetworkStatus networks_of(const resources::Context& context) {
-  return {router_statuses(context), vip_statuses(context), ports_that_are_down(context),
-          health::unchecked_networks(context)};
+NetworkStatus networks_of(const resources::Context& context, TimePoint now) {
+  NetworkStatus networks{router_statuses(context),
+                         {},
+                         ports_that_are_down(context),
+                         health::unchecked_networks(context),
+                         health::guest_warnings(context)};
+  const std::vector<health::LiveVip> vips = health::live_vips(context, now);
+  std::ranges::transform(vips, std::back_inserter(networks.vips), vip_status);
+  std::ranges::move(health::vip_warnings(vips), std::back_inserter(networks.warnings));
+  if (std::string unchecked = health::unchecked_vips(context, vips); !unchecked.empty())
+    networks.unchecked.push_back(std::move(unchecked));
+  return networks;
 }
 
 }  // namespace kiln::survey

@@ -6,7 +6,7 @@
 load common
 
 # The physical network is the underlay. The host outside is a namespace on VLAN 100 of n3's bridge. n3 also runs the
-# databases and the workloads, so that a gateway's failure takes nothing else with it.
+# databases and the workloads, so that a gateway's failure takes only `spare` with it.
 setup_file() {
   local node
   lab_setup --nodes 3
@@ -15,6 +15,8 @@ setup_file() {
     sed '/^\[nodes\./,/^$/d; /^\[defaults\.node\.bridges/,/^$/d; /^\[\[checks/,$d' "$root/examples/cloud.toml"
     printf '[workloads."web[1-3]"]\nnode = "n3"\nport = "web/web{n}"\n\n'
     printf '[workloads.db1]\nnode = "n3"\nport = "db/db1"\ndhcp = true\n\n'
+    printf '[switches.db.ports.spare]\n[workloads.spare]\nnode = "n1"\nport = "db/spare"\n\n'
+    printf '[load-balancers.spare]\nrouter = "edge"\nvips."10.0.9.80:443" = "db/spare"\nhealth-check = true\n\n'
     lab toml | sed 's/^\[nodes\.n[12]\.bridges\.br-phys\]$/&\nphysnet = "public"/'
   } > "$file"
   for node in n1 n2; do key "$node" 'services = ["chassis", "switch"]'; done
@@ -26,14 +28,15 @@ setup_file() {
     ovs-vsctl add-port br-phys outside0 tag=100'
   serve outside 443
   serve db1 5432
+  serve spare 443 n1
   for node in web1 web2 web3; do serve "$node" 443; done
 }
 teardown_file() { lab_teardown; }
 setup() { the_file; }
 
-# serve NAMESPACE PORT: answers each connection with the namespace's name and the client's address.
+# serve NAMESPACE PORT [NODE]: answers each connection with the namespace's name and the client's address.
 serve() {
-  on n3 systemd-run --quiet --expand-environment=no --unit "serve-$1" ip netns exec "$1" perl -MIO::Socket::INET -e '$SIG{PIPE} = "IGNORE";
+  on "${3:-n3}" systemd-run --quiet --expand-environment=no --unit "serve-$1" ip netns exec "$1" perl -MIO::Socket::INET -e '$SIG{PIPE} = "IGNORE";
     my @a = @ARGV; my $server = IO::Socket::INET->new(LocalPort => shift @a, Listen => 64, ReuseAddr => 1) or die;
     while (1) { my $client = $server->accept or next; print $client join(" ", @a, $client->peerhost), "\n" }' "$2" "$1"
 }
@@ -67,10 +70,10 @@ print(*(state for vip in json.load(sys.stdin)["vips"] for state in vip["health"]
 }
 
 @test "a stopped backend leaves the rotation" {
-  eventually 90 health_is "online online online"
+  eventually 90 health_is "online online online online"
   eventually 60 answers "web1 [^,]*,web2 [^,]*,web3 [^,]*" outside 203.0.113.80:443 40
   on n3 systemctl stop serve-web3
-  eventually 90 health_is "online online offline"
+  eventually 90 health_is "online online offline online"
   eventually 60 answers "web1 [^,]*,web2 [^,]*" outside 203.0.113.80:443 40
   eventually 60 answers "web1 [^,]*,web2 [^,]*" db1 203.0.113.80:443 40
 }
@@ -103,4 +106,14 @@ replies_exceed() { [ "$(grep -c ' time=' ping.log)" -gt "$1" ]; }
   echo "# $gap pings lost, at 10 a second" >&3
   [ "$gap" -gt 0 ]
   [ "$gap" -le 40 ]
+}
+
+@test "a backend on the host without power is unknown, although OVN has it online" {
+  [ "$(on n3 ovn-sbctl --bare --columns=status find Service_Monitor logical_port=db-spare)" = online ]
+  run -1 kiln status
+  shows ":443 10.0.9.80:443 unknown"
+  shows "VIP 10.0.9.80:443 has no live backend: 1 on a host that may be dead"
+  shows "although n1 is unreachable*fix: repair the host, or remove the backend"
+  run ! kiln doctor
+  shows "WARN load-balancer/spare*VIP 10.0.9.80:443 has no live backend"
 }

@@ -49,6 +49,67 @@ TOML
   eventually 60 kiln plan "$file" --detailed-exitcode
 }
 
+# A VM is a namespace behind the veth tap0 on n3.
+vm_starts() {
+  on n3 sh -ec 'ip netns add guest; ip link add tap0 up type veth peer name eth0 netns guest address 02:ac:10:ff:00:44
+    ip -n guest link set eth0 up; ip -n guest address add 172.16.255.44/24 dev eth0'
+}
+vm_stops() { on n3 sh -ec 'ip link delete tap0; ip netns delete guest'; }
+vm_is_down() { # WHY
+  run -0 apply
+  shows "skipped n1 ping vm1 to guest workload guest is down: interface tap0 $1 on n3*1 check passed, 1 skipped"
+  run -0 kiln plan "$file" --detailed-exitcode
+}
+
+@test "a stopped VM does not delay or fail an apply, and is connected when it returns" {
+  cp "$file" guest.toml
+  local file=guest.toml
+  printf '%s\n' '[switches.ls1.ports.guest]' 'addresses = ["02:ac:10:ff:00:44 172.16.255.44"]' '[workloads.guest]' 'node = "n3"' \
+    'port = "ls1/guest"' 'attach = "tap0"' 'ip = "172.16.255.44/24"' '[[checks]]' 'ping = { from = "vm1", to = "guest" }' >> "$file"
+  vm_is_down "does not exist"
+  vm_starts
+  run -0 apply
+  shows "2 checks passed"
+
+  # The port stays in Open vSwitch, and a plan from before gives it a new iface-id.
+  sed -i 's/^\[switches.ls1.ports.guest\]$/&\nname = "guest"/' "$file"
+  run -0 kiln plan "$file" -o rename.plan
+  vm_stops
+  run -0 kiln apply rename.plan --auto-approve
+  # The userspace datapath keeps the port of a missing link. Make it report an error, as the kernel's does.
+  on n3 sh -c 'ovs-vsctl set Interface tap0 type=none; ovs-vsctl set Interface tap0 type=system'
+  [ "$(on n3 ovs-vsctl get Interface tap0 ofport)" = -1 ]
+  vm_is_down "does not exist"
+  run -0 kiln status "$file"
+  shows "warning: workload guest is down"
+  run -1 kiln doctor "$file"
+  shows "WARN workload/guest*workload guest is down"
+  run -1 kiln verify "$file"
+  shows "workload guest is down*1 of 2 checks failed"
+  vm_starts
+  eventually 60 ping_works n1 vm1 172.16.255.44
+
+  # The userspace datapath does not notice a restart.
+  vm_stops
+  vm_starts
+  run -0 apply
+  shows "reopen interface tap0*2 checks passed"
+  on n3 ip -n guest link set eth0 down
+  vm_is_down "has no carrier"
+
+  # libvirt deletes the port, and adds its own.
+  vm_stops
+  on n3 ovs-vsctl del-port tap0
+  assert_converged
+  vm_starts
+  on n3 ovs-vsctl add-port br-int tap0 -- set Interface tap0 external_ids:iface-id=guest
+  assert_converged
+  run -0 kiln verify "$file"
+  vm_stops
+  on n3 ovs-vsctl del-port tap0
+  run -0 kiln apply kiln.toml --auto-approve
+}
+
 # pinging_fast: 50 times a second from vm1 to vm2, until `lost` says how many had no answer.
 pinging_fast() {
   on n1 ip netns exec vm1 ping -n -i 0.02 172.16.255.22 > ping.log &
