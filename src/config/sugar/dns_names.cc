@@ -59,6 +59,13 @@ std::string as_dns_label(const std::string& name) {
   return label == ascii_label(label) ? label : "";
 }
 
+/// The label that the configuration's version of the defaults gives a name.
+std::string derived_label(Expansion& to, const std::string& name) {
+  constexpr int kIdnaDefaults = 2;
+  const std::string label = as_dns_label(name);
+  return label == ascii_label(name) || to.has_defaults(kIdnaDefaults) ? label : ascii_label(name);
+}
+
 bool has_derived_domain(const RowSpec& on) {
   return !on.places.has("dns-domain") && !on.texts("subnet").empty();
 }
@@ -90,14 +97,14 @@ class DnsZone {
  public:
   explicit DnsZone(Diags& diags) : diags_(diags) {}
 
-  void add_ports(const Desired& desired, const RowSpec& on) {
-    const std::string domain = dns_domain_of(on);
+  void add_ports(Expansion& to, const RowSpec& on) {
+    const std::string domain = dns_domain_of(to, on);
     const std::string ascii_domain = has_derived_domain(on) ? internal_domain(ascii_label(on.name)) : domain;
-    for (const RowSpec* port : desired.rows_in(on, catalog::logical_switch_port())) {
+    for (const RowSpec* port : to.desired().rows_in(on, catalog::logical_switch_port())) {
       std::vector<Ip> ips = ips_of(*port);
       if (ips.empty()) continue;
       const bool is_written = port->places.has("dns-name");
-      const std::string host = is_written ? port->text("dns-name") : as_dns_label(port->name);
+      const std::string host = is_written ? port->text("dns-name") : derived_label(to, port->name);
       const std::string ascii_host = is_written || is_ascii(port->name) ? host : ascii_label(port->name);
       Host named{.port = port, .ips = std::move(ips), .name = dns_name_in(domain, host)};
       if (!named.name.empty() && host == ascii_host && domain == ascii_domain) {
@@ -182,7 +189,7 @@ class DnsZone {
 
 void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSpec*>& members) {
   DnsZone zone(to.diags());
-  for (const RowSpec* on : members) zone.add_ports(to.desired(), *on);
+  for (const RowSpec* on : members) zone.add_ports(to, *on);
   const RowSpec& first = *members.front();
   to.at(first.places.at(first.places.has("dns-domain") ? "dns-domain" : "subnet"), "DNS names of ports");
   RowSpec* row = to.add(catalog::dns(), key, {{"records", zone.take_records()}});
@@ -193,22 +200,22 @@ void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSp
 
 }  // namespace
 
-std::string dns_domain_of(const RowSpec& on) {
+std::string dns_domain_of(Expansion& to, const RowSpec& on) {
   if (!on.flag("dns")) return "";
   if (!has_derived_domain(on)) return on.text("dns-domain");
-  const std::string label = as_dns_label(on.name);
+  const std::string label = derived_label(to, on.name);
   return internal_domain(label.empty() ? ascii_label(on.name) : label);
 }
 
 void expand_dns_names(Expansion& to) {
   std::map<std::string, std::vector<RowSpec*>> zones;
   for (auto& [name, on] : to.rows(catalog::logical_switch())) {
-    if (dns_domain_of(on).empty()) continue;
+    if (dns_domain_of(to, on).empty()) continue;
     if (has_derived_domain(on) && !is_ascii(name) && as_dns_label(name).empty())
       to.diags()
           .warning("no-dns-name", on.places.self,
                    fmt::format("the name of switch `{}` cannot be written as a DNS name, so its domain is {}",
-                               name, dns_domain_of(on)))
+                               name, dns_domain_of(to, on)))
           .help = "set `dns-domain`";
     bool is_routed = false;
     for (const network::Link& link : to.model().links_of(to.model().at(on))) {

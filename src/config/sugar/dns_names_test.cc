@@ -8,6 +8,7 @@
 #include "catalog/catalog.h"
 #include "config/load.h"
 #include "config/load_for_test.h"
+#include "model/defaults.h"
 #include "model/row.h"
 #include "model/spec.h"
 
@@ -90,6 +91,15 @@ TEST(DnsNames, a_converted_name_never_takes_a_name_that_worked) {
   const Zone cases(switch_with("s", {"Ä", "ä"}));
   EXPECT_THAT(cases.findings(), ElementsAre(StartsWith("no-dns-name: port `s/ä`")));
   EXPECT_THAT(cases.forward, ElementsAre("xn--4ca.s.internal 10.0.1.11"));
+}
+
+TEST(DnsNames, the_first_defaults_give_the_labels_of_earlier_releases) {
+  const in_memory::SingleFile file("[cluster]\nname = 'edge'\n[routers.r]\n" +
+                                   switch_with("büro", {"Ärzte"}));
+  const Desired desired = load("kiln.toml", file, file, kFirstDefaults).desired.value_or(Desired{});
+  EXPECT_EQ(
+      std::get<TextMap>(desired.rows_of(catalog::dns()).at("router.r").at("records")),
+      (TextMap{{"rzte.b--ro.internal", "10.0.1.11"}, {"11.1.0.10.in-addr.arpa", "rzte.b--ro.internal"}}));
 }
 
 TEST(DnsNames, the_same_name_twice_stays_an_error) {

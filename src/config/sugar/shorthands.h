@@ -82,6 +82,6 @@ void warn_about_unused_keys(Expansion& to);
 /// Adds the port `localnet`, which bridges a switch to a physical network.
 void add_localnet(Expansion& to, const std::string& on, const std::string& physnet, std::optional<int> vlan);
 /// The domain of a switch's ports, or "" if they have no DNS names.
-std::string dns_domain_of(const RowSpec& on);
+std::string dns_domain_of(Expansion& to, const RowSpec& on);
 
 }  // namespace kiln::config

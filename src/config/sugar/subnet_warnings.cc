@@ -23,7 +23,7 @@ void warn_about_old_dns(const Desired& desired, const std::string& release, Diag
   const RowSpec* named = nullptr;
   const RowSpec* slow = nullptr;
   for (const auto& [name, on] : desired.rows_of(catalog::logical_switch())) {
-    if (on.texts("subnet").empty() || dns_domain_of(on).empty()) continue;
+    if (on.texts("subnet").empty() || !on.flag("dns")) continue;
     if (named == nullptr) named = &on;
     if (slow == nullptr && on.texts("dns-servers").empty() && !on.text("router").empty()) slow = &on;
   }

@@ -177,7 +177,7 @@ class SubnetExpansion {
             .server_mac = server_mac(),
             .gateway = has_gateway() ? std::optional(subnet.gateway) : std::nullopt,
             .dns_servers = dns_servers(subnet),
-            .domain = dns_domain_of(on_),
+            .domain = dns_domain_of(to_, on_),
             .mtu = mtu(),
             .ipv6_mode = on_.text("ipv6-mode")};
   }
