@@ -1,39 +1,12 @@
 #include "cli/saved.h"
 
 #include <fmt/format.h>
-#include <fnmatch.h>
 
 #include "config/load.h"
+#include "config/source_files.h"
 #include "planner/scope.h"
 
 namespace kiln::cli {
-namespace {
-
-/// The texts in a saved plan, for whoever reads files.
-class SavedSources : public FileIo {
- public:
-  explicit SavedSources(const std::map<std::string, std::string>& sources) : sources_(sources) {}
-
-  Result<std::string> read(const std::string& path) const override {
-    const auto found = sources_.find(path);
-    if (found == sources_.end()) return fail(ErrorCode::not_found, path + " is not in the saved plan");
-    return found->second;
-  }
-  Result<> write(const std::string& path, const std::string&, unsigned) override {
-    return fail(ErrorCode::denied, path + ": a saved plan is read-only");
-  }
-  std::vector<std::string> match(const std::string& pattern) const override {
-    std::vector<std::string> paths;
-    for (const auto& [path, text] : sources_)
-      if (::fnmatch(pattern.c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0) paths.push_back(path);
-    return paths;
-  }
-
- private:
-  const std::map<std::string, std::string>& sources_;
-};
-
-}  // namespace
 
 bool is_saved_plan(const std::string& path, const World& world) {
   // A pipe would be empty for who reads it after this.
@@ -56,7 +29,7 @@ std::optional<render::SavedPlan> load_saved(const std::string& path, World& worl
 
 std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& files, Screen& screen) {
   const Scope scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
-  const SavedSources sources(saved.sources);
+  const config::SourceFiles sources(saved.sources);
   config::Loaded loaded = scope.renewals ? config::load_despite_networks(saved.file, files, sources)
                                          : config::load(saved.file, files, sources, saved.defaults_version);
   if (loaded.diags.has_errors() || !loaded.desired) {

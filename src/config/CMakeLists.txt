@@ -1,6 +1,6 @@
 kiln_layer(config RANK 5
   SOURCES
-    include.cc leaving.cc limits.cc load.cc merge.cc paths.cc provider_files.cc provider_networks.cc
+    include.cc leaving.cc limits.cc load.cc merge.cc paths.cc pins_file.cc provider_files.cc provider_networks.cc source_files.cc
     checks/anchors.cc checks/check.cc checks/check_bgp.cc checks/check_central.cc checks/check_encap.cc
     checks/check_filters.cc checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc
     checks/check_nodes.cc checks/check_packages.cc checks/check_references.cc checks/check_routers.cc
@@ -14,7 +14,7 @@ kiln_layer(config RANK 5
     decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
-    sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/range.cc
+    sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/kept_addresses.cc sugar/range.cc
     sugar/dns_names.cc sugar/floating_ips.cc sugar/forwards.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/rate_limits.cc sugar/security_groups.cc sugar/shorthands.cc
     sugar/subnets.cc sugar/subnet_options.cc sugar/security_acls.cc checks/check_provider.cc sugar/wiring.cc sugar/workload_defaults.cc
@@ -27,7 +27,7 @@ kiln_layer(config RANK 5
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TEST_LINK GTest::gmock
   TESTS
-    advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc user_text_test.cc
+    advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc pins_file_test.cc user_text_test.cc
     checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc

@@ -49,7 +49,8 @@ class ManyFiles : public in_memory::SingleFile {
     if (!path.starts_with("s/")) return SingleFile::read(path);
     return "[switches.s" + path.substr(2) + "]\n";
   }
-  std::vector<std::string> match(const std::string& /*pattern*/) const override {
+  std::vector<std::string> match(const std::string& pattern) const override {
+    if (pattern != "s/*") return {};
     std::vector<std::string> paths(kCount);
     for (std::size_t n = 0; n < kCount; ++n) paths[n] = fmt::format("s/{}", n);
     return paths;

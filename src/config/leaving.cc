@@ -18,6 +18,7 @@ Desired taken_out(Desired desired) {
   desired.rows.clear();
   desired.global = {};
   desired.unexpanded.reset();
+  desired.sources.reset();
   desired.safety.allow_last_central_removal = true;
   desired.safety.max_delete = std::numeric_limits<int>::max();
   for (auto& [name, node] : desired.nodes) {

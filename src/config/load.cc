@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
+#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -14,9 +16,13 @@
 #include "config/decoding/decode.h"
 #include "config/include.h"
 #include "config/paths.h"
+#include "config/pins_file.h"
 #include "config/provider_files.h"
+#include "config/source_files.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/kept_addresses.h"
 #include "config/sugar/range.h"
+#include "config/sugar/shorthands.h"
 #include "config/syntax/invisible.h"
 #include "config/syntax/read.h"
 #include "config/syntax/scan.h"
@@ -62,6 +68,12 @@ class BlankedSources : public FileIo {
   const FileIo& documents_;
 };
 
+bool derives_macs(const Desired& desired) {
+  return std::ranges::any_of(kPinTables, [&](const PinTable& table) {
+    return std::ranges::any_of(desired.rows_of(table.kind()) | std::views::values, &RowSpec::derives_mac);
+  });
+}
+
 enum class Networks { loaded, dropped };
 
 Loaded load_documents(const std::string& path, const FileIo& files, const FileIo& documents,
@@ -78,9 +90,11 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     if (!desired.ca.places.has("dir")) desired.ca.dir = absolute_path(desired.ca.dir, path);
     find_package_files(desired.packages, files, loaded.diags);
     read_anchors(desired.ca, desired.safety, files, loaded.diags);
+    if (networks == Networks::loaded) desired.pins = read_pins(document, documents, loaded.diags);
     check(decoded, document.sources, loaded.diags);
     // The tables fit each other, or an error says so.
-    if (!loaded.diags.has_errors()) expand(desired, loaded.diags);
+    if (!loaded.diags.has_errors()) expand(desired, {}, loaded.diags);
+    if (!loaded.diags.has_errors()) check_stale_pins(desired, loaded.diags);
     if (!loaded.diags.has_errors()) check_logical_network(desired, document.sources, loaded.diags);
     if (!loaded.diags.has_errors() && !desired.provider.nodes.empty())
       desired.provider.files = provider_files(desired);
@@ -89,6 +103,8 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     desired.node_digests = node_digests(*document.root);
     desired.files = document.files;
     desired.includes = document.includes;
+    if (!desired.unexpanded && derives_macs(desired) && uses_shorthands(desired))
+      desired.sources = std::make_shared<const TextMap>(document.sources);
     std::erase_if(desired.nodes, [&](const auto& named) {
       const bool dead = named.second.state == "dead";
       if (dead) desired.dead.insert(named);
@@ -113,6 +129,17 @@ Loaded load(const std::string& path, const FileIo& files) {
 
 Loaded load(const std::string& path, const FileIo& files, const FileIo& documents, int defaults_version) {
   return load_documents(path, files, documents, Networks::loaded, defaults_version);
+}
+
+Desired decode_again(const Desired& desired) {
+  Diags reported_at_load;
+  const Document document =
+      read_document(desired.files.front(), SourceFiles(*desired.sources), reported_at_load);
+  KILN_ASSERT(document.root && document.whole);
+  Desired decoded = decode(*document.root, reported_at_load).desired;
+  decoded.defaults_version = desired.defaults_version;
+  decoded.pins = desired.pins;
+  return decoded;
 }
 
 Loaded load_despite_networks(const std::string& path, const FileIo& files, const FileIo& documents) {

@@ -30,4 +30,7 @@ Loaded load(const std::string& path, const FileIo& files, const FileIo& document
 /// rest of the configuration with Desired::network_errors, and the errors are reported as warnings.
 Loaded load_despite_networks(const std::string& path, const FileIo& files, const FileIo& documents);
 
+/// The configuration before its shorthands were expanded, from Desired::sources, which must be set.
+Desired decode_again(const Desired& desired);
+
 }  // namespace kiln::config

@@ -153,6 +153,17 @@ void describe(Visitor& visit, SecurityGroupSpec& group) {
          .doc = "If true, an unmanaged ACL on the group is drift, and `kiln apply` removes it.",
          .example = "true"},
         group.exclusive);
+  visit({.name = "protect",
+         .doc = "If true, kiln does not delete the group or its rules, even if you remove it from the "
+                "configuration. To delete it, first apply `protect = false`.",
+         .example = "true"},
+        group.protect);
+  visit({.name = "moved",
+         .doc = "Previous name in the configuration. The group and its rules are renamed, not recreated.",
+         .format = Format::network_name,
+         .example = "\"old\"",
+         .own = true},
+        group.moved);
 }
 
 }  // namespace kiln

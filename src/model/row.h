@@ -177,12 +177,15 @@ struct RowSpec {
   std::string name;    ///< of its block
   std::vector<std::pair<const RowKey*, RowValue>> values;  ///< of other keys RowKey::otherwise holds
   std::vector<UplinkSpec> uplinks;
-  bool protect = false;  ///< kept in its row, so that deleting the block does not lift it
-  std::string moved;     ///< the key() that it had before, or ""
+  bool protect = false;      ///< kept in its row, so that deleting the block does not lift it
+  bool generated = false;    ///< kiln added the row, and named it after the rows that it belongs to
+  bool derives_mac = false;  ///< kiln chose the MAC address of this port, or of this switch's DHCP server
+  std::string moved;         ///< the key() that it had before, or ""
   Places places;
   /// The shorthand that generated the row, such as "security group web"; "" if the user wrote the row.
   SharedText origin;
-  /// The IP addresses that kiln allocated for a port, separated by spaces. They are recorded in its row.
+  /// The addresses that kiln chose and records in the row, separated by spaces: a MAC address that does not
+  /// follow from the row's name, and then the allocated IP addresses. network::Allocation takes them apart.
   SharedText allocated;
 
   /// Only while the file is read: its nested blocks, by kind.

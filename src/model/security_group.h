@@ -36,6 +36,8 @@ struct SecurityGroupSpec {
   std::string mode = "enforce";   ///< or "audit"
   std::string allow_dns = "any";  ///< or "dns-servers", "none"
   bool exclusive = false;
+  bool protect = false;
+  std::string moved;  ///< its previous name, or ""
   Places places;
 
   /// An empty list of egress rules denies everything, but a missing one allows everything.

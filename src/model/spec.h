@@ -392,6 +392,8 @@ struct Assumption {
   Span place;
 };
 
+struct Pins;
+
 /// The configuration, and the files that it was read from.
 struct Desired {
   ClusterSpec cluster;
@@ -423,6 +425,10 @@ struct Desired {
   /// The configuration before its shorthands were expanded, if kiln allocates addresses for it. Otherwise
   /// null.
   std::shared_ptr<const Desired> unexpanded;
+  /// The texts of `files`, if shorthands derive MAC addresses but allocate nothing. They need less memory
+  /// than `unexpanded`, and are decoded again only after a rename.
+  std::shared_ptr<const TextMap> sources;
+  std::shared_ptr<const Pins> pins;  ///< null without a pins file
   std::map<std::string, WorkloadSpec> workloads;
   std::vector<CheckSpec> checks;
   /// How many files each pattern of `include` matches (config::normal_pattern); one without a wildcard is

@@ -62,6 +62,13 @@ std::vector<Ip> allocated_ips(const Row& port) {
   return ips;
 }
 
+Allocation allocation_of(const RowSpec& spec) {
+  const std::string_view all = spec.allocated.text();
+  const std::string_view first = all.substr(0, all.find(' '));
+  if (!spec.derives_mac || !parse_mac(first)) return {.mac = {}, .ips = all};
+  return {.mac = first, .ips = all.substr(std::min(first.size() + 1, all.size()))};
+}
+
 std::vector<std::string> address_columns(const Row& port) {
   if (port.kind == &catalog::logical_router()) return {"nat"};
   if (port.kind == &catalog::logical_router_port()) return {"mac", "networks"};

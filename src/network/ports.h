@@ -14,6 +14,16 @@ namespace kiln::network {
 
 /// external_ids:kiln-allocated-ips of a switch port: the addresses that kiln allocated, separated by spaces.
 inline constexpr const char* kAllocatedKey = "kiln-allocated-ips";
+/// external_ids:kiln-kept-mac of a port, or of a switch for its DHCP server: the MAC address that kiln chose,
+/// if it does not follow from the row's present name.
+inline constexpr const char* kKeptMacKey = "kiln-kept-mac";
+
+/// The values of those two keys for a row of the configuration. They point into RowSpec::allocated.
+struct Allocation {
+  std::string_view mac;
+  std::string_view ips;
+};
+Allocation allocation_of(const RowSpec& spec);
 
 /// A MAC address of a port, and the IP addresses that go with it.
 struct PortAddress {

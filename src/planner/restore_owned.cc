@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
+#include "network/former_keys.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "rows/columns.h"
@@ -123,7 +124,8 @@ class OwnedRestore {
       if (defaults.contains(name) && column(then, name).as_uuids().empty())
         wanted[name] = value_in(then, name);
     std::set<std::string> paths;
-    for (const char* const key : {kOwnerKey, kProtectKey, kKeysKey, resources::kAllocatedKey})
+    for (const char* const key : {kOwnerKey, kProtectKey, kKeysKey, resources::kAllocatedKey,
+                                  resources::kKeptMacKey, network::kMovedFromKey})
       paths.insert(std::string("external_ids:") + key);
     for (const ovsdb::Row* const row : {&then, &now})
       for (const auto& [path, value] : rows::seen_keys(RowSpec(kind), *row)) paths.insert(path);

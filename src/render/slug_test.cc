@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "config/load.h"
+#include "config/source_files.h"
 #include "render/golden_for_test.h"
 #include "render/slug_text.h"
 
@@ -9,24 +10,13 @@ namespace kiln::render::slug_test {
 namespace {
 
 /// kiln.toml, and no other file.
-class OneFile : public FileIo {
- public:
-  explicit OneFile(std::string text) : text_(std::move(text)) {}
-  Result<std::string> read(const std::string& path) const override {
-    if (path == "kiln.toml") return text_;
-    return fail(ErrorCode::not_found, "cannot read `" + path + "`: No such file or directory");
-  }
-  Result<> write(const std::string&, const std::string&, unsigned) override { return {}; }
-
- private:
-  std::string text_;
-};
+constexpr std::string_view kPinsHeading = "# in kiln.pins\n";
 
 /// The page's example as a whole file: what it says nothing of is added, and is fine.
 std::string file_of(const SlugPage& page) {
   if (page.slug == "file-too-large") return std::string(std::size_t{17} << 20, '#');
   if (page.slug == "not-utf8") return "# caf\xe9\n";
-  std::string text(page.example);
+  std::string text(page.example.substr(0, page.example.find(kPinsHeading)));
   const auto add = [&](std::string_view unless, std::string_view more) {
     if (page.example.find(unless) == std::string_view::npos) text += more;
   };
@@ -34,6 +24,13 @@ std::string file_of(const SlugPage& page) {
   add("[ca]", "\n[ca]\npassphrase = { env = \"KILN_CA_PASSPHRASE\" }\n");
   add("[nodes.", "\n[nodes.n1]\naddress = \"192.0.2.11\"\n");
   return text;
+}
+
+config::Loaded load_example(const SlugPage& page) {
+  std::map<std::string, std::string> sources{{"kiln.toml", file_of(page)}};
+  if (const std::size_t pins = page.example.find(kPinsHeading); pins != std::string_view::npos)
+    sources["kiln.pins"] = page.example.substr(pins);
+  return config::load("kiln.toml", config::SourceFiles(sources));
 }
 
 bool is_sentence(std::string_view text) {
@@ -62,7 +59,7 @@ TEST(Slugs, every_page_has_all_its_parts) {
 TEST(Slugs, every_example_is_an_example_of_its_slug) {
   for (const SlugPage& page : slug_pages()) {
     if (page.origin != SlugOrigin::file) continue;
-    const config::Loaded loaded = config::load("kiln.toml", OneFile(file_of(page)));
+    const config::Loaded loaded = load_example(page);
     std::string found;
     bool severity_holds = true;
     for (const Diag& diag : loaded.diags.all()) {

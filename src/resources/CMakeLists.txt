@@ -10,7 +10,7 @@ kiln_layer(resources RANK 5
     provider/files.cc provider/provider.cc provider/seen.cc provider/user.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/api_sequence.cc nb/deployment.cc nb/overlay_networks.cc
-    rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc
+    rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc rows/renames.cc
     rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc rows/row_comparer.cc rows/unchanged_rows.cc
   DEPENDS base ovsdb pki model catalog rows network
   TESTS

@@ -81,6 +81,8 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.unexpanded = desired.unexpanded;
   local.defaults_version = desired.defaults_version;
   local.default_settings = desired.default_settings;
+  local.sources = desired.sources;
+  local.pins = desired.pins;
   local.assumptions = desired.assumptions;
   local.files = desired.files;
   return local;

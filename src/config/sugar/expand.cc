@@ -6,6 +6,7 @@
 #include "config/checks/check_encap.h"
 #include "config/checks/first_use.h"
 #include "config/limits.h"
+#include "config/sugar/kept_addresses.h"
 #include "model/bgp.h"
 
 namespace kiln::config {
@@ -14,7 +15,6 @@ namespace {
 void wire_router_ports(Expansion& to) {
   Desired& desired = to.desired();
   for (auto& [key, port] : desired.rows[catalog::logical_router_port().name].change()) {
-    if (port.text("mac").empty()) port["mac"] = stable_mac(desired.cluster.name, port.row_name());
     const std::string& on = port.text("switch");
     if (on.empty()) continue;
     to.at(port.places.at("switch"), port.origin);
@@ -41,12 +41,13 @@ void check_advertised(const Desired& desired, Diags& diags) {
 
 }  // namespace
 
-void expand(Desired& desired, Diags& diags) {
+void expand(Desired& desired, const LiveAddresses& live, Diags& diags) {
   if (!check_generated_rows(desired, diags)) return;
   Expansion to(desired, diags);
   expand_bgp(to);
   to.next_step();
   expand_uplinks(to);
+  assign_router_macs(desired, live);
   wire_router_ports(to);
   complete_workloads(desired);
   to.next_step();
@@ -63,6 +64,7 @@ RowSpec* Expansion::add(const RowKind& kind, const std::string& key, RowValues v
   RowSpec& row = desired_.row(kind, key);
   row.places.self = span_;
   row.origin = origin_;
+  row.generated = true;
   for (auto& [name, value] : values) row[name] = std::move(value);
   return &row;
 }

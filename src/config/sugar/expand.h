@@ -8,10 +8,12 @@
 
 namespace kiln::config {
 
+struct LiveAddresses;
+
 /// What some keys of the file stand for, as rows and bridges that have the place of that key: `switch` of a
 /// router port, `bgp` of a node, `uplink` of a router. Errors say where the file has one of that name
 /// already.
-void expand(Desired& desired, Diags& diags);
+void expand(Desired& desired, const LiveAddresses& live, Diags& diags);
 
 /// Adds such rows.
 class Expansion {

@@ -17,9 +17,11 @@
 #include "catalog/catalog.h"
 #include "config/decoding/map_value.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/kept_addresses.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
+#include "model/pins.h"
 #include "model/row.h"
 #include "model/spec.h"
 
@@ -56,7 +58,7 @@ std::set<Ip> next_hops(const Desired& desired) {
 
 /// What the switches share.
 struct AddressInputs {
-  const LiveAddresses& live;
+  const KeptAddresses& kept;
   std::set<Ip> services;
   std::set<Ip> next_hops;
   CheckedBackends checked;
@@ -65,6 +67,7 @@ struct AddressInputs {
 /// A port whose `addresses` kiln writes.
 struct AddressedPort {
   RowSpec* row = nullptr;
+  const Pin* pin = nullptr;
   std::string mac;
   std::vector<Ip> ips;
   std::vector<Ip> allocated;
@@ -91,9 +94,14 @@ class SwitchAddresses {
       rows.push_back(&to_.desired().row(*port->kind, port->key()));
     for (RowSpec* port : rows) read_port(*port);
     reserve_routers_and_services();
-    for (AddressedPort& port : ports_) keep(port);
+    if (to_.desired().pins) check_pinned_macs(rows);
+    const LiveAddresses& live = inputs_.kept.live();
+    if (live.overrides_pins)
+      for (AddressedPort& port : ports_) keep_live(port);
+    for (AddressedPort& port : ports_) keep_pinned(port);
+    for (AddressedPort& port : ports_) keep_live(port);
     reserve_mentioned(rows);
-    if (const auto used = inputs_.live.on_switch.find(on_.name); used != inputs_.live.on_switch.end())
+    if (const auto used = live.on_switch.find(on_.name); used != live.on_switch.end())
       for (const Ip& ip : used->second) pool_.reserve(ip);
     std::vector<Prefix> monitors = reserve_monitors();
     for (AddressedPort& port : ports_) {
@@ -147,8 +155,8 @@ class SwitchAddresses {
     }
     const bool is_host = type.empty() || type == "localport" || type == "external";
     if (!row.places.has(given) && (subnets_.empty() || !is_host || row.places.has("addresses"))) return;
-    AddressedPort& port = ports_.emplace_back(&row, row.text("mac"));
-    if (port.mac.empty()) port.mac = stable_mac(to_.desired().cluster.name, row.row_name());
+    AddressedPort& port = ports_.emplace_back(&row, inputs_.kept.find_pin(row), row.text("mac"));
+    if (port.mac.empty()) port.mac = inputs_.kept.assign_mac(row);
     for (const std::string& text : row.texts("ip")) {
       check_written_ip(row, port.ips.emplace_back(valid_ip(text)));
       claim(port.ips.back(), row, "ip");
@@ -211,9 +219,52 @@ class SwitchAddresses {
             pool_.reserve(allowed->address);
   }
 
-  void keep(AddressedPort& port) {
-    const auto live = inputs_.live.of_port.find(port.row->key());
-    if (live == inputs_.live.of_port.end()) return;
+  void check_pinned_macs(const std::vector<RowSpec*>& rows) {
+    std::map<std::string, Span> used;
+    for (const RowSpec* row : rows) {
+      used.emplace(row->text("mac"), row->places.at("mac"));
+      used.emplace(network::mac_of(*row), row->places.at("addresses"));
+    }
+    for (const AddressedPort& port : ports_) {
+      if (port.pin == nullptr || !port.row->derives_mac || port.pin->mac != port.mac) continue;
+      if (const auto [other, is_new] = used.emplace(port.mac, port.pin->place); !is_new)
+        report_pin_in_use(port, "duplicate-mac", port.mac, &other->second);
+    }
+  }
+
+  void keep_pinned(AddressedPort& port) {
+    if (port.pin == nullptr) return;
+    for (const Ip& ip : port.pin->ips) {
+      if (port.has_version(ip.v6)) continue;
+      if (!subnet_with(ip)) {
+        to_.diags()
+            .warning("stale-pin", port.pin->place,
+                     fmt::format("the pinned address {} of port `{}` is not in a subnet of its switch",
+                                 ip.text(), port.row->key()))
+            .help = "run `kiln ports --pin` to update the pins";
+      } else if (pool_.reserve(ip)) {
+        written_.emplace(ip, port.pin->place);
+        port.take(ip);
+      } else if (!inputs_.kept.live().overrides_pins) {
+        report_pin_in_use(port, "duplicate-ip", ip.text(),
+                          written_.contains(ip) ? &written_.at(ip) : nullptr);
+      }
+    }
+  }
+
+  void report_pin_in_use(const AddressedPort& port, const char* slug, const std::string& address,
+                         const Span* other) {
+    Diag& diag =
+        to_.diags().error(slug, port.pin->place,
+                          fmt::format("{} is pinned for port `{}`, but is also used for something else",
+                                      address, port.row->key()));
+    if (other != nullptr) diag.notes.push_back({.text = "the address is also used here", .span = *other});
+    diag.help = "change the other use, or delete this pin and run `kiln ports --pin`";
+  }
+
+  void keep_live(AddressedPort& port) {
+    const auto live = inputs_.kept.live().of_port.find(port.row->key());
+    if (live == inputs_.kept.live().of_port.end()) return;
     for (const Ip& ip : live->second) {
       if (!subnet_with(ip) || port.has_version(ip.v6)) continue;
       if (!pool_.reserve(ip)) report_in_use(port, ip);
@@ -299,9 +350,13 @@ class SwitchAddresses {
       return join(words, " ");
     };
     row["addresses"] = std::vector{port.ips.empty() ? port.mac : port.mac + ' ' + texts(port.ips)};
-    const Span place = row.places.at(row.places.has("ip") ? "ip" : "mac");
+    const bool is_pinned = port.pin != nullptr && (row.derives_mac || !port.allocated.empty());
+    const Span place = is_pinned && !row.places.has("ip")
+                           ? port.pin->place
+                           : row.places.at(row.places.has("ip") ? "ip" : "mac");
     row.places.keys["addresses"] = place;
-    row.allocated = texts(port.allocated);
+    if (!port.allocated.empty())
+      row.allocated = (row.allocated.empty() ? "" : row.allocated.text() + ' ') + texts(port.allocated);
     if (!row.places.has("port-security") && row.text("type").empty()) row["port-security"] = true;
   }
 
@@ -326,8 +381,8 @@ class SwitchAddresses {
 
 }  // namespace
 
-MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live) {
-  const AddressInputs inputs{.live = live,
+MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const KeptAddresses& kept) {
+  const AddressInputs inputs{.kept = kept,
                              .services = service_addresses(to.desired()),
                              .next_hops = next_hops(to.desired()),
                              .checked = checked_backends(to.desired())};

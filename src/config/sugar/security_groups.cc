@@ -320,7 +320,12 @@ void expand_group_members(Expansion& to) {
     to.at(group.places.self, "security group " + name);
     RowSpec* row = to.add(catalog::port_group(), port_group_name(name),
                           {{"ports", std::move(members[name])}, {"exclusive", group.exclusive}});
-    if (row && group.exclusive) row->places.keys["exclusive"] = group.places.at("exclusive");
+    if (row == nullptr) continue;
+    row->protect = group.protect;
+    if (group.moved == name || port_group_name(group.moved) != row->name)
+      row->moved = port_group_name(group.moved);
+    for (const char* const key : {"exclusive", "moved", "protect"})
+      if (group.places.has(key)) row->places.keys[key] = group.places.at(key);
   }
   for (CheckSpec& check : desired.checks)
     for (auto* endpoints : {&check.traffic.from, &check.traffic.to, &check.traffic.except})

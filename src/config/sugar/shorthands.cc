@@ -8,9 +8,11 @@
 
 #include "base/diag.h"
 #include "catalog/catalog.h"
+#include "config/load.h"
 #include "config/sugar/expand.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/ports.h"
 
 namespace kiln::config {
 namespace {
@@ -26,6 +28,13 @@ bool has_shorthand_key(const RowSpec& row) {
 bool names_ports(const RowSpec& balancer) {
   return std::ranges::any_of(std::get<TextMap>(balancer.at("vips")), [](const auto& vip) {
     return vip.second.find_first_of("@/") != std::string::npos;
+  });
+}
+
+bool has_live_macs(const Desired& desired, const LiveAddresses& live) {
+  return std::ranges::all_of(live.macs, [&](const auto& kept) {
+    const RowSpec* row = desired.find(*catalog::find_row_kind(kept.first.kind), kept.first.name);
+    return network::allocation_of(*row).mac == kept.second;
   });
 }
 
@@ -60,12 +69,13 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   // Rows are copied on their first change. Copying them now keeps pointers to them valid.
   for (const RowKind* kind : catalog::row_kinds()) desired.rows[kind->name].change();
   Expansion to(desired, diags);
-  const Subnets subnets = expand_subnets(to);
+  const KeptAddresses kept(desired, live);
+  const Subnets subnets = expand_subnets(to, kept);
   if (diags.has_errors()) return;
   to.next_step();
   expand_group_members(to);
   allow_shared_addresses(to);
-  const MonitorAddresses monitors = expand_port_addresses(to, subnets, live);
+  const MonitorAddresses monitors = expand_port_addresses(to, subnets, kept);
   const std::vector<SharedAddress> shared = check_shared_addresses(to);
   if (diags.has_errors()) return;
   expand_dns_names(to);
@@ -84,15 +94,22 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   expand_physnet_uplinks(to);
   const bool reads_live_addresses =
       std::ranges::any_of(to.rows(catalog::logical_switch_port()),
-                          [](const auto& port) { return !port.second.allocated.empty(); });
+                          [](const auto& port) { return !network::allocation_of(port.second).ips.empty(); });
   if (reads_live_addresses || !monitors.empty()) desired.unexpanded = std::move(unexpanded);
 }
 
 void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags) {
-  Desired expanded = *desired.unexpanded;
+  if (!desired.unexpanded && has_live_macs(desired, live)) return;
+  // Without shorthands, nothing depends on the MAC address of a router port.
+  if (!desired.unexpanded && !desired.sources) {
+    assign_router_macs(desired, live);
+    return;
+  }
+  Desired expanded = desired.unexpanded ? *desired.unexpanded : decode_again(desired);
   Diags found;
   expand_shorthands(expanded, live, found);
-  if (!found.has_errors()) expand(expanded, found);
+  if (!found.has_errors()) expand(expanded, live, found);
+  if (!found.has_errors()) check_kept_macs(expanded, live, found);
   if (!found.has_errors()) take_expanded_values(desired, expanded);
   // The warnings were shown when the configuration was loaded.
   for (const Diag& diag : found.all())

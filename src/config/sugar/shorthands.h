@@ -10,6 +10,7 @@
 #include "base/diag.h"
 #include "base/ip.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/kept_addresses.h"
 #include "config/sugar/shared_addresses.h"
 #include "model/row.h"
 #include "model/spec.h"
@@ -18,19 +19,13 @@
 
 namespace kiln::config {
 
-/// The addresses that the live northbound database has.
-struct LiveAddresses {
-  std::map<std::string, std::vector<Ip>> of_port;  ///< those that a port keeps, by its key
-  std::map<std::string, std::set<Ip>> on_switch;   ///< those of all its ports, also of unmanaged ones
-};
-
 bool uses_shorthands(const Desired& desired);
 
 /// Expands the shorthands of logical networks to plain rows. Every reference must be defined.
 void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags);
 
-/// Expands `desired.unexpanded` again, so that ports keep their live addresses, and updates the rows and
-/// workloads of `desired`. If that fails, `desired` is unchanged.
+/// Updates the rows and workloads of an expanded configuration, so that ports keep their live addresses. It
+/// expands the shorthands again if that can change anything. If that fails, `desired` is unchanged.
 void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags);
 
 /// One subnet of a switch.
@@ -57,9 +52,9 @@ struct CheckedBackends {
 CheckedBackends checked_backends(Desired& desired);
 
 // The steps of expand_shorthands(), in its order.
-Subnets expand_subnets(Expansion& to);
+Subnets expand_subnets(Expansion& to, const KeptAddresses& kept);
 void expand_group_members(Expansion& to);
-MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const LiveAddresses& live);
+MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const KeptAddresses& kept);
 void expand_dns_names(Expansion& to);
 void expand_rate_limits(Expansion& to);
 void expand_peers(Expansion& to);

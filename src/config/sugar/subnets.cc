@@ -18,7 +18,6 @@
 #include "config/sugar/subnet_options.h"
 #include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
-#include "model/bgp.h"
 #include "model/row.h"
 
 // `subnet` of a switch: its gateway, DHCP option sets and router advertisements. Also its `physnet`.
@@ -28,7 +27,7 @@ namespace {
 
 class SubnetExpansion {
  public:
-  SubnetExpansion(Expansion& to, RowSpec& on) : to_(to), on_(on) {
+  SubnetExpansion(Expansion& to, const KeptAddresses& kept, RowSpec& on) : to_(to), kept_(kept), on_(on) {
     for (const network::Link& link : to.model().links_of(to.model().at(on)))
       if (!router_port_ && (on.text("router").empty() || link.router().label() == on.text("router")))
         router_port_ = &to.desired().row(catalog::logical_router_port(), link.router_port->label());
@@ -166,10 +165,8 @@ class SubnetExpansion {
   }
 
   std::string server_mac() const {
-    const std::string& cluster = to_.desired().cluster.name;
-    if (!router_port_) return stable_mac(cluster, "dhcp." + on_.name);
-    return router_port_->text("mac").empty() ? stable_mac(cluster, router_port_->row_name())
-                                             : router_port_->text("mac");
+    if (!router_port_) return kept_.assign_mac(on_);
+    return router_port_->text("mac").empty() ? kept_.mac_for(*router_port_) : router_port_->text("mac");
   }
 
   SubnetOptions options_of(const Subnet& subnet) const {
@@ -196,6 +193,7 @@ class SubnetExpansion {
   }
 
   Expansion& to_;
+  const KeptAddresses& kept_;
   RowSpec& on_;
   RowSpec* router_port_ = nullptr;
   std::vector<Subnet> subnets_;
@@ -207,10 +205,10 @@ void add_localnet(Expansion& to, const std::string& on, const std::string& physn
   to.add(catalog::logical_switch_port(), on + "/localnet", localnet_port(physnet, vlan));
 }
 
-Subnets expand_subnets(Expansion& to) {
+Subnets expand_subnets(Expansion& to, const KeptAddresses& kept) {
   Subnets subnets;
   for (auto& [name, on] : to.rows(catalog::logical_switch()))
-    if (std::vector<Subnet> own = SubnetExpansion(to, on).expand(); !own.empty())
+    if (std::vector<Subnet> own = SubnetExpansion(to, kept, on).expand(); !own.empty())
       subnets[name] = std::move(own);
   return subnets;
 }

@@ -1,19 +1,26 @@
 #include "engine/observation/addresses.h"
 
+#include <algorithm>
+#include <array>
 #include <optional>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
+#include "config/decoding/format.h"
+#include "config/sugar/kept_addresses.h"
 #include "config/sugar/shorthands.h"
 #include "engine/engine.h"
 #include "engine/observation/observe.h"
 #include "model/fact.h"
 #include "model/id.h"
 #include "model/run_input.h"
+#include "network/model.h"
 #include "network/ports.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
@@ -33,41 +40,111 @@ std::vector<Ip> kept_ips(const ovsdb::Row& columns) {
   return ips;
 }
 
-config::LiveAddresses live_addresses(const resources::Context& context, const RowsSeen& switches,
-                                     const RowsSeen& ports) {
-  config::LiveAddresses live;
+void add_live_ips(const resources::Context& context, config::LiveAddresses& live) {
+  const ovsdb::Table& switches = resources::rows_seen(context.facts, catalog::logical_switch())->rows();
+  const ovsdb::Table& ports = resources::rows_seen(context.facts, catalog::logical_switch_port())->rows();
   for (const auto& [name, on] : context.desired.rows_of(catalog::logical_switch())) {
     const std::optional<Uuid> uuid = resources::row_of(context, on);
     if (!uuid) continue;
-    for (const Uuid& member : ovsdb::column(switches.rows().at(*uuid), "ports").as_uuids())
-      if (const auto port = ports.rows().find(member); port != ports.rows().end())
+    for (const Uuid& member : ovsdb::column(switches.at(*uuid), "ports").as_uuids())
+      if (const auto port = ports.find(member); port != ports.end())
         for (const Ip& ip : kept_ips(port->second)) live.on_switch[name].insert(ip);
   }
   for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port())) {
-    const std::optional<Uuid> uuid = port.allocated.empty() ? std::nullopt : resources::row_of(context, port);
-    if (!uuid) continue;
-    live.of_port[key] = kept_ips(ports.rows().at(*uuid));
+    if (network::allocation_of(port).ips.empty()) continue;
+    if (const std::optional<Uuid> uuid = resources::row_of(context, port))
+      live.of_port[key] = kept_ips(ports.at(*uuid));
   }
-  return live;
+}
+
+/// The MAC address that a row keeps, or "" if that is the one of its name and `spec` has it already. Any
+/// other address in a row that is neither renamed nor adopted is drift.
+std::string kept_mac(const Desired& desired, const RowSpec& spec, const ovsdb::Row& columns,
+                     bool has_own_mark) {
+  const network::Row row(*spec.kind, columns);
+  const auto valid = [](const std::string& mac) { return config::is_normal(Format::mac, mac) ? mac : ""; };
+  if (const std::string* record = row.column("external_ids").find(network::kKeptMacKey))
+    return valid(*record);
+  const bool is_settled = has_own_mark && row.name() == spec.row_name();
+  if (is_settled && network::allocation_of(spec).mac.empty()) return "";
+  if (is_settled || spec.kind == &catalog::logical_switch())
+    return config::derived_mac(desired.cluster.name, *spec.kind, row.name());
+  return valid(network::mac_of(row));
+}
+
+/// A router port that replaces another as the gateway of a switch takes over its MAC address, which the hosts
+/// on that switch have cached.
+std::string mac_of_replaced_gateway(const resources::Context& context, const RowSpec& port) {
+  const RowSpec* on = context.desired.find(catalog::logical_switch(), port.text("switch"));
+  const auto& unwanted = resources::rows_in(context, *port.kind).unwanted;
+  const std::optional<Uuid> uuid =
+      on == nullptr || unwanted.empty() ? std::nullopt : resources::row_of(context, *on);
+  if (!uuid) return "";
+  const network::Model& model = resources::live_model(context);
+  const std::vector<Ip> ips = network::ips_of(port);
+  for (const network::Link& link : model.links_of(*model.find(*on->kind, *uuid))) {
+    const network::Row& old = *link.router_port;
+    if (unwanted.contains(std::string(old.marked_key())) &&
+        std::ranges::find_first_of(ips, network::ips_of(old)) != ips.end())
+      return network::mac_of(old);
+  }
+  return "";
+}
+
+void add_live_macs(const resources::Context& context, const RowKind& kind, config::LiveAddresses& live) {
+  if (context.desired.defaults_version == kFirstDefaults) return;  // such a saved plan keeps no MAC address
+  std::span<const resources::OwnedRows::InPlace> in_place = resources::rows_in(context, kind).in_place;
+  for (const auto& [key, spec] : context.desired.rows_of(kind)) {
+    const ovsdb::Row* own =
+        !in_place.empty() && in_place.front().spec == &spec ? in_place.front().row : nullptr;
+    if (own != nullptr) in_place = in_place.subspan(1);
+    if (!spec.derives_mac) continue;
+    std::string mac;
+    if (own != nullptr)
+      mac = kept_mac(context.desired, spec, *own, true);
+    else if (const std::optional<Uuid> uuid = resources::row_of(context, spec))
+      mac =
+          kept_mac(context.desired, spec, resources::rows_seen(context.facts, kind)->rows().at(*uuid), false);
+    else if (&kind == &catalog::logical_router_port())
+      mac = mac_of_replaced_gateway(context, spec);
+    if (!mac.empty()) live.macs.emplace(ResourceId{.kind = kind.name, .name = key}, std::move(mac));
+  }
+}
+
+std::array<const RowKind*, 4> addressed_kinds() {
+  return {&catalog::logical_switch(), &catalog::logical_switch_port(), &catalog::logical_router(),
+          &catalog::logical_router_port()};
 }
 
 }  // namespace
 
-void keep_addresses(RunInput& desired, const Facts& facts, Diags& diags) {
-  if (!desired.unexpanded) return;
-  const RowsSeen* switches = resources::rows_seen(facts, catalog::logical_switch());
-  const RowsSeen* ports = resources::rows_seen(facts, catalog::logical_switch_port());
-  if (switches == nullptr || ports == nullptr) return;
-  const resources::Placement placement = resources::widest(desired);
-  const config::LiveAddresses live = live_addresses({desired, placement, facts}, *switches, *ports);
+std::vector<Probe> address_probes() {
+  std::vector<Probe> probes;
+  for (const RowKind* kind : addressed_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
+  return probes;
+}
+
+void keep_addresses(RunInput& desired, const Facts& facts, Diags& diags, Precedence precedence) {
+  const bool has_shorthands = desired.unexpanded || desired.sources;
+  if (!has_shorthands && desired.rows_of(catalog::logical_router_port()).empty()) return;
+  for (const RowKind* kind : addressed_kinds())
+    if (resources::rows_seen(facts, *kind) == nullptr) return;
+  config::LiveAddresses live{.overrides_pins = precedence == Precedence::live};
+  {
+    const resources::Placement placement = resources::widest(desired);
+    const resources::Context context(desired, placement, facts);
+    if (desired.unexpanded) add_live_ips(context, live);
+    add_live_macs(context, catalog::logical_router_port(), live);
+    if (has_shorthands)
+      for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_switch_port()})
+        add_live_macs(context, *kind, live);
+  }
   config::keep_live_addresses(desired, live, diags);
 }
 
 RunInput with_kept_addresses(RunInput desired, Seams& seams, const Limits& limits) {
-  if (!desired.unexpanded) return desired;
-  const Facts facts =
-      observe(desired, {{kCluster, resources::switches_look()}, {kCluster, resources::switch_ports_look()}},
-              seams, limits);
+  if (!desired.unexpanded && !desired.sources) return desired;
+  const Facts facts = observe(desired, address_probes(), seams, limits);
   Diags reported_by_plan;
   keep_addresses(desired, facts, reported_by_plan);
   return desired;

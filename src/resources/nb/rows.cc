@@ -92,26 +92,24 @@ std::string protection(const ovsdb::Row& row) {
 }
 
 ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys,
-                    const std::string& allocated) {
+                    const network::Allocation& allocation) {
   std::map<std::string, std::string> ids{{kOwnerKey, mark}};
   if (protect) ids.emplace(kProtectKey, "true");
   if (!keys.empty()) ids.emplace(kKeysKey, keys);
-  if (!allocated.empty()) ids.emplace(kAllocatedKey, allocated);
+  if (!allocation.ips.empty()) ids.emplace(kAllocatedKey, allocation.ips);
+  if (!allocation.mac.empty()) ids.emplace(kKeptMacKey, allocation.mac);
   return ovsdb::Value::string_map(ids);
 }
 
-std::vector<ovsdb::Mutation> set_allocated(const std::string& allocated) {
-  std::vector<ovsdb::Mutation> mutations{{"external_ids", "delete", ovsdb::Value(kAllocatedKey)}};
-  if (!allocated.empty())
-    mutations.push_back({"external_ids", "insert", ovsdb::Value::string_map({{kAllocatedKey, allocated}})});
+std::vector<ovsdb::Mutation> set_record(const char* key, std::string_view value) {
+  std::vector<ovsdb::Mutation> mutations{{"external_ids", "delete", ovsdb::Value(key)}};
+  if (!value.empty())
+    mutations.push_back({"external_ids", "insert", ovsdb::Value::string_map({{key, std::string(value)}})});
   return mutations;
 }
 
 std::vector<ovsdb::Mutation> set_protection(bool protect) {
-  std::vector<ovsdb::Mutation> mutations{{"external_ids", "delete", ovsdb::Value(kProtectKey)}};
-  if (protect)
-    mutations.push_back({"external_ids", "insert", ovsdb::Value::string_map({{kProtectKey, "true"}})});
-  return mutations;
+  return set_record(kProtectKey, protect ? "true" : "");
 }
 
 }  // namespace kiln::resources

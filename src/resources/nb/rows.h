@@ -21,6 +21,7 @@ inline constexpr const char* kRows = "rows";
 
 struct Context;
 using network::kAllocatedKey;
+using network::kKeptMacKey;
 
 /// The one look at all rows of a kind.
 const RowsLook& look_of(const RowKind& kind);
@@ -56,9 +57,9 @@ std::vector<ovsdb::Mutation> set_mark(const Change& change, const std::string& m
 std::string protection(const ovsdb::Row& row);
 /// external_ids of a new row. `keys`: which of its maps' keys are kiln's, or "".
 ovsdb::Value marked(const std::string& mark, bool protect, const std::string& keys = {},
-                    const std::string& allocated = {});
-/// The mutations that set kAllocatedKey, or remove it if `allocated` is empty.
-std::vector<ovsdb::Mutation> set_allocated(const std::string& allocated);
+                    const network::Allocation& allocation = {});
+/// The mutations that set a key of external_ids, or remove it if `value` is empty.
+std::vector<ovsdb::Mutation> set_record(const char* key, std::string_view value);
 /// The mutations that set or lift the protection of a row.
 std::vector<ovsdb::Mutation> set_protection(bool protect);
 

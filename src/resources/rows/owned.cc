@@ -7,6 +7,7 @@
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/adoption.h"
+#include "resources/rows/renames.h"
 #include "rows/identity.h"
 
 namespace kiln::resources {
@@ -42,10 +43,32 @@ class Owners {
     const RowSpec* named = wanted_as(row);
     if (named && (named->key() == key || may_take_another(*named))) return named;
     const auto found = wanted_.find(key);
-    return found == wanted_.end() ? nullptr : &found->second;
+    if (found != wanted_.end()) return &found->second;
+    if (!heirs_) find_heirs();
+    const auto heir = heirs_->find(key);
+    return heir == heirs_->end() ? nullptr : heir->second;
   }
 
  private:
+  /// A spec without a row takes the leftover row of a former key. This covers the revert of a rename, and the
+  /// generated rows that are named after a renamed one.
+  void find_heirs() {
+    heirs_.emplace();
+    // A saved plan with the first defaults deletes such a row, and creates another.
+    if (kind_.unique_identity || context_.desired.defaults_version == kFirstDefaults) return;
+    const network::FormerKeys keys = former_keys(context_);
+    for (const auto& [key, spec] : wanted_) {
+      if (!marked(key).empty() || is_renamed(spec)) continue;
+      if (is_known_by_name(kind_) && rows_.names().contains(spec.row_name())) continue;
+      for (const std::string& former : keys.of(spec)) {
+        const std::vector<Uuid> own = marked(former);
+        const bool is_leftover = own.size() == 1 && !by_former_key_.contains(former) &&
+                                 wanted_as(rows_.rows().at(own.front())) == nullptr;
+        if (is_leftover && heirs_->emplace(former, &spec).second) break;
+      }
+    }
+  }
+
   std::string former_key(const RowSpec& spec) const {
     if (!spec.moved.empty() || !spec.kind->parent) return spec.moved;
     const RowSpec* on = context_.desired.find(spec.kind->parent(), spec.parent);
@@ -92,6 +115,7 @@ class Owners {
   std::unordered_map<std::string, const RowSpec*> by_name_;
   std::map<std::string, const RowSpec*> by_former_key_;
   std::map<const RowSpec*, bool> may_take_another_;
+  std::optional<std::map<std::string, const RowSpec*>> heirs_;  ///< by former key
 };
 
 bool has_moves(const Desired& desired, const RowKind& kind) {

@@ -169,7 +169,9 @@ TEST_F(Moves, what_moved_says_of_a_switch_holds_for_its_ports) {
             "  in OVN_Northbound\n"
             "    mutate Logical_Switch #1: external_ids delete {kiln-owner=edge:logical-switch/ls1}"
             " external_ids insert {kiln-owner=edge:logical-switch/new}\n"
-            "    update Logical_Switch #1: name=new\n");
+            "    update Logical_Switch #1: name=new\n"
+            "    mutate Logical_Switch #1: external_ids delete kiln-moved-from"
+            " external_ids insert {kiln-moved-from=ls1}\n");
   EXPECT_EQ(verdict("new/vm1"),
             "kiln-owner: edge:logical-switch-port/ls1/vm1 -> edge:logical-switch-port/new/vm1\n"
             "name: ls1-vm1 -> new-vm1\n");

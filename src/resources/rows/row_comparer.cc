@@ -21,12 +21,13 @@ bool has_same_records(const RowSpec& spec, const ovsdb::Row& row, bool has_maps)
   const bool uses_note = std::ranges::any_of(
       spec.values, [](const auto& value) { return value.first->opt_in || value.first->is_map(); });
   if (ids.pairs().size() == 1 && !uses_note && !has_maps) return !spec.protect && spec.allocated.empty();
-  const std::string* const allocated = ids.find(kAllocatedKey);
-  const bool same_allocation = allocated == nullptr
-                                   ? spec.allocated.empty()
-                                   : !allocated->empty() && *allocated == spec.allocated.text();
-  return same_allocation && rows::is_protected(row) == spec.protect &&
-         rows::seen_note(row) == rows::wanted_note(spec) &&
+  const auto has_record = [&](const char* key, std::string_view wanted) {
+    const std::string* const record = ids.find(key);
+    return record == nullptr ? wanted.empty() : !record->empty() && *record == wanted;
+  };
+  const network::Allocation allocation = network::allocation_of(spec);
+  return has_record(kAllocatedKey, allocation.ips) && has_record(kKeptMacKey, allocation.mac) &&
+         rows::is_protected(row) == spec.protect && rows::seen_note(row) == rows::wanted_note(spec) &&
          (!has_maps || rows::seen_keys(spec, row) == rows::wanted_keys(spec));
 }
 

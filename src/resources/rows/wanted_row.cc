@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <bitset>
 #include <ranges>
 #include <set>
@@ -18,6 +19,7 @@
 #include "resources/rows/owned.h"
 #include "resources/rows/references.h"
 #include "resources/rows/referrers.h"
+#include "resources/rows/renames.h"
 #include "resources/rows/row_comparer.h"
 #include "resources/rows/rows.h"
 #include "resources/rows/unchanged_rows.h"
@@ -159,7 +161,8 @@ class WantedRow : public Resource {
     if (has_label()) state[kind_.label_column] = label();
     if (row_ || spec_.protect) state["protect"] = spec_.protect;
     if (row_ && is_exclusive(spec_)) state[kUnmanagedAcls] = std::set<std::string>();
-    if (row_ && !spec_.allocated.empty()) state[kAllocatedKey] = spec_.allocated.text();
+    for (const auto& [key, value] : address_records())
+      if (row_ && !value.empty()) state[key] = std::string(value);
     if (row_ && !marked_) state[kOwnerKey] = own_mark();
     if (!rare().elsewhere.empty()) state[kind_.on] = spec_.parent;
     return state;
@@ -244,13 +247,21 @@ class WantedRow : public Resource {
     return column(row, kind_.name_column).as_string().value_or("");
   }
 
-  /// True if the configuration now gives the port the addresses that were allocated, as an import does. Their
-  /// record then stays.
-  bool is_written(const std::string& allocated) const {
-    if (!spec_.allocated.empty() || !kind_.find_key("addresses")) return false;
+  std::array<std::pair<const char*, std::string_view>, 2> address_records() const {
+    const network::Allocation allocation = network::allocation_of(spec_);
+    return {{{kAllocatedKey, allocation.ips}, {kKeptMacKey, allocation.mac}}};
+  }
+
+  /// True if the configuration now gives the port the addresses in a record, as an import does. The record
+  /// then stays. So does that of a switch whose DHCP options are written, or come from its router.
+  bool is_written(const std::string& record) const {
+    if (spec_.derives_mac && parse_mac(record)) return false;
+    if (&kind_ == &catalog::logical_switch()) return true;
+    if (&kind_ == &catalog::logical_router_port()) return record == network::mac_of(spec_);
+    if (!kind_.find_key("addresses")) return false;
     const std::vector<std::string> words = split(join(network::address_entries(spec_), " "), ' ');
-    return std::ranges::all_of(split(allocated, ' '),
-                               [&](const std::string& ip) { return std::ranges::count(words, ip) > 0; });
+    return std::ranges::all_of(split(record, ' '),
+                               [&](const std::string& word) { return std::ranges::count(words, word) > 0; });
   }
 
   /// What any new row has goes without saying.
@@ -355,8 +366,10 @@ class WantedRow : public Resource {
     if (notes_) state[kKeysKey] = rows::seen_note(row);
     if (has_label()) state[kind_.label_column] = column(row, kind_.label_column).as_string().value_or("");
     state["protect"] = !protection(row).empty();
-    if (auto allocated = column(row, "external_ids").at(kAllocatedKey); allocated && !is_written(*allocated))
-      state[kAllocatedKey] = std::move(*allocated);
+    for (const auto& [key, wanted] : address_records())
+      if (auto record = column(row, "external_ids").at(key);
+          record && (!wanted.empty() || !is_written(*record)))
+        state[key] = std::move(*record);
     if (is_exclusive(spec_)) state[kUnmanagedAcls] = descriptions_of(rare().unmanaged_acls);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     for (const char* name : kind_.emptied) {
@@ -401,7 +414,8 @@ class WantedRow : public Resource {
   ovsdb::Insert insertion(const Facts& facts) const {
     ovsdb::Row row = columns(true);
     const std::string mark = own_mark();
-    row["external_ids"] = marked(mark, spec_.protect, rows::wanted_note(spec_), spec_.allocated);
+    row["external_ids"] =
+        marked(mark, spec_.protect, rows::wanted_note(spec_), network::allocation_of(spec_));
     row.insert(rare().required_children.begin(), rare().required_children.end());
     row.shrink_to_fit();
     return {kind_.table, std::move(row), fresh_uuid(facts, kind_, mark), {}};
@@ -446,8 +460,12 @@ class WantedRow : public Resource {
     if (change.touches(kUnmanagedAcls))
       transaction.push_back(
           ovsdb::Mutate{kind_.table, where, {remove_unmanaged_acls(rare().unmanaged_acls)}});
-    if (change.touches(kAllocatedKey))
-      transaction.push_back(ovsdb::Mutate{kind_.table, where, set_allocated(spec_.allocated)});
+    for (const auto& [key, value] : address_records())
+      if (change.touches(key))
+        transaction.push_back(ovsdb::Mutate{kind_.table, where, set_record(key, value)});
+    if (const auto from = read_owner_mark(common_->cluster, was(change, kOwnerKey)))
+      if (auto record = record_rename(spec_, row, from->name); !record.empty())
+        transaction.push_back(ovsdb::Mutate{kind_.table, where, std::move(record)});
     if (change.touches("protect"))
       transaction.push_back(ovsdb::Mutate{kind_.table, where, set_protection(spec_.protect)});
     if (kind_.parent && change.touches(kind_.on)) {
