@@ -158,6 +158,13 @@ void Network::read_workloads() {
       const std::optional<Prefix> own = Prefix::parse(ips[at]);
       if (!own || port.macs.empty()) continue;
       auto address = std::ranges::find(port.addresses, own->address, &HostAddress::ip);
+      // The workload has the addresses of its port, which may be others than the configuration would
+      // allocate.
+      if (address == port.addresses.end() && workload.has_default_ips) {
+        address = std::ranges::find_if(port.addresses,
+                                       [&](const HostAddress& one) { return own->contains(one.ip); });
+        if (address == port.addresses.end()) continue;
+      }
       if (address == port.addresses.end())
         address = port.addresses.insert(address, {own->address, *port.macs.begin()});
       address->subnet = own->network();

@@ -19,6 +19,8 @@
 #include "model/state.h"
 #include "model/trouble.h"
 #include "ovsdb/value.h"
+#include "planner/identity_impacts.h"
+#include "planner/impact_parts.h"
 #include "resources/context.h"
 #include "resources/daemon_status.h"
 #include "resources/nb/rows.h"
@@ -39,13 +41,6 @@ const char* stopping_verb(const Change& change, const Desired& desired) {
 
 bool deletes_a(const Change& change, const RowKind& kind) {
   return change.verb == Verb::remove && change.id.kind == kind.name;
-}
-
-void add_impact(std::vector<Impact>& impacts, const std::string& start, const char* one, const char* several,
-                std::vector<std::string> names) {
-  if (names.empty()) return;
-  std::ranges::sort(names, natural_less);
-  impacts.push_back({start + ' ' + count_of(names.size(), one, several), std::move(names)});
 }
 
 std::vector<std::string> ports_bound_on(const resources::Context& context, const HostName& node) {
@@ -116,13 +111,7 @@ void add_impacts_of_switch_ports(const Plan& plan, const resources::Context& con
                                  std::vector<Impact>& impacts) {
   std::vector<std::string> bound;
   for (const ovsdb::Row* port : deleted_rows(plan, context, catalog::logical_switch_port())) {
-    if (!text_in(*port, "type").empty()) continue;
-    const std::string name = text_in(*port, "name");
-    const health::Bindings& bindings = health::live_bindings(context);
-    if (bindings && bindings->contains(name))
-      bound.push_back(name + " on " + bindings->at(name));
-    else if (!bindings && column(*port, "up").as_bool().value_or(false))
-      bound.push_back(name);
+    if (std::string text = bound_port_text(context, *port); !text.empty()) bound.push_back(std::move(text));
   }
   add_impact(impacts, "the plan deletes", "bound port", "bound ports", std::move(bound));
 }
@@ -158,7 +147,7 @@ void add_impacts_of_router_ports(const Plan& plan, const resources::Context& con
 bool may_have_impacts(const Plan& plan, const Desired& desired) {
   return std::ranges::any_of(plan.changes, [&](const Change& change) {
     return stopping_verb(change, desired) != nullptr || deletes_a(change, catalog::logical_switch_port()) ||
-           deletes_a(change, catalog::logical_router_port());
+           deletes_a(change, catalog::logical_router_port()) || may_change_identity(change);
   });
 }
 
@@ -170,6 +159,7 @@ std::vector<Impact> impacts_of(const Plan& plan, const resources::Context& conte
   for (const auto& [node, verb] : stopping) add_impacts_of_node(context, node, stopping, impacts);
   add_impacts_of_switch_ports(plan, context, impacts);
   add_impacts_of_router_ports(plan, context, impacts);
+  add_identity_impacts(plan, context, impacts);
   return impacts;
 }
 

@@ -65,6 +65,24 @@ TEST_F(ImpactsTest, a_chassis_in_maintenance_is_no_standby) {
   EXPECT_EQ(impacts(), "removing n2 stops the last chassis of 1 gateway: gateway port r-out of router r\n");
 }
 
+TEST_F(ImpactsTest, a_rename_disconnects_a_bound_port_unless_it_has_a_workload) {
+  manage(catalog::logical_switch(), "a", {}, {});
+  manage(catalog::logical_switch_port(), "a/vm", {}, {});
+  desired.row(catalog::logical_switch_port(), "a/vm")["name"] = "new";
+  Change& rename = plan_.changes.emplace_back();
+  rename.id = {.kind = catalog::logical_switch_port().name, .name = "a/vm"};
+  rename.verb = Verb::update;
+  rename.attributes.emplace_back().path = "name";
+  EXPECT_EQ(impacts(), "");
+  bind("a-vm", "n1");
+  EXPECT_EQ(
+      impacts(),
+      "the plan renames, and so disconnects, 1 bound port: a-vm on n1 (to keep it, set name = \"a-vm\" in "
+      "port a/vm)\n");
+  desired.workloads["vm"].port = "a/vm";
+  EXPECT_EQ(impacts(), "");
+}
+
 TEST_F(ImpactsTest, other_changes_and_deferred_ones_interrupt_nothing) {
   add_gateway({"n2"});
   bind("cr-r-out", "n2");

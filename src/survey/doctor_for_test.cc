@@ -133,7 +133,10 @@ Ward::Ward() : desired(engine::centrals(3)), now(kNow) {
         kCluster, database, "Connection",
         {{numbered(1),
           {{"target", fmt::format("pssl:{}:[::]", client_port(database))}, {"inactivity_probe", 60000}}}});
-  see_rows(kCluster, Database::northbound, "Logical_Switch_Port", {{numbered(1), {{"name", "p-n1"}}}});
+  see_rows(kCluster, Database::northbound, "Logical_Switch_Port",
+           {{numbered(1), {{"name", "p-n1"}}},
+            {numbered(2), {{"name", "p-n2"}}},
+            {numbered(3), {{"name", "p-n3"}}}});
   for (const Probe& probe : doctor_port_probes(desired, facts)) see(probe.host, probe.look, TextSeen{""});
 }
 

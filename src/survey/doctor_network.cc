@@ -1,10 +1,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/text.h"
 #include "health/works.h"
 #include "health/works_parts.h"
+#include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/rows.h"
 #include "survey/doctor_parts.h"
 
@@ -25,6 +27,39 @@ bool migrates(const Patient& patient, const std::string& port) {
   if (named == rows->names().end()) return false;
   const auto requested = column(rows->rows().at(named->second), "options").at("requested-chassis");
   return requested && requested->find(',') != std::string::npos;
+}
+
+/// libvirt also sets an iface-id on the interfaces of other bridges, where OVN ignores it.
+std::set<std::string> interfaces_of_other_bridges(const Facts& facts, const HostName& host) {
+  std::set<std::string> names;
+  const auto* bridges = facts.seen<RowsSeen>(host, resources::bridges_look());
+  const auto* ports = facts.seen<RowsSeen>(host, resources::ports_look());
+  if (!bridges || !ports) return names;
+  for (const auto& [bridge, uuid] : bridges->names())
+    for (const Uuid& port : column(bridges->rows().at(uuid), "ports").as_uuids())
+      if (bridge != resources::kIntegrationBridge && ports->rows().contains(port))
+        for (const auto& [name, interface] :
+             resources::interfaces_of_port(facts, host, ports->rows().at(port)))
+          names.insert(name);
+  return names;
+}
+
+void judge_missing_ports(const Patient& patient, const HostName& host, const RowsSeen& interfaces,
+                         Examination& found) {
+  const auto* ports = patient.facts().seen<RowsSeen>(kCluster, port_options_look());
+  if (!ports) return;
+  const std::set<std::string> ignored = interfaces_of_other_bridges(patient.facts(), host);
+  for (const auto& [name, uuid] : interfaces.names()) {
+    const std::string id = column(interfaces.rows().at(uuid), "external_ids").at("iface-id").value_or("");
+    if (id.empty() || ports->names().contains(id) || ignored.contains(std::string(name))) continue;
+    found.warn("port " + id,
+               fmt::format("it is the iface-id of {} on {}, but no logical switch port has this name, so the "
+                           "interface has no network",
+                           name, host),
+               fmt::format("if the port was renamed, give it `name = \"{}\"` or change the interface's "
+                           "iface-id; otherwise remove the interface",
+                           id));
+  }
 }
 
 /// The largest packet that any workload sends, and whose that is.
@@ -52,6 +87,7 @@ void judge_iface_ids(const Patient& patient, Examination& found) {
     if (!patient.placement().has(node->name, "chassis")) continue;
     const RowsSeen* rows = rows_on(patient, node->name, resources::interfaces_look(), found);
     if (!rows) continue;
+    judge_missing_ports(patient, node->name, *rows, found);
     for (const auto& [name, uuid] : rows->names())
       if (const auto id = column(rows->rows().at(uuid), "external_ids").at("iface-id"); id && !id->empty())
         places[*id].push_back(name + " on " + node->name);

@@ -634,6 +634,16 @@ TEST(DoctorIfaceIds, of_two_hosts_and_of_two_interfaces) {
       << one_host.check("iface-ids");
 }
 
+TEST(DoctorIfaceIds, one_that_names_no_port_is_a_warning) {
+  Ward ward;
+  ward.edit_rows(kCluster, kNb, "Logical_Switch_Port",
+                 [](ovsdb::Table& rows) { rows[numbered(1)]["name"] = "renamed"; });
+  EXPECT_EQ(
+      ward.check("iface-ids"),
+      "WARN port p-n1: it is the iface-id of w-n1 on n1, but no logical switch port has this name, so the "
+      "interface has no network\n");
+}
+
 TEST(DoctorMtu, does_not_limit_the_workloads_of_a_single_chassis) {
   Ward ward;
   ward.desired.workloads.begin()->second.mtu = 8000;

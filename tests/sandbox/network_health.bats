@@ -20,9 +20,6 @@ plug() {
   ovs-vsctl add-port br-int "$1" -- set Interface "$1" type=dummy "external_ids:iface-id=$1"
   ovn-nbctl --timeout=60 wait-until Logical_Switch_Port "$1" up=true
 }
-map_physnet() {
-  ovs-vsctl --may-exist add-br br-ex -- set Bridge br-ex datapath_type=dummy -- set Open_vSwitch . "external_ids:ovn-bridge-mappings=$1:br-ex"
-}
 acl() { add '[port-groups.db]' 'ports = ["ls1/vm2"]' '[port-groups.db.acls.block]' 'direction = "to-lport"' 'priority = 1000' "match = '$1'" 'action = "drop"'; }
 # gateway CHASSIS: the router `edge`, with a gateway port on the switch `outside`.
 gateway() {

@@ -32,6 +32,11 @@ existing_ovn() {
   eval "$(kiln sandbox env)"
 }
 
+# map_physnet NAME: gives the sandbox's chassis a bridge for this physical network.
+map_physnet() {
+  ovs-vsctl --may-exist add-br br-ex -- set Bridge br-ex datapath_type=dummy -- set Open_vSwitch . "external_ids:ovn-bridge-mappings=$1:br-ex"
+}
+
 # networks NAME [PREFIX]: a configuration without nodes. The prefix keeps the names of two configurations apart.
 networks() {
   local p=${2:-}

@@ -9,10 +9,9 @@ setup() {
   provider_configuration 'shared-networks = "web"' 'external-networks = "public"' > "$file"
   add '[routers.edge]' '[switches.public]' 'physnet = "public"' 'subnet = "203.0.113.0/24"' \
     '[switches.web]' 'subnet = "10.0.0.0/20"' 'router = "edge"' 'ports.web1.ip = "10.0.0.11"'
-  map_physnet
+  map_physnet public
   eventually 60 apply
 }
-map_physnet() { ovs-vsctl add-br br-ex -- set Bridge br-ex datapath_type=dummy -- set Open_vSwitch . external_ids:ovn-bridge-mappings=public:br-ex; }
 add() { printf '%s\n' "$@" >> "$file"; }
 client=(env "PYTHONPATH=$root/tests/sandbox/provider" /usr/bin/python3 -m races)
 no_duplicate() { ! kiln audit --northbound "$OVN_NB_DB" | grep -A3 duplicate-; }
