@@ -112,6 +112,7 @@ struct Arguments {
   VifArguments vif;
   bool vdsm = false;      ///< vif: run as a hook of vdsm
   bool with_api = false;  ///< import: include the objects of the network provider
+  bool pin = false;       ///< ports: write the pins file
   bool help = false;
 };
 

@@ -10,8 +10,10 @@
 
 #include "base/assert.h"
 #include "base/heap.h"
+#include "cli/pins_text.h"
 #include "config/checks/identities.h"
 #include "config/load.h"
+#include "config/pins_file.h"
 #include "config/syntax/scan.h"
 #include "config/without_networks.h"
 #include "engine/observation/pending.h"
@@ -113,6 +115,7 @@ struct Prefetch::State {
     const DocumentView documents(
         outer.files,
         [this](const std::string& path, std::size_t most, FileIo::Takes takes) -> Result<std::string> {
+          if (path == config::pins_path(arguments.file)) return pins_text({});
           KILN_TRY_ASSIGN(const std::string text, read_once(path, most, takes));
           std::optional<std::string> kept = config::without_networks(text);
           if (!kept) return fail(ErrorCode::failed, "it has a multi-line string");

@@ -169,7 +169,8 @@ void check_target(const Desired& desired, const Arguments& arguments, Diags& dia
         .error("no-nodes", desired.cluster.places.self,
                "`kiln " + arguments.command + "` works on hosts, but the configuration has no nodes")
         .help = "use this command with a configuration that has [nodes]";
-  else if (!arguments.local && !stays_here(arguments) && arguments.command != "graph")
+  else if (!arguments.local && !stays_here(arguments) && arguments.command != "graph" &&
+           arguments.command != "ports")
     config::require_target(desired, diags);
 }
 

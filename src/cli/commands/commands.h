@@ -17,6 +17,7 @@ CommandSpec plan_command();
 CommandSpec show_command();
 CommandSpec explain_command();
 CommandSpec status_command();
+CommandSpec ports_command();
 CommandSpec report_command();
 CommandSpec graph_command();
 CommandSpec doctor_command();

@@ -1,0 +1,222 @@
+#include "survey/port_list.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/ip.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
+#include "engine/engine.h"
+#include "engine/observation/addresses.h"
+#include "health/live_network.h"
+#include "model/fact.h"
+#include "model/run_input.h"
+#include "model/spec.h"
+#include "network/model.h"
+#include "network/ports.h"
+#include "resources/context.h"
+#include "resources/nb/rows.h"
+#include "resources/resources.h"
+#include "resources/rows/owned.h"
+
+namespace kiln::survey {
+namespace {
+
+using network::Row;
+
+std::vector<std::string> ip_texts(const Row& port) {
+  std::vector<std::string> texts;
+  for (const Ip& ip : network::ips_of(port)) texts.push_back(ip.text());
+  return texts;
+}
+
+/// The IP addresses in a value such as "{192.0.2.53, 192.0.2.54}".
+std::vector<std::string> ips_in(std::string text) {
+  std::ranges::replace_if(text, [](char c) { return c == '{' || c == '}' || c == ','; }, ' ');
+  std::vector<std::string> ips;
+  for (const std::string& word : split(text, ' '))
+    if (const std::optional<Ip> ip = Ip::parse(word)) ips.push_back(ip->text());
+  return ips;
+}
+
+/// By port: a workload with the addresses, gateways and MTU that kiln would give it.
+std::map<std::string, WorkloadSpec> default_hosts(const Desired& desired) {
+  Desired hosts;
+  hosts.rows = desired.rows;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
+    hosts.workloads[key].port = key;
+  config::complete_workloads(hosts);
+  return std::move(hosts.workloads);
+}
+
+/// Describes ports from the configuration alone.
+class ConfiguredPorts {
+ public:
+  explicit ConfiguredPorts(const Desired& desired) : model_(desired), hosts_(default_hosts(desired)) {
+    for (const auto& [name, workload] : desired.workloads) nodes_[workload.port] = workload.node;
+    for (const auto& [name, group] : desired.rows_of(catalog::port_group()))
+      if (!group.generated)
+        for (const std::string& port : group.texts("ports")) groups_[port].push_back(name);
+    for (const Row& rule : model_.all(catalog::nat()))
+      if (rule.text("type") == "dnat_and_snat") floating_.emplace(rule.text("logical-ip"), &rule);
+    for (const Row& port : model_.all(catalog::logical_switch_port()))
+      for (const std::string& ip : ip_texts(port)) owners_[ip] += 1;
+    for (const Row& set : model_.all(catalog::dns()))
+      for (const auto& [name, addresses] : set.map("records"))
+        for (const std::string& ip : ips_in(addresses)) names_.emplace(std::pair(&set, ip), name);
+  }
+
+  const network::Model& model() const { return model_; }
+
+  ListedPort describe(const Row& row) {
+    ListedPort port;
+    port.key = row.label();
+    port.name = row.name();
+    port.on = row.parent->label();
+    port.mac = network::mac_of(row);
+    port.ips = ip_texts(row);
+    port.groups = row.spec()->texts("security-groups");
+    std::ranges::copy(groups_[port.key], std::back_inserter(port.groups));
+    std::ranges::sort(port.groups);
+    port.node = nodes_[port.key];
+    port.settings = settings_of(row);
+    port.dns_name = dns_name_of(row, port);
+    for (const std::string& ip : port.ips)
+      for (auto [rule, end] = floating_.equal_range(ip); rule != end; ++rule)
+        if (owners_.at(ip) == 1 || is_linked(*row.parent, *rule->second->parent))
+          port.floating_ips.push_back(rule->second->text("external-ip"));
+    return port;
+  }
+
+ private:
+  bool is_linked(const Row& on, const Row& router) const {
+    return std::ranges::any_of(model_.links_of(on),
+                               [&](const network::Link& link) { return &link.router() == &router; });
+  }
+
+  /// Of several names, one that a subnet gives the port is preferred.
+  std::string dns_name_of(const Row& row, const ListedPort& port) const {
+    std::string found;
+    if (port.ips.empty()) return found;
+    for (const Row* set : model_.references(*row.parent, "dns-records"))
+      for (auto [name, end] = names_.equal_range({set, port.ips.front()}); name != end; ++name) {
+        if (set->spec()->generated && name->second.ends_with('.' + port.settings.dns_domain))
+          return name->second;
+        if (found.empty()) found = name->second;
+      }
+    return found;
+  }
+
+  HostSettings settings_of(const Row& row) const {
+    const RowSpec& on = *row.parent->spec();
+    const WorkloadSpec& host = hosts_.at(row.label());
+    HostSettings settings{.addresses = host.ips(),
+                          .gateways = {},
+                          .dns_servers = {},
+                          .dns_domain = config::dns_domain_of(on),
+                          .mtu = std::nullopt};
+    if (on.places.has("mtu") || model_.localnets_of(*row.parent).empty()) settings.mtu = host.mtu;
+    std::vector<std::string> gateways;
+    for (const char* const key : {"dhcpv4-options", "dhcpv6-options"}) {
+      const Row* dhcp = model_.reference(row, key);
+      if (dhcp == nullptr) continue;
+      std::ranges::move(ips_in(dhcp->option("router")), std::back_inserter(gateways));
+      std::ranges::move(ips_in(dhcp->option("dns_server")), std::back_inserter(settings.dns_servers));
+      if (const auto mtu = number_in<int>(dhcp->option("mtu"))) settings.mtu = mtu;
+    }
+    if (settings.dns_servers.empty()) settings.dns_servers = on.texts("dns-servers");
+    gateways.push_back(host.gateway);
+    std::ranges::copy(host.other_gateways, std::back_inserter(gateways));
+    const std::vector<std::string> own = ip_texts(row);
+    for (const bool v6 : {false, true}) {
+      const auto first = std::ranges::find_if(gateways, [&](const std::string& ip) {
+        return !ip.empty() && ip.contains(':') == v6 && std::ranges::count(own, ip) == 0;
+      });
+      if (first != gateways.end()) settings.gateways.push_back(*first);
+    }
+    return settings;
+  }
+
+  network::Model model_;
+  std::map<std::string, WorkloadSpec> hosts_;
+  std::map<std::string, std::string> nodes_;
+  std::map<std::string, std::vector<std::string>> groups_;
+  std::multimap<std::string, const Row*> floating_;  ///< NAT rules, by internal address
+  std::map<std::string, std::size_t> owners_;        ///< how many ports have each address
+  std::multimap<std::pair<const Row*, std::string>, std::string> names_;  ///< by record set and address
+};
+
+void add_live_state(const resources::Context& context, const Row& wanted, ListedPort& port) {
+  port.state = PortState::pending;
+  const std::optional<Uuid> uuid = resources::row_of(context, *wanted.spec());
+  if (!uuid) return;
+  const Row live(*wanted.kind, resources::rows_seen(context.facts, *wanted.kind)->rows().at(*uuid));
+  if (network::is_dynamic(wanted)) {
+    port.mac = network::mac_of(live);
+    port.ips = ip_texts(live);
+  }
+  if (const health::Bindings& bindings = health::live_bindings(context);
+      bindings && bindings->contains(live.name()))
+    port.node = bindings->at(live.name());
+  if (live.name() != port.name ||
+      !std::ranges::is_permutation(network::address_entries(live), network::address_entries(wanted)))
+    return;
+  port.state = live.column("up").as_bool().value_or(false) ? PortState::up : PortState::down;
+  if (!live.flag("enabled")) port.state = PortState::disabled;
+}
+
+}  // namespace
+
+std::string_view to_string(PortState state) {
+  switch (state) {
+    case PortState::unknown:
+      return "unknown";
+    case PortState::pending:
+      return "pending";
+    case PortState::disabled:
+      return "disabled";
+    case PortState::down:
+      return "down";
+    case PortState::up:
+      return "up";
+  }
+  std::unreachable();
+}
+
+Result<Facts> observe_ports(RunInput& desired, engine::Precedence precedence, engine::Seams& seams,
+                            const engine::Limits& limits, Diags& diags) {
+  std::vector<Probe> probes = engine::address_probes();
+  std::ranges::move(health::binding_probes(), std::back_inserter(probes));
+  Facts facts = engine::observe(desired, probes, seams, limits);
+  for (const Probe& probe : engine::address_probes())
+    if (const auto why = facts.cause(probe.host, probe.look))
+      return fail(ErrorCode::unreachable, "cannot read the northbound database: " + *why);
+  engine::keep_addresses(desired, facts, diags, precedence);
+  return facts;
+}
+
+std::vector<ListedPort> list_ports(const RunInput& desired, const Facts* facts) {
+  const resources::Placement placement = resources::widest(desired);
+  std::optional<resources::Context> context;
+  if (facts != nullptr) context.emplace(desired, placement, *facts);
+  ConfiguredPorts configured(desired);
+  std::vector<ListedPort> ports;
+  for (const Row& row : configured.model().all(catalog::logical_switch_port())) {
+    if (!network::is_host_port(row) || (row.spec()->generated && row.text("type") != "virtual")) continue;
+    ListedPort& port = ports.emplace_back(configured.describe(row));
+    if (context) add_live_state(*context, row, port);
+  }
+  std::ranges::sort(ports, natural_less, &ListedPort::key);
+  return ports;
+}
+
+}  // namespace kiln::survey
