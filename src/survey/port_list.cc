@@ -58,10 +58,22 @@ std::map<std::string, WorkloadSpec> default_hosts(const Desired& desired) {
   return std::move(hosts.workloads);
 }
 
+/// The DNS domain of each switch.
+std::map<std::string, std::string> dns_domains(const Desired& desired) {
+  Desired scratch;
+  Diags reported_at_load;
+  config::Expansion expansion(scratch, reported_at_load);
+  std::map<std::string, std::string> domains;
+  for (const auto& [name, on] : desired.rows_of(catalog::logical_switch()))
+    domains[name] = config::dns_domain_of(expansion, on);
+  return domains;
+}
+
 /// Describes ports from the configuration alone.
 class ConfiguredPorts {
  public:
-  explicit ConfiguredPorts(const Desired& desired) : model_(desired), hosts_(default_hosts(desired)) {
+  explicit ConfiguredPorts(const Desired& desired)
+      : model_(desired), hosts_(default_hosts(desired)), domains_(dns_domains(desired)) {
     for (const auto& [name, workload] : desired.workloads) nodes_[workload.port] = workload.node;
     for (const auto& [name, group] : desired.rows_of(catalog::port_group()))
       if (!group.generated)
@@ -122,7 +134,7 @@ class ConfiguredPorts {
     HostSettings settings{.addresses = host.ips(),
                           .gateways = {},
                           .dns_servers = {},
-                          .dns_domain = config::dns_domain_of(on),
+                          .dns_domain = domains_.at(on.name),
                           .mtu = std::nullopt};
     if (on.places.has("mtu") || model_.localnets_of(*row.parent).empty()) settings.mtu = host.mtu;
     std::vector<std::string> gateways;
@@ -148,6 +160,7 @@ class ConfiguredPorts {
 
   network::Model model_;
   std::map<std::string, WorkloadSpec> hosts_;
+  std::map<std::string, std::string> domains_;
   std::map<std::string, std::string> nodes_;
   std::map<std::string, std::vector<std::string>> groups_;
   std::multimap<std::string, const Row*> floating_;  ///< NAT rules, by internal address
