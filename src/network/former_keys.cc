@@ -16,7 +16,7 @@ namespace kiln::network {
 namespace {
 
 /// The characters that separate the names in a generated key, such as `web/to.edge.web`.
-constexpr std::string_view kKeySeparators = "/.:,@";
+constexpr std::string_view kKeySeparators = "/.:,@_";
 /// Each renamed name in a key doubles the number of candidates.
 constexpr std::size_t kMostCandidates = 64;
 
