@@ -49,13 +49,13 @@ class Uplink(unittest.TestCase):
         for guest in (self.far, self.near):
             self.assert_path_mtu_is_discovered(guest, guest.ip6, 48, "Packet too big")
 
-    def test_a_larger_uplink_leaves_the_limit_to_the_switch(self):
+    def test_a_larger_uplink_leaves_the_limit_for_routed_traffic_to_the_switch(self):
         configuration = tomllib.loads(CONFIGURATION)
         configuration["routers"]["r"]["uplink"][0]["mtu"] = 1500
         self.bed.apply(configuration)
-        self.addCleanup(self.client.ip, "route flush cache")
+        self.addCleanup(self.client.run, "ip", "-6", "route", "flush", "cache")
         self.addCleanup(self.bed.apply, CONFIGURATION)
-        self.assert_path_mtu_is_discovered(self.far, "203.0.113.12", 28, "Frag needed")
+        self.assert_path_mtu_is_discovered(self.far, self.far.ip6, 48, "Packet too big")
 
     def test_traffic_returns_after_the_next_hop_changes_its_mac_address_in_silence(self):
         configuration = tomllib.loads(CONFIGURATION)

@@ -65,7 +65,7 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   dhcp_acls() { ovn-nbctl --bare --columns=match list ACL | grep "$1" | grep -c 'udp.dst == 67'; }
   run -1 dhcp_acls '^(('
   serve --auth none
-  group=$(curl --silent --fail "$api/v2.0/security-groups" | field security_groups.0.id)
+  group=$(ovn-nbctl --bare --columns=_uuid list Port_Group | head -n 1)
   curl --silent --fail -X PUT --json '{"security_group": {"description": "new"}}' "$api/v2.0/security-groups/$group"
   [ "$(dhcp_acls '^inport.*255.255.255.255')" = 1 ]
   dhcp_acls '^(('

@@ -75,7 +75,7 @@ TEST(RouterDefaults, the_uplink_has_the_least_mtu_that_is_known) {
             "9000");
   EXPECT_EQ(mtu_of(with_uplink("", "mtu = 1300")), "1300");
   EXPECT_EQ(mtu_of(with_uplink("", "mtu = 0")), "");
-  EXPECT_EQ(mtu_of(with_uplink("", "mtu = 1500"), "r/a"), "1400");
+  EXPECT_THAT(slugs_of(with_uplink("", "mtu = 1500")), ElementsAre("large-uplink-mtu"));
   const std::string small = "switches.a.mtu = 1200\nswitches.b = { subnet = 'fd00::/64', router = 'r' }";
   EXPECT_EQ(mtu_of(with_uplink(small)), "1280");
   EXPECT_EQ(mtu_of(with_uplink(small), "r/a"), "1200");

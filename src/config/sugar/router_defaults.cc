@@ -95,6 +95,17 @@ class RouterDefaults {
       if (const std::optional<int> mtu = mtus.of(*link->on->spec())) known.emplace_back(*mtu, link);
     std::ranges::stable_sort(known, {}, [](const auto& each) { return each.first; });
     const int outer = uplink_ == nullptr ? 0 : limit_uplink(known.empty() ? 0 : known.front().first);
+    // The ICMP error of an inner port does not reach a sender beyond NAT.
+    if (outer > 0 && uplink().mtu && !known.empty() && known.front().first < outer &&
+        !to_.model().nat_of(row_).empty())
+      to_.diags()
+          .warning(
+              "large-uplink-mtu", uplink().places.at("mtu"),
+              fmt::format(
+                  "packets from outside that exceed the MTU of switch `{}`, {}, are lost without an ICMP "
+                  "error if they pass NAT",
+                  known.front().second->on->label(), known.front().first))
+          .help = "remove `mtu` from the uplink, or give that switch a router of its own";
     for (const auto& [mtu, link] : known)
       if (mtu < std::max(known.back().first, outer) && !link->on->texts("subnet").empty())
         set_options(*link->router_port, mtu_options(mtu));
