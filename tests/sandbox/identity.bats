@@ -105,6 +105,23 @@ applied_unchanged() {
   [ "$(ovn-nbctl lsp-get-addresses s-a)" = "$before" ]
 }
 
+@test "a new switch with a former name does not get the pins of the renamed one" {
+  network() { printf '[switches.%s]\nsubnet = "10.0.%s.0/24"\nrouter = "r"\nports.a = {}\n' "$@"; }
+  configure <<< "[routers.r]"$'\n'"$(network s 1)"
+  run -0 apply
+  run -0 kiln ports --pin
+  sed -i 's|^\[switches.s\]|[switches.t]\nmoved = "s"|' "$file"
+  run -0 apply
+  configure <<< "[routers.r]"$'\n'"$(network t 1; network s 2)"
+  run -3 kiln plan
+  shows 'kiln.pins:*has kept it since a rename*duplicate-mac'
+  run -0 kiln ports --pin
+  run -0 apply
+  [ "$(mac_of s-a)" != "$(mac_of t-a)" ]
+  [ "$(ovn-nbctl get Logical_Router_Port r-s mac)" != "$(ovn-nbctl get Logical_Router_Port r-t mac)" ]
+  assert_converged
+}
+
 @test "a switch keeps its gateway's MAC address when it gets another router" {
   configure <<< $'[routers.r]\n[routers.q]\n[switches.s]\nsubnet = "10.0.1.0/24"\nrouter = "r"\nports.a = {}'
   run -0 apply

@@ -83,6 +83,7 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.default_settings = desired.default_settings;
   local.sources = desired.sources;
   local.pins = desired.pins;
+  local.network_errors = desired.network_errors;
   local.assumptions = desired.assumptions;
   local.files = desired.files;
   return local;

@@ -38,7 +38,24 @@ void report_kept_mac(const std::string& mac, const network::Row& keeper, const n
       "duplicate-mac", other.place(other.is_written("mac") ? "mac" : "addresses"),
       fmt::format("{} belongs to {}, but {} would get it too", mac, keeper.subject(), other.subject()));
   diag.notes.push_back({.text = "the port that has it is defined here", .span = keeper.place()});
-  diag.help = "use another address; if this is a pin, run `kiln ports --pin`";
+  diag.help = "use another address";
+}
+
+/// Returns false after an error.
+bool check_pinned_rows(const Desired& desired, const LiveAddresses& live, Diags& diags) {
+  const KeptAddresses kept(desired, live);
+  const std::size_t before = diags.size();
+  for (const PinTable& table : kPinTables)
+    for (const auto& [key, row] : desired.rows_of(table.kind())) {
+      const Pin* pin = row.derives_mac ? kept.find_pin(row) : nullptr;
+      if (const ResourceId* keeper = pin == nullptr ? nullptr : kept.keeper_of(row, *pin))
+        diags
+            .error("duplicate-mac", pin->place,
+                   fmt::format("{} is pinned for {} `{}`, but `{}` has kept it since a rename", pin->mac,
+                               row.kind->one, key, keeper->name))
+            .help = "run `kiln ports --pin` to update the pins";
+    }
+  return diags.size() == before;
 }
 
 }  // namespace
@@ -51,11 +68,29 @@ KeptAddresses::KeptAddresses(const Desired& desired, const LiveAddresses& live)
     : desired_(desired), live_(live), former_keys_(desired) {
   for (const auto& [id, mac] : live.macs) taken_.insert(mac);
   if (!desired.pins) return;
+  for (const auto& [id, mac] : live.macs) keepers_.emplace(mac, &id);
   for (const auto& [kind, pins] : desired.pins->by_kind)
     for (const auto& [key, pin] : pins) taken_.insert(pin.mac);
 }
 
 const Pin* KeptAddresses::find_pin(const RowSpec& row) const {
+  const Pin* pin = written_pin(row);
+  return pin != nullptr && live_.overrides_pins && keeper_of(row, *pin) != nullptr ? nullptr : pin;
+}
+
+const ResourceId* KeptAddresses::keeper_of(const RowSpec& row, const Pin& pin) const {
+  const auto own = live_.macs.find({.kind = row.kind->name, .name = row.key()});
+  if (own != live_.macs.end() && own->second == pin.mac) return nullptr;
+  for (auto [keeper, end] = keepers_.equal_range(pin.mac); keeper != end; ++keeper) {
+    const ResourceId& id = *keeper->second;
+    const RowSpec* other = desired_.find(*catalog::find_row_kind(id.kind), id.name);
+    const Pin* instead = other == nullptr || live_.overrides_pins ? nullptr : written_pin(*other);
+    if (instead == nullptr || instead->mac.empty()) return &id;
+  }
+  return nullptr;
+}
+
+const Pin* KeptAddresses::written_pin(const RowSpec& row) const {
   if (!desired_.pins) return nullptr;
   const auto pins = desired_.pins->by_kind.find(row.kind->name);
   if (pins == desired_.pins->by_kind.end()) return nullptr;
@@ -102,7 +137,7 @@ void assign_router_macs(Desired& desired, const LiveAddresses& live) {
 }
 
 void check_kept_macs(const Desired& desired, const LiveAddresses& live, Diags& diags) {
-  if (live.macs.empty()) return;
+  if (live.macs.empty() || (desired.pins && !check_pinned_rows(desired, live, diags))) return;
   const network::Model model(desired);
   for (const network::Row& on : model.all(catalog::logical_switch())) {
     std::map<std::string, const network::Row*> keepers;
@@ -153,7 +188,7 @@ void check_stale_pins(const Desired& desired, Diags& diags) {
   std::size_t shown = 0;
   for (const auto& [place, subject] : stale) {
     Diag& diag = diags.warning("stale-pin", place, subject + " has a pin, but is not in the configuration");
-    diag.help = "run `kiln ports --pin` to update the pins";
+    diag.help = "run `kiln ports --pin` to update the pins; after a rename, set `moved` first";
     if (++shown < kMostWarnings || shown == stale.size()) continue;
     diag.message += " (and " + count_of(stale.size() - shown, "more stale pin)", "more stale pins)");
     break;

@@ -38,6 +38,9 @@ class KeptAddresses {
   const LiveAddresses& live() const { return live_; }
   /// The pin of a row, also under a key that it had before `moved`; or null.
   const Pin* find_pin(const RowSpec& row) const;
+  /// The other row that has kept the MAC address of this row's pin, or null. The pin is then from before a
+  /// rename.
+  const ResourceId* keeper_of(const RowSpec& row, const Pin& pin) const;
   /// The MAC address for a row that has none in the configuration. A new row never gets one that another row
   /// has kept.
   std::string mac_for(const RowSpec& row) const;
@@ -45,18 +48,21 @@ class KeptAddresses {
   std::string assign_mac(RowSpec& row) const;
 
  private:
+  const Pin* written_pin(const RowSpec& row) const;
   std::string choose_mac(const RowSpec& row, std::string derived) const;
 
   const Desired& desired_;
   const LiveAddresses& live_;
   network::FormerKeys former_keys_;
   std::set<std::string> taken_;
+  std::multimap<std::string, const ResourceId*> keepers_;  ///< by MAC address
 };
 
 /// Gives a MAC address to each router port that has none in the configuration.
 void assign_router_macs(Desired& desired, const LiveAddresses& live);
 
-/// Reports a written or pinned MAC address that another port on the switch keeps from the live database.
+/// Reports a MAC address that another row keeps from the live database: a pinned one, or a written one on the
+/// same switch.
 void check_kept_macs(const Desired& desired, const LiveAddresses& live, Diags& diags);
 
 /// The pins that give an expanded configuration its present addresses.

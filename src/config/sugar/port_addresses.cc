@@ -239,8 +239,9 @@ class SwitchAddresses {
       if (!subnet_with(ip)) {
         to_.diags()
             .warning("stale-pin", port.pin->place,
-                     fmt::format("the pinned address {} of port `{}` is not in a subnet of its switch",
-                                 ip.text(), port.row->key()))
+                     fmt::format(
+                         "the pinned address {} of port `{}` is not a host address in a subnet of its switch",
+                         ip.text(), port.row->key()))
             .help = "run `kiln ports --pin` to update the pins";
       } else if (pool_.reserve(ip)) {
         written_.emplace(ip, port.pin->place);
