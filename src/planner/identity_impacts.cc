@@ -14,6 +14,8 @@
 #include "base/text.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
+#include "model/fact.h"
+#include "model/id.h"
 #include "model/plan.h"
 #include "model/row.h"
 #include "model/state.h"
@@ -23,6 +25,7 @@
 #include "planner/impact_parts.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/rows.h"
 #include "resources/rows/owned.h"
 
 namespace kiln::planner {
@@ -49,11 +52,21 @@ bool has_mac(const Row& port, const std::string& mac) {
   return std::ranges::count(network::addresses_of(port), parse_mac(mac), &network::PortAddress::mac) > 0;
 }
 
+/// kiln does not change an interface that a hypervisor has added to Open vSwitch.
+bool is_plugged_by_owner(const WorkloadSpec& workload, const Facts& facts) {
+  const auto* rows = facts.seen<RowsSeen>(workload.node, resources::interfaces_look());
+  if (workload.has_namespace() || rows == nullptr) return false;
+  const auto named = rows->names().find(workload.link());
+  return named != rows->names().end() &&
+         ovsdb::column(rows->rows().at(named->second), "external_ids").find(kOwnerKey) == nullptr;
+}
+
 class IdentityChanges {
  public:
   explicit IdentityChanges(const resources::Context& context)
       : context_(context), live_(resources::live_model(context)), wanted_(context.desired) {
-    for (const auto& [name, workload] : context.desired.workloads) attached_.insert(workload.port);
+    for (const auto& [name, workload] : context.desired.workloads)
+      if (!is_plugged_by_owner(workload, context.facts)) attached_.insert(workload.port);
   }
 
   void add(const Change& change) {
@@ -94,8 +107,10 @@ class IdentityChanges {
     if (live.name() != wanted.name() && !attached_.contains(wanted.label()))
       names_.push_back(port + to_keep("name", '"' + live.name() + '"', wanted));
     compare_dhcp_gateway(live, wanted, port);
-    if (network::is_dynamic(wanted) || network::addresses_of(wanted).empty()) return;
-    const bool has_shorthands = wanted.spec()->derives_mac || wanted.is_written("mac");
+    if (live.parent != live_row_of(*wanted.parent)) compare_switches(live, wanted, port);
+    const bool has_entries = !network::address_entries(wanted).empty();
+    if (network::is_dynamic(wanted) || (has_entries && network::addresses_of(wanted).empty())) return;
+    const bool has_shorthands = wanted.spec()->derives_mac || wanted.is_written("mac") || !has_entries;
     const auto advice = [&](const char* key, const std::string& value) {
       return port + (has_shorthands ? to_keep(key, value, wanted)
                                     : fmt::format(" (to keep it, leave {} in `addresses` of port {})", value,
@@ -105,6 +120,16 @@ class IdentityChanges {
       macs_.push_back(advice("mac", '"' + mac + '"'));
     if (const std::vector<Ip> ips = network::ips_of(live); !has_all(network::ips_of(wanted), ips))
       ips_.push_back(advice("ip", quoted_values(ips)));
+  }
+
+  /// For a port that moves to another switch.
+  void compare_switches(const Row& live, const Row& wanted, const std::string& port) {
+    for (const network::Link& link : live_.links_of(*live.parent))
+      if (const std::optional<std::string> advice = gateway_advice(*link.router_port, *wanted.parent))
+        gateways_[live.uuid] =
+            port + (wanted_switch(*live.parent) == nullptr && live_row_of(*wanted.parent) == nullptr
+                        ? to_keep("moved", '"' + live.parent->label() + '"', *wanted.parent)
+                        : *advice);
   }
 
   /// The gateway of a switch without a router is known only from DHCP.
@@ -173,7 +198,8 @@ bool may_change_identity(const Change& change) {
     return change.verb == Verb::remove ||
            (change.verb == Verb::update && (change.touches("mac") || change.touches("networks")));
   return change.verb == Verb::update && change.id.kind == catalog::logical_switch_port().name &&
-         (change.touches("name") || change.touches("addresses") || change.touches("dhcpv4_options"));
+         (change.touches("name") || change.touches("addresses") || change.touches("dhcpv4_options") ||
+          change.touches(catalog::logical_switch_port().on));
 }
 
 void add_identity_impacts(const Plan& plan, const resources::Context& context, std::vector<Impact>& impacts) {

@@ -122,6 +122,18 @@ applied_unchanged() {
   assert_converged
 }
 
+@test "the plan lists a bound port that moves to a switch with another gateway, or loses its subnet" {
+  configure <<< $'[routers.r]\n[switches.s]\nsubnet = "10.0.1.0/24"\nrouter = "r"\nports.a = {}'
+  run -0 apply
+  plug s-a
+  configure <<< $'[routers.r]\n[switches.n]\nsubnet = "10.0.1.0/24"\nrouter = "r"\nports.a.name = "s-a"'
+  run -0 impacts
+  shows 'gateway of 1 bound port: s-a on sandbox (to keep it, set moved = "s" in switch n)'
+  configure <<< $'[routers.r]\n[switches.s]\nports.a = {}'
+  run -0 impacts
+  shows "IP address of 1 bound port: s-a on sandbox (to keep it, set ip = \"$(ip_of s-a)\" in port s/a)"
+}
+
 @test "a switch keeps its gateway's MAC address when it gets another router" {
   configure <<< $'[routers.r]\n[routers.q]\n[switches.s]\nsubnet = "10.0.1.0/24"\nrouter = "r"\nports.a = {}'
   run -0 apply
