@@ -134,6 +134,17 @@ applied_unchanged() {
   shows "IP address of 1 bound port: s-a on sandbox (to keep it, set ip = \"$(ip_of s-a)\" in port s/a)"
 }
 
+@test "a new port with its former name does not take a protected row" {
+  configure <<< $'[switches.s]\nsubnet = "10.0.1.0/24"\nports.db.protect = true'
+  run -0 apply
+  sed -i 's|ports.db.*|ports.old = { moved = "s/db", name = "s-db", protect = true }|' "$file"
+  run -0 apply
+  sed -i 's|ports.old.*|ports.db.name = "db-new"|' "$file"
+  run ! apply
+  [ "$(mac_of s-db)" != "$(mac_of db-new)" ]
+  ovn-nbctl get Logical_Switch_Port s-db name
+}
+
 @test "a switch keeps its gateway's MAC address when it gets another router" {
   configure <<< $'[routers.r]\n[routers.q]\n[switches.s]\nsubnet = "10.0.1.0/24"\nrouter = "r"\nports.a = {}'
   run -0 apply

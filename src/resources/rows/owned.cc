@@ -9,6 +9,7 @@
 #include "resources/rows/adoption.h"
 #include "resources/rows/renames.h"
 #include "rows/identity.h"
+#include "rows/owner.h"
 
 namespace kiln::resources {
 namespace {
@@ -64,6 +65,8 @@ class Owners {
         const std::vector<Uuid> own = marked(former);
         const bool is_leftover = own.size() == 1 && !by_former_key_.contains(former) &&
                                  wanted_as(rows_.rows().at(own.front())) == nullptr;
+        // The revert of a protected row is protected too.
+        if (is_leftover && !spec.protect && rows::is_protected(rows_.rows().at(own.front()))) continue;
         if (is_leftover && heirs_->emplace(former, &spec).second) break;
       }
     }

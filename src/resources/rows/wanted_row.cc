@@ -52,7 +52,9 @@ struct Rare {
 /// What all rows of a kind have in common: there may be 100,000 of them.
 struct OfKind {
   OfKind(const Context& context, const RowKind& kind)
-      : specs(context.desired.rows.at(kind.name)), cluster(context.desired.cluster.name) {
+      : specs(context.desired.rows.at(kind.name)),
+        cluster(context.desired.cluster.name),
+        records_renames(context.desired.defaults_version != kFirstDefaults) {
     probes.push_back({kCluster, look_of(kind)});
     if (kind.parent) probes.push_back({kCluster, look_of(kind.parent())});
     for (const RowKind* below : catalog::kinds_in(kind))
@@ -82,6 +84,7 @@ struct OfKind {
   mutable std::pair<const RowSpec*, Uuid> last_parent;
   SharedRows specs;
   std::string cluster;
+  bool records_renames;  ///< a saved plan with the first defaults does not
   std::vector<Probe> probes;
   std::vector<std::pair<const RowKey*, Probe>> referenced;
   std::vector<const RowKind*> required_children;
@@ -463,7 +466,8 @@ class WantedRow : public Resource {
     for (const auto& [key, value] : address_records())
       if (change.touches(key))
         transaction.push_back(ovsdb::Mutate{kind_.table, where, set_record(key, value)});
-    if (const auto from = read_owner_mark(common_->cluster, was(change, kOwnerKey)))
+    if (const auto from = read_owner_mark(common_->cluster, was(change, kOwnerKey));
+        from && common_->records_renames)
       if (auto record = record_rename(spec_, row, from->name); !record.empty())
         transaction.push_back(ovsdb::Mutate{kind_.table, where, std::move(record)});
     if (change.touches("protect"))
