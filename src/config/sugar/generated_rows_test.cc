@@ -122,6 +122,17 @@ TEST(RouterDefaults, the_uplink_drops_the_sources_that_are_routed_only_inwards) 
       R"(inport == "uplink.r-localnet" && ip4.src == {10.0.1.0/24, 10.4.0.0/16})");
 }
 
+TEST(RouterDefaults, a_route_to_an_appliance_is_not_taken_for_an_inner_network) {
+  EXPECT_EQ(
+      match_of(
+          with_uplink(
+              "routers.r.routes.in = { ip-prefix = '198.51.100.0/24', nexthop = '10.0.1.9' }\n"
+              "routers.r.policies.out = { priority = 9, match = 'ip4.src == 10.0.1.9', action = 'reroute', "
+              "nexthops = ['203.0.113.1'] }"),
+          "uplink.r/inbound.spoofed", catalog::switch_acl()),
+      R"(inport == "uplink.r-localnet" && ip4.src == 10.0.1.0/24)");
+}
+
 TEST(RouterDefaults, the_gateway_refuses_queries_unless_it_leads_to_a_resolver) {
   const auto refusal = [](const std::string& tables) {
     return match_of(with_uplink(tables), "a/no-resolver.r_a", catalog::switch_acl());

@@ -13,6 +13,7 @@
 
 #include "base/ip.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/default_options.h"
 #include "config/sugar/expand.h"
@@ -149,16 +150,22 @@ class RouterDefaults {
                                [&](const auto& named) { return named.second.physnet == physnet; });
   }
 
+  static std::string chassis_mac(const NodeSpec& node, const std::string& physnet) {
+    const auto mappings = node.controller_options.find("ovn-chassis-mac-mappings");
+    if (mappings == node.controller_options.end()) return "";
+    for (const std::string& entry : split(mappings->second, ','))
+      if (entry.starts_with(physnet + ':')) return entry;
+    return "";
+  }
+
   void keep_to_gateway(const network::Link& link) {
     const std::string& physnet = link.on->text("physnet");
     const auto& nodes = to_.desired().nodes;
-    const auto senders = std::ranges::count_if(nodes, [&](const auto& named) {
-      const auto& options = named.second.controller_options;
-      const auto own = options.find("ovn-chassis-mac-mappings");
-      return maps(named.second, physnet) &&
-             (own == options.end() || !(',' + own->second).contains(',' + physnet + ':'));
-    });
-    if ((!nodes.empty() && senders <= 1) || !row_.option("chassis").empty()) return;
+    std::vector<std::string> macs;  // that the nodes send with; "" for the router's own
+    for (const auto& [name, node] : nodes)
+      if (maps(node, physnet)) macs.push_back(chassis_mac(node, physnet));
+    const bool are_distinct = std::set(macs.begin(), macs.end()).size() == macs.size();
+    if ((!nodes.empty() && are_distinct) || !row_.option("chassis").empty()) return;
     const auto is_physical = [&](const network::Link* each) {
       return !to_.model().localnets_of(*each->on).empty();
     };
@@ -175,7 +182,8 @@ class RouterDefaults {
                           "so that address flaps in the physical switches",
                           physnet, router_.name))
           .help = fmt::format(
-          "set `ovn-chassis-mac-mappings` on each chassis, or use a router with only physical networks, and "
+          "give each chassis its own address in `ovn-chassis-mac-mappings`, or use a router with only "
+          "physical networks, and "
           "an "
           "`uplink` whose nodes have `{}`",
           physnet);
@@ -220,6 +228,15 @@ class RouterDefaults {
   /// inwards.
   void drop_inner_sources() {
     std::set<Prefix> networks = networks_behind(to_.model(), row_);
+    networks.merge(networks_of_peers(to_.desired(), router_));
+    // A route may then lead to an appliance that passes the traffic on to the outside.
+    const bool steers =
+        std::ranges::any_of(to_.desired().rows_in(router_, catalog::router_policy()),
+                            [](const RowSpec* policy) { return policy->text("action") == "reroute"; }) ||
+        std::ranges::any_of(to_.desired().rows_in(router_, catalog::static_route()),
+                            [](const RowSpec* route) {
+                              return route->text("policy") == "src-ip" || !route->text("route-table").empty();
+                            });
     std::vector<Prefix> outside = network::networks_of(*uplink_->router_port);
     const std::size_t connected = outside.size();
     for (const RowSpec* route : to_.desired().rows_in(router_, catalog::static_route())) {
@@ -230,7 +247,7 @@ class RouterDefaults {
           std::ranges::any_of(outside | std::views::take(connected),
                               [&](const Prefix& own) { return own.contains(*hop); }))
         outside.push_back(prefix);
-      else if (route->text("route-table").empty())
+      else if (!steers)
         networks.insert(prefix);
     }
     PeerAddresses sources;
