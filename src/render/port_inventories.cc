@@ -101,7 +101,7 @@ std::string cloud_init_interface(const ListedPort& port) {
 
 std::string ports_hosts(const std::vector<ListedPort>& ports) {
   std::string text;
-  PlainNames names;
+  PlainNames names({"localhost"});
   for (const ListedPort& port : ports) {
     if (port.ips.empty()) continue;
     std::string all = port.dns_name.empty() ? "" : names.make(port.dns_name, "-._") + ' ';
@@ -114,7 +114,11 @@ std::string ports_hosts(const std::vector<ListedPort>& ports) {
 std::string ports_ansible(const std::vector<ListedPort>& ports) {
   PlainNames names({"all", "ungrouped", "localhost"});
   std::string text;
-  // By prefix and name, so that the groups of the configuration are named first.
+  // A playbook that names a group must get all its members, so groups are named before hosts.
+  std::map<std::pair<std::string, std::string>, std::string> group_names;
+  for (const ListedPort& port : ports)
+    for (const std::string& group : port.groups) group_names[{"", group}];
+  for (auto& [group, name] : group_names) name = names.make(group.second, "_");
   std::map<std::pair<std::string, std::string>, std::string> members;
   for (const ListedPort& port : ports) {
     if (port.ips.empty()) continue;
@@ -125,7 +129,10 @@ std::string ports_ansible(const std::vector<ListedPort>& ports) {
     if (!port.node.empty()) members[{"node_", port.node}] += host + '\n';
   }
   for (const auto& [group, hosts] : members)
-    text += fmt::format("\n[{}]\n{}", names.make(group.first + group.second, "_"), hosts);
+    text += fmt::format(
+        "\n[{}]\n{}",
+        group_names.contains(group) ? group_names.at(group) : names.make(group.first + group.second, "_"),
+        hosts);
   return text;
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -83,8 +84,10 @@ class ConfiguredPorts {
     for (const Row& port : model_.all(catalog::logical_switch_port()))
       for (const std::string& ip : ip_texts(port)) owners_[ip] += 1;
     for (const Row& set : model_.all(catalog::dns()))
-      for (const auto& [name, addresses] : set.map("records"))
+      for (const auto& [name, addresses] : set.map("records")) {
         for (const std::string& ip : ips_in(addresses)) names_.emplace(std::pair(&set, ip), name);
+        if (name.ends_with(".arpa")) canonical_.insert(addresses);
+      }
   }
 
   const network::Model& model() const { return model_; }
@@ -121,8 +124,7 @@ class ConfiguredPorts {
     if (port.ips.empty()) return found;
     for (const Row* set : model_.references(*row.parent, "dns-records"))
       for (auto [name, end] = names_.equal_range({set, port.ips.front()}); name != end; ++name) {
-        if (set->spec()->generated && name->second.ends_with('.' + port.settings.dns_domain))
-          return name->second;
+        if (set->spec()->generated && canonical_.contains(name->second)) return name->second;
         if (found.empty()) found = name->second;
       }
     return found;
@@ -162,6 +164,7 @@ class ConfiguredPorts {
   std::map<std::string, WorkloadSpec> hosts_;
   std::map<std::string, std::string> domains_;
   std::map<std::string, std::string> nodes_;
+  std::set<std::string> canonical_;  ///< the names that reverse lookups give
   std::map<std::string, std::vector<std::string>> groups_;
   std::multimap<std::string, const Row*> floating_;  ///< NAT rules, by internal address
   std::map<std::string, std::size_t> owners_;        ///< how many ports have each address
