@@ -295,7 +295,8 @@ std::string differences_text(const Change& change, const Style& style, bool verb
     else
       text += attribute_text(attribute, change, style, verbose);
   if (records > 0)
-    text += hanging("      ", count_of(records, "record changes", "records change") + " (-v lists them)", style);
+    text +=
+        hanging("      ", count_of(records, "record changes", "records change") + " (-v lists them)", style);
   return text;
 }
 
