@@ -23,8 +23,10 @@ bool has_exceptions(const Call& call, const std::string& network) {
               .empty();
 }
 
-bool has_ports_of_api(Call& call, const std::string& network) {
-  return std::ranges::any_of(call.draft.find(Type::port, "network_id", network), &Object::is_writable);
+bool has_secured_ports(Call& call, const std::string& network) {
+  return std::ranges::any_of(call.draft.find(Type::port, "network_id", network), [](const Object* port) {
+    return port->is_writable() && flag(port->doc, "port_security_enabled");
+  });
 }
 
 std::string localnet_name(const Store& store, const Object& network) {
@@ -36,37 +38,55 @@ std::string localnet_name(const Store& store, const Object& network) {
               : "localnet-" + network.id();
 }
 
-}  // namespace
-
-void update_dhcp_exceptions(Call& call, const std::string& network, RowSet& rows) {
-  rows.begin(Type::security_group, exceptions_id(network));
-  const Object* object = call.draft.get(Type::network, network);
-  if (object == nullptr || (!object->is_writable() && !has_ports_of_api(call, network))) return;
+/// Another manager may rename a port or move the gateway without telling the provider, so the exceptions of
+/// its network depend only on the subnets.
+void add_exceptions(Call& call, const Object& network, RowSet& rows) {
   const auto allow = [&](bool is_ingress, const std::string& match) {
     rows.add(catalog::switch_acl(), rows.uuid_for(is_ingress ? "ingress" : "egress"),
              config::filter_acl(is_ingress, config::kInfrastructurePriority, match, "allow"), {},
-             object->row);
+             network.row);
   };
   std::set<std::string> servers;
-  config::PeerAddresses hosts;
-  for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network)) {
+  config::PeerAddresses external;
+  for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id())) {
     if (number(subnet->doc, "ip_version") != 4) continue;
-    if (flag(subnet->doc, "enable_dhcp")) servers.insert(announcements_of(call, subnet->doc).server.text());
-    hosts.add(false, text(subnet->doc, "cidr"));
+    if (!flag(subnet->doc, "enable_dhcp"))
+      external.add(false, text(subnet->doc, "cidr"));
+    else
+      servers.insert(network.is_writable() ? announcements_of(call, subnet->doc).server.text()
+                                           : text(subnet->doc, "cidr"));
   }
-  if (servers.empty() && !member(object->doc, "provider:physical_network").is_null()) {
-    if (hosts.empty()) hosts.add(false, "0.0.0.0/0");
-    servers = hosts.by_version[0];
-    allow(true, "inport == " + config::match_string(localnet_name(call.draft.store(), *object)) + " && " +
-                    config::dhcp_replies(hosts.term("src")));
+  if (servers.empty() && external.empty()) external.add(false, "0.0.0.0/0");
+  if (!external.empty() && !member(network.doc, "provider:physical_network").is_null()) {
+    servers.insert(external.by_version[0].begin(), external.by_version[0].end());
+    const std::string replies = config::dhcp_replies(external.term("src"));
+    allow(true, network.is_writable()
+                    ? "inport == " + config::match_string(localnet_name(call.draft.store(), network)) +
+                          " && " + replies
+                    : replies);
   }
   if (!servers.empty()) allow(false, config::dhcp_requests(servers));
 }
 
+}  // namespace
+
+void update_dhcp_exceptions(Call& call, const std::string& network, RowSet& rows) {
+  rows.begin(Type::security_group, exceptions_id(network));
+  // With `default_acl_drop`, an ACL would close a switch that has no other.
+  if (const Object* object = call.draft.get(Type::network, network);
+      object != nullptr && has_secured_ports(call, network))
+    add_exceptions(call, *object, rows);
+}
+
 void keep_dhcp_exceptions(Call& call, const std::string& network, bool is_port_deleted, RowSet& rows) {
   const Object* object = call.draft.get(Type::network, network);
-  if (object != nullptr && (is_port_deleted ? !object->is_writable() : !has_exceptions(call, network)))
-    update_dhcp_exceptions(call, network, rows);
+  if (object == nullptr) return;
+  if (is_port_deleted) {
+    if (!object->is_writable()) update_dhcp_exceptions(call, network, rows);
+  } else if (!object->is_writable() || !has_exceptions(call, network)) {
+    rows.begin(Type::security_group, exceptions_id(network));
+    add_exceptions(call, *object, rows);
+  }
 }
 
 void add_missing_dhcp_exceptions(Call& call, RowSet& rows) {

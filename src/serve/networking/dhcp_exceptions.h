@@ -13,7 +13,7 @@ namespace kiln::serve {
 
 /// After a change of the network or its subnets. It also deletes them with the network.
 void update_dhcp_exceptions(Call& call, const std::string& network, RowSet& rows);
-/// After a change of a port. A network of another manager has them for as long as it has ports of the API.
+/// After a change of a secured port. A network of another manager loses them with its last one.
 void keep_dhcp_exceptions(Call& call, const std::string& network, bool is_port_deleted, RowSet& rows);
 /// For every network. Earlier releases had a wider exception in each group, and these replace it.
 void add_missing_dhcp_exceptions(Call& call, RowSet& rows);

@@ -350,6 +350,17 @@ class Rows(Case):
         self.api.expect(200, "PUT", f"routers/{router['id']}/remove_router_interface", {"subnet_id": subnet["id"]})
         self.assertEqual([fixed["subnet_id"] for fixed in self.api.show("ports", port)["fixed_ips"]], [other["id"]])
 
+    def test_a_network_gets_dhcp_exceptions_with_its_first_secured_port(self):
+        network = self.api.create("networks", **{"provider:segmentation_id": 77}, **PHYSICAL)
+        served = self.api.subnet("10.8.0.0/24", network)
+        self.api.subnet("10.7.0.0/24", network, enable_dhcp=False)
+        self.api.port(served, port_security_enabled=False)
+        self.assertEqual(nbctl("acl-list", f"network-{network['id']}"), "")
+        self.api.port(served)
+        acls = nbctl("acl-list", f"network-{network['id']}")
+        self.assertIn("ip4.src == 10.7.0.0/24 && udp.src == 67", acls)
+        self.assertIn("ip4.dst == {10.7.0.0/24, 10.8.0.1, 255.255.255.255}", acls)
+
     def test_deleting_everything_leaves_no_row(self):
         self.api.list("security-groups")
         self.api.port(self.api.subnet(), security_groups=[])  # the group that closes it stays
@@ -385,7 +396,7 @@ class Declared(Case):
         port = self.api.port(subnet, name="guest")
         self.assertEqual(ip_of(port), "10.0.1.101")
         self.assertNotEqual(nbctl("get", "Logical_Switch_Port", port["id"], "dhcpv4_options"), "[]")
-        self.assertIn("{10.0.1.1, 255.255.255.255}", nbctl("acl-list", "web"))
+        self.assertIn("{10.0.1.0/24, 255.255.255.255}", nbctl("acl-list", "web"))
         self.api.delete("ports", port)
         self.assertEqual(nbctl("acl-list", "web"), "")
         self.api.port(subnet, name="guest", fixed_ips=[{"subnet_id": subnet["id"]}])
