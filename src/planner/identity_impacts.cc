@@ -169,7 +169,7 @@ class IdentityChanges {
     for (const network::Link& link : links) {
       if (!has_all(network::ips_of(*link.router_port), ips)) continue;
       if (has_mac(*link.router_port, mac)) return std::nullopt;
-      const std::string advice = to_keep("mac", '"' + mac + '"', *link.router_port);
+      std::string advice = to_keep("mac", '"' + mac + '"', *link.router_port);
       if (!wanted_.localnets_of(on).empty()) uplinks_.push_back(live.name() + advice);
       return advice;
     }

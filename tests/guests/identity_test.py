@@ -108,7 +108,7 @@ class Identity(unittest.TestCase):
         network = history.commits[-1]
         bed = self.bed = self.enterContext(Testbed(network.configuration()))
         bed.apply()
-        guests = dict(zip(network.ports, bed.boot(*map(network.key, network.ports))))
+        guests = dict(zip(network.ports, bed.boot(*map(network.key, network.ports)), strict=True))
         named, plain, store = guests.values()
         client = bed.outside.host(*OUTER_ADDRESSES)
         streams = bed.hold([

@@ -189,7 +189,8 @@ void check_stale_pins(const Desired& desired, Diags& diags) {
   for (const auto& [place, subject] : stale) {
     Diag& diag = diags.warning("stale-pin", place, subject + " has a pin, but is not in the configuration");
     diag.help = "run `kiln ports --pin` to update the pins; after a rename, set `moved` first";
-    if (++shown < kMostWarnings || shown == stale.size()) continue;
+    ++shown;
+    if (shown < kMostWarnings || shown == stale.size()) continue;
     diag.message += " (and " + count_of(stale.size() - shown, "more stale pin)", "more stale pins)");
     break;
   }
