@@ -100,6 +100,11 @@ def check_rows(objects):
         return port["device_owner"].startswith("network:")
 
     inner = collections.Counter(port["device_id"] for port in objects["ports"] if port["device_owner"] == "network:router_interface")
+    # A network gets its DHCP exception with the first secured port, and may keep it after the last.
+    served = {subnet["network_id"] for subnet in objects["subnets"] if subnet["enable_dhcp"] and subnet["ip_version"] == 4}
+    secured = {port["network_id"] for port in objects["ports"] if port["port_security_enabled"]}
+    acls = marks("ACL")
+    dhcp = collections.Counter(f"dhcp.{network}" for network in served if network in secured or f"dhcp.{network}" in acls)
     wanted = {
         "Logical_Switch": ids("networks"),
         "Logical_Switch_Port": ids("ports") + ids("floatingips"),
@@ -107,7 +112,7 @@ def check_rows(objects):
         "Logical_Router_Port": ids("ports", is_link),
         "DHCP_Options": ids("subnets") + ids("ports", lambda port: bool(port["extra_dhcp_opts"] and port["fixed_ips"])),
         "Port_Group": ids("security-groups"),
-        "ACL": ids("security-group-rules") + ids("security-groups", lambda group: 4),
+        "ACL": ids("security-group-rules") + ids("security-groups", lambda group: 3) + dhcp,
         "NAT": ids("floatingips", lambda ip: bool(ip["port_id"])) + ids("routers", lambda router: inner[router["id"]] * bool(router["external_gateway_info"])),
     }
     for table, counts in wanted.items():
