@@ -58,6 +58,8 @@ std::string escape_characters(std::string_view text, bool all_controls) {
       shown += fmt::format("\\u{:04x}", point);
     else if (all_controls && (!valid || point < 0x20 || (point >= 0x7f && point < 0xa0)))
       shown += escaped_byte(point);
+    else if (valid && point >= 0x80 && point < 0xa0)
+      shown += fmt::format("\\u{:04x}", point);
     else
       shown += text.substr(0, size);
     text.remove_prefix(size);
@@ -72,8 +74,9 @@ std::string visible_text(std::string_view text) {
 }
 
 std::string escape_layout_controls(std::string_view text) {
-  // Large documents are mostly ASCII, and every layout control starts with one of these bytes.
-  if (!text.contains('\xd8') && !text.contains('\xe2') && !text.contains('\xef')) return std::string(text);
+  // Large documents are mostly ASCII, and every such character starts with one of these bytes.
+  if (!text.contains('\xc2') && !text.contains('\xd8') && !text.contains('\xe2') && !text.contains('\xef'))
+    return std::string(text);
   return escape_characters(text, false);
 }
 

@@ -13,7 +13,8 @@ namespace kiln {
 /// Escaping the result again does not change it.
 std::string visible_text(std::string_view text);
 
-/// Escapes only Unicode's bidirectional controls, its line and paragraph separators, U+FFFE and U+FFFF, as
+/// Escapes only the C1 controls, Unicode's bidirectional controls, its line and paragraph separators, U+FFFE
+/// and U+FFFF, as
 /// `\u202e`. Line ends and colours are kept. In a JSON string or a TOML basic string, the value is unchanged.
 std::string escape_layout_controls(std::string_view text);
 
