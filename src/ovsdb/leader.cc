@@ -84,6 +84,14 @@ Result<> LeaderFinder::check(const DatabaseStatus& status) {
   return {};
 }
 
+bool LeaderFinder::accept_other_history() {
+  const std::lock_guard lock(mutex_);
+  if (!std::exchange(saw_other_history_, false)) return false;
+  cluster_id_.clear();
+  highest_index_ = 0;
+  return true;
+}
+
 /// Asks all remotes at once, so that one that is down does not delay the others.
 std::vector<MemberReport> LeaderFinder::ask_all(Duration timeout) {
   std::vector<std::optional<MemberReport>> answers(remotes_.size());
@@ -123,6 +131,11 @@ Result<std::unique_ptr<Client>> LeaderFinder::choose(std::vector<MemberReport>& 
     if (report.status->connected || !report.status->cluster_id.empty())
       clusters.insert(report.status->cluster_id);
     index = std::max(index, report.status->index);
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    saw_other_history_ = clusters.size() == 1 && std::ranges::any_of(reports, claims_to_lead) &&
+                         !cluster_id_.empty() && (!clusters.contains(cluster_id_) || index < highest_index_);
   }
   if (clusters.size() > 1)
     return fail(ErrorCode::failed, "the remotes of " + database_ +
@@ -187,6 +200,7 @@ Result<std::unique_ptr<Client>> LeaderFinder::connect(Duration timeout) {
     if (!may_recover || deadline.left() < kSearchInterval) {
       const std::lock_guard lock(mutex_);
       had_leader_ = leader.has_value();
+      saw_other_history_ = saw_other_history_ && !leader;
       return leader;
     }
     std::this_thread::sleep_for(kSearchInterval);

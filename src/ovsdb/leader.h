@@ -37,6 +37,10 @@ class LeaderFinder {
   /// Fails with `unreachable` unless this status is that of a leader with current data.
   Result<> check(const DatabaseStatus& status);
 
+  /// If the last search has failed only because every member that answers has another history, as after a
+  /// recovery, the next search accepts that history. Returns true if so.
+  bool accept_other_history();
+
  private:
   std::vector<MemberReport> ask_all(Duration timeout);
   Result<std::unique_ptr<Client>> choose(std::vector<MemberReport>& reports, Duration timeout);
@@ -49,6 +53,7 @@ class LeaderFinder {
   std::string cluster_id_;
   std::int64_t highest_index_ = 0;
   bool had_leader_ = false;  ///< the last search succeeded
+  bool saw_other_history_ = false;
 };
 
 }  // namespace kiln::ovsdb

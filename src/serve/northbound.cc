@@ -74,6 +74,8 @@ void Northbound::follow(const std::stop_token& stop) {
     const std::string error = read ? "" : read.error().text();
     if (!read && error != last_error) store_.log(error);
     last_error = error;
+    if (!read && finder_.accept_other_history())
+      store_.log("the northbound database has been recreated or restored; reading it again");
   }
 }
 

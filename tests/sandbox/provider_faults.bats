@@ -59,3 +59,25 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   for member in 1 2 3; do start_member "$member"; done
   eventually 90 has_status 200 /v2.0/networks
 }
+
+@test "the server follows a cluster that was recreated from one member, and an older copy of it" {
+  tls_cluster
+  OVN_NB_DB=$remotes provider_configuration 'auth = "none"' > "$file"
+  serve
+  create() { curl --silent --fail "$api/v2.0/networks" --json "{\"network\": {\"name\": \"$1\"}}"; }
+  has_only_first() { [ "$(curl --silent "$api/v2.0/networks?fields=name")" = '{"networks":[{"name":"first"}]}' ]; }
+  create first
+  survivor=$(leader)
+  for member in 1 2 3; do kill_server "$member"; done
+  ovsdb-tool cluster-to-standalone standalone.db "$survivor.db"
+  rm "$survivor.db"
+  ovsdb-tool create-cluster "$survivor.db" standalone.db "unix:$TMPDIR/$survivor.raft"
+  cp "$survivor.db" older.db
+  start_member "$survivor"
+  eventually 60 has_only_first
+  for _ in 1 2 3 4; do create second; done
+  kill_server "$survivor"
+  cp older.db "$survivor.db"
+  start_member "$survivor"
+  eventually 60 has_only_first
+}
