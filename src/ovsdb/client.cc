@@ -182,6 +182,16 @@ class RpcClient : public Client {
     }
   }
 
+  Result<bool> lock(const std::string& name, Duration timeout) override {
+    KILN_TRY_ASSIGN(const Message answer, call("lock", text_of_json(json::array({name})), Deadline(timeout)));
+    return answer.read_locked();
+  }
+
+  Result<> unlock(const std::string& name, Duration timeout) override {
+    KILN_TRY(call("unlock", text_of_json(json::array({name})), Deadline(timeout)));
+    return {};
+  }
+
   void give_up_on(const std::atomic<bool>* given_up) override { given_up_ = given_up; }
 
   Counters counters() const override {

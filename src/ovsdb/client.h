@@ -151,6 +151,11 @@ class Client {
   /// requests meanwhile, also without a monitor.
   virtual Result<std::optional<Updates>> poll(Duration wait) = 0;
 
+  /// Asks for a lock of the server (RFC 7047, 4.1.8), and returns true if it is granted at once. Otherwise
+  /// the connection waits for it until unlock(), or until it ends.
+  virtual Result<bool> lock(const std::string& name, Duration timeout) = 0;
+  virtual Result<> unlock(const std::string& name, Duration timeout) = 0;
+
   /// Bytes written and read, and transact requests sent, since the start.
   struct Counters {
     std::uint64_t bytes_written = 0;

@@ -403,6 +403,13 @@ Result<Schema> Message::read_schema() const {
   return read_database_schema(root);
 }
 
+Result<bool> Message::read_locked() const {
+  bool is_locked = false;
+  if (document_->root.at_key("result").at_key("locked").get(is_locked) != simdjson::SUCCESS)
+    return expected("the state of a lock");
+  return is_locked;
+}
+
 Result<std::vector<std::string>> Message::read_names() const {
   dom::array list;
   if (!get(document_->root.at_key("result"), list)) return expected("a list of names");

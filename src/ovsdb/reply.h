@@ -46,6 +46,8 @@ class Message {
   Result<std::vector<OperationResult>> read_results(const Transaction& transaction) const;
   /// get_schema: a database-schema (RFC 7047, 3.2).
   Result<Schema> read_schema() const;
+  /// lock: whether it was granted.
+  Result<bool> read_locked() const;
   /// list_dbs.
   Result<std::vector<std::string>> read_names() const;
 
