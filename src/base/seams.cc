@@ -105,6 +105,19 @@ std::vector<std::string> FileIo::match(const std::string& pattern) const {
   return files;
 }
 
+Result<std::vector<std::string>> FileIo::list(const std::string& directory) const {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(directory, error), end; !error && at != end;
+       at.increment(error))
+    names.push_back(at->path().filename());
+  if (error)
+    return fail(error == std::errc::no_such_file_or_directory ? ErrorCode::not_found : ErrorCode::failed,
+                "cannot list " + directory + ": " + error.message());
+  std::ranges::sort(names);
+  return names;
+}
+
 Result<std::string> FileIo::read_start(const std::string& path, std::size_t most, Takes /*takes*/) const {
   Result<std::string> content = read(path);
   if (content && content->size() > most) content->resize(most);

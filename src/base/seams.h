@@ -59,6 +59,8 @@ class FileIo {
   virtual Result<> remove(const std::string& path);
   /// Paths that a pattern means (glob(7)), sorted.
   virtual std::vector<std::string> match(const std::string& pattern) const;
+  /// The names in a directory, sorted. not_found if there is no such directory.
+  Result<std::vector<std::string>> list(const std::string& directory) const;
 };
 
 class SystemClock : public Clock {
