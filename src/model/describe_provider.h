@@ -168,7 +168,7 @@ void describe(Visitor& visit, ProviderQuotas& quotas) {
 template <typename Visitor>
 void describe(Visitor& visit, ProviderLimits& limits) {
   visit({.name = "max-mtu",
-         .doc = "Largest MTU of a network.",
+         .doc = "Largest MTU of a network. Defaults to 9000, and to 65535 with oVirt compatibility.",
          .minimum = 576,
          .maximum = 65535,
          .unit = "bytes",
@@ -188,7 +188,7 @@ void describe(Visitor& visit, ProviderLimits& limits) {
          .example = "500"},
         limits.connections);
   visit({.name = "connections-per-address",
-         .doc = "Maximum number of open connections from one IP address.",
+         .doc = "Maximum number of open connections from one IP address that is not in `trusted-proxies`.",
          .minimum = 1,
          .maximum = 100000,
          .example = "50"},
@@ -201,11 +201,24 @@ void describe(Visitor& visit, ProviderLimits& limits) {
          .example = "10"},
         limits.timeout_s);
   visit({.name = "failed-logins",
-         .doc = "Maximum number of failed logins from one IP address in a minute.",
+         .doc = "Maximum number of failed logins of one user from one IP address in a minute. All users of "
+                "an address together may have ten times as many.",
          .minimum = 1,
          .maximum = 100000,
          .example = "5"},
         limits.failed_logins);
+}
+
+template <typename Visitor>
+void describe(Visitor& visit, AvailabilityZone& zone) {
+  visit({.name = "nodes",
+         .doc = "The chassis in the zone.",
+         .format = Format::northbound_name,
+         .minimum = 1,
+         .example = R"(["n1", "n2"])",
+         .required = true,
+         .or_one = true},
+        zone.nodes);
 }
 
 template <typename Visitor>
@@ -253,6 +266,22 @@ void describe(Visitor& visit, ProviderSpec& provider) {
          .format = Format::host,
          .example = R"("network.example.net")"},
         provider.host);
+  visit({.name = "public-url",
+         .doc = "URL at which clients reach the Networking API through a reverse proxy. It overrides `host` "
+                "and `port` in the service catalog and in links.",
+         .example = R"("https://network.example.net:9696")"},
+        provider.public_url);
+  visit({.name = "public-identity-url",
+         .doc = "The same for the Identity API.",
+         .example = R"("https://network.example.net:5000")"},
+        provider.public_identity_url);
+  visit({.name = "trusted-proxies",
+         .doc = "Networks of the reverse proxies. Their header `Forwarded` or `X-Forwarded-For` gives the "
+                "client's address for login limits and the log.",
+         .format = Format::network,
+         .example = R"(["192.0.2.8/32"])",
+         .or_one = true},
+        provider.trusted_proxies);
   visit({.name = "certificate",
          .doc = "Certificate chain for HTTPS, in PEM format. It is read again when it changes.",
          .format = Format::path,
@@ -307,6 +336,17 @@ void describe(Visitor& visit, ProviderSpec& provider) {
          .example = R"(["n1", "n2"])",
          .or_one = true},
         provider.gateway_nodes);
+  visit.map({.name = "availability-zones",
+             .doc = "Availability zones, by name. A router with `availability_zone_hints` uses only the "
+                    "gateway nodes in those zones.",
+             .format = Format::network_name,
+             .example = "east"},
+            provider.availability_zones, AvailabilityZone{});
+  visit({.name = "requested-chassis",
+         .doc = "If false, `binding:host_id` does not restrict where a port is bound, so a VM keeps its "
+                "network if its port is updated only after it has moved.",
+         .example = "false"},
+        provider.requested_chassis);
   visit({.name = "shared-networks",
          .doc = "Switches of this configuration on which every project may create ports.",
          .format = Format::network_name,

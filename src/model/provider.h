@@ -58,12 +58,17 @@ struct ProviderQuotas {
 };
 
 struct ProviderLimits {
-  int max_mtu = 9000;
+  std::optional<int> max_mtu;
   int body_bytes = 1 << 20;
   int connections = 1000;
   int connections_per_address = 250;
   int timeout_s = 30;
   int failed_logins = 10;
+};
+
+struct AvailabilityZone {
+  std::vector<std::string> nodes;
+  Places places;
 };
 
 /// In `nodes`, this stands for the central nodes.
@@ -87,6 +92,9 @@ struct ProviderSpec {
   int port = 9696;
   int identity_port = 35357;
   std::string host;
+  std::string public_url;
+  std::string public_identity_url;
+  std::vector<std::string> trusted_proxies;
   std::string certificate;
   std::string private_key;
   std::string database_certificate;
@@ -98,6 +106,8 @@ struct ProviderSpec {
   std::string compat = "neutron";
   std::vector<std::string> physnets;
   std::vector<std::string> gateway_nodes;
+  std::map<std::string, AvailabilityZone> availability_zones;
+  bool requested_chassis = true;
   std::vector<std::string> shared_networks;
   std::vector<std::string> external_networks;
   std::map<std::string, ProviderUser> users;
@@ -107,6 +117,9 @@ struct ProviderSpec {
   ProviderLimits limits;
   ProviderFiles files;
   Places places;
+
+  /// True if the configuration has the table, and so is responsible for the provider's rows.
+  bool is_configured() const { return places.self.known() || !nodes.empty(); }
 };
 
 }  // namespace kiln

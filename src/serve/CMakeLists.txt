@@ -1,6 +1,6 @@
 kiln_layer(serve RANK 9
   SOURCES call.cc http_server.cc northbound.cc ovirt_engine.cc provider.cc service.cc settings.cc writer.cc
-    api/attribute.cc api/fault.cc api/openapi.cc api/query.cc api/resources.cc
+    api/attribute.cc api/fault.cc api/forwarded.cc api/openapi.cc api/query.cc api/resources.cc
     identity/accounts.cc identity/identity.cc identity/ovirt_sso.cc identity/secrets.cc
     networking/addresses.cc networking/collections.cc networking/dhcp.cc networking/dhcp_exceptions.cc networking/floating_ips.cc networking/handlers.cc
     networking/lists.cc networking/migration.cc networking/networks.cc networking/port_rows.cc networking/ports.cc networking/quotas.cc

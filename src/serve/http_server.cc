@@ -1,5 +1,6 @@
 #include "serve/http_server.h"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <boost/asio/io_context.hpp>
@@ -14,14 +15,16 @@
 #include <boost/beast/ssl.hpp>
 #include <chrono>
 #include <csignal>
+#include <ctime>
 #include <list>
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "base/url.h"
+#include "serve/api/forwarded.h"
 #include "serve/service.h"
 
 // One thread does all socket I/O and the requests that need no waiting. Two pools and the writer do the
@@ -37,6 +40,7 @@ using SocketError = beast::error_code;
 using Tcp = asio::ip::tcp;
 
 constexpr std::uint32_t kLargestHeader = 16 * 1024;
+constexpr std::size_t kFirstRead = 1024;
 constexpr std::chrono::seconds kDrainTimeout{15};
 constexpr std::chrono::seconds kLingerTimeout{2};
 
@@ -103,34 +107,81 @@ struct ServerState {
   const ProviderLimits& limits;
   Service& service;
   const Log& log;
-  std::set<OpenConnection*> connections = {};
+  TrustedProxies proxies;
+  std::list<OpenConnection*> connections = {};  ///< the one that has waited longest for a request first
   std::map<std::string, int> by_peer = {};
   bool is_draining = false;
+  std::pair<std::time_t, std::string> date = {};  ///< the last value of that header
   asio::io_context io{1};
   asio::thread_pool workers{16};
   asio::thread_pool logins{4};
+
+  const std::string& current_date() {
+    if (const std::time_t now = std::time(nullptr); now != date.first)
+      date = {now, fmt::format("{:%a, %d %b %Y %T} GMT", fmt::gmtime(now))};
+    return date.second;
+  }
 };
 
 class OpenConnection {
  public:
-  OpenConnection(ServerState& state, std::string peer) : state_(state), peer_(std::move(peer)) {
-    state_.connections.insert(this);
+  OpenConnection(ServerState& state, std::string peer)
+      : state_(state),
+        peer_(std::move(peer)),
+        place_(state.connections.insert(state.connections.end(), this)) {
     ++state_.by_peer[peer_];
   }
   OpenConnection(const OpenConnection&) = delete;
   OpenConnection& operator=(const OpenConnection&) = delete;
-  virtual ~OpenConnection() {
-    state_.connections.erase(this);
+  virtual ~OpenConnection() { stop_counting(); }
+
+  const std::string& peer() const { return peer_; }
+  /// Returns false if a request is under way.
+  virtual bool close_if_idle() = 0;
+
+ protected:
+  void note_activity() {
+    if (is_counted_) state_.connections.splice(state_.connections.end(), state_.connections, place_);
+  }
+  void stop_counting() {
+    if (!std::exchange(is_counted_, false)) return;
+    state_.connections.erase(place_);
     if (--state_.by_peer[peer_] == 0) state_.by_peer.erase(peer_);
     if (state_.is_draining && state_.connections.empty()) state_.io.stop();
   }
 
-  virtual void close_if_idle() = 0;
-
- protected:
   ServerState& state_;
   const std::string peer_;
+
+ private:
+  const std::list<OpenConnection*>::iterator place_;
+  bool is_counted_ = true;
 };
+
+using Message = http::request<http::string_body>;
+
+/// All lines of a header as one list.
+std::string header_values(const Message& message, std::string_view name) {
+  std::string values;
+  for (auto [at, end] = message.equal_range(name); at != end; ++at)
+    values.append(values.empty() ? "" : ",").append(at->value());
+  return values;
+}
+
+/// The host that a request is for, or what RFC 9112 forbids and Beast accepts.
+Outcome<std::string> check_header(const Message& message) {
+  const std::string coding = header_values(message, "Transfer-Encoding");
+  if (!coding.empty() && !beast::iequals(coding, "chunked"))
+    return bad_request("The only supported Transfer-Encoding is chunked.");
+  const std::size_t hosts = message.count(http::field::host);
+  std::optional<std::string> host = host_of_authority(message[http::field::host]);
+  if (hosts > 1 || (hosts == 0 && message.version() == 11) || !host)
+    return bad_request("The request needs one valid Host header.");
+  if (message.target().starts_with('/')) return std::move(*host);
+  const std::optional<RequestTarget> target = RequestTarget::parse(message.target());
+  if (!target) return bad_request("The target of the request is neither a path nor a URL.");
+  return host_of_authority(target->authority).value_or("");
+}
 
 template <typename Stream>
 class HttpConnection final : public OpenConnection,
@@ -157,9 +208,12 @@ class HttpConnection final : public OpenConnection,
       read_header();
   }
 
-  void close_if_idle() override {
+  bool close_if_idle() override {
     SocketError ignored;
-    if ((!parser_ || !parser_->got_some()) && tcp().socket().available(ignored) == 0) tcp().close();
+    if ((parser_ && parser_->got_some()) || tcp().socket().available(ignored) > 0) return false;
+    tcp().close();
+    stop_counting();
+    return true;
   }
 
  private:
@@ -182,10 +236,27 @@ class HttpConnection final : public OpenConnection,
     parser_->header_limit(kLargestHeader);
     parser_->body_limit(static_cast<std::uint64_t>(state_.limits.body_bytes));
     restart_timer();
-    http::async_read_header(stream_, buffer_, *parser_, then(&HttpConnection::on_header));
+    note_activity();
+    skip_empty_lines();
+  }
+
+  /// Some clients send one after the previous request (RFC 9112, 2.2).
+  void skip_empty_lines() {
+    const std::string_view read(static_cast<const char*>(buffer_.data().data()), buffer_.size());
+    buffer_.consume(read.find_first_not_of("\r\n"));
+    if (buffer_.size() > 0)
+      return http::async_read_header(stream_, buffer_, *parser_, then(&HttpConnection::on_header));
+    stream_.async_read_some(buffer_.prepare(kFirstRead),
+                            [self = this->shared_from_this()](SocketError error, std::size_t bytes) {
+                              self->buffer_.commit(bytes);
+                              if (!error) self->skip_empty_lines();
+                            });
   }
 
   void on_header() {
+    Outcome<std::string> host = check_header(parser_->get());
+    if (!host) return reject(host.error());
+    host_ = std::move(*host);
     if (parser_->is_done()) return on_request();
     if (!beast::iequals(parser_->get()[http::field::expect], "100-continue")) return read_body();
     out_ = "HTTP/1.1 100 Continue\r\n\r\n";
@@ -205,12 +276,16 @@ class HttpConnection final : public OpenConnection,
       fault = {413, "BodyTooLarge", fmt::format("The body exceeds {} bytes.", state_.limits.body_bytes)};
     if (error == http::error::header_limit || error == http::error::buffer_overflow)
       fault = {431, "HeaderTooLarge", fmt::format("The header exceeds {} bytes.", kLargestHeader)};
+    reject(fault);
+  }
+
+  void reject(const Fault& fault) {
     keeps_alive_ = is_head_ = false;
     write(state_.service.reject(api_, fault));
   }
 
   void on_request() {
-    http::request<http::string_body>& message = parser_->get();
+    Message& message = parser_->get();
     keeps_alive_ = message.keep_alive() && message.version() == 11;
     is_head_ = message.method() == http::verb::head;
     Request request{.api = api_,
@@ -219,8 +294,9 @@ class HttpConnection final : public OpenConnection,
                     .body = std::move(message.body()),
                     .token = message["X-Auth-Token"],
                     .subject_token = message["X-Subject-Token"],
-                    .host = message[http::field::host],
-                    .peer = peer_};
+                    .host = std::move(host_),
+                    .peer = state_.proxies.client_of(peer_, header_values(message, "Forwarded"),
+                                                     header_values(message, "X-Forwarded-For"))};
     if (std::optional<Response> response = state_.service.try_respond(request))
       return write(std::move(*response));
     tcp().expires_never();
@@ -242,7 +318,8 @@ class HttpConnection final : public OpenConnection,
     keeps_alive_ = keeps_alive_ && !state_.is_draining;
     const std::string reason =
         http::obsolete_reason(http::int_to_status(static_cast<unsigned>(response.status)));
-    out_ = fmt::format("HTTP/1.1 {} {}\r\nCache-Control: no-store\r\n", response.status, reason);
+    out_ = fmt::format("HTTP/1.1 {} {}\r\nDate: {}\r\nCache-Control: no-store\r\n", response.status, reason,
+                       state_.current_date());
     if (response.status != 204)
       out_ += fmt::format("Content-Type: {}\r\nContent-Length: {}\r\n", response.content_type,
                           response.body.size());
@@ -283,6 +360,7 @@ class HttpConnection final : public OpenConnection,
   Stream stream_;
   beast::flat_buffer buffer_{std::size_t{4} * kLargestHeader};
   std::optional<http::request_parser<http::string_body>> parser_;
+  std::string host_;
   std::string out_;
   bool keeps_alive_ = false;
   bool is_head_ = false;
@@ -331,13 +409,29 @@ class Listener {
     });
   }
 
+  /// At a limit, the oldest idle connection gives way, because some clients never close theirs.
+  bool make_room(const std::string& peer) {
+    const auto known = state_.by_peer.find(peer);
+    const bool has_too_many = known != state_.by_peer.end() &&
+                              known->second >= state_.limits.connections_per_address &&
+                              !state_.proxies.contains(peer);
+    if (!has_too_many && std::cmp_less(state_.connections.size(), state_.limits.connections)) return true;
+    for (OpenConnection* other : state_.connections)
+      if ((!has_too_many || other->peer() == peer) && other->close_if_idle()) return true;
+    state_.service.count_refused_connection();
+    if (const Instant now = std::chrono::steady_clock::now(); now >= next_complaint_) {
+      next_complaint_ = now + std::chrono::seconds(10);
+      state_.log(fmt::format(
+          "refused a connection from {}: `{}` in [provider.limits] is reached, and no connection is idle",
+          peer, has_too_many ? "connections-per-address" : "connections"));
+    }
+    return false;
+  }
+
   void admit(Tcp::socket socket) {
     SocketError error;
     std::string peer = socket.remote_endpoint(error).address().to_string();
-    const auto known = state_.by_peer.find(peer);
-    if (error || std::cmp_greater_equal(state_.connections.size(), state_.limits.connections) ||
-        (known != state_.by_peer.end() && known->second >= state_.limits.connections_per_address))
-      return;
+    if (error || !make_room(peer)) return;
     static_cast<void>(socket.set_option(Tcp::no_delay(true), error));
     if (const std::shared_ptr<asio::ssl::context> tls = tls_.current())
       std::make_shared<HttpConnection<beast::ssl_stream<beast::tcp_stream>>>(state_, std::move(peer), api_,
@@ -354,6 +448,7 @@ class Listener {
   const Api api_;
   Tcp::acceptor acceptor_;
   asio::steady_timer pause_;
+  Instant next_complaint_;
 };
 
 }  // namespace
@@ -362,7 +457,10 @@ Result<> run_http_server(const ProviderSpec& provider, Service& service, const L
                          const std::function<void()>& on_ready) {
   TlsContexts tls(provider, log);
   if (!provider.certificate.empty()) KILN_TRY(tls.load());
-  ServerState state{.limits = provider.limits, .service = service, .log = log};
+  ServerState state{.limits = provider.limits,
+                    .service = service,
+                    .log = log,
+                    .proxies = TrustedProxies(provider.trusted_proxies)};
   std::list<Listener> listeners;
   for (const std::string& address : provider.listen) {
     KILN_TRY(listeners.emplace_back(state, tls, Api::networking).listen(address, provider.port));
@@ -373,7 +471,7 @@ Result<> run_http_server(const ProviderSpec& provider, Service& service, const L
   signals.async_wait([&](SocketError, int) {
     state.is_draining = true;
     for (Listener& listener : listeners) listener.close();
-    for (OpenConnection* connection : state.connections) connection->close_if_idle();
+    for (OpenConnection* connection : std::list(state.connections)) connection->close_if_idle();
     drain.expires_after(state.connections.empty() ? std::chrono::seconds(0) : kDrainTimeout);
     drain.async_wait([&](SocketError) { state.io.stop(); });
   });

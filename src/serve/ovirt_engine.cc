@@ -1,11 +1,13 @@
 #include "serve/ovirt_engine.h"
 
+#include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <vector>
 
 #include "base/text.h"
+#include "base/url.h"
 #include "serve/api/json.h"
-#include "serve/api/query.h"
 #include "serve/curl.h"
 #include "transport/process.h"
 
@@ -40,19 +42,45 @@ Result<Json> ask_engine(const OvirtEngine& engine, const std::string& method, co
                   (detail.empty() ? "check that the URL ends with /ovirt-engine" : detail));
 }
 
+/// The engine accepts only a URL that states its port.
+std::string engine_url(BaseUrl url) {
+  if (url.port == 0) url.port = url.is_https ? 443 : 80;
+  return url.text();
+}
+
+/// The engine would refuse these with a message that names no setting of kiln.
+Result<> check_registration(const ProviderRegistration& provider) {
+  constexpr std::ptrdiff_t kLongestPassword = 200;
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
+  if (!std::ranges::all_of(provider.name, is_plain))
+    return fail(ErrorCode::precondition, "the engine allows only letters, digits, `_` and `-` in --name");
+  if (!provider.user.empty() && !provider.identity_url.path.empty())
+    return fail(ErrorCode::precondition,
+                "the engine allows no path in `public-identity-url` of [provider]: give the Identity API its "
+                "own port or host name");
+  if (std::ranges::count_if(provider.password.reveal(), [](char c) { return (c & 0xc0) != 0x80; }) >
+      kLongestPassword)
+    return fail(
+        ErrorCode::precondition,
+        "the engine stores passwords of at most 200 characters: choose a shorter one for " + provider.user);
+  return {};
+}
+
 }  // namespace
 
 Result<bool> register_provider(const OvirtEngine& engine, const ProviderRegistration& provider) {
+  KILN_TRY(check_registration(provider));
+  // With a tenant, the engine would log in without its trust store for external providers.
   Json body{{"name", provider.name},
-            {"url", provider.url},
+            {"url", engine_url(provider.url)},
+            {"tenant_name", ""},
             {"type", "external"},
             {"external_plugin_type", "OVIRT_PROVIDER_OVN"},
             {"requires_authentication", !provider.user.empty()}};
   if (!provider.user.empty())
-    body.update({{"authentication_url", provider.authentication_url},
+    body.update({{"authentication_url", engine_url(provider.identity_url) + "/v2.0/"},
                  {"username", provider.user},
                  {"password", provider.password.reveal()}});
-  if (!provider.project.empty()) body["tenant_name"] = provider.project;
   KILN_TRY_ASSIGN(const Json listed, ask_engine(engine, "GET", "", {}));
   for (const Json& known : member(listed, "openstack_network_provider"))
     if (text(known, "name") == provider.name) {

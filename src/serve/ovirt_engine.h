@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/secret.h"
+#include "base/url.h"
 
 /// The REST API of an oVirt engine.
 
@@ -18,11 +19,10 @@ struct OvirtEngine {
 
 struct ProviderRegistration {
   std::string name;
-  std::string url;
-  std::string authentication_url;
+  BaseUrl url;
+  BaseUrl identity_url;
   std::string user;  ///< "" if the provider needs no authentication
   Secret password;
-  std::string project;
 };
 
 /// Adds an external network provider, or updates the one with that name. Returns true if it was added.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/time_span.h"
+#include "base/visible_text.h"
 #include "serve/api/openapi.h"
 #include "serve/identity/identity.h"
 #include "serve/networking/handlers.h"
@@ -76,12 +77,19 @@ std::string Service::metrics() const {
                      "# TYPE kiln_provider_database_connected gauge\nkiln_provider_database_connected {:d}\n"
                      "# HELP kiln_provider_retries_total Transactions that were repeated because another "
                      "writer came first.\n"
-                     "# TYPE kiln_provider_retries_total counter\nkiln_provider_retries_total {}\n",
-                     northbound_.is_connected(), northbound_.lost_races());
+                     "# TYPE kiln_provider_retries_total counter\nkiln_provider_retries_total {}\n"
+                     "# HELP kiln_provider_refused_connections_total Connections that were refused, because "
+                     "the limit was reached and none was idle.\n"
+                     "# TYPE kiln_provider_refused_connections_total "
+                     "counter\nkiln_provider_refused_connections_total {}\n",
+                     northbound_.is_connected(), northbound_.lost_races(), refused_connections_.load());
 }
 
-std::optional<Response> Service::serve_public(const Request& request, const Target& target) const {
-  const std::string name = target.path.size() == 1 && request.only_reads() ? target.at(0) : "";
+std::optional<Outcome<Response>> Service::serve_public(const Request& request, const Target& target) const {
+  const std::string name = target.path.size() == 1 ? target.at(0) : "";
+  if (!request.only_reads() &&
+      (target.path.empty() || name == "healthz" || name == "metrics" || name == "openapi.json"))
+    return wrong_method(request);
   if (name == "healthz")
     return northbound_.is_connected() ? Response{.body = R"({"status":"ok"})"}
                                       : Response{.status = 503, .body = R"({"status":"no database"})"};
@@ -137,6 +145,7 @@ Outcome<Response> Service::log_in(const Request& request, const Target& target, 
       KILN_TRY_ASSIGN(grant.token,
                       login.token.empty() ? sso_->log_in(login.user, login.password) : login.token);
       KILN_TRY_ASSIGN(grant.caller, sso_->authorise(grant.token, now));
+      login_limit_.forgive(request.peer, grant.token, true);
     }
     return grant_response(settings_, request, target, grant);
   }
@@ -152,10 +161,12 @@ Outcome<Response> Service::log_in(const Request& request, const Target& target, 
 }
 
 Outcome<Caller> Service::ask_sso(const Request& request) {
-  if (std::optional<Caller> caller = sso_->remembered(request.token, clock_.now())) return std::move(*caller);
-  if (!login_limit_.admit(request.peer, clock_.monotonic())) return too_many_logins();
+  if (std::optional<Outcome<Caller>> known = sso_->remembered(request.token, clock_.now()))
+    return std::move(*known);
+  if (!login_limit_.admit(request.peer, request.token, clock_.monotonic())) return too_many_logins();
   Outcome<Caller> caller = sso_->authorise(request.token, clock_.now());
-  if (caller || caller.error().status >= 500) login_limit_.forgive(request.peer);
+  if (caller || caller.error().status >= 500)
+    login_limit_.forgive(request.peer, request.token, caller.has_value());
   return caller;
 }
 
@@ -163,9 +174,11 @@ Outcome<Response> Service::run(const Request& request, const Target& target, std
   if (const std::optional<Outcome<Login>> login = read_login(request, target)) {
     if (!*login) return Refusal(login->error());
     caller = Caller{.user = (*login)->user};
-    if (!login_limit_.admit(request.peer, clock_.monotonic())) return too_many_logins();
+    const std::string& name = (*login)->token.empty() ? (*login)->user : (*login)->token;
+    if (!login_limit_.admit(request.peer, name, clock_.monotonic())) return too_many_logins();
     Outcome<Response> granted = log_in(request, target, **login);
-    if (granted || granted.error().status >= 500) login_limit_.forgive(request.peer);
+    if (granted || granted.error().status >= 500)
+      login_limit_.forgive(request.peer, name, granted.has_value());
     return granted;
   }
   if (sso_ && !request.token.empty()) {
@@ -183,7 +196,13 @@ Outcome<Response> Service::run(const Request& request, const Target& target, std
 }
 
 Response Service::finish(const Request& request, Outcome<Response> outcome) {
-  if (!outcome) return reject(request.api, outcome.error());
+  if (!outcome) {
+    Response response = reject(request.api, outcome.error());
+    if (response.status == 401)
+      response.headers.emplace_back("WWW-Authenticate",
+                                    "Keystone uri=\"" + base_url(settings_, request, Api::identity) + '"');
+    return response;
+  }
   ++responses_.at(static_cast<std::size_t>(outcome->status));
   return std::move(*outcome);
 }
@@ -200,31 +219,37 @@ void Service::record(const Request& request, const Target& target, const std::st
       target.at(1) == "tokens"
           ? "/v2.0/tokens"
           : request.target.substr(0, std::min<std::size_t>(request.target.find('?'), 300));
-  std::string created;
+  std::string more;
   for (const auto& [name, value] : response.headers)
-    if (name == "Location") created = R"("created":)" + to_text(value) + ',';
-  audit_(fmt::format(
+    if (name == "Location") more = R"("created":)" + to_text(value) + ',';
+  // A message may quote the path.
+  if (!response.error.empty() && !request.target.contains("/tokens/"))
+    more += R"("error":)" + to_text(response.error.substr(0, 500)) + ',';
+  audit_(escape_layout_controls(fmt::format(
       R"({{{}"event":"provider-request","method":{},"path":{},"peer":"{}","status":{},"time":"{}","user":{}}})",
-      created, to_text(request.method), to_text(path), request.peer, response.status,
-      format_utc(clock_.now()), to_text(user.substr(0, 255))));
+      more, to_text(request.method), to_text(path), request.peer, response.status, format_utc(clock_.now()),
+      to_text(user.substr(0, 255)))));
 }
 
 std::optional<Response> Service::try_respond(const Request& request) {
   if (!request.only_reads()) return std::nullopt;
   const Target target = Target::parse(request.target);
-  if (std::optional<Response> response = serve_public(request, target))
+  if (std::optional<Outcome<Response>> response = serve_public(request, target))
     return finish(request, std::move(*response));
   if (request.api != Api::networking || target.path.size() != 3) return std::nullopt;
   if (target.at(1) == resource_of(Type::security_group).path)
     return std::nullopt;  // it may have very many rules
-  std::optional<Caller> caller = sso_ ? sso_->remembered(request.token, clock_.now()) : std::nullopt;
+  std::optional<Caller> caller;
+  if (const auto known = sso_ ? sso_->remembered(request.token, clock_.now()) : std::nullopt; known && *known)
+    caller = **known;
   std::optional<Outcome<Answer>> read = northbound_.try_read(work_for(request, target, caller));
   if (!read || !*read) return std::nullopt;
   return finish(request, std::move((*read)->response));
 }
 
 bool Service::is_known_write(const Request& request) const {
-  if (request.api != Api::networking || request.only_reads() || sso_) return false;
+  if (request.api != Api::networking || request.only_reads() || sso_ || !request.target.starts_with("/v2.0/"))
+    return false;
   return settings_.provider.auth == "none" || accounts_.was_valid(request.token, clock_.now());
 }
 
@@ -253,7 +278,7 @@ bool Service::authenticates_slowly(const Request& request) {
 
 Response Service::respond(const Request& request) {
   const Target target = Target::parse(request.target);
-  if (std::optional<Response> response = serve_public(request, target))
+  if (std::optional<Outcome<Response>> response = serve_public(request, target))
     return finish(request, std::move(*response));
   std::optional<Caller> caller;
   Response response = finish(request, run(request, target, caller));

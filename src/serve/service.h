@@ -42,9 +42,10 @@ class Service {
   bool authenticates_slowly(const Request& request);
   /// For a request that HTTP itself refuses.
   Response reject(Api api, const Fault& fault);
+  void count_refused_connection() { ++refused_connections_; }
 
  private:
-  std::optional<Response> serve_public(const Request& request, const Target& target) const;
+  std::optional<Outcome<Response>> serve_public(const Request& request, const Target& target) const;
   Outcome<Caller> identify(const Store& store, const Request& request,
                            const std::optional<Caller>& known) const;
   Work work_for(const Request& request, const Target& target, std::optional<Caller>& caller);
@@ -66,6 +67,7 @@ class Service {
   SystemClock clock_;
   SystemRandom random_;
   std::array<std::atomic<std::uint64_t>, 600> responses_{};  ///< by status
+  std::atomic<std::uint64_t> refused_connections_ = 0;
 };
 
 }  // namespace kiln::serve

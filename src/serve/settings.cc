@@ -58,7 +58,7 @@ std::vector<std::string> Settings::gateways_for(const std::string& physnet) cons
 
 int Settings::default_mtu(bool is_physical) const {
   const int usual = is_ovirt ? 1442 : is_physical ? config::kEthernetMtu : config::kOverlayMtu;
-  return std::min(provider.defaults.mtu.value_or(usual), provider.limits.max_mtu);
+  return std::min(provider.defaults.mtu.value_or(usual), max_mtu());
 }
 
 }  // namespace kiln::serve

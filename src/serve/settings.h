@@ -37,6 +37,7 @@ struct Settings {
   /// The chassis that may be the gateway to a physical network, or to an overlay if `physnet` is "".
   std::vector<std::string> gateways_for(const std::string& physnet) const;
   int default_mtu(bool is_physical) const;
+  int max_mtu() const { return provider.limits.max_mtu.value_or(is_ovirt ? 65535 : 9000); }
 };
 
 }  // namespace kiln::serve

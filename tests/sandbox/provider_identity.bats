@@ -17,7 +17,54 @@ has_status() { [ "$(status_of "${@:2}")" = "$1" ]; }
   cases identity Guessing
   grep '"method":"POST","path":"/v2.0/networks".*"status":201.*"user":"alice"' "$log"
   grep '"status":429.*"user":"rita"' "$log"
+  grep -F '"user":"\u009b"' "$log"
   run -1 grep -E 'secret-|guess|kiln1\.' serve-*.log
+}
+
+@test "a token ends when its user moves to another project" {
+  provider
+  as_user bob
+  token=$(openstack token issue -f value -c id)
+  sed -i 's/^\[provider.users.bob\]/&\nproject = "alice"/' "$file"
+  has_status 200 -H "X-Auth-Token: $token" "$api/v2.0/networks"
+  serve
+  has_status 401 -H "X-Auth-Token: $token" "$api/v2.0/networks"
+}
+
+@test "behind nginx, clients get the public URLs, and one cannot lock out another" {
+  existing_ovn
+  proxy=$loopback.9
+  self_signed public "$proxy"
+  plain_http=yes provider_configuration "public-url = \"https://$proxy:8443/network\"" "public-identity-url = \"https://$proxy:5443\"" \
+    "trusted-proxies = \"$proxy/32\"" > "$file"
+  serve
+  cat > nginx.conf << NGINX
+daemon off; master_process off; pid nginx.pid; events {}
+http {
+  access_log off; client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
+  ssl_certificate public.pem; ssl_certificate_key public.key;
+  proxy_bind $proxy;
+  proxy_set_header X-Forwarded-For \$proxy_add_x_forwarded_for;
+  server { listen $proxy:8443 ssl; location /network/ { proxy_pass $api/; } }
+  server { listen $proxy:5443 ssl; location / { proxy_pass $identity; } }
+}
+NGINX
+  /usr/sbin/nginx -p "$PWD" -c "$PWD/nginx.conf" -e stderr 3>&- &
+  servers+=("$!")
+  export OS_CACERT=$PWD/public.pem CURL_CA_BUNDLE=$PWD/public.pem
+  identity=https://$proxy:5443
+  eventually 30 has_status 200 "$identity/v3"
+  eval "$(kiln provider env)"
+  [ "$OS_AUTH_URL" = "$identity/v3" ]
+  printf '%s\n' 'network create a' 'network create b' 'catalog list' | openstack > shown
+  has_status 200 -H "X-Auth-Token: $(openstack token issue -f value -c id)" "https://$proxy:8443/network/v2.0/networks?limit=1"
+  grep -F "https://$proxy:8443/network/v2.0/networks?" body
+  run -1 grep http: shown body
+  log_in() { status_of "$identity/v2.0/tokens" --json "{\"auth\": {\"passwordCredentials\": {\"username\": \"admin\", \"password\": \"$1\"}}}" "${@:2}"; }
+  # The count starts again each minute, which may happen once in between.
+  for _ in {1..21}; do log_in guess --interface 127.0.0.7 -H 'X-Forwarded-For: 127.0.0.8'; done | grep 429
+  [ "$(log_in "$ADMIN_PASSWORD" --interface 127.0.0.8)" = 200 ]
+  grep '"peer":"127.0.0.7","status":429' "$log"
 }
 
 sso_login() {
@@ -41,7 +88,8 @@ sso_login() {
     [ "$(sso_login ann@ovirt@internalsso 'a&\"b')" = 200 ]
     has_status 201 -H "X-Auth-Token: $(field access.token.id < body)" "$api/v2.0/networks" --json '{"network": {}}'
     has_status 403 -H "X-Auth-Token: ben@ovirt@internalsso" "$api/v2.0/networks"
-    has_status 401 -H "X-Auth-Token: expired" "$api/v2.0/networks"
+    for _ in {1..11}; do has_status 401 -H "X-Auth-Token: expired" "$api/v2.0/networks"; done
+    [ "$(sso_login ann@ovirt@internalsso 'a&\"b')" = 200 ]
     has_status 401 "$api/v2.0/networks"
   done
   kill "$stub"

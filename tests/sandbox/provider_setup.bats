@@ -19,6 +19,22 @@ load provider
   shows 'there is no node `n9`'
 }
 
+@test "the server and its clients read a password file alike, however it was saved" {
+  existing_ovn
+  provider_configuration | sed 's/env = "ADMIN_PASSWORD"/file = "password"/' > "$file"
+  printf '\xef\xbb\xbf%s\r\n\r\n' "$ADMIN_PASSWORD" > password
+  serve
+  eval "$(kiln provider env)"
+  [ "$OS_PASSWORD" = "$ADMIN_PASSWORD" ]
+  PYTHONPATH=$root/tests/sandbox/provider /usr/bin/python3 -c 'import client; client.Client("admin")'
+  printf 'a\xc2\x85b' > password
+  kiln provider env --clouds-yaml --show-password |
+    /usr/bin/python3 -c 'import sys, yaml; assert yaml.safe_load(sys.stdin)["clouds"]["cloud"]["auth"]["password"] == "a\x85b"'
+  echo "$ADMIN_PASSWORD" | iconv -t UTF-16 > password
+  run -1 kiln serve
+  shows "user admin is in UTF-16"
+}
+
 @test "register adds the provider to an engine once, and says how to trust it" {
   own_directory
   engine=127.$((SRANDOM % 250 + 1)).0.3
@@ -38,6 +54,13 @@ load provider
   done
   [ "$(field 0.url < providers.json) $(field 0.password < providers.json)" = "https://192.0.2.11:9696 $ADMIN_PASSWORD" ]
   run ! field 1 < providers.json
+  ENGINE='a"b' run -3 register --engine-ca server.pem --name 'my kiln'
+  sed -i 's|^\[provider\]|&\npublic-url = "https://net.example.net"\npublic-identity-url = "https://id.example.net"|' "$file"
+  ENGINE='a"b' run -0 register --engine-ca server.pem
+  [ "$(field 0.authentication_url < providers.json)" = https://id.example.net:443/v2.0/ ]
+  sed -i 's|id.example.net|&/identity|' "$file"
+  ENGINE='a"b' run -3 register --engine-ca server.pem
+  shows "allows no path"
 }
 
 @test "import reads the files of oVirt's provider in order, and leaves out its secret" {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/quote.h"
+#include "base/url.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
@@ -34,14 +35,11 @@ std::string take_engine_password(Arguments& arguments, const std::string& value)
 
 /// What a client needs.
 struct ProviderAccess {
-  std::string host;
-  std::string scheme;
+  BaseUrl networking;
+  BaseUrl identity;
   std::string ca_cert;  ///< "" if kiln does not know the CA
   const ProviderUser* user = nullptr;
 
-  std::string url(int port) const {
-    return fmt::format("{}://{}:{}", scheme, host.contains(':') ? '[' + host + ']' : host, port);
-  }
   std::string project() const { return user->project.empty() ? user->name : user->project; }
 };
 
@@ -80,26 +78,33 @@ Result<const ProviderUser*> chosen_user(const ProviderSpec& provider, const std:
 Result<ProviderAccess> provider_access(const RunInput& desired, const Arguments& arguments, World& world,
                                        Screen& screen) {
   const ProviderSpec& provider = desired.provider;
+  KILN_TRY_ASSIGN(const ProviderUser* const user, chosen_user(provider, arguments.provider.user));
+  if (const auto networking = BaseUrl::parse(provider.public_url),
+      identity = BaseUrl::parse(provider.public_identity_url);
+      networking && identity)
+    return ProviderAccess{.networking = *networking, .identity = *identity, .ca_cert = "", .user = user};
   const bool is_deployed = !provider.nodes.empty();
-  ProviderAccess access{
-      .host = provider.host,
-      .scheme = is_deployed || !provider.certificate.empty() ? "https" : "http",
-      .ca_cert = is_deployed && provider.certificate.empty() ? desired.ca.dir + "/ca.pem" : ""};
-  KILN_TRY_ASSIGN(access.user, chosen_user(provider, arguments.provider.user));
-  if (access.host.empty() && is_deployed) {
-    KILN_TRY_ASSIGN(access.host, provider_node_address(desired, arguments, world, screen));
+  std::string host = provider.host;
+  if (host.empty() && is_deployed) {
+    KILN_TRY_ASSIGN(host, provider_node_address(desired, arguments, world, screen));
   }
-  if (access.host.empty()) access.host = provider.listen.front();
-  if (access.host == "0.0.0.0" || access.host == "::") access.host = "localhost";
-  return access;
+  if (host.empty()) host = provider.listen.front();
+  if (host == "0.0.0.0" || host == "::") host = "localhost";
+  const bool is_https = is_deployed || !provider.certificate.empty();
+  return ProviderAccess{
+      .networking = {.is_https = is_https, .host = host, .port = provider.port},
+      .identity = {.is_https = is_https, .host = host, .port = provider.identity_port},
+      .ca_cert = is_deployed && provider.certificate.empty() ? desired.ca.dir + "/ca.pem" : "",
+      .user = user};
 }
 
-/// A word of the shell that reads the secret.
+/// A word of the shell that reads a password as engine::read_password() does.
 std::string shell_reference(const SecretReference& secret) {
-  if (secret.source == SecretReference::Source::environment)
-    return "\"$(printenv " + quote(secret.value) + ")\"";
-  return (secret.source == SecretReference::Source::file ? "\"$(cat -- " : "\"$(sh -c ") +
-         quote(secret.value) + ")\"";
+  using enum SecretReference::Source;
+  const SecretReference::Source source = secret.source;
+  const char* const reader = source == environment ? "printenv" : source == file ? "cat --" : "sh -c";
+  return fmt::format(R"sh("$({} {} | sed "1s/^$(printf '\357\273\277')//; s/$(printf '\r')*\$//")")sh",
+                     reader, quote(secret.value));
 }
 
 Result<std::string> client_settings(const Desired& desired, const ProviderAccess& access,
@@ -109,10 +114,10 @@ Result<std::string> client_settings(const Desired& desired, const ProviderAccess
   std::vector<std::pair<std::string, std::string>> others{{"region_name", provider.region}};
   if (!access.ca_cert.empty()) others.emplace_back("cacert", access.ca_cert);
   if (provider.auth == "none") {
-    auth = {{"endpoint", access.url(provider.port)}};
+    auth = {{"endpoint", access.networking.text()}};
     others.emplace_back("auth_type", "none");
   } else {
-    auth = {{"auth_url", access.url(provider.identity_port) + "/v3"},
+    auth = {{"auth_url", access.identity.text() + "/v3"},
             {"user_domain_name", "Default"},
             {"project_domain_name", "Default"}};
     const std::string name = access.user != nullptr            ? access.user->name
@@ -123,9 +128,9 @@ Result<std::string> client_settings(const Desired& desired, const ProviderAccess
   }
   const bool has_reference = access.user != nullptr && !access.user->password.value.empty();
   if (arguments.show_password && has_reference) {
-    KILN_TRY_ASSIGN(
-        const Secret password,
-        engine::read_secret(access.user->password, "the password of user " + access.user->name, world.files));
+    KILN_TRY_ASSIGN(const Secret password,
+                    engine::read_password(access.user->password, "the password of user " + access.user->name,
+                                          world.files));
     auth.emplace_back("password", password.reveal());
   }
   std::string text;
@@ -153,23 +158,22 @@ Result<std::string> client_settings(const Desired& desired, const ProviderAccess
 Result<std::string> register_with_engine(const Desired& desired, const ProviderAccess& access,
                                          const ProviderArguments& given, const World& world) {
   const ProviderSpec& provider = desired.provider;
-  if (access.host == "localhost" || access.host.starts_with("127.") || access.host == "::1")
-    if (provider.host.empty())
-      return fail(ErrorCode::precondition,
-                  "set `host` in [provider] to the name by which the engine reaches the provider");
+  const std::string& host = access.networking.host;
+  if ((host == "localhost" || host.starts_with("127.") || host == "::1") && provider.host.empty() &&
+      provider.public_url.empty())
+    return fail(ErrorCode::precondition,
+                "set `host` in [provider] to the name by which the engine reaches the provider");
   serve::OvirtEngine engine{
       .url = given.engine, .ca_cert = given.engine_ca, .user = given.engine_user, .password = {}};
   while (engine.url.ends_with('/')) engine.url.pop_back();
   if (engine.url.ends_with("/api")) engine.url.resize(engine.url.size() - 4);
   KILN_TRY_ASSIGN(engine.password,
-                  engine::read_secret(given.engine_password, "the password for the engine", world.files));
-  serve::ProviderRegistration registration{
-      .name = given.name,
-      .url = access.url(provider.port),
-      .authentication_url = access.url(provider.identity_port) + "/v2.0/",
-      .user = "",
-      .password = {},
-      .project = ""};
+                  engine::read_password(given.engine_password, "the password for the engine", world.files));
+  serve::ProviderRegistration registration{.name = given.name,
+                                           .url = access.networking,
+                                           .identity_url = access.identity,
+                                           .user = "",
+                                           .password = {}};
   if (provider.auth == "ovirt-sso") {
     registration.user = engine.user;
     registration.password = Secret(std::string(engine.password.reveal()));
@@ -179,16 +183,15 @@ Result<std::string> register_with_engine(const Desired& desired, const ProviderA
                   "user " + access.user->name +
                       " has only a `password-hash`: choose a user with a `password` with --user");
     registration.user = access.user->name;
-    registration.project = access.project();
-    KILN_TRY_ASSIGN(
-        registration.password,
-        engine::read_secret(access.user->password, "the password of user " + registration.user, world.files));
+    KILN_TRY_ASSIGN(registration.password,
+                    engine::read_password(access.user->password, "the password of user " + registration.user,
+                                          world.files));
   }
   KILN_TRY_ASSIGN(const bool is_new, serve::register_provider(engine, registration));
   std::string text = fmt::format("{} the provider `{}` at {}\n", is_new ? "registered" : "updated",
-                                 given.name, registration.url);
+                                 given.name, registration.url.text());
   if (provider.compat != "ovirt") text += "The engine expects compat = \"ovirt\" in [provider].\n";
-  if (access.scheme != "https") return text;
+  if (!access.networking.is_https) return text;
   return text + fmt::format(
                     "\nUnless the engine trusts the provider's CA already, copy {} to the engine's host as "
                     "kiln-ca.pem, and run there:\n"

@@ -10,6 +10,7 @@
 #include "base/address.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "base/url.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/screen.h"
@@ -76,11 +77,11 @@ Result<serve::Secrets> provider_secrets(const ProviderSpec& provider, const File
   for (const auto& [name, user] : provider.users) {
     if (provider.auth != "password" || !user.password_hash.empty()) continue;
     KILN_TRY_ASSIGN(secrets.passwords[name],
-                    engine::read_secret(user.password, "the password of user " + name, files));
+                    engine::read_password(user.password, "the password of user " + name, files));
   }
   if (provider.auth == "ovirt-sso") {
     KILN_TRY_ASSIGN(secrets.sso_client,
-                    engine::read_secret(provider.sso.client_secret, "the SSO client secret", files));
+                    engine::read_password(provider.sso.client_secret, "the SSO client secret", files));
   }
   return secrets;
 }
@@ -107,14 +108,14 @@ Result<RemoteSpec> provider_database(const Desired& desired) {
 }
 
 std::string provider_url(const ProviderSpec& provider, const std::string& address, int port) {
-  return fmt::format("http{}://{}:{}", provider.certificate.empty() ? "" : "s",
-                     address.contains(':') ? '[' + address + ']' : address, port);
+  return BaseUrl{.is_https = !provider.certificate.empty(), .host = address, .port = port}.text();
 }
 
 /// Gives a sandbox what it needs to be used at once. Returns the variables for clients.
 std::string prepare_for_sandbox(ProviderSpec& provider, const sandbox::Sandbox& sandbox,
                                 serve::Secrets& secrets, Random& random) {
   provider.gateway_nodes = {kSandboxChassis};
+  provider.public_url = provider.public_identity_url = "";
   if (provider.physnets.empty() && provider.compat != "ovirt") provider.physnets = {kSandboxPhysnet};
   std::vector<std::pair<const char*, std::string>> variables{
       {"OS_AUTH_URL", provider_url(provider, provider.listen.front(), provider.identity_port) + "/v3"},

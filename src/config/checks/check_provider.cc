@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/ip.h"
+#include "base/url.h"
 
 namespace kiln::config {
 namespace {
@@ -89,6 +90,17 @@ void check_provider(const ProviderSpec& provider, Diags& diags) {
   if (provider.port == provider.identity_port)
     diags.error("bad-value", places.at("port"), "`port` and `identity-port` are the same").help =
         "change one of them";
+  for (const auto& [key, url] : {std::pair("public-url", provider.public_url),
+                                 std::pair("public-identity-url", provider.public_identity_url)})
+    if (const std::optional<BaseUrl> base = BaseUrl::parse(url);
+        places.has(key) && (!base || base->path.ends_with("/v2.0") || base->path.ends_with("/v3")))
+      diags
+          .error("bad-value", places.at(key),
+                 fmt::format(
+                     "`{}` must be an HTTP or HTTPS URL, without a user, a query or the version of the API",
+                     key))
+          .help = R"(write "https://network.example.net:9696")";
+  check_provider_pair(places, "public-url", "public-identity-url", diags);
   check_provider_pair(places, "certificate", "private-key", diags);
   check_provider_pair(places, "database-certificate", "database-private-key", diags);
   for (const auto& [name, user] : provider.users) check_provider_user(user, diags);

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -87,6 +88,17 @@ Result<Secret> read_secret(const SecretReference& reference, const std::string& 
   KILN_TRY_ASSIGN(Secret secret, read(reference, what, files));
   if (secret.empty()) return fail(ErrorCode::not_found, what + " is empty");
   return secret;
+}
+
+Result<Secret> read_password(const SecretReference& reference, const std::string& what, const FileIo& files) {
+  KILN_TRY_ASSIGN(const Secret secret, read_secret(reference, what, files));
+  std::string_view text = secret.reveal();
+  if (text.contains('\0') || text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff"))
+    return fail(ErrorCode::malformed, what + " is in UTF-16, or is not text: save it as UTF-8");
+  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
+  text = text.substr(0, text.find_last_not_of("\r\n") + 1);
+  if (text.empty()) return fail(ErrorCode::not_found, what + " is empty");
+  return Secret(std::string(text));
 }
 
 }  // namespace kiln::engine

@@ -13,4 +13,8 @@ namespace kiln::engine {
 /// any message.
 Result<Secret> read_secret(const SecretReference& reference, const std::string& what, const FileIo& files);
 
+/// For a secret that people also type. It drops a byte order mark and all line ends after the text, and
+/// refuses UTF-16.
+Result<Secret> read_password(const SecretReference& reference, const std::string& what, const FileIo& files);
+
 }  // namespace kiln::engine

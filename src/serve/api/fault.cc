@@ -26,7 +26,8 @@ Response response_for(const Fault& fault, bool is_neutron) {
           ? Json{{"NeutronError", {{"type", fault.type}, {"message", fault.message}, {"detail", ""}}}}
           : Json{{"error",
                   {{"message", fault.message}, {"code", fault.status}, {"title", kTitles.at(fault.status)}}}};
-  Response response{.status = fault.status, .body = to_text(body)};
+  Response response{.status = fault.status, .body = to_text(body), .error = fault.message};
+  if (fault.status == 405) response.headers.emplace_back("Allow", fault.allowed);
   if (fault.status == 429 || fault.status == 503)
     response.headers.emplace_back("Retry-After", fault.status == 429 ? "60" : "1");
   return response;

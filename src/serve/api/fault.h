@@ -16,6 +16,7 @@ struct Fault {
   int status = 400;
   std::string type;
   std::string message;
+  const char* allowed = "";  ///< the methods of the route, for status 405
 };
 
 template <typename T = void>
@@ -44,8 +45,11 @@ inline Refusal conflict(std::string type, std::string message) {
 inline Refusal unknown_path(const Request& request) {
   return refuse(404, "HTTPNotFound", "Incorrect path: " + request.target);
 }
-inline Refusal wrong_method(const Request& request) {
-  return refuse(405, "HTTPMethodNotAllowed", "Method not allowed: " + request.method);
+inline Refusal wrong_method(const Request& request, const char* allowed = "GET, HEAD") {
+  return Refusal(Fault{.status = 405,
+                       .type = "HTTPMethodNotAllowed",
+                       .message = "Method not allowed: " + request.method,
+                       .allowed = allowed});
 }
 
 /// The Identity API and oVirt's provider have the same envelope; Neutron has another.

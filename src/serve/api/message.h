@@ -18,8 +18,8 @@ struct Request {
   std::string body = {};
   std::string token = {};          ///< X-Auth-Token
   std::string subject_token = {};  ///< X-Subject-Token
-  std::string host = {};           ///< the Host header
-  std::string peer = {};           ///< the client's IP address
+  std::string host = {};           ///< from the target or the Host header, without the port
+  std::string peer = {};           ///< the client's IP address, also behind a trusted proxy
 
   bool only_reads() const { return method == "GET" || method == "HEAD"; }
 };
@@ -29,6 +29,7 @@ struct Response {
   std::string body = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string content_type = "application/json";
+  std::string error = {};  ///< for the log: why the request was refused
 };
 
 }  // namespace kiln::serve

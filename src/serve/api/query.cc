@@ -1,34 +1,14 @@
 #include "serve/api/query.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 #include <climits>
 #include <set>
-#include <string_view>
 
 #include "base/text.h"
+#include "base/url.h"
 
 namespace kiln::serve {
 namespace {
-
-std::string percent_decoded(std::string_view encoded, bool plus_is_space) {
-  std::string plain;
-  for (std::size_t at = 0; at < encoded.size(); ++at) {
-    unsigned code = 0;
-    const char* const digits = encoded.data() + at + 1;
-    if (encoded[at] == '%' && at + 2 < encoded.size() &&
-        std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2) {
-      plain += static_cast<char>(code);
-      at += 2;
-    } else {
-      plain += plus_is_space && encoded[at] == '+' ? ' ' : encoded[at];
-    }
-  }
-  return plain;
-}
 
 bool is_tag_filter(const std::string& name) {
   return name == "tags" || name == "tags-any" || name == "not-tags" || name == "not-tags-any";
@@ -108,20 +88,15 @@ Outcome<> read_page(const Target& target, ListQuery& query) {
 }  // namespace
 
 Target Target::parse(const std::string& target) {
-  const std::size_t mark = std::min(target.find('?'), target.size());
-  std::string_view path = std::string_view(target).substr(0, mark);
-  if (path.ends_with(".json") && !path.contains("/tags/") && !path.ends_with("openapi.json"))
-    path.remove_suffix(5);
-  Target parsed;
-  for (const std::string& segment : split(path, '/'))
-    if (!segment.empty()) parsed.path.push_back(percent_decoded(segment, false));
-  for (const std::string& pair :
-       split(std::string_view(target).substr(std::min(mark + 1, target.size())), '&')) {
-    const std::size_t sign = std::min(pair.find('='), pair.size());
-    if (sign > 0)
-      parsed.query[percent_decoded(pair.substr(0, sign), true)].push_back(
-          percent_decoded(pair.substr(std::min(sign + 1, pair.size())), true));
-  }
+  RequestTarget decoded = RequestTarget::parse(target).value_or(RequestTarget{});
+  std::vector<std::string>& path = decoded.segments;
+  if (!path.empty() && path.back().ends_with(".json") && path.back() != "openapi.json" &&
+      std::ranges::count(path, "tags") == 0)
+    path.back().resize(path.back().size() - 5);
+  std::erase(path, "");
+  Target parsed{.path = std::move(path), .query = {}};
+  for (auto& [key, value] : decoded.query)
+    if (!key.empty()) parsed.query[key].push_back(std::move(value));
   return parsed;
 }
 
@@ -134,16 +109,6 @@ const std::vector<std::string>& Target::values(const std::string& key) const {
   static const std::vector<std::string> kNoValues;
   const auto found = query.find(key);
   return found == query.end() ? kNoValues : found->second;
-}
-
-std::string percent_encoded(const std::string& value) {
-  std::string encoded;
-  for (const char c : value)
-    if (std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("-._~").contains(c))
-      encoded += c;
-    else
-      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  return encoded;
 }
 
 void keep_fields(const Target& target, Json& object) {

@@ -24,8 +24,6 @@ struct Target {
   const std::vector<std::string>& values(const std::string& key) const;
 };
 
-std::string percent_encoded(const std::string& value);
-
 /// Keeps only the attributes that `fields` names, if it names any.
 void keep_fields(const Target& target, Json& object);
 

@@ -34,7 +34,27 @@ std::string signature_of(const std::string& salt, const Account& account, std::s
   return keyed_digest(salt + account.credential.reveal(), claims);
 }
 
+/// The id of a token is a UUID of version 8 (RFC 9562) that ends with a digest of its project. That of an
+/// earlier release has version 4, and no digest.
+constexpr std::size_t kVersionDigit = 14;
+constexpr std::size_t kDigestDigits = 12;
+
+std::string with_project_digest(std::string id, const Account& account) {
+  id.resize(id.size() - std::min(id.size(), kDigestDigits));
+  return id + keyed_digest(id, account.caller.project).substr(0, kDigestDigits);
+}
+
+bool is_for_project(const std::string& id, const Account& account) {
+  return (id.size() > kVersionDigit && id[kVersionDigit] == '4') || id == with_project_digest(id, account);
+}
+
 }  // namespace
+
+std::string new_token_id(const Account& account, Random& random) {
+  std::string id = random.uuid().text();
+  id[kVersionDigit] = '8';
+  return with_project_digest(std::move(id), account);
+}
 
 std::string id_of_name(const char* kind, const std::string& name) {
   return derived_uuid(std::string(kind) + ' ' + name).text();
@@ -94,7 +114,8 @@ std::optional<Token> Accounts::check_signature(const std::string& text, const st
       parts.size() == 6 && parts[0] == kTokenFormat ? accounts_.find(parts[1]) : accounts_.end();
   const std::string claims = text.substr(0, text.rfind('.'));
   if (account == accounts_.end() ||
-      !equal_in_constant_time(parts[5], signature_of(salt, account->second, claims)))
+      !equal_in_constant_time(parts[5], signature_of(salt, account->second, claims)) ||
+      !is_for_project(parts[2], account->second))
     return std::nullopt;
   const auto time_at = [&](std::size_t part) {
     return TimePoint(std::chrono::seconds(number_in<std::int64_t>(parts[part]).value_or(0)));

@@ -33,6 +33,9 @@ struct Token {
 /// The id of a project or user with this name.
 std::string id_of_name(const char* kind, const std::string& name);
 
+/// A random id that also binds the token to the account's project. Servers of earlier releases accept it too.
+std::string new_token_id(const Account& account, Random& random);
+
 class Accounts {
  public:
   void add(const ProviderUser& user, const Secret& password);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "base/time_span.h"
 #include "serve/networking/routes.h"
@@ -20,10 +22,14 @@ const char* role_name(Role role) {
 
 Json catalog_of(const Settings& settings, const Request& request, bool is_v3) {
   const std::string& region = settings.provider.region;
+  const std::string networking = base_url(settings, request, Api::networking) + '/';
+  std::vector<std::tuple<const char*, const char*, std::string>> services{
+      {"network", "neutron", networking},
+      {"identity", "keystone", base_url(settings, request, Api::identity) + '/'}};
+  // ManageIQ looks for it before it chooses a tenant, but sends it no request.
+  if (settings.is_ovirt) services.emplace_back("compute", "nova", networking + "v2.1/");
   Json catalog = Json::array();
-  for (const Api api : {Api::networking, Api::identity}) {
-    const char* const type = api == Api::networking ? "network" : "identity";
-    const std::string url = base_url(settings, request, api) + '/';
+  for (const auto& [type, name, url] : services) {
     Json endpoints = Json::array();
     if (!is_v3)
       endpoints.push_back(
@@ -35,9 +41,7 @@ Json catalog_of(const Settings& settings, const Request& request, bool is_v3) {
                              {"region", region},
                              {"region_id", region},
                              {"url", url}});
-    catalog.push_back({{"type", type},
-                       {"name", api == Api::networking ? "neutron" : "keystone"},
-                       {"endpoints", std::move(endpoints)}});
+    catalog.push_back({{"type", type}, {"name", name}, {"endpoints", std::move(endpoints)}});
     catalog.back().update(is_v3 ? Json{{"id", type}} : Json{{"endpoints_links", Json::array()}});
   }
   return catalog;
@@ -144,7 +148,7 @@ Outcome<Response> serve_projects(Call& call, const Accounts& accounts, const Req
                                  const Target& target) {
   const std::string& id = target.at(2);
   if (!request.only_reads() && request.method != (id.empty() ? "POST" : "DELETE"))
-    return wrong_method(request);
+    return wrong_method(request, id.empty() ? "GET, HEAD, POST" : "GET, HEAD, DELETE");
   if (!request.only_reads() && !call.caller.is_admin())
     return forbidden("Only an admin can change projects.");
   if (request.method == "POST") return create_project(call, accounts, request);
@@ -158,9 +162,24 @@ Outcome<Response> serve_projects(Call& call, const Accounts& accounts, const Req
   return Response{.status = 204};
 }
 
+Outcome<Response> list_projects_of_user(Call& call, const Accounts& accounts, const Request& request,
+                                        const Target& target) {
+  if (!request.only_reads()) return wrong_method(request);
+  const std::string& user = target.at(2);
+  if (user == id_of_name("user", call.caller.user))
+    return list_named("projects", known_projects(call, accounts, true), target);
+  if (!call.caller.is_admin()) return forbidden("Only an admin can list the projects of another user.");
+  const auto account = accounts.all().find(user);
+  if (account == accounts.all().end())
+    return refuse(404, "UserNotFound", "User " + user + " could not be found.");
+  const std::string& project = account->second.caller.project;
+  return list_named("projects", {{project, known_projects(call, accounts, false).at(project)}}, target);
+}
+
 Outcome<Response> serve_token(Call& call, const Accounts& accounts, const Request& request,
                               const Target& target) {
-  if (!request.only_reads() && request.method != "DELETE") return wrong_method(request);
+  if (!request.only_reads() && request.method != "DELETE")
+    return wrong_method(request, target.at(0) == "v3" ? "GET, HEAD, POST, DELETE" : "GET, HEAD, DELETE");
   const std::string& subject = target.at(0) == "v3" ? request.subject_token : target.at(2);
   const std::optional<Token> token = accounts.verify(call.draft.store(), subject, call.now);
   if (!token) return refuse(404, "TokenNotFound", "The token is not valid.");
@@ -201,7 +220,7 @@ Outcome<Grant> grant_token(Call& call, const Accounts& accounts, const Account* 
   if (account != nullptr)
     token = Token{
         .account = account,
-        .id = call.random.uuid().text(),
+        .id = new_token_id(*account, call.random),
         .issued = call.now,
         .expires = call.now + read_time_span(call.settings.provider.token_lifetime).value_or(Duration{0})};
   else
@@ -235,6 +254,8 @@ Outcome<Response> serve_identity(Call& call, const Accounts& accounts, const Req
     return serve_token(call, accounts, request, target);
   if (path == "v3/projects" && target.path.size() <= 3)
     return serve_projects(call, accounts, request, target);
+  if (path == "v3/users" && target.path.size() == 4 && target.at(3) == "projects")
+    return list_projects_of_user(call, accounts, request, target);
   const bool lists_own = (path == "v3/auth" && target.at(2) == "projects") || path == "v2.0/tenants";
   if (!lists_own && path != "v3/domains") return unknown_path(request);
   if (!request.only_reads()) return wrong_method(request);

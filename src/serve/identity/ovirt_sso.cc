@@ -11,7 +11,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "serve/api/query.h"
+#include "base/url.h"
 #include "serve/curl.h"
 #include "serve/identity/secrets.h"
 #include "transport/process.h"
@@ -20,6 +20,8 @@ namespace kiln::serve {
 namespace {
 
 constexpr std::chrono::seconds kRememberedFor{10};
+/// A token never becomes active again. It then counts only once among the failed logins of a minute.
+constexpr std::chrono::seconds kInactiveFor{60};
 
 std::string form_field(const char* name, const std::string& value) {
   return curl_option("data", std::string(name) + '=' + percent_encoded(value));
@@ -130,16 +132,15 @@ Outcome<bool> OvirtSso::has_role(const std::string& token, const Json& info) con
   return false;
 }
 
-std::optional<Caller> OvirtSso::remembered(const std::string& token, TimePoint now) {
+std::optional<Outcome<Caller>> OvirtSso::remembered(const std::string& token, TimePoint now) {
   const std::string digest = keyed_digest("token", token);
   const std::lock_guard lock(mutex_);
-  const auto found = admitted_.find(digest);
-  return found != admitted_.end() && now < found->second.second ? std::optional(found->second.first)
-                                                                : std::nullopt;
+  const auto found = results_.find(digest);
+  if (found == results_.end() || now >= found->second.second) return std::nullopt;
+  return found->second.first;
 }
 
-Outcome<Caller> OvirtSso::authorise(const std::string& token, TimePoint now) {
-  if (std::optional<Caller> caller = remembered(token, now)) return std::move(*caller);
+Outcome<Caller> OvirtSso::ask_engine(const std::string& token, TimePoint& until) const {
   if (!is_token_text(token)) return unauthorized("Token is not active.");
   KILN_TRY_ASSIGN(const Json info, token_info(token));
   if (!flag(info, "active")) return unauthorized("Token is not active.");
@@ -148,16 +149,24 @@ Outcome<Caller> OvirtSso::authorise(const std::string& token, TimePoint now) {
     KILN_TRY_ASSIGN(is_admitted, has_role(token, info));
   }
   if (!is_admitted) return forbidden("The user may not manage networks.");
-  Caller caller{.user = text(info, "user_id"), .role = Role::admin};
   // The engine gives the expiry in milliseconds.
   const Json& expiry = member(info, "exp");
-  const auto until = std::chrono::floor<Duration>(now + kRememberedFor).time_since_epoch().count();
-  const Duration last{std::clamp<std::int64_t>(
-      number_in<std::int64_t>(expiry.is_string() ? text(expiry) : to_text(expiry)).value_or(until), 0,
-      until)};
+  const auto latest = std::chrono::floor<Duration>(until).time_since_epoch().count();
+  until = TimePoint(Duration{std::clamp<std::int64_t>(
+      number_in<std::int64_t>(expiry.is_string() ? text(expiry) : to_text(expiry)).value_or(latest), 0,
+      latest)});
+  return Caller{.user = text(info, "user_id"), .role = Role::admin};
+}
+
+Outcome<Caller> OvirtSso::authorise(const std::string& token, TimePoint now) {
+  if (std::optional<Outcome<Caller>> known = remembered(token, now)) return std::move(*known);
+  TimePoint until = now + kRememberedFor;
+  Outcome<Caller> caller = ask_engine(token, until);
+  if (!caller && caller.error().status >= 500) return caller;
+  if (!caller && caller.error().status == 401) until = now + kInactiveFor;
   const std::lock_guard lock(mutex_);
-  std::erase_if(admitted_, [&](const auto& entry) { return entry.second.second <= now; });
-  admitted_[keyed_digest("token", token)] = {caller, TimePoint(last)};
+  std::erase_if(results_, [&](const auto& entry) { return entry.second.second <= now; });
+  results_.insert_or_assign(keyed_digest("token", token), std::pair(caller, until));
   return caller;
 }
 

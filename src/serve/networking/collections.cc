@@ -164,7 +164,7 @@ Outcome<Response> serve_tags(Call& call, const Resource& resource, const Request
                              const Target& target) {
   if (request.method == "PUT" || request.method == "DELETE")
     return change_tags(call, resource, request, target);
-  if (!request.only_reads()) return wrong_method(request);
+  if (!request.only_reads()) return wrong_method(request, "GET, HEAD, PUT, DELETE");
   KILN_TRY_ASSIGN(const Object* const object, call.visible(resource.type, target.at(2)));
   const Json& tags = object->doc.at("tags");
   if (target.at(4).empty()) return json_response(200, {{"tags", tags}});

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/url.h"
 #include "serve/networking/collections.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/routes.h"

@@ -74,8 +74,8 @@ Outcome<> check_network(Call& call, Revision& network) {
     doc["mtu"] = call.settings.default_mtu(doc[kNetworkType] != "geneve");
   if (network.is_new() && !network.given.contains("port_security_enabled"))
     doc["port_security_enabled"] = provider.defaults.port_security;
-  if (network.changes("mtu") && number(doc, "mtu") > provider.limits.max_mtu)
-    return bad_input("mtu", fmt::format("Requested MTU is too big, maximum is {}", provider.limits.max_mtu));
+  if (network.changes("mtu") && number(doc, "mtu") > call.settings.max_mtu())
+    return bad_input("mtu", fmt::format("Requested MTU is too big, maximum is {}", call.settings.max_mtu()));
   KILN_TRY(check_other_projects(call, network));
   if (network.is_new() || !(network.changes("mtu") || network.changes(kPhysnet))) return {};
   for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id())) {

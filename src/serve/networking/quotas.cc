@@ -85,7 +85,8 @@ Outcome<Response> serve_quotas(Call& call, const Request& request, const Target&
     return unknown_path(request);
   const bool may_change =
       !project.empty() && view.empty() && (request.method == "PUT" || request.method == "DELETE");
-  if (!request.only_reads() && !may_change) return wrong_method(request);
+  if (!request.only_reads() && !may_change)
+    return wrong_method(request, project.empty() || !view.empty() ? "GET, HEAD" : "GET, HEAD, PUT, DELETE");
   if (!call.caller.is_admin() && (may_change || project != call.caller.project))
     return forbidden("Only an admin can change quotas, or read those of another project.");
   if (project.empty()) return json_response(200, {{"quotas", changed_quotas(call)}});

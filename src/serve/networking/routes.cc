@@ -1,13 +1,11 @@
 #include "serve/networking/routes.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <string_view>
 #include <utility>
 
+#include "base/url.h"
 #include "serve/networking/collections.h"
 #include "serve/networking/quotas.h"
 #include "serve/networking/routers.h"
@@ -75,7 +73,7 @@ Response serve_index(const Call& call, const Request& request) {
 }
 
 Outcome<Response> serve_router_action(Call& call, const Request& request, const Target& target) {
-  if (request.method != "PUT") return wrong_method(request);
+  if (request.method != "PUT") return wrong_method(request, "PUT");
   KILN_TRY_ASSIGN(const Json body, parse_body(request.body));
   KILN_TRY_ASSIGN(const Json info,
                   (target.at(3) == "add_router_interface" ? add_router_interface : remove_router_interface)(
@@ -99,23 +97,24 @@ Outcome<Response> serve_collection(Call& call, const Resource& resource, const R
   if (depth == 3 && request.method == "PUT" && resource.has_tags())
     return update_object(call, resource, request, target);
   if (depth == 3 && request.method == "DELETE") return delete_object(call, resource, target);
-  return wrong_method(request);
+  return wrong_method(request, depth == 2            ? "GET, HEAD, POST"
+                               : resource.has_tags() ? "GET, HEAD, PUT, DELETE"
+                                                     : "GET, HEAD, DELETE");
 }
 
 }  // namespace
 
 std::string base_url(const Settings& settings, const Request& request, Api api) {
   const ProviderSpec& provider = settings.provider;
-  std::string host = provider.host.contains(':') ? '[' + provider.host + ']' : provider.host;
-  if (host.empty())
-    host = request.host.substr(
-        0, request.host.find(':', request.host.starts_with('[') ? request.host.find(']') : 0));
-  const auto is_allowed = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("-_.:[]").contains(static_cast<char>(c));
-  };
-  if (host.empty() || !std::ranges::all_of(host, is_allowed)) host = "localhost";
-  return fmt::format("http{}://{}:{}", provider.certificate.empty() ? "" : "s", host,
-                     api == Api::networking ? provider.port : provider.identity_port);
+  const bool is_networking = api == Api::networking;
+  const BaseUrl own{.is_https = !provider.certificate.empty(),
+                    .host = !provider.host.empty()  ? provider.host
+                            : !request.host.empty() ? request.host
+                                                    : "localhost",
+                    .port = is_networking ? provider.port : provider.identity_port};
+  return BaseUrl::parse(is_networking ? provider.public_url : provider.public_identity_url)
+      .value_or(own)
+      .text();
 }
 
 std::optional<Response> serve_versions(const Settings& settings, const Request& request,

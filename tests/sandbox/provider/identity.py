@@ -54,6 +54,12 @@ class Tokens(Case):
             self.api.token = ".".join([*parts[:position], value, *parts[position + 1:]])
             self.api.expect(401, "GET", "networks")
 
+    def test_a_dashboard_finds_the_projects_of_its_user(self):
+        token = self.api.log_in("alice", os.environ["MEMBER_PASSWORD"])[1]["token"]
+        for user, status in (("alice", 200), ("admin", 200), ("bob", 403)):
+            answer = Client(user).send("GET", f"/v3/users/{token['user']['id']}/projects", None, 35357)
+            self.assertEqual((answer[0], [one["name"] for one in answer[1].get("projects", [])]), (status, ["alice"] * (status == 200)))
+
     def test_another_project_is_refused(self):
         auth = {"identity": {"methods": ["token"], "token": {"id": self.api.token}}}
         for project, status in (("alice", 201), ("admin", 401)):
@@ -63,7 +69,9 @@ class Tokens(Case):
 class Guessing(Case):
     def test_failed_logins_are_limited(self):
         # The count starts again each minute, which may happen once in between.
-        statuses = [self.api.log_in(user, "guess")[0] for user in ("rita", "nobody") * 11]
+        statuses = [self.api.log_in("rita", "guess")[0] for _ in range(21)]
         self.assertEqual(set(statuses), {401, 429})
         self.assertLessEqual(statuses.count(401), 20)
+        self.assertEqual(self.api.log_in("\x9b", "guess")[0], 401)
+        Client("bob")
         self.api.list("networks")
