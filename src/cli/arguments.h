@@ -89,7 +89,7 @@ struct Arguments {
   bool new_database = false;                 ///< apply: one that is lost for good is made anew
   bool allow_older = false;                  ///< apply: a newer commit has been applied, and that is known
   bool require_clean = false;                ///< the files are as they are in the commit
-  bool check = false;                        ///< fmt: change nothing
+  bool check = false;                        ///< fmt, provider sync: change nothing
   bool force = false;                        ///< init: replace the file
   bool follow = false;
   bool local = false;                 ///< history, graph: no host is asked

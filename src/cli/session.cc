@@ -159,7 +159,7 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
 bool stays_here(const Arguments& arguments) {
   const std::string& command = arguments.command;
   return command == "validate" || command == "history" || command == "sudoers" || command == "test" ||
-         command == "provider" || (command == "trace" && !arguments.live);
+         (command == "provider" && arguments.word != "sync") || (command == "trace" && !arguments.live);
 }
 
 /// Reports `no-nodes` if the command needs nodes or a database, and the configuration names none.

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "model/describe_provider.h"
+#include "model/id.h"
 
 namespace kiln::config {
 namespace {
@@ -80,6 +81,12 @@ std::string provider_toml(ProviderSpec provider) {
   for (const std::string& line : given.lines)
     if (std::ranges::count(defaults.lines, line) == 0) text += line + '\n';
   return text;
+}
+
+void fit_to_sandbox(ProviderSpec& provider) {
+  provider.gateway_nodes = {kSandboxChassis};
+  for (auto& [name, zone] : provider.availability_zones) zone.nodes = provider.gateway_nodes;
+  if (provider.physnets.empty() && provider.compat != "ovirt") provider.physnets = {"public"};
 }
 
 ProviderFiles provider_files(const Desired& desired) {

@@ -18,4 +18,7 @@ std::string provider_networks(const Desired& desired);
 /// What `kiln apply` writes to the provider's nodes.
 ProviderFiles provider_files(const Desired& desired);
 
+/// A sandbox has one chassis, and one physical network unless the configuration names some.
+void fit_to_sandbox(ProviderSpec& provider);
+
 }  // namespace kiln::config

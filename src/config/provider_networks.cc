@@ -11,6 +11,7 @@
 #include "config/provider_files.h"
 #include "config/sugar/subnet_options.h"
 #include "config/sugar/wiring.h"
+#include "network/provider_gateways.h"
 
 namespace kiln::config {
 namespace {
@@ -70,10 +71,7 @@ nlohmann::json declared_subnet(const RowSpec& on, const Prefix& network, const s
 
 std::string provider_networks(const Desired& desired) {
   using Json = nlohmann::json;
-  Json physnets = Json::object();
-  for (const NodeSpec* node : desired.nodes_in_file_order())
-    for (const auto& [name, bridge] : node->bridges)
-      if (!bridge.physnet.empty() && node->stays()) physnets[bridge.physnet].push_back(node->name);
+  const Json physnets = network::nodes_by_physnet(desired);
   const network::Model model(desired);
   const std::set<Ip> services = declared_service_addresses(desired);
   const auto mark_of = [&](const RowSpec& row) {

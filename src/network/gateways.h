@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -22,6 +23,11 @@ struct Candidate {
   /// Of two with the same priority, OVN prefers the greater name.
   bool outranks(const Candidate& other) const;
 };
+
+/// The priority of a gateway chassis, by its position in a list of the configuration.
+inline int gateway_priority(std::size_t position) {
+  return 999 - static_cast<int>(position);
+}
 
 /// A gateway router, or a distributed gateway port.
 struct Gateway {

@@ -96,11 +96,28 @@ Result<> Replica::finish_transaction(const std::string& id, const Transaction& t
   return outcome;
 }
 
+void Replica::hold_lock(std::string name) {
+  const std::string old = std::exchange(lock_, std::move(name));
+  if (!client_ || old == lock_) return;
+  if ((old.empty() || client_->unlock(old, kProbeTimeout)) && client_->lock(lock_, kProbeTimeout)) return;
+  client_.reset();
+  store_.connection_lost();
+}
+
+Result<bool> Replica::is_lock_free(const std::string& name) {
+  if (!client_) return not_connected();
+  const Result<bool> is_granted = client_->lock(name, kProbeTimeout);
+  const Result<> released =
+      is_granted ? client_->unlock(name, kProbeTimeout) : std::unexpected(is_granted.error());
+  return released ? is_granted : std::unexpected(note(released.error()));
+}
+
 Result<std::size_t> Replica::resume() {
   client_.reset();
   arrived_ = std::nullopt;
   store_.connection_lost();
   KILN_TRY_ASSIGN(client_, finder_.connect(kSearchTimeout));
+  if (!lock_.empty()) KILN_TRY(client_->lock(lock_, kProbeTimeout));
   KILN_TRY_ASSIGN(Schema schema, client_->get_schema(database_, kResumeTimeout));
   if (schema != schema_) last_transaction_.clear();
   schema_ = std::move(schema);

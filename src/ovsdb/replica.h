@@ -62,6 +62,11 @@ class Replica {
   /// a guard fail.
   Result<> finish_transaction(const std::string& id, const Transaction& transaction, Duration timeout);
 
+  /// Holds this lock of the server or waits for it, instead of the previous one, also after a reconnect.
+  void hold_lock(std::string name);
+  /// True if no connection holds the lock, which must not be that of hold_lock().
+  Result<bool> is_lock_free(const std::string& name);
+
  private:
   Result<> drain();
   /// Ends the connection if the error has spoilt it.
@@ -78,6 +83,7 @@ class Replica {
   Result<std::optional<Updates>> arrived_;  ///< what is_current() has read
   Schema schema_;
   std::string last_transaction_;
+  std::string lock_;
   std::chrono::steady_clock::time_point next_probe_;
 };
 

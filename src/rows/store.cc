@@ -43,12 +43,17 @@ void RowStore::put(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
 
 void RowStore::change(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
                       const std::map<std::string, ovsdb::ColumnSchema>& columns) {
+  if (!change_children(table, uuid, difference, columns))
+    ReplicaStore::change(table, uuid, difference, columns);
+}
+
+bool RowStore::change_children(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
+                               const std::map<std::string, ovsdb::ColumnSchema>& columns) {
   std::vector<const RowKind*> held;
   for (const RowKind* const kind : kinds_)
     if (kind->parent && kind->parent().table == table && difference.contains(kind->held_in))
       held.push_back(kind);
-  if (difference.size() != 1 || held.empty() || !columns.at(held.front()->held_in).is_set)
-    return ReplicaStore::change(table, uuid, difference, columns);
+  if (difference.size() != 1 || held.empty() || !columns.at(held.front()->held_in).is_set) return false;
   const auto& [name, children] = *difference.begin();
   ovsdb::Row& row = tables_[table].rows[uuid];
   for (const Uuid& child : children.as_uuids()) {
@@ -60,6 +65,7 @@ void RowStore::change(const std::string& table, const Uuid& uuid, const ovsdb::R
         tables_[kind->table].parents.erase({child, uuid});
   }
   if (row[name].empty()) row.erase(name);
+  return true;
 }
 
 void RowStore::erase(const std::string& table, const Uuid& uuid) {
@@ -98,8 +104,11 @@ std::vector<Uuid> RowStore::marked(const RowKind& kind, const std::string& mark)
 }
 
 std::vector<Uuid> RowStore::owned_by(const RowKind& kind, const Owner& owner) const {
+  return marked_with_prefix(kind, owner.mark({kind.name, ""}));
+}
+
+std::vector<Uuid> RowStore::marked_with_prefix(const RowKind& kind, const std::string& prefix) const {
   const auto& marks = table_of(kind.table).marks;
-  const std::string prefix = owner.mark({kind.name, ""});
   std::vector<Uuid> found;
   for (auto at = marks.lower_bound({prefix, Uuid{}}); at != marks.end() && at->first.starts_with(prefix);
        ++at)

@@ -28,9 +28,11 @@ class RowStore : public ovsdb::ReplicaStore {
   void reset(const ovsdb::Schema& schema) override;
 
   const std::vector<const RowKind*>& kinds() const { return kinds_; }
+  const ovsdb::Table& rows_of(const RowKind& kind) const { return table_of(kind.table).rows; }
   /// The rows with this mark: one, unless someone has copied the mark.
   std::vector<Uuid> marked(const RowKind& kind, const std::string& mark) const;
   std::vector<Uuid> owned_by(const RowKind& kind, const Owner& owner) const;
+  std::vector<Uuid> marked_with_prefix(const RowKind& kind, const std::string& prefix) const;
   std::vector<Uuid> named(const RowKind& kind, const std::string& name) const;
   /// The rows of the kind's parent that hold this row.
   std::vector<Uuid> parents_of(const RowKind& kind, const Uuid& uuid) const;
@@ -39,6 +41,11 @@ class RowStore : public ovsdb::ReplicaStore {
   std::vector<const RowKind*> kinds_in(const RowKind& kind) const;
   /// False if the schema given to reset() lacks the column.
   bool has_column(const std::string& table, const std::string& column) const;
+
+ protected:
+  /// Applies a difference in place if it has only children, and otherwise returns false.
+  bool change_children(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
+                       const std::map<std::string, ovsdb::ColumnSchema>& columns);
 
  private:
   struct IndexedTable {

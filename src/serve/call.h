@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/seams.h"
 #include "ovsdb/operation.h"
@@ -25,6 +26,14 @@ struct Caller {
   bool owns(const Object& object) const { return is_admin() || text(object.doc, "project_id") == project; }
 };
 
+/// What the rows of a router's ports need to know about each other.
+struct RouterNetworks {
+  int least_mtu = 0;
+  int largest_inner_mtu = 0;
+  bool has_ipv6_gateway = false;
+  bool has_inner_overlay = false;
+};
+
 /// Everything that the handling of one request uses. It does no I/O.
 struct Call {
   Draft draft;
@@ -35,6 +44,10 @@ struct Call {
   /// For each security group that gets rules in this request: the ids of its rules, by the traffic that they
   /// allow.
   std::map<std::string, std::map<Json, std::string>> rules_by_traffic = {};
+  /// By router. It is filled while rows are computed, when the objects no longer change.
+  std::map<std::string, RouterNetworks> router_networks = {};
+  /// For the log: what the request stores without an effect on traffic.
+  std::vector<std::string> warnings = {};
 
   bool can_see(Type type, const Object& object);
   /// The ready text of a port, if there is one and the caller can see the port.

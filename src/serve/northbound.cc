@@ -108,8 +108,11 @@ Outcome<Answer> Northbound::read(const Work& work) {
 }
 
 void Northbound::start_write(Write write) {
-  if (store_.is_long_gone()) return write.done(database_unavailable());
-  const std::lock_guard lock(queue_);
+  std::unique_lock lock(queue_);
+  if (has_stopped_ || store_.is_long_gone()) {
+    lock.unlock();
+    return write.done(database_unavailable());
+  }
   incoming_.push_back(std::move(write));
   has_work_.notify_one();
 }
@@ -123,7 +126,22 @@ Outcome<Response> Northbound::write(const Work& work) {
   return future.get();
 }
 
+void Northbound::exclusively(const std::function<void(Store&, ovsdb::Replica&)>& work) {
+  const std::lock_guard turn(turn_);
+  work(store_, replica_);
+}
+
+void Northbound::replace_settings(Settings settings) {
+  const std::scoped_lock closed(store_.gate);
+  const std::lock_guard writing(store_.mutex);
+  store_.set_own_settings(std::move(settings));
+}
+
 void Northbound::stop_writing() {
+  {
+    const std::lock_guard lock(queue_);
+    has_stopped_ = true;
+  }
   writing_ = {};
 }
 

@@ -41,7 +41,12 @@ class Northbound {
   /// Runs the work on the current rows, commits its transaction, and calls `done`, usually on another thread.
   void start_write(Write write);
   Outcome<Response> write(const Work& work);
-  /// Finishes the writes that have been started. None may follow.
+  /// Runs `work` while no other thread uses the replica or changes the store.
+  void exclusively(const std::function<void(Store&, ovsdb::Replica&)>& work);
+  /// Only within exclusively().
+  void replace_settings(Settings settings);
+
+  /// Finishes the writes that have been started, and refuses later ones.
   void stop_writing();
 
  private:
@@ -72,7 +77,8 @@ class Northbound {
   ovsdb::Replica replica_;
   Writer writer_;
 
-  std::mutex queue_;  ///< guards the next three
+  std::mutex queue_;  ///< guards the next four
+  bool has_stopped_ = false;
   std::vector<Write> incoming_;
   Instant wanted_;     ///< when the latest read() began
   Instant confirmed_;  ///< a copy of Writer::confirmed()

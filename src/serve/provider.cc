@@ -6,12 +6,24 @@
 
 #include "serve/http_server.h"
 #include "serve/service.h"
+#include "serve/settings_keeper.h"
 
 namespace kiln::serve {
 
-Result<> run_provider(const ProviderSpec& provider, const std::string& networks, const RemoteSpec& northbound,
-                      Secrets secrets, const Observers& observers) {
-  KILN_TRY_ASSIGN(const Settings settings, Settings::from(provider, networks));
+namespace {
+
+Result<Settings> settings_of(const Configuration& configuration) {
+  KILN_TRY_ASSIGN(Settings settings, Settings::from(configuration.provider, configuration.networks));
+  settings.written = configuration.written;
+  return settings;
+}
+
+}  // namespace
+
+Result<> run_provider(const Configuration& configuration,
+                      const std::function<std::optional<Configuration>()>& reload,
+                      const RemoteSpec& northbound, Secrets secrets, const Observers& observers) {
+  KILN_TRY_ASSIGN(const Settings settings, settings_of(configuration));
   std::vector<ovsdb::Remote> remotes;
   for (const std::string& remote : northbound.remotes) {
     KILN_TRY_ASSIGN(remotes.emplace_back(), ovsdb::Remote::parse(remote));
@@ -29,7 +41,19 @@ Result<> run_provider(const ProviderSpec& provider, const std::string& networks,
                  ? std::make_unique<OvirtSso>(settings.provider.sso, std::move(secrets.sso_client))
                  : nullptr;
   Service service(settings, database, accounts, std::move(sso), observers.audit);
-  return run_http_server(settings.provider, service, observers.log, observers.on_ready);
+  const auto reloaded = [&]() -> std::optional<Settings> {
+    const std::optional<Configuration> changed = reload();
+    if (!changed) return std::nullopt;
+    Result<Settings> next = settings_of(*changed);
+    if (!next) observers.log(next.error().text());
+    return next ? std::optional(std::move(*next)) : std::nullopt;
+  };
+  SettingsKeeper keeper(database, reloaded, observers.log);
+  // A second server that cannot listen must not change any row.
+  return run_http_server(settings.provider, service, observers.log, [&] {
+    keeper.start();
+    observers.on_ready();
+  });
 }
 
 }  // namespace kiln::serve

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "base/error.h"
@@ -24,9 +26,17 @@ struct Observers {
   std::function<void()> on_ready;
 };
 
-/// Serves from this northbound database until SIGTERM or SIGINT. `networks` is from
-/// config::provider_networks().
-Result<> run_provider(const ProviderSpec& provider, const std::string& networks, const RemoteSpec& northbound,
-                      Secrets secrets, const Observers& observers);
+struct Configuration {
+  ProviderSpec provider;
+  std::string networks;  ///< from config::provider_networks()
+  std::int64_t written =
+      0;  ///< when `kiln apply` wrote it to this node, in seconds since the epoch, or else 0
+};
+
+/// Serves from this northbound database until SIGTERM or SIGINT. `reload` is called several times a second
+/// from one thread, and returns the configuration once after each change.
+Result<> run_provider(const Configuration& configuration,
+                      const std::function<std::optional<Configuration>()>& reload,
+                      const RemoteSpec& northbound, Secrets secrets, const Observers& observers);
 
 }  // namespace kiln::serve

@@ -2,14 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <exception>
 #include <utility>
 
 #include "base/time_span.h"
 #include "base/visible_text.h"
 #include "serve/api/openapi.h"
 #include "serve/identity/identity.h"
-#include "serve/networking/handlers.h"
+#include "serve/networking/owner_rows.h"
 #include "serve/networking/routes.h"
 
 namespace kiln::serve {
@@ -29,19 +28,8 @@ Caller anonymous_admin() {
 Outcome<Answer> with_transaction(Call& call, Outcome<Response> response) {
   if (!response) return Refusal(std::move(response).error());
   KILN_TRY_ASSIGN(ovsdb::Transaction transaction, transaction_of(call));
+  response->warnings = std::move(call.warnings);
   return Answer{.response = std::move(*response), .transaction = std::move(transaction)};
-}
-
-/// nlohmann/json reports a missing key by an exception. That is a defect, and must not end the other
-/// requests.
-Work guarded(Work work) {
-  return [work = std::move(work)](Draft draft) -> Outcome<Answer> {
-    try {
-      return work(std::move(draft));
-    } catch (const std::exception& error) {
-      return refuse(500, "InternalError", std::string("This is a defect in kiln: ") + error.what());
-    }
-  };
 }
 
 }  // namespace
@@ -117,8 +105,9 @@ Outcome<Caller> Service::identify(const Store& store, const Request& request,
 Work Service::work_for(const Request& request, const Target& target, std::optional<Caller>& caller) {
   return guarded([&](Draft draft) -> Outcome<Answer> {
     KILN_TRY_ASSIGN(caller, identify(draft.store(), request, caller));
+    const Settings& settings = draft.store().settings();
     Call call{.draft = std::move(draft),
-              .settings = settings_,
+              .settings = settings,
               .caller = *caller,
               .now = clock_.now(),
               .random = random_};
@@ -222,6 +211,7 @@ void Service::record(const Request& request, const Target& target, const std::st
   std::string more;
   for (const auto& [name, value] : response.headers)
     if (name == "Location") more = R"("created":)" + to_text(value) + ',';
+  if (!response.warnings.empty()) more += R"("warnings":)" + to_text(response.warnings) + ',';
   // A message may quote the path.
   if (!response.error.empty() && !request.target.contains("/tokens/"))
     more += R"("error":)" + to_text(response.error.substr(0, 500)) + ',';

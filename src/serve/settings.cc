@@ -33,27 +33,58 @@ DeclaredNetwork declared_network(const Json& network) {
   return declared;
 }
 
+network::NodeLists node_lists_in(const Json& object) {
+  network::NodeLists lists;
+  for (const auto& [name, nodes] : object.items()) lists[name] = texts_in(nodes);
+  return lists;
+}
+
 }  // namespace
 
 Result<Settings> Settings::from(const ProviderSpec& provider, const std::string& networks) {
-  Settings settings{
-      .provider = provider, .is_ovirt = provider.compat == "ovirt", .declared = {}, .physnet_chassis = {}};
-  if (settings.is_ovirt && !provider.defaults.places.has("port-security"))
+  Settings settings;
+  settings.provider = provider;
+  settings.is_ovirt = provider.compat == "ovirt";
+  const ProviderDefaults& defaults = provider.defaults;
+  if (settings.is_ovirt && !defaults.places.has("port-security"))
     settings.provider.defaults.port_security = false;
-  const Json all = Json::parse(networks, nullptr, false);
-  if (member(all, "format") != config::kProviderNetworksFormat)
-    return fail(ErrorCode::precondition, "the file of --networks is damaged, or is from a newer kiln");
-  for (const auto& [mark, network] : member(all, "networks").items())
-    settings.declared[mark] = declared_network(network);
-  for (const auto& [physnet, nodes] : member(all, "physnets").items())
-    for (const Json& node : nodes) settings.physnet_chassis[physnet].push_back(text(node));
-  return settings;
+  if (Json all = Json::parse(networks, nullptr, false); all.is_object()) {
+    all.update({{"compat", provider.compat},
+                {"gateway_nodes", provider.gateway_nodes},
+                {"zones", network::ProviderGateways::of(provider, {}).by_zone},
+                {"requested_chassis", provider.requested_chassis},
+                {"dns_servers", defaults.dns_servers},
+                {"router_options", defaults.router_options},
+                {"gateway_mtu", defaults.gateway_mtu ? Json(*defaults.gateway_mtu) : Json()},
+                {"announce", defaults.announce},
+                {"reside_on_gateway", defaults.reside_on_gateway}});
+    if (std::optional<Settings> complete = settings.with_shared(to_text(all))) return std::move(*complete);
+  }
+  return fail(ErrorCode::precondition, "the file of --networks is damaged, or is from a newer kiln");
 }
 
-std::vector<std::string> Settings::gateways_for(const std::string& physnet) const {
-  const auto found = physnet_chassis.find(physnet);
-  return !provider.gateway_nodes.empty() || found == physnet_chassis.end() ? provider.gateway_nodes
-                                                                           : found->second;
+std::optional<Settings> Settings::with_shared(const std::string& other) const {
+  const Json all = Json::parse(other, nullptr, false);
+  if (member(all, "format") != config::kProviderNetworksFormat) return std::nullopt;
+  Settings settings = *this;
+  settings.shared = other;
+  settings.declared.clear();
+  for (const auto& [mark, network] : member(all, "networks").items())
+    settings.declared[mark] = declared_network(network);
+  settings.gateways = {.listed = texts_in(member(all, "gateway_nodes")),
+                       .by_physnet = node_lists_in(member(all, "physnets")),
+                       .by_zone = node_lists_in(member(all, "zones"))};
+  settings.provider.requested_chassis = flag(all, "requested_chassis");
+  ProviderDefaults& defaults = settings.provider.defaults;
+  defaults.dns_servers = texts_in(member(all, "dns_servers"));
+  defaults.router_options.clear();
+  for (const auto& [name, value] : member(all, "router_options").items())
+    defaults.router_options[name] = text(value);
+  defaults.gateway_mtu =
+      member(all, "gateway_mtu").is_null() ? std::nullopt : std::optional(number(all, "gateway_mtu"));
+  defaults.announce = flag(all, "announce");
+  defaults.reside_on_gateway = flag(all, "reside_on_gateway");
+  return settings;
 }
 
 int Settings::default_mtu(bool is_physical) const {

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -8,6 +10,7 @@
 #include "base/error.h"
 #include "base/ip.h"
 #include "model/provider.h"
+#include "network/provider_gateways.h"
 #include "serve/api/json.h"
 
 namespace kiln::serve {
@@ -30,12 +33,15 @@ struct Settings {
   ProviderSpec provider;
   bool is_ovirt = false;
   std::map<std::string, DeclaredNetwork> declared;  ///< by the ownership mark of the switch
-  std::map<std::string, std::vector<std::string>> physnet_chassis;
+  network::ProviderGateways gateways;
+  std::string shared;  ///< the part that rows depend on, as JSON
+  /// When `kiln apply` wrote the configuration to this node, in seconds since the epoch, or else 0.
+  std::int64_t written = 0;
 
   /// `networks` is the text of config::provider_networks().
   static Result<Settings> from(const ProviderSpec& provider, const std::string& networks);
-  /// The chassis that may be the gateway to a physical network, or to an overlay if `physnet` is "".
-  std::vector<std::string> gateways_for(const std::string& physnet) const;
+  /// These settings with the `shared` part of others. Nothing if that is from a newer kiln.
+  std::optional<Settings> with_shared(const std::string& other) const;
   int default_mtu(bool is_physical) const;
   int max_mtu() const { return provider.limits.max_mtu.value_or(is_ovirt ? 65535 : 9000); }
 };

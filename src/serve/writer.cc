@@ -1,6 +1,7 @@
 #include "serve/writer.h"
 
 #include <algorithm>
+#include <exception>
 #include <utility>
 
 #include "base/number.h"
@@ -57,6 +58,16 @@ bool was_committed(const Answer& answer, const Store& store) {
 }
 
 }  // namespace
+
+Work guarded(Work work) {
+  return [work = std::move(work)](Draft draft) -> Outcome<Answer> {
+    try {
+      return work(std::move(draft));
+    } catch (const std::exception& error) {
+      return refuse(500, "InternalError", std::string("This is a defect in kiln: ") + error.what());
+    }
+  };
+}
 
 Refusal database_unavailable(const std::string& why) {
   return refuse(503, "ServiceUnavailable", "The northbound database " + why + '.');

@@ -15,6 +15,10 @@ namespace kiln::serve {
 
 /// A function of the objects. It may run several times.
 using Work = std::function<Outcome<Answer>(Draft draft)>;
+/// nlohmann/json reports a missing key by an exception. That is a defect, and must not end the other
+/// requests.
+Work guarded(Work work);
+
 using Instant = std::chrono::steady_clock::time_point;
 
 /// Long enough for the election of a leader with the default timer of one second.

@@ -22,6 +22,7 @@
 #include "survey/doctor_scale.h"
 #include "survey/doctor_services.h"
 #include "survey/external.h"
+#include "survey/provider_rows.h"
 #include "survey/status_parts.h"
 
 namespace kiln::survey {
@@ -195,6 +196,8 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
     found.set_aside(silent);
     checkup.checks.push_back(std::move(found));
   }
+  if (std::optional<Examination> found = examine_provider_rows(desired, facts))
+    checkup.checks.push_back(std::move(*found));
   return checkup;
 }
 

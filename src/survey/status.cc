@@ -17,6 +17,7 @@
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
 #include "survey/external.h"
+#include "survey/provider_rows.h"
 #include "survey/status_networks.h"
 #include "survey/status_parts.h"
 
@@ -140,6 +141,8 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   status.beside = health::beside(context);
   for (Trouble& trouble : health::troubles(context))
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
+  for (Trouble& trouble : provider_row_troubles(desired, facts))
+    status.troubles.push_back(std::move(trouble));
   status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former, of_addresses);
   status.facts = std::make_shared<const Facts>(std::move(facts));
   return status;

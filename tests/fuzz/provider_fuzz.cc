@@ -1,46 +1,26 @@
 // The core of the network provider. Each line of an input is a request, "METHOD TARGET BODY"; a lower-case
 // method is sent by a member instead of an admin, and $0 to $9 stand for the ids of the objects that were
-// created. No request may throw. Its transaction must commit, every object must then be readable, and every
-// match must parse.
+// created. No request may throw. Its transaction must commit, every object must then be readable, every
+// match must parse, and a reconciliation must find nothing to change.
 
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
 #include <cstdint>
-#include <random>
 #include <string>
 #include <vector>
 
 #include "base/assert.h"
 #include "base/text.h"
 #include "fuzz.h"
-#include "match/parse.h"
-#include "serve/service.h"
-#include "support/fake_transaction.h"
+#include "support/memory_provider.h"
 
 namespace kiln::serve {
 namespace {
 
-// NOLINTNEXTLINE(bugprone-random-generator-seed): an input must always give the same run
-class FixedRandom : public Random {
- public:
-  std::string bytes(std::size_t count) override {
-    std::string made(count, '\0');
-    std::ranges::generate(made, [&] { return static_cast<char>(engine_()); });
-    return made;
-  }
-
- private:
-  std::mt19937 engine_;
-};
-
 class FuzzedProvider {
  public:
-  explicit FuzzedProvider(bool is_ovirt) : store_(settings_) {
-    settings_.is_ovirt = is_ovirt;
-    settings_.provider.physnets = {"public"};
-    settings_.provider.gateway_nodes = {"n1", "n2"};
-  }
+  explicit FuzzedProvider(bool is_ovirt) : provider_(test::MemoryProvider::usual_spec(is_ovirt)) {}
 
   void send(std::string line) {
     for (std::size_t number = 0; number < std::min<std::size_t>(ids_.size(), 10); ++number)
@@ -55,56 +35,20 @@ class FuzzedProvider {
     const bool is_member = std::islower(static_cast<unsigned char>(request.method.front())) != 0;
     for (char& letter : request.method)
       letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
-    Call call{.draft = Draft(store_),
-              .settings = settings_,
-              .caller = {.user = "u",
-                         .project = is_member ? "guest" : kDefaultProject,
-                         .role = is_member ? Role::member : Role::admin},
-              .now = {},
-              .random = random_};
-    const Outcome<Answer> answered = answer(call, accounts_, request, Target::parse(request.target));
-    KILN_ASSERT(answered || answered.error().status != 500 || settings_.is_ovirt);
-    if (!answered) return;
-    KILN_ASSERT(answered->response.body.empty() || Json::accept(answered->response.body));
-    commit(answered->transaction);
-    for (const auto& [type, id] : call.draft.changed()) check_stored(type, id, call.draft.get(type, id));
-    for (const auto& [name, value] : answered->response.headers)
+    const Outcome<Response> response =
+        provider_.send(request, {.user = "u",
+                                 .project = is_member ? "guest" : kDefaultProject,
+                                 .role = is_member ? Role::member : Role::admin});
+    KILN_ASSERT(response || response.error().status != 500 || provider_.store().settings().is_ovirt);
+    if (!response) return;
+    KILN_ASSERT(response->body.empty() || Json::accept(response->body));
+    KILN_ASSERT(reconcile(provider_.store()).value().transaction.empty());
+    for (const auto& [name, value] : response->headers)
       if (name == "Location") ids_.push_back(value.substr(value.rfind('/') + 1));
   }
 
  private:
-  void commit(const ovsdb::Transaction& transaction) {
-    if (transaction.empty()) return;
-    test::FakeTransaction run(Database::northbound, tables_, random_);
-    KILN_ASSERT(run.run(transaction).has_value());
-    for (const auto& [table, rows] : tables_)
-      for (const auto& [uuid, row] : rows)
-        if (!run.tables[table].contains(uuid)) store_.erase(table, uuid);
-    for (const auto& [table, rows] : run.tables)
-      for (const auto& [uuid, row] : rows)
-        if (const ovsdb::Row* old = store_.find(table, uuid); old == nullptr || *old != row)
-          put(table, uuid, row);
-    store_.end_update();
-    tables_ = std::move(run.tables);
-  }
-
-  void put(const std::string& table, const Uuid& uuid, const ovsdb::Row& row) {
-    if (table == "ACL")
-      KILN_ASSERT(match::parse(ovsdb::column(row, "match").as_string().value_or("")).expression.has_value());
-    store_.put(table, uuid, row);
-  }
-
-  void check_stored(Type type, const std::string& id, const Object* wanted) const {
-    const std::optional<Object> stored = store_.load(type, id);
-    KILN_ASSERT(stored.has_value() == (wanted != nullptr));
-    KILN_ASSERT(!stored || write_record(type, stored->doc) == write_record(type, wanted->doc));
-  }
-
-  Settings settings_;
-  Store store_;
-  Accounts accounts_;
-  FixedRandom random_;
-  ovsdb::Tables tables_;
+  test::MemoryProvider provider_;
   std::vector<std::string> ids_;
 };
 

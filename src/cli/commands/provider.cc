@@ -10,6 +10,7 @@
 #include "base/url.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/provider_sync.h"
 #include "cli/session.h"
 #include "cli/toml_text.h"
 #include "engine/credentials/secret_source.h"
@@ -214,6 +215,7 @@ ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& 
   }
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
+  if (arguments.word == "sync") return sync_provider(wanted->desired, arguments, world, screen);
   const Result<ProviderAccess> access = provider_access(wanted->desired, arguments, world, screen);
   const Result<std::string> text = !access     ? std::unexpected(access.error())
                                    : registers ? register_with_engine(wanted->desired, *access, given, world)
@@ -231,12 +233,14 @@ ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& 
 CommandSpec provider_command() {
   return {.name = "provider",
           .group = CommandGroup::set_up,
-          .summary = "connect clients or an oVirt engine to the network provider",
+          .summary = "connect clients or an oVirt engine to the provider, or correct its rows",
           .detail =
               "`env` prints the OS_* variables for OpenStack clients. They read the password from where the "
               "configuration does.\n\n"
               "`register` adds the provider to an oVirt engine, or updates the one with that name. It needs "
-              "curl.",
+              "curl.\n\n"
+              "`sync` shows the rows that differ from the provider's objects and this configuration, and "
+              "corrects them after approval. A server does the same when it starts.",
           .example = "kiln provider env --user admin",
           .takes_file = true,
           .options = {{"--user", "NAME", "the user of the provider (default: the first admin)", nullptr,
@@ -253,8 +257,12 @@ CommandSpec provider_command() {
                       {"--engine-ca", "FILE", "register: the engine's CA (default: the system's CAs)",
                        nullptr, take_provider_text<&ProviderArguments::engine_ca>},
                       {"--name", "NAME", "register: the provider's name in the engine (default: kiln)",
-                       nullptr, take_provider_text<&ProviderArguments::name>}},
-          .verbs = "env|register",
+                       nullptr, take_provider_text<&ProviderArguments::name>},
+                      {"--check", "", "sync: only show the differences, and exit with 2 if there are any",
+                       &Arguments::check},
+                      kAutoApprove,
+                      kSandbox},
+          .verbs = "env|register|sync",
           .run = run_provider_command};
 }
 

@@ -13,6 +13,7 @@
 #include "base/url.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/provider_reload.h"
 #include "cli/screen.h"
 #include "cli/testbeds.h"
 #include "config/checks/check_provider.h"
@@ -24,8 +25,6 @@
 
 namespace kiln::cli {
 namespace {
-
-constexpr const char* kSandboxPhysnet = "public";
 
 std::string take_listen(Arguments& arguments, const std::string& value) {
   arguments.listen.push_back(value);
@@ -42,18 +41,17 @@ std::string take_compat(Arguments& arguments, const std::string& value) {
   return one_of(value, {"neutron", "ovirt"});
 }
 
-/// The configuration with the options applied. Nothing if it is invalid.
-std::optional<Desired> provider_configuration(const Arguments& arguments, World& world, Screen& screen) {
+config::Loaded load_for_serving(const Arguments& arguments, World& world) {
   config::Loaded loaded;
   if (arguments.sandbox && arguments.file == Arguments{}.file && !world.files.is_there(arguments.file))
     loaded.desired.emplace().cluster.name = "sandbox";
   else
     loaded = config::load(arguments.file, world.files);
-  if (!loaded.desired) {
-    screen.findings(loaded.diags, loaded.sources);
-    return std::nullopt;
-  }
-  ProviderSpec& provider = loaded.desired->provider;
+  return loaded;
+}
+
+/// Returns false if the result is invalid.
+bool apply_serve_options(ProviderSpec& provider, const Arguments& arguments, Screen& screen) {
   if (!arguments.listen.empty())
     provider.listen.clear();
   else if (arguments.sandbox && !config::listens_locally(provider))
@@ -68,8 +66,7 @@ std::optional<Desired> provider_configuration(const Arguments& arguments, World&
   Diags problems;
   config::check_provider(provider, problems);
   for (const Diag& problem : problems.all()) screen.error(problem.message, problem.help);
-  if (problems.has_errors()) return std::nullopt;
-  return std::move(loaded.desired);
+  return !problems.has_errors();
 }
 
 Result<serve::Secrets> provider_secrets(const ProviderSpec& provider, const FileIo& files) {
@@ -114,9 +111,8 @@ std::string provider_url(const ProviderSpec& provider, const std::string& addres
 /// Gives a sandbox what it needs to be used at once. Returns the variables for clients.
 std::string prepare_for_sandbox(ProviderSpec& provider, const sandbox::Sandbox& sandbox,
                                 serve::Secrets& secrets, Random& random) {
-  provider.gateway_nodes = {kSandboxChassis};
+  config::fit_to_sandbox(provider);
   provider.public_url = provider.public_identity_url = "";
-  if (provider.physnets.empty() && provider.compat != "ovirt") provider.physnets = {kSandboxPhysnet};
   std::vector<std::pair<const char*, std::string>> variables{
       {"OS_AUTH_URL", provider_url(provider, provider.listen.front(), provider.identity_port) + "/v3"},
       {"OS_REGION_NAME", provider.region},
@@ -156,7 +152,9 @@ Result<sandbox::Sandbox> provider_sandbox(const Desired& desired, const Argument
   return temporary.emplace(std::move(started)).sandbox;
 }
 
-Result<> serve_until_stopped(Desired& desired, const Arguments& arguments, World& world, Screen& screen) {
+Result<> serve_until_stopped(config::Loaded& loaded, const ProviderSpec& in_file, const Arguments& arguments,
+                             World& world, Screen& screen) {
+  Desired& desired = *loaded.desired;
   ProviderSpec& provider = desired.provider;
   KILN_TRY_ASSIGN(serve::Secrets secrets, provider_secrets(provider, world.files));
   std::optional<sandbox::TemporarySandbox> temporary;
@@ -172,9 +170,8 @@ Result<> serve_until_stopped(Desired& desired, const Arguments& arguments, World
   }
   if (provider.auth == "password" && provider.users.empty())
     return fail(ErrorCode::precondition, "nobody could log in: add [provider.users.NAME] with a `password`");
-  KILN_TRY_ASSIGN(const std::string networks, arguments.networks.empty()
-                                                  ? config::provider_networks(desired)
-                                                  : world.files.read(arguments.networks));
+  KILN_TRY_ASSIGN(const serve::Configuration configuration,
+                  serving_configuration(desired, arguments, world.files));
   std::mutex talking;
   const auto say = [&](const std::string& line) {
     const std::lock_guard lock(talking);
@@ -194,7 +191,8 @@ Result<> serve_until_stopped(Desired& desired, const Arguments& arguments, World
   const auto audit = [&](const std::string& json) {
     if (!arguments.quiet) say(json);
   };
-  return serve::run_provider(provider, networks, northbound, std::move(secrets),
+  ProviderReload reload(configuration, loaded, in_file, arguments, world.files, say);
+  return serve::run_provider(configuration, [&] { return reload.poll(); }, northbound, std::move(secrets),
                              {.log = say, .audit = audit, .on_ready = on_ready});
 }
 
@@ -203,9 +201,14 @@ ExitCode run_serve(const Arguments& arguments, World& world, Screen& screen) {
     screen.error("--ovn needs --sandbox", "");
     return ExitCode::usage;
   }
-  std::optional<Desired> desired = provider_configuration(arguments, world, screen);
-  if (!desired) return ExitCode::invalid;
-  const Result<> served = serve_until_stopped(*desired, arguments, world, screen);
+  config::Loaded loaded = load_for_serving(arguments, world);
+  if (!loaded.desired) {
+    screen.findings(loaded.diags, loaded.sources);
+    return ExitCode::invalid;
+  }
+  const ProviderSpec in_file = loaded.desired->provider;
+  if (!apply_serve_options(loaded.desired->provider, arguments, screen)) return ExitCode::invalid;
+  const Result<> served = serve_until_stopped(loaded, in_file, arguments, world, screen);
   if (served) return ExitCode::done;
   screen.error(served.error().text(), "");
   return served.error().code() == ErrorCode::precondition ? ExitCode::invalid : ExitCode::failed;
@@ -222,7 +225,8 @@ CommandSpec serve_command() {
           "Serves OpenStack's Networking and Identity APIs from the northbound database, with the settings "
           "in "
           "[provider]. It runs until SIGTERM or Ctrl-C, and writes one JSON line to stderr for each change "
-          "and each login.\n\n"
+          "and each login. It corrects the rows of its objects when it starts, and when it reloads the "
+          "configuration: on SIGHUP, and after each change of a configuration without nodes.\n\n"
           "With --sandbox it needs no configuration. It uses the sandbox that is running or starts a "
           "temporary one, listens on "
           "loopback, and prints the OS_* variables for clients.",

@@ -22,6 +22,7 @@
 #include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/gateways.h"
 
 // `uplink` of a router with `physnet`: an external switch, a gateway port, default routes, SNAT and a filter.
 
@@ -101,7 +102,7 @@ class PhysnetUplink {
     to_.add(catalog::ha_chassis_group(), name_);
     std::size_t position = 0;
     for (const std::string& name : spec_.nodes) {
-      const int priority = gateway_priority(position++);
+      const int priority = network::gateway_priority(position++);
       const auto node = to_.desired().nodes.find(name);
       if (node != to_.desired().nodes.end() && !node->second.stays()) continue;
       if (RowSpec* member = to_.add(catalog::ha_chassis(), name_ + '/' + as_key_part(name),

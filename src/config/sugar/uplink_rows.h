@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,11 +16,6 @@ inline RowValues localnet_port(const std::string& physnet, std::optional<int> vl
           {"addresses", std::vector<std::string>{"unknown"}},
           {"options", TextMap{{"network_name", physnet}}},
           {"tag-request", vlan}};
-}
-
-/// The priority of a gateway chassis, by its position in the list.
-inline int gateway_priority(std::size_t position) {
-  return 999 - static_cast<int>(position);
 }
 
 /// A link-local gateway needs the name of the router port that leads to it.

@@ -18,6 +18,10 @@ inline constexpr const char* kProviderUnit = "kiln-provider.service";
 inline ResourceId provider_id(const HostName& node) {
   return {"provider", node};
 }
+/// What the problems of the provider's rows are reported for. It is not a resource of a plan.
+inline ResourceId provider_rows_id(const std::string& cluster) {
+  return {"provider-rows", cluster};
+}
 inline ResourceId provider_user_id(const HostName& node) {
   return {"provider-user", node};
 }

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/ip.h"
 
@@ -42,6 +43,12 @@ inline bool flag(const Json& object, std::string_view key) {
 inline int number(const Json& object, std::string_view key, int otherwise = 0) {
   const Json& value = member(object, key);
   return value.is_number_integer() ? value.get<int>() : otherwise;
+}
+
+inline std::vector<std::string> texts_in(const Json& list) {
+  std::vector<std::string> texts;
+  for (const Json& one : list) texts.push_back(text(one));
+  return texts;
 }
 
 /// These read text that was validated.

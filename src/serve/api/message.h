@@ -29,7 +29,8 @@ struct Response {
   std::string body = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string content_type = "application/json";
-  std::string error = {};  ///< for the log: why the request was refused
+  std::string error = {};                  ///< for the log: why the request was refused
+  std::vector<std::string> warnings = {};  ///< for the log: see Call::warnings
 };
 
 }  // namespace kiln::serve

@@ -9,6 +9,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "catalog/dhcp_option_types.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
@@ -65,6 +66,16 @@ std::optional<std::string> ovn_option_value(const std::string& value, catalog::D
                                                                      : std::nullopt;
 }
 
+/// The options that someone has added to the subnet's row, and that no attribute decides.
+TextMap unmanaged_options_of(const Call& call, const Json& subnet) {
+  const ovsdb::Row* const row =
+      call.draft.store().row(catalog::dhcp_options(), Uuid::parse(text(subnet, "id")).value_or(Uuid{}));
+  TextMap options = row == nullptr ? TextMap() : ovsdb::column(*row, "options").as_string_map();
+  for (const char* own : {"classless_static_route", "dhcpv6_stateless", "dns_server", "router"})
+    options.erase(own);
+  return options;
+}
+
 }  // namespace
 
 config::SubnetOptions announcements_of(Call& call, const Json& subnet) {
@@ -85,6 +96,7 @@ config::SubnetOptions announcements_of(Call& call, const Json& subnet) {
 
 TextMap dhcp_options_of(Call& call, const Json& subnet) {
   TextMap options = announcements_of(call, subnet).dhcp();
+  options.merge(unmanaged_options_of(call, subnet));
   std::vector<std::string> routes;
   bool has_default = false;
   for (const Json& route : subnet.at("host_routes")) {

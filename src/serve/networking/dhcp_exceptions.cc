@@ -1,8 +1,8 @@
 #include "serve/networking/dhcp_exceptions.h"
 
-#include <algorithm>
 #include <optional>
 #include <set>
+#include <string_view>
 
 #include "catalog/catalog.h"
 #include "config/sugar/security_acls.h"
@@ -13,20 +13,10 @@
 namespace kiln::serve {
 namespace {
 
-std::string exceptions_id(const std::string& network) {
-  return "dhcp." + network;
-}
+constexpr std::string_view kExceptionsPrefix = "dhcp.";
 
-bool has_exceptions(const Call& call, const std::string& network) {
-  return !call.draft.store()
-              .marked(catalog::switch_acl(), mark_for(Type::security_group, exceptions_id(network)))
-              .empty();
-}
-
-bool has_secured_ports(Call& call, const std::string& network) {
-  return std::ranges::any_of(call.draft.find(Type::port, "network_id", network), [](const Object* port) {
-    return port->is_writable() && flag(port->doc, "port_security_enabled");
-  });
+bool is_secured_by_api(const Object& port) {
+  return port.origin == Origin::api && flag(port.doc, "port_security_enabled");
 }
 
 std::string localnet_name(const Store& store, const Object& network) {
@@ -70,28 +60,31 @@ void add_exceptions(Call& call, const Object& network, RowSet& rows) {
 
 }  // namespace
 
-void update_dhcp_exceptions(Call& call, const std::string& network, RowSet& rows) {
-  rows.begin(Type::security_group, exceptions_id(network));
+Draft::Id dhcp_exceptions_owner(const std::string& network) {
+  return {Type::security_group, std::string(kExceptionsPrefix) + network};
+}
+
+std::optional<std::string> network_of_dhcp_exceptions(const Draft::Id& owner) {
+  if (owner.first != Type::security_group || !owner.second.starts_with(kExceptionsPrefix))
+    return std::nullopt;
+  return owner.second.substr(kExceptionsPrefix.size());
+}
+
+bool has_dhcp_exceptions(const Store& store, const std::string& network) {
+  const auto [type, id] = dhcp_exceptions_owner(network);
+  return !store.marked(catalog::switch_acl(), mark_for(type, id)).empty();
+}
+
+void add_dhcp_exception_rows(Call& call, const std::string& network, RowSet& rows) {
   // With `default_acl_drop`, an ACL would close a switch that has no other.
-  if (const Object* object = call.draft.get(Type::network, network);
-      object != nullptr && has_secured_ports(call, network))
-    add_exceptions(call, *object, rows);
-}
-
-void keep_dhcp_exceptions(Call& call, const std::string& network, bool is_port_deleted, RowSet& rows) {
-  const Object* object = call.draft.get(Type::network, network);
-  if (object == nullptr) return;
-  if (is_port_deleted) {
-    if (!object->is_writable()) update_dhcp_exceptions(call, network, rows);
-  } else if (!object->is_writable() || !has_exceptions(call, network)) {
-    rows.begin(Type::security_group, exceptions_id(network));
-    add_exceptions(call, *object, rows);
-  }
-}
-
-void add_missing_dhcp_exceptions(Call& call, RowSet& rows) {
-  for (const Object* network : call.draft.find(Type::network))
-    if (!has_exceptions(call, network->id())) update_dhcp_exceptions(call, network->id(), rows);
+  const Object* const object = call.draft.get(Type::network, network);
+  const Object* const port =
+      object == nullptr ? nullptr : call.draft.first(Type::port, "network_id", network, is_secured_by_api);
+  if (port == nullptr) return;
+  for (const Json& fixed : port->doc.at("fixed_ips"))
+    if (call.draft.get(Type::subnet, text(fixed, "subnet_id")) == nullptr)
+      return rows.keep_rows("a subnet of it is missing");
+  add_exceptions(call, *object, rows);
 }
 
 }  // namespace kiln::serve

@@ -102,7 +102,7 @@ Outcome<> associate_floating_ip(Call& call, Revision& floating) {
                       fmt::format("Port {} already has floating IP {}.", port->id(), other->id()));
   const Object* network = call.draft.get(Type::network, external);
   if (network == nullptr || call.settings.is_ovirt ||
-      call.settings.gateways_for(text(network->doc, "provider:physical_network")).empty())
+      call.settings.gateways.candidates(text(network->doc, "provider:physical_network")).empty())
     return conflict("NoGatewayChassis", "A floating IP needs a router with a gateway chassis.");
   return {};
 }
@@ -117,19 +117,19 @@ void present_floating_ip(Call& /*call*/, const Object& floating, Json& shown) {
 }
 
 void add_floating_ip_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
-  const Object* network =
-      after == nullptr ? nullptr : call.draft.get(Type::network, text(after->doc, "floating_network_id"));
-  if (network == nullptr) return;
+  if (after == nullptr) return;
   const Json& doc = after->doc;
-  rows.add_main(*after, {{"name", after->id()}, {"enabled", false}},
-                {{"external_ids",
-                  ovsdb::Value::string_map({{resources::kAllocatedKey, text(doc, "floating_ip_address")}})}},
-                network->row);
+  const Object* network = call.draft.get(Type::network, text(doc, "floating_network_id"));
+  if (network == nullptr) return rows.keep_rows("its network is missing");
+  rows.add_main(*after, {{"name", after->id()}, {"enabled", false}}, {}, network->row);
+  rows.set_keys(after->row, "external_ids", {{resources::kAllocatedKey, text(doc, "floating_ip_address")}});
   if (!network->is_writable()) rows.guard_ports(network->row);
   if (const Object* router = call.draft.get(Type::router, text(doc, "router_id")))
     rows.add(catalog::nat(), rows.uuid_for("nat " + router->id()),
              config::floating_ip_rule(ip_in(doc, "floating_ip_address"), ip_in(doc, "fixed_ip_address")), {},
              router->row);
+  else if (!doc.at("router_id").is_null())
+    rows.keep_rows("its router is missing");
 }
 
 }  // namespace

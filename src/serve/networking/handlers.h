@@ -48,7 +48,5 @@ const Handlers& handlers_of(Type type);
 Json present(Call& call, Type type, const Object& object);
 /// Deletes an object and what depends on it.
 Outcome<> release_and_erase(Call& call, Type type, Json doc);
-/// The transaction that stores what the call has changed.
-Outcome<ovsdb::Transaction> transaction_of(Call& call);
 
 }  // namespace kiln::serve

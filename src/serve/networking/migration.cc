@@ -1,11 +1,12 @@
 #include "serve/networking/migration.h"
 
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "base/text.h"
-#include "serve/networking/handlers.h"
+#include "serve/networking/owner_rows.h"
 
 namespace kiln::serve {
 
@@ -24,10 +25,10 @@ Outcome<Answer> finish_migrations(Draft draft) {
   SystemRandom random;
   Call call{
       .draft = std::move(draft), .settings = store.settings(), .caller = {}, .now = {}, .random = random};
+  std::set<Draft::Id> ports;
   for (const Uuid& row : store.released_ports())
-    if (const std::optional<Object> port = store.load(Type::port, row))
-      call.draft.touch(Type::port, port->id());
-  KILN_TRY_ASSIGN(ovsdb::Transaction transaction, transaction_of(call));
+    if (const std::optional<Object> port = store.load(Type::port, row)) ports.emplace(Type::port, port->id());
+  KILN_TRY_ASSIGN(ovsdb::Transaction transaction, transaction_for_owners(call, ports));
   return Answer{.response = {}, .transaction = std::move(transaction)};
 }
 

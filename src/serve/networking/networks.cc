@@ -7,9 +7,7 @@
 
 #include "catalog/catalog.h"
 #include "config/sugar/uplink_rows.h"
-#include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/handlers.h"
-#include "serve/networking/routers.h"
 #include "serve/store/other_rows.h"
 
 // A network is a logical switch. One on a physical network also has a port of type `localnet`.
@@ -77,18 +75,11 @@ Outcome<> check_network(Call& call, Revision& network) {
   if (network.changes("mtu") && number(doc, "mtu") > call.settings.max_mtu())
     return bad_input("mtu", fmt::format("Requested MTU is too big, maximum is {}", call.settings.max_mtu()));
   KILN_TRY(check_other_projects(call, network));
-  if (network.is_new() || !(network.changes("mtu") || network.changes(kPhysnet))) return {};
-  for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id())) {
-    if (number(subnet->doc, "ip_version") == 6 && number(doc, "mtu") < 1280)
-      return conflict("NetworkMTUSubnetConflict",
-                      "A network with an IPv6 subnet needs an mtu of at least 1280.");
-    call.draft.touch(Type::subnet, subnet->id());
-  }
-  for (const Object* port : call.draft.find(Type::port, "network_id", network.id())) {
-    if (is_router_port(port->doc)) touch_router_ports(call, text(port->doc, "device_id"));
-    if (is_router_port(port->doc) || !port->doc.at("extra_dhcp_opts").empty())
-      call.draft.touch(Type::port, port->id());
-  }
+  if (network.changes("mtu") && number(doc, "mtu") < 1280)
+    for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id()))
+      if (number(subnet->doc, "ip_version") == 6)
+        return conflict("NetworkMTUSubnetConflict",
+                        "A network with an IPv6 subnet needs an mtu of at least 1280.");
   return {};
 }
 
@@ -114,7 +105,7 @@ void present_network(Call& call, const Object& network, Json& shown) {
     if (shown[key].is_null()) shown.erase(key);
 }
 
-void add_switch_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
+void add_network_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
   const RowKind& ports = catalog::logical_switch_port();
   const Store& store = call.draft.store();
   Uuid localnet = rows.uuid_for("localnet");
@@ -130,16 +121,13 @@ void add_switch_rows(Call& call, const Object* before, const Object* after, RowS
   if (after->doc.at(kPhysnet).is_null()) return;
   const int vlan = number(after->doc, kSegment);
   // Older releases of OVN keep `tag` when `tag_request` is cleared.
-  rows.add(ports, localnet,
-           config::localnet_port(text(after->doc, kPhysnet), vlan == 0 ? std::nullopt : std::optional(vlan)),
+  RowValues values =
+      config::localnet_port(text(after->doc, kPhysnet), vlan == 0 ? std::nullopt : std::optional(vlan));
+  std::erase_if(values, [](const auto& value) { return std::string_view(value.first) == "options"; });
+  rows.add(ports, localnet, values,
            {{"name", "localnet-" + after->id()}, {"tag", vlan == 0 ? ovsdb::Value() : ovsdb::Value(vlan)}},
            after->row);
-}
-
-void add_network_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
-  add_switch_rows(call, before, after, rows);
-  if (const Object* network = after == nullptr ? before : after)
-    update_dhcp_exceptions(call, network->id(), rows);
+  rows.set_keys(localnet, "options", {{"network_name", text(after->doc, kPhysnet)}});
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include "config/sugar/uplink_rows.h"
 #include "serve/networking/addresses.h"
 #include "serve/networking/pools.h"
-#include "serve/networking/port_rows.h"
+#include "serve/networking/router_port_rows.h"
 #include "serve/store/other_rows.h"
 
 // A router is a logical router with routes and SNAT rules. Its ports and floating IPs own their rows in it.
@@ -73,7 +73,7 @@ Outcome<> check_gateway_network(Call& call, const Object& network, const Json& i
       (chooses_address || (!flag(info, "enable_snat") && member(old, "enable_snat") != false)))
     return forbidden("Only an admin can choose the external address or turn off enable_snat.");
   if (flag(info, "enable_snat") &&
-      call.settings.gateways_for(text(network.doc, "provider:physical_network")).empty())
+      call.settings.gateways.candidates(text(network.doc, "provider:physical_network")).empty())
     return conflict("NoGatewayChassis", "SNAT needs a gateway chassis. Set `gateway-nodes` in [provider].");
   return {};
 }
@@ -142,6 +142,10 @@ void present_router(Call& call, const Object& router, Json& shown) {
 
 void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
   const std::vector<RouterAddress> addresses = addresses_of_router(call, router.id());
+  std::size_t stated = 0;
+  for (const Object* port : call.draft.find(Type::port, "device_id", router.id()))
+    if (is_router_port(port->doc)) stated += port->doc.at("fixed_ips").size();
+  if (stated > addresses.size()) rows.keep_rows("the subnet of one of its ports is missing");
   for (const bool v6 : {false, true}) {
     const auto outer = std::ranges::find_if(
         addresses, [&](const RouterAddress& own) { return own.is_external() && own.ip.v6 == v6; });
@@ -184,11 +188,6 @@ std::vector<const Object*> ports_of_router(Call& call, const std::string& router
   return ports;
 }
 
-void touch_router_ports(Call& call, const std::string& router) {
-  for (const Object* port : call.draft.find(Type::port, "device_id", router))
-    if (is_router_port(port->doc) && port->origin != Origin::ovirt) call.draft.touch(Type::port, port->id());
-}
-
 Outcome<> check_router_links(Call& call, const std::string& id) {
   const Object* router = call.draft.get(Type::router, id);
   if (router == nullptr) return {};
@@ -211,8 +210,6 @@ Outcome<> check_router_links(Call& call, const std::string& id) {
           "Floating IP " + floating->id() +
               " needs the router's gateway, and its interface to the port. Disassociate it first.");
   }
-  call.draft.touch(Type::router, id);
-  touch_router_ports(call, id);
   return {};
 }
 

@@ -11,8 +11,7 @@ namespace kiln::serve {
 /// The ports of a router that have this `device_owner`.
 std::vector<const Object*> ports_of_router(Call& call, const std::string& router, std::string_view owner);
 
-/// Checks that the router's subnets, routes and floating IPs still fit its ports, and has its rows written
-/// again.
+/// Checks that the router's subnets, routes and floating IPs still fit its ports.
 Outcome<> check_router_links(Call& call, const std::string& router);
 
 /// Attaches a new port to a router. `given` has the attributes that differ from the defaults.
@@ -21,8 +20,5 @@ Outcome<const Object*> create_router_port(Call& call, const Json& router, const 
 /// These return the body of the response.
 Outcome<Json> add_router_interface(Call& call, const std::string& router, const Json& body);
 Outcome<Json> remove_router_interface(Call& call, const std::string& router, const Json& body);
-
-/// Recomputes the rows of a router's ports, whose options depend on each other's networks.
-void touch_router_ports(Call& call, const std::string& router);
 
 }  // namespace kiln::serve

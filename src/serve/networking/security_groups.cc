@@ -7,7 +7,6 @@
 
 #include "catalog/catalog.h"
 #include "config/sugar/security_acls.h"
-#include "serve/networking/dhcp_exceptions.h"
 
 // A security group is a port group with default drops, as in the configuration. Its rules are objects of
 // their own.
@@ -81,7 +80,7 @@ void present_security_group(Call& call, const Object& group, Json& shown) {
 
 /// DHCP broadcasts pass, and so does neighbour discovery, which OVN never filters. dhcp_exceptions.h has the
 /// exceptions that depend on the network.
-void add_default_drops(Call& call, const std::string& name, const Uuid& group, RowSet& rows) {
+void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows) {
   for (const bool is_ingress : {true, false})
     rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
              config::security_acl(name, is_ingress, config::kDropPriority, "ip", "drop"), {}, group);
@@ -89,8 +88,6 @@ void add_default_drops(Call& call, const std::string& name, const Uuid& group, R
       catalog::acl(), rows.uuid_for("egress.dhcp"),
       config::security_acl(name, false, config::kInfrastructurePriority, config::dhcp_requests({}), "allow"),
       {}, group);
-  if (call.draft.store().row(catalog::acl(), rows.uuid_for("ingress.dhcp")) != nullptr)
-    add_missing_dhcp_exceptions(call, rows);
 }
 
 /// The groups of oVirt's provider have no drops.
@@ -101,15 +98,14 @@ bool has_own_drops(const Call& call, const Object& group) {
 void add_security_group_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
   if (after == nullptr) return;
   rows.add_main(*after, {}, {{"name", own_port_group_name(after->id())}});
-  if (has_own_drops(call, *after))
-    add_default_drops(call, own_port_group_name(after->id()), after->row, rows);
+  if (has_own_drops(call, *after)) add_default_drops(own_port_group_name(after->id()), after->row, rows);
 }
 
 /// `seed`, with a number if a configuration has taken over the port group that it stands for.
-std::string free_seed(const Call& call, const std::string& seed) {
+std::string free_seed(const Store& store, const std::string& seed) {
   for (int turn = 1;; ++turn) {
     std::string numbered = turn == 1 ? seed : seed + '_' + std::to_string(turn);
-    const ovsdb::Row* row = call.draft.store().row(catalog::port_group(), derived_uuid(numbered));
+    const ovsdb::Row* row = store.row(catalog::port_group(), derived_uuid(numbered));
     if (row == nullptr || rows::Owner(kApiOwner).owns(*row)) return numbered;
   }
 }
@@ -123,14 +119,14 @@ std::set<Uuid> port_groups_of(Call& call, const Json& port) {
       groups.insert(group->row);
       is_closed = is_closed || has_own_drops(call, *group);
     }
-  if (!is_closed) groups.insert(derived_uuid(free_seed(call, kClosedGroup)));
+  if (!is_closed) groups.insert(derived_uuid(free_seed(call.draft.store(), kClosedGroup)));
   return groups;
 }
 
 }  // namespace
 
 std::string ensure_default_group(Call& call, const std::string& project) {
-  std::string id = derived_uuid(free_seed(call, "default security group of " + project)).text();
+  std::string id = derived_uuid(free_seed(call.draft.store(), "default security group of " + project)).text();
   if (call.draft.get(Type::security_group, id) != nullptr) return id;
   if (project == kDefaultProject)
     for (const Uuid& uuid : call.draft.store().named(catalog::port_group(), "Default"))
@@ -149,23 +145,30 @@ std::string port_group_name(const Call& call, const Object& group) {
                         : ovsdb::column(*row, "name").as_string().value_or("");
 }
 
-void add_memberships(Call& call, const Object* before, const Object& port, RowSet& rows) {
-  const std::set<Uuid> wanted = port_groups_of(call, port.doc);
-  if (before != nullptr) {
-    std::set<Uuid> had = port_groups_of(call, before->doc);
-    if (had == wanted) return;
-    // oVirt's provider put each secured port into these.
-    for (const char* name : {"Default", "DropAll"})
-      for (const Uuid& group : call.draft.store().named(catalog::port_group(), name)) had.insert(group);
-    for (const Uuid& group : had)
-      if (!wanted.contains(group)) rows.set_membership(group, port.row, false);
-  }
-  for (const Uuid& group : wanted) rows.set_membership(group, port.row, true);
-  const std::string closed = free_seed(call, kClosedGroup);
-  if (!wanted.contains(derived_uuid(closed))) return;
-  rows.begin(Type::security_group, closed);
-  rows.add(catalog::port_group(), derived_uuid(closed), {}, {{"name", closed}});
-  add_default_drops(call, closed, derived_uuid(closed), rows);
+void add_memberships(Call& call, const Object* before, const Object* after, RowSet& rows) {
+  const Store& store = call.draft.store();
+  const Object* const port = after == nullptr ? before : after;
+  if (port == nullptr) return;
+  std::set<Uuid> former = store.holders_of(group_ports(), port->row);
+  std::erase_if(former, [&](const Uuid& group) {
+    const ovsdb::Row& row = *store.row(catalog::port_group(), group);
+    return !rows::has_mark_of(row, kApiOwner) &&
+           ovsdb::column(row, "external_ids").find("ovirt_sec_group_name") == nullptr;
+  });
+  rows.set_holders(group_ports(), port->row,
+                   after == nullptr ? std::set<Uuid>() : port_groups_of(call, after->doc), former);
+}
+
+std::map<Uuid, std::string> closed_groups(const Store& store) {
+  const std::string name = free_seed(store, kClosedGroup);
+  return {{derived_uuid(name), name}};
+}
+
+void add_closed_group_rows(Call& /*call*/, const std::string& name, const RowPlan& earlier, RowSet& rows) {
+  const Uuid group = derived_uuid(name);
+  if (!earlier.has_members(group)) return;
+  rows.add(catalog::port_group(), group, {}, {{"name", name}});
+  add_default_drops(name, group, rows);
 }
 
 Handlers security_group_handlers() {

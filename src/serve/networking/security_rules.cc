@@ -135,15 +135,16 @@ config::RuleServices services_of(const Json& rule) {
 }
 
 void add_security_rule_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
-  const Object* group = after == nullptr
-                            ? nullptr
-                            : call.draft.get(Type::security_group, text(after->doc, "security_group_id"));
-  if (group == nullptr) return;
+  if (after == nullptr) return;
   const Json& rule = after->doc;
+  const Object* const group = call.draft.get(Type::security_group, text(rule, "security_group_id"));
+  const Object* const remote = call.draft.get(Type::security_group, text(rule, "remote_group_id"));
+  if (group == nullptr || (remote == nullptr && !rule.at("remote_group_id").is_null()))
+    return rows.keep_rows("a security group that it names is missing");
   const bool v6 = rule.at("ethertype") == "IPv6";
   const bool is_ingress = rule.at("direction") == "ingress";
   config::PeerAddresses peers;
-  if (const Object* remote = call.draft.get(Type::security_group, text(rule, "remote_group_id")))
+  if (remote != nullptr)
     peers.add_group(v6, port_group_name(call, *remote));
   else
     peers.add(v6, cidr_text(Prefix::parse(text(rule, "remote_ip_prefix")).value_or(Prefix{{v6, 0}, 0})));

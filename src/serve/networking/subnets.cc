@@ -7,7 +7,6 @@
 
 #include "serve/networking/addresses.h"
 #include "serve/networking/dhcp.h"
-#include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/pools.h"
 
@@ -91,18 +90,13 @@ Outcome<> address_existing_ports(Call& call, const Json& subnet, const Object& n
   return {};
 }
 
-Outcome<> update_ports_of_subnet(Call& call, const Revision& subnet) {
-  for (const Object* port : call.draft.find(Type::port, "network_id", text(subnet.doc, "network_id"))) {
-    const std::optional<Ip> own = address_in(port->doc, subnet.id());
-    if (!own) continue;
-    if (subnet.changes("gateway_ip") && own == gateway_of(*subnet.before))
+Outcome<> check_gateway_is_free(Call& call, const Revision& subnet) {
+  const std::optional<Ip> old = gateway_of(*subnet.before);
+  if (!old || !subnet.changes("gateway_ip")) return {};
+  for (const Object* port : call.draft.find(Type::port, "network_id", text(subnet.doc, "network_id")))
+    if (address_in(port->doc, subnet.id()) == old)
       return conflict("GatewayIpInUse",
-                      fmt::format("Current gateway_ip {} is in use by port {}.", own->text(), port->id()));
-    if (is_router_port(port->doc)) call.draft.touch(Type::router, text(port->doc, "device_id"));
-    if (is_router_port(port->doc) || subnet.changes("enable_dhcp") ||
-        !port->doc.at("extra_dhcp_opts").empty())
-      call.draft.touch(Type::port, port->id());
-  }
+                      fmt::format("Current gateway_ip {} is in use by port {}.", old->text(), port->id()));
   return {};
 }
 
@@ -128,7 +122,7 @@ Outcome<> check_subnet(Call& call, Revision& subnet) {
     doc["ipv6_address_mode"] = ipv6_mode_of(doc);
   KILN_TRY(check_ipv6_modes(doc, network->doc));
   KILN_TRY(check_pools(doc));
-  return subnet.is_new() ? address_existing_ports(call, doc, *network) : update_ports_of_subnet(call, subnet);
+  return subnet.is_new() ? address_existing_ports(call, doc, *network) : check_gateway_is_free(call, subnet);
 }
 
 Outcome<> release_subnet(Call& call, const Json& subnet) {
@@ -160,12 +154,11 @@ void present_subnet(Call& /*call*/, const Object& /*subnet*/, Json& shown) {
   shown["subnetpool_id"] = nullptr;
 }
 
-void add_subnet_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
-  if (after != nullptr)
-    rows.add_main(*after,
-                  {{"cidr", text(after->doc, "cidr")}, {"options", dhcp_options_of(call, after->doc)}});
-  if (const Object* subnet = after == nullptr ? before : after)
-    update_dhcp_exceptions(call, text(subnet->doc, "network_id"), rows);
+void add_subnet_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
+  if (after == nullptr) return;
+  if (call.draft.get(Type::network, text(after->doc, "network_id")) == nullptr)
+    return rows.keep_rows("its network is missing");
+  rows.add_main(*after, {{"cidr", text(after->doc, "cidr")}, {"options", dhcp_options_of(call, after->doc)}});
 }
 
 }  // namespace

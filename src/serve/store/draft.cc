@@ -52,16 +52,18 @@ std::vector<const Object*> Draft::find(Type type, std::string_view attribute, co
   return found;
 }
 
-const Object* Draft::first(Type type, std::string_view attribute, const std::string& value) {
-  const auto matches = [&](const std::string& id) {
-    const Object* object = get(type, id);
-    return object != nullptr && has_value(*object, attribute, value);
+const Object* Draft::first(Type type, std::string_view attribute, const std::string& value,
+                           bool (*is_wanted)(const Object&)) {
+  const auto matches = [&](const Object* object) {
+    return object != nullptr && has_value(*object, attribute, value) &&
+           (is_wanted == nullptr || is_wanted(*object));
   };
-  for (const Uuid& uuid : store_.rows_with(type, attribute, value))
-    if (const std::optional<Object> stored = store_.load(type, uuid); stored && matches(stored->id()))
-      return get(type, stored->id());
   for (const auto& [changed_type, id] : changed_)
-    if (changed_type == type && matches(id)) return get(type, id);
+    if (changed_type == type && matches(get(type, id))) return get(type, id);
+  for (const Uuid& uuid : store_.rows_with(type, attribute, value))
+    if (const std::optional<Object> stored = store_.load(type, uuid);
+        stored && !changed_.contains({type, stored->id()}) && matches(&*stored))
+      return get(type, stored->id());
   return nullptr;
 }
 
@@ -116,7 +118,7 @@ const Object& Draft::put(Type type, Json doc) {
   std::optional<Object>& object = objects_[id];
   object = Object{.doc = std::move(doc),
                   .row = before == nullptr ? Uuid::parse(id.second).value_or(Uuid{}) : before->row,
-                  .origin = before == nullptr ? Origin::api : before->origin};
+                  .origin = Origin::api};
   return *object;
 }
 
@@ -124,11 +126,6 @@ void Draft::erase(Type type, const std::string& id) {
   const Id key{type, id};
   changed_.insert(key);
   objects_[key].reset();
-}
-
-void Draft::touch(Type type, const std::string& id) {
-  if (const Object* object = get(type, id); object != nullptr && object->is_writable())
-    changed_.emplace(type, id);
 }
 
 }  // namespace kiln::serve

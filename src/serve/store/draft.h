@@ -36,8 +36,9 @@ class Draft {
   const Object* get(Type type, const std::string& id);
   /// The objects whose indexed attribute has or lists this value, by id. Without an attribute, all objects.
   std::vector<const Object*> find(Type type, std::string_view attribute = {}, const std::string& value = {});
-  /// Like find(), but it stops at the first object.
-  const Object* first(Type type, std::string_view attribute, const std::string& value);
+  /// Like find(), but it stops at the first object that `is_wanted`.
+  const Object* first(Type type, std::string_view attribute, const std::string& value,
+                      bool (*is_wanted)(const Object&) = nullptr);
   bool has(Type type, std::string_view attribute, const std::string& value) {
     return first(type, attribute, value) != nullptr;
   }
@@ -48,8 +49,6 @@ class Draft {
   /// Creates or replaces the object with the document's id.
   const Object& put(Type type, Json doc);
   void erase(Type type, const std::string& id);
-  /// The object's rows depend on another object that has changed.
-  void touch(Type type, const std::string& id);
 
   const std::set<Id>& changed() const { return changed_; }
   /// The new port, if the only change is one new port for a host, on a network of the API.

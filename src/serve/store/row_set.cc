@@ -1,6 +1,7 @@
 #include "serve/store/row_set.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -16,18 +17,6 @@ bool is_same_value(const ovsdb::Value& wanted, const ovsdb::Value& stored) {
   return wanted == stored || (stored.empty() && (wanted == ovsdb::Value("") || wanted == ovsdb::Value(0)));
 }
 
-/// Reduces the columns of a wanted row to those that differ. Other keys of `external_ids` are kept.
-void keep_differences(const ovsdb::Row& stored, rows::Edit& edit) {
-  TextMap ids = edit.columns["external_ids"].as_string_map();
-  ids.merge(ovsdb::column(stored, "external_ids").as_string_map());
-  edit.columns["external_ids"] = ovsdb::Value::strings(ids);
-  edit.columns.erase(edit.kind->name_column);
-  ovsdb::Row differing;
-  for (auto& [name, value] : edit.columns)
-    if (!is_same_value(value, ovsdb::column(stored, name))) differing.emplace(name, std::move(value));
-  edit.columns = std::move(differing);
-}
-
 /// The ACLs of switches and of port groups are in one table.
 bool is_of_kind(const Store& store, const RowKind& kind, const Uuid& uuid) {
   if (&kind != &catalog::acl()) return true;
@@ -37,9 +26,8 @@ bool is_of_kind(const Store& store, const RowKind& kind, const Uuid& uuid) {
 
 }  // namespace
 
-void RowSet::begin(Type type, const std::string& id) {
-  type_ = type;
-  mark_ = mark_for(type, id);
+RowSet::RowSet(const Store& store, Type type, const std::string& id)
+    : store_(store), type_(type), mark_(mark_for(type, id)) {
   for (const RowKind* kind : store_.kinds())
     for (const Uuid& uuid : store_.marked(*kind, mark_))
       if (is_of_kind(store_, *kind, uuid)) adopt(*kind, uuid);
@@ -55,10 +43,8 @@ void RowSet::adopt(const RowKind& kind, const Uuid& uuid) {
 
 void RowSet::add_main(const Object& object, const RowValues& values, ovsdb::Row columns,
                       std::optional<Uuid> parent) {
-  TextMap ids = columns["external_ids"].as_string_map();
-  ids[kRecordKey] = write_record(type_, object.doc);
-  columns["external_ids"] = ovsdb::Value::strings(ids);
   add(resource_of(type_).kind, object.row, values, std::move(columns), parent);
+  set_keys(object.row, "external_ids", {{kRecordKey, write_record(type_, object.doc)}});
 }
 
 void RowSet::add(const RowKind& kind, const Uuid& uuid, const RowValues& values, ovsdb::Row columns,
@@ -72,76 +58,82 @@ void RowSet::add(const RowKind& kind, const Uuid& uuid, const RowValues& values,
       columns[key->column] =
           content.empty() && std::string_view(name) == "type" ? ovsdb::Value("") : std::move(content);
     }
-  TextMap ids = columns["external_ids"].as_string_map();
-  ids[kOwnerKey] = mark_;
-  columns["external_ids"] = ovsdb::Value::strings(ids);
+  if (store_.row(kind, uuid) != nullptr) columns.erase(kind.name_column);
   wanted_[uuid] = {
       .kind = &kind, .uuid = uuid, .columns = std::move(columns), .parent = parent, .shares_parent = true};
+  set_keys(uuid, "external_ids", {{kOwnerKey, mark_}});
+}
+
+void RowSet::set_keys(const Uuid& uuid, const char* column, const OwnKeys& keys) {
+  static const ovsdb::Row kNoRow;
+  rows::Edit& edit = wanted_.at(uuid);
+  const ovsdb::Row* const stored = store_.row(*edit.kind, uuid);
+  const ovsdb::Value& current = ovsdb::column(edit.columns.contains(column) ? edit.columns
+                                              : stored == nullptr           ? kNoRow
+                                                                            : *stored,
+                                              column);
+  const auto is_set = [&](const OwnKeys::value_type& key) {
+    const std::string* const value = current.find(key.first);
+    return value == nullptr ? !key.second : *value == key.second;
+  };
+  if (std::ranges::all_of(keys, is_set)) return;
+  TextMap all = current.as_string_map();
+  for (const auto& [key, value] : keys)
+    if (value)
+      all[key] = *value;
+    else
+      all.erase(key);
+  edit.columns[column] = ovsdb::Value::strings(all);
 }
 
 void RowSet::set_default_options(const Uuid& uuid, const TextMap& options) {
-  rows::Edit& edit = wanted_.at(uuid);
-  const ovsdb::Row* stored = store_.row(*edit.kind, uuid);
-  const std::string old_note = stored == nullptr ? "" : rows::seen_note(*stored);
-  TextMap all = stored == nullptr ? TextMap() : ovsdb::column(*stored, "options").as_string_map();
-  const std::vector<std::string> own = split(old_note, ' ');
-  std::erase_if(all,
-                [&](const auto& option) { return std::ranges::count(own, "options:" + option.first) > 0; });
+  const ovsdb::Row* stored = store_.row(*wanted_.at(uuid).kind, uuid);
+  const std::vector<std::string> old_note = split(stored == nullptr ? "" : rows::seen_note(*stored), ' ');
+  const std::string prefix = "options:";
+  OwnKeys keys;
+  for (const std::string& word : old_note)
+    if (word.starts_with(prefix)) keys[word.substr(prefix.size())];
   std::vector<std::string> note;
   for (const auto& [name, value] : options)
-    if (all.emplace(name, value).second) note.push_back("options:" + name);
-  edit.columns["options"] = ovsdb::Value::strings(all);
-  if (note.empty() && old_note.empty()) return;
-  TextMap ids = edit.columns["external_ids"].as_string_map();
-  ids[kKeysKey] = join(note, " ");
-  edit.columns["external_ids"] = ovsdb::Value::strings(ids);
-}
-
-void RowSet::set_membership(const Uuid& group, const Uuid& port, bool is_member) {
-  memberships_[{group, is_member}].emplace_back(port);
-}
-
-void RowSet::guard_ports(const Uuid& network) {
-  if (const ovsdb::Row* row = store_.row(catalog::logical_switch(), network))
-    guards_[network] = rows::unchanged(catalog::logical_switch().table, network, *row, {"ports"});
-}
-
-Outcome<ovsdb::Transaction> RowSet::transaction() && {
-  std::vector<rows::Edit> edits;
-  for (const auto& [uuid, kind] : existing_)
-    if (!wanted_.contains(uuid))
-      edits.push_back({.verb = rows::Edit::Verb::remove, .kind = kind, .uuid = uuid, .shares_parent = true});
-  for (auto& [uuid, edit] : wanted_) {
-    if (const ovsdb::Row* stored = store_.row(*edit.kind, uuid)) {
-      keep_differences(*stored, edit);
-      if (edit.columns.empty() &&
-          (!edit.parent || store_.parents_of(*edit.kind, uuid) == std::vector{*edit.parent}))
-        continue;
-    } else {
-      edit.verb = rows::Edit::Verb::create;
-      ovsdb::Row given;
-      for (auto& [name, value] : edit.columns)
-        if (!is_same_value(value, {})) given.emplace(name, std::move(value));
-      edit.columns = std::move(given);
+    if (keys.contains(name) || stored == nullptr || ovsdb::column(*stored, "options").find(name) == nullptr) {
+      keys[name] = value;
+      note.push_back(prefix + name);
     }
-    edits.push_back(std::move(edit));
+  set_keys(uuid, "options", keys);
+  set_keys(uuid, "external_ids", {{kKeysKey, note.empty() ? std::nullopt : std::optional(join(note, " "))}});
+}
+
+void RowSet::set_holders(const ReferenceColumn& column, const Uuid& member, const std::set<Uuid>& holders,
+                         const std::set<Uuid>& former) {
+  const std::set<Uuid> current = store_.holders_of(column, member);
+  for (const Uuid& holder : holders)
+    if (!current.contains(holder))
+      changes_.references.push_back({.column = column, .holder = holder, .member = member, .is_added = true});
+  for (const Uuid& holder : former)
+    if (current.contains(holder) && !holders.contains(holder))
+      changes_.references.push_back(
+          {.column = column, .holder = holder, .member = member, .is_added = false});
+}
+
+RowChanges RowSet::differences() && {
+  static const ovsdb::Row kNoRow;
+  for (const auto& [uuid, kind] : existing_)
+    if (!wanted_.contains(uuid) && changes_.obstacle.empty())
+      changes_.edits.push_back(
+          {.verb = rows::Edit::Verb::remove, .kind = kind, .uuid = uuid, .shares_parent = true});
+  for (auto& [uuid, edit] : wanted_) {
+    const ovsdb::Row* const stored = store_.row(*edit.kind, uuid);
+    ovsdb::Row differing;
+    for (auto& [name, value] : edit.columns)
+      if (!is_same_value(value, ovsdb::column(stored == nullptr ? kNoRow : *stored, name)))
+        differing.emplace(name, std::move(value));
+    edit.columns = std::move(differing);
+    if (stored == nullptr) edit.verb = rows::Edit::Verb::create;
+    if (!edit.columns.empty() ||
+        (edit.parent && store_.parents_of(*edit.kind, uuid) != std::vector{*edit.parent}))
+      changes_.edits.push_back(std::move(edit));
   }
-  if (edits.empty()) return ovsdb::Transaction();
-  Result<ovsdb::Transaction> transaction = rows::transaction_for(edits, store_, rows::Owner(kApiOwner, true));
-  if (!transaction)
-    return conflict("InUse", "The northbound database does not allow this: " + transaction.error().text());
-  for (auto& [network, guard] : guards_) transaction->insert(transaction->begin(), std::move(guard));
-  const std::string groups = catalog::port_group().table;
-  for (auto& [key, ports] : memberships_) {
-    const auto& [group, is_member] = key;
-    // A port that silently missed its group would not be filtered.
-    if (is_member) transaction->emplace_back(ovsdb::Wait{groups, ovsdb::by_uuid(group), {"name"}, false, {}});
-    transaction->emplace_back(
-        ovsdb::Mutate{groups,
-                      ovsdb::by_uuid(group),
-                      {{"ports", is_member ? "insert" : "delete", ovsdb::Value::set(std::move(ports))}}});
-  }
-  return std::move(*transaction);
+  return std::move(changes_);
 }
 
 }  // namespace kiln::serve

@@ -2,52 +2,59 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "model/row.h"
-#include "ovsdb/operation.h"
 #include "rows/edit.h"
-#include "serve/api/fault.h"
+#include "serve/store/row_changes.h"
 #include "serve/store/store.h"
 
 namespace kiln::serve {
 
-/// Collects the rows that the changed objects should have, and makes one transaction of the differences.
+/// The keys of a map column that the provider decides. One without a value is deleted.
+using OwnKeys = std::map<std::string, std::optional<std::string>>;
+
+/// Collects the rows that one object should have, and compares them with those that have its mark.
 class RowSet {
  public:
-  explicit RowSet(const Store& store) : store_(store) {}
+  RowSet(const Store& store, Type type, const std::string& id);
 
-  /// The rows that follow belong to this object. Its other rows are deleted.
-  void begin(Type type, const std::string& id);
-  /// The UUID of a further row of the current object.
+  /// The UUID of a further row of the object.
   Uuid uuid_for(const std::string& role) const;
-  /// The row that holds the object's record. A name is written only to a new row.
+  /// The row that holds the object's record.
   void add_main(const Object& object, const RowValues& values, ovsdb::Row columns = {},
                 std::optional<Uuid> parent = {});
-  /// `columns` are those that `values` cannot express.
+  /// `columns` are those that `values` cannot express. A name is written only to a new row.
   void add(const RowKind& kind, const Uuid& uuid, const RowValues& values, ovsdb::Row columns = {},
            std::optional<Uuid> parent = {});
-  /// Sets `options` of a row that was added. Options that another writer has set keep their values.
-  void set_default_options(const Uuid& uuid, const TextMap& options);
-  /// Counts a row without a mark among those of the current object.
-  void adopt(const RowKind& kind, const Uuid& uuid);
-  void set_membership(const Uuid& group, const Uuid& port, bool is_member);
-  /// Someone else allocates addresses on this switch too, so the transaction fails if its ports have changed.
-  void guard_ports(const Uuid& network);
 
-  /// It is empty if nothing differs.
-  Outcome<ovsdb::Transaction> transaction() &&;
+  // These change a row that was added. The keys of other writers stay.
+
+  void set_keys(const Uuid& uuid, const char* column, const OwnKeys& keys);
+  /// Options that another writer has set keep their values.
+  void set_default_options(const Uuid& uuid, const TextMap& options);
+
+  /// Makes `holders` refer to a row of the object. Those in `former` stop referring to it.
+  void set_holders(const ReferenceColumn& column, const Uuid& member, const std::set<Uuid>& holders,
+                   const std::set<Uuid>& former);
+  /// Counts a row without a mark among those of the object.
+  void adopt(const RowKind& kind, const Uuid& uuid);
+  /// Some rows cannot be computed, so none is deleted.
+  void keep_rows(std::string why) { changes_.obstacle = std::move(why); }
+  /// Someone else allocates addresses on this switch too, so the transaction fails if its ports have changed.
+  void guard_ports(const Uuid& network) { changes_.guarded_switch = network; }
+
+  RowChanges differences() &&;
 
  private:
   const Store& store_;
-  Type type_ = Type::network;
-  std::string mark_;
+  const Type type_;
+  const std::string mark_;
   std::map<Uuid, const RowKind*> existing_;
   std::map<Uuid, rows::Edit> wanted_;
-  std::map<std::pair<Uuid, bool>, ovsdb::Set> memberships_;
-  std::map<Uuid, ovsdb::Wait> guards_;
+  RowChanges changes_;
 };
 
 }  // namespace kiln::serve

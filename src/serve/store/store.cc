@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "catalog/catalog.h"
+#include "ovsdb/modify.h"
 #include "serve/store/other_rows.h"
 
 namespace kiln::serve {
@@ -21,31 +22,68 @@ bool is_released(const ovsdb::Row& port) {
 }
 
 }  // namespace
-Store::Store(const Settings& settings)
-    : RowStore({&catalog::logical_switch(), &catalog::logical_switch_port(), &catalog::logical_router(),
-                &catalog::logical_router_port(), &catalog::static_route(), &catalog::nat(),
-                &catalog::port_group(), &catalog::acl(), &catalog::switch_acl(), &catalog::dhcp_options(),
-                &catalog::dns(), &catalog::ha_chassis_group(), &catalog::ha_chassis()}),
-      settings_(settings) {}
+
+Store::Store(Settings settings, Purpose purpose)
+    : RowStore(row_kinds()), purpose_(purpose), own_(std::move(settings)), settings_(own_) {}
+
+const std::vector<const RowKind*>& Store::row_kinds() {
+  static const std::vector<const RowKind*> kKinds{&catalog::logical_switch(),
+                                                  &catalog::logical_switch_port(),
+                                                  &catalog::logical_router(),
+                                                  &catalog::logical_router_port(),
+                                                  &catalog::static_route(),
+                                                  &catalog::nat(),
+                                                  &catalog::port_group(),
+                                                  &catalog::acl(),
+                                                  &catalog::switch_acl(),
+                                                  &catalog::dhcp_options(),
+                                                  &catalog::dns(),
+                                                  &catalog::ha_chassis_group(),
+                                                  &catalog::ha_chassis(),
+                                                  &catalog::load_balancer()};
+  return kKinds;
+}
 
 ovsdb::TableColumns Store::monitored() {
-  // The members of a port group are left out: there may be very many, and each port's record has its groups.
-  return {{"Logical_Switch",
-           {"name", "external_ids", "ports", "acls", "qos_rules", "forwarding_groups", "other_config"}},
-          {"Logical_Switch_Port", {}},
-          {"Logical_Router", {}},
-          {"Logical_Router_Port", {}},
-          {"Logical_Router_Static_Route", {}},
-          {"NAT", {}},
-          {"Port_Group", {"name", "external_ids", "acls"}},
-          {"ACL", {}},
-          {"DHCP_Options", {}},
-          {"DNS", {"external_ids"}},
-          {"HA_Chassis_Group", {}},
-          {"HA_Chassis", {}}};
+  ovsdb::TableColumns tables;
+  for (const RowKind* kind : row_kinds()) tables[kind->table];
+  return tables;
+}
+
+void Store::set_own_settings(Settings settings) {
+  own_ = std::move(settings);
+  changed_[catalog::dns().table].insert(PublishedSettings::row_uuid());
+  Store::end_update();
+}
+
+ovsdb::Operation Store::publication(bool is_from_server) const {
+  return PublishedSettings{.text = own_.shared, .written = own_.written, .is_from_server = is_from_server}
+      .write(row(catalog::dns(), PublishedSettings::row_uuid()));
+}
+
+void Store::follow_settings() {
+  published_ = PublishedSettings::read(row(catalog::dns(), PublishedSettings::row_uuid()));
+  settings_ =
+      published_ && purpose_ == Purpose::serving ? own_.with_shared(published_->text).value_or(own_) : own_;
+  // Objects without a record are decoded with the settings.
+  for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_switch_port()})
+    for (const auto& [uuid, columns] : rows_of(*kind))
+      if (!rows::has_mark_of(columns, kApiOwner)) changed_[kind->table].insert(uuid);
+}
+
+std::set<Uuid> Store::holders_of(const ReferenceColumn& column, const Uuid& member) const {
+  std::set<Uuid> holders = references_.holders_of(member);
+  std::erase_if(holders, [&](const Uuid& holder) { return row(*column.kind, holder) == nullptr; });
+  return holders;
 }
 
 void Store::put(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
+  references_.forget(uuid);
+  references_.toggle(table, uuid, row);
+  replace(table, uuid, std::move(row));
+}
+
+void Store::replace(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
   changed_[table].insert(uuid);
   // The row of a port that moves to another switch does not change.
   if (table == catalog::logical_switch().table) {
@@ -62,11 +100,18 @@ void Store::put(const std::string& table, const Uuid& uuid, ovsdb::Row row) {
 
 void Store::change(const std::string& table, const Uuid& uuid, const ovsdb::Row& difference,
                    const std::map<std::string, ovsdb::ColumnSchema>& columns) {
-  if (table == catalog::logical_switch().table) note_ports(ovsdb::column(difference, "ports").atoms());
-  // An object that is kept depends only on its record, and a new record comes through put().
+  ovsdb::Row rest = difference;
+  references_.toggle(table, uuid, rest);
+  if (rest.empty()) return;
+  if (table == catalog::logical_switch().table) note_ports(ovsdb::column(rest, "ports").atoms());
+  if (!change_children(table, uuid, rest, columns)) {
+    ovsdb::Row row = *find(table, uuid);
+    ovsdb::modify(row, rest, columns);
+    return replace(table, uuid, std::move(row));
+  }
+  // An object that is kept does not depend on its children.
   if (const auto entry = entries_.find(uuid); entry == entries_.end() || !entry->second.object)
     changed_[table].insert(uuid);
-  RowStore::change(table, uuid, difference, columns);
 }
 
 void Store::note_ports(const ovsdb::Set& ports) {
@@ -79,6 +124,7 @@ void Store::erase(const std::string& table, const Uuid& uuid) {
           table == catalog::logical_switch().table ? find(table, uuid) : nullptr)
     note_ports(ovsdb::column(*network, "ports").atoms());
   changed_[table].insert(uuid);
+  references_.forget(uuid);
   RowStore::erase(table, uuid);
 }
 
@@ -91,9 +137,12 @@ void Store::reset(const ovsdb::Schema& schema) {
   released_.clear();
   addresses_.clear();
   declared_subnets_.clear();
+  references_ = {};
+  changed_[catalog::dns().table].insert(PublishedSettings::row_uuid());
 }
 
 void Store::end_update() {
+  if (changed_[catalog::dns().table].contains(PublishedSettings::row_uuid())) follow_settings();
   for (const auto& [table, uuids] : changed_)
     for (const Uuid& uuid : uuids) forget(uuid);
   for (const Uuid& uuid : changed_[catalog::logical_switch_port().table]) addresses_.update(uuid);
@@ -140,7 +189,8 @@ void Store::index(Type type, const Uuid& uuid) {
     released_.insert(uuid);
   if (object->origin == Origin::api && is_read_often(type))
     entry.object = std::make_unique<const Object>(std::move(*object));
-  else if (object->origin == Origin::api && type == Type::port && object->id() == uuid.text())
+  else if (object->origin == Origin::api && type == Type::port && purpose_ == Purpose::serving &&
+           object->id() == uuid.text())
     entry.text = std::make_unique<const PortText>(std::move(object->doc), *row(resource_of(type).kind, uuid));
   entries_.emplace(uuid, std::move(entry));
 }

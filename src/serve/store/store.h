@@ -19,6 +19,8 @@
 #include "serve/store/address_index.h"
 #include "serve/store/object.h"
 #include "serve/store/port_text.h"
+#include "serve/store/published_settings.h"
+#include "serve/store/reference_index.h"
 
 namespace kiln::serve {
 
@@ -26,8 +28,12 @@ namespace kiln::serve {
 /// are left out of the indexes.
 class Store : public rows::RowStore {
  public:
-  /// `settings` must outlive it.
-  explicit Store(const Settings& settings);
+  /// A server follows the published settings, and keeps the text of each port ready. An inspection does
+  /// neither.
+  enum class Purpose : std::uint8_t { serving, inspection };
+
+  explicit Store(Settings settings, Purpose purpose = Purpose::serving);
+  static const std::vector<const RowKind*>& row_kinds();
   /// What a replica must monitor.
   static ovsdb::TableColumns monitored();
 
@@ -38,7 +44,14 @@ class Store : public rows::RowStore {
   void reset(const ovsdb::Schema& schema) override;
   void end_update() override;
 
+  /// The settings in force: its own, with the published ones in place of their shared part.
   const Settings& settings() const { return settings_; }
+  const Settings& own_settings() const { return own_; }
+  void set_own_settings(Settings settings);
+  const std::optional<PublishedSettings>& published() const { return published_; }
+  /// The operation that publishes its own settings.
+  ovsdb::Operation publication(bool is_from_server) const;
+
   const ovsdb::Row* row(const RowKind& kind, const Uuid& uuid) const { return find(kind.table, uuid); }
   std::optional<Object> load(Type type, const std::string& id) const;
   std::optional<Object> load(Type type, const Uuid& uuid) const;
@@ -61,6 +74,8 @@ class Store : public rows::RowStore {
 
   /// The ports of the API that several chassis may bind, and that the first of those has released.
   const std::set<Uuid>& released_ports() const { return released_; }
+  std::set<Uuid> holders_of(const ReferenceColumn& column, const Uuid& member) const;
+  std::size_t member_count(const Uuid& group) const { return references_.member_count(group); }
   const AddressIndex& addresses() const { return addresses_; }
   /// Null unless the switch is in the configuration.
   const DeclaredNetwork* declared(const Uuid& network) const;
@@ -81,11 +96,17 @@ class Store : public rows::RowStore {
   std::optional<Object> decode(Type type, const Uuid& uuid) const;
   std::optional<Object> decode_and_check(Type type, const Uuid& uuid);
   void index(Type type, const Uuid& uuid);
+  void replace(const std::string& table, const Uuid& uuid, ovsdb::Row row);
   void note_ports(const ovsdb::Set& ports);
   void forget(const Uuid& uuid);
   void index_declared_subnets(const Uuid& network);
+  void follow_settings();
 
-  const Settings& settings_;
+  const Purpose purpose_;
+  Settings own_;
+  Settings settings_;
+  std::optional<PublishedSettings> published_;
+  ReferenceIndex references_;
   std::map<std::string, std::set<Uuid>> changed_;  ///< by table, since the last end_update()
   std::unordered_map<Uuid, Entry> entries_;
   std::set<std::pair<Key, Uuid>> index_;

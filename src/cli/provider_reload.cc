@@ -1,0 +1,105 @@
+#include "cli/provider_reload.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <csignal>
+#include <utility>
+
+#include "config/provider_files.h"
+
+namespace kiln::cli {
+namespace {
+
+std::atomic<bool> has_hung_up = false;
+
+void note_hang_up(int /*signal*/) {
+  has_hung_up = true;
+}
+
+/// `running`, with the keys of `next` that need no restart.
+ProviderSpec with_reloadable_keys(ProviderSpec running, const ProviderSpec& next) {
+  running.physnets = next.physnets;
+  running.gateway_nodes = next.gateway_nodes;
+  running.availability_zones = next.availability_zones;
+  running.requested_chassis = next.requested_chassis;
+  running.shared_networks = next.shared_networks;
+  running.external_networks = next.external_networks;
+  running.defaults = next.defaults;
+  running.quotas = next.quotas;
+  running.limits.max_mtu = next.limits.max_mtu;
+  return running;
+}
+
+std::string keys_that_need_restart(const ProviderSpec& provider) {
+  return config::provider_toml(with_reloadable_keys(provider, {}));
+}
+
+std::int64_t modification_time(const std::string& path) {
+  struct stat status{};
+  return ::stat(path.c_str(), &status) == 0 ? status.st_mtime : 0;
+}
+
+}  // namespace
+
+Result<serve::Configuration> serving_configuration(const Desired& desired, const Arguments& arguments,
+                                                   const FileIo& files) {
+  if (arguments.networks.empty())
+    return serve::Configuration{.provider = desired.provider, .networks = config::provider_networks(desired)};
+  KILN_TRY_ASSIGN(std::string networks, files.read(arguments.networks));
+  return serve::Configuration{
+      .provider = desired.provider,
+      .networks = std::move(networks),
+      .written = std::max(modification_time(arguments.file), modification_time(arguments.networks))};
+}
+
+ProviderReload::ProviderReload(serve::Configuration running, const config::Loaded& loaded,
+                               const ProviderSpec& in_file, const Arguments& arguments, const FileIo& files,
+                               std::function<void(const std::string&)> log)
+    : running_(std::move(running)),
+      cluster_(loaded.desired->cluster.name),
+      northbound_(loaded.desired->northbound),
+      fixed_keys_(keys_that_need_restart(in_file)),
+      arguments_(arguments),
+      files_(files),
+      log_(std::move(log)) {
+  if (loaded.desired->nodes.empty() && arguments.networks.empty()) previous_ = loaded_ = loaded.sources;
+  // In a terminal, the signal still means that the terminal has closed.
+  if (::isatty(STDERR_FILENO) == 0) static_cast<void>(std::signal(SIGHUP, note_hang_up));
+}
+
+/// A file must stay the same for one poll, so that none is read while it is being written.
+bool ProviderReload::files_have_changed() {
+  std::map<std::string, std::string> now;
+  for (const auto& [path, text] : loaded_)
+    now[path] = files_.read_start(path, std::string::npos, FileIo::Takes::regular_files).value_or(text);
+  if (now != std::exchange(previous_, now) || now == loaded_) return false;
+  loaded_ = std::move(now);
+  return true;
+}
+
+Result<serve::Configuration> ProviderReload::read() {
+  config::Loaded loaded = config::load(arguments_.file, files_);
+  if (!loaded.desired) return fail(ErrorCode::malformed, "it has errors; run `kiln validate`");
+  Desired& desired = *loaded.desired;
+  if (desired.cluster.name != cluster_ || desired.northbound.remotes != northbound_.remotes)
+    return fail(ErrorCode::precondition, "the cluster or its database has changed; restart the server");
+  if (!loaded_.empty()) loaded_.merge(loaded.sources);
+  if (keys_that_need_restart(desired.provider) != fixed_keys_)
+    log_("some changes in [provider], such as those of users, addresses and limits, need a restart");
+  desired.provider = with_reloadable_keys(running_.provider, desired.provider);
+  if (arguments_.sandbox) config::fit_to_sandbox(desired.provider);
+  return serving_configuration(desired, arguments_, files_);
+}
+
+std::optional<serve::Configuration> ProviderReload::poll() {
+  if (!has_hung_up.exchange(false) && !files_have_changed()) return std::nullopt;
+  Result<serve::Configuration> next = read();
+  log_(next ? "reloaded the configuration" : "keeping the previous configuration: " + next.error().text());
+  if (!next) return std::nullopt;
+  return running_ = std::move(*next);
+}
+
+}  // namespace kiln::cli

@@ -1,0 +1,174 @@
+#include "serve/networking/router_port_rows.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/default_options.h"
+#include "network/provider_gateways.h"
+#include "resources/nb/rows.h"
+#include "serve/networking/dhcp.h"
+#include "serve/networking/port_rows.h"
+
+namespace kiln::serve {
+namespace {
+
+const std::string& physnet_of_network(const Object& network) {
+  return text(network.doc, "provider:physical_network");
+}
+
+RouterNetworks read_networks(Call& call, const Object& router) {
+  RouterNetworks networks;
+  for (const Object* port : call.draft.find(Type::port, "device_id", router.id())) {
+    const Object* network = call.draft.get(Type::network, text(port->doc, "network_id"));
+    if (network == nullptr || !is_router_port(port->doc)) continue;
+    const bool is_gateway = text(port->doc, "device_owner") == kGatewayOwner;
+    // The networks of oVirt's provider may not state the MTU that their guests use.
+    const int mtu = call.settings.is_ovirt ? 0 : number(network->doc, "mtu");
+    networks.least_mtu = networks.least_mtu == 0 ? mtu : std::min(networks.least_mtu, mtu);
+    if (is_gateway) {
+      networks.has_ipv6_gateway = std::ranges::any_of(
+          port->doc.at("fixed_ips"), [](const Json& fixed) { return ip_in(fixed, "ip_address").v6; });
+    } else {
+      networks.largest_inner_mtu = std::max(networks.largest_inner_mtu, mtu);
+      networks.has_inner_overlay = networks.has_inner_overlay || physnet_of_network(*network).empty();
+    }
+  }
+  return networks;
+}
+
+class RouterPortRows {
+ public:
+  RouterPortRows(Call& call, const Object& port, const Object& network, const Object& router, RowSet& rows)
+      : call_(call), settings_(call.settings), port_(port), network_(network), router_(router), rows_(rows) {}
+
+  void add() {
+    std::vector<std::string> ips;
+    for (const Json& fixed : port_.doc.at("fixed_ips")) ips.push_back(text(fixed, "ip_address"));
+    TextMap options{{"router-port", router_port_name(port_.id())}};
+    if (is_gateway() && settings_.provider.defaults.announce)
+      options.merge(config::announcement_options(false));
+    rows_.add_main(port_,
+                   {{"name", port_.id()},
+                    {"type", "router"},
+                    {"addresses", std::vector<std::string>{"router"}},
+                    {"enabled", flag(port_.doc, "admin_state_up")}},
+                   {{"port_security", {}}, {"dhcpv4_options", {}}, {"dhcpv6_options", {}}}, network_.row);
+    set_port_options(port_, options, rows_);
+    // `kiln apply` allocates no address that this key lists.
+    rows_.set_keys(port_.row, "external_ids", {{resources::kAllocatedKey, join(ips, " ")}});
+    if (!ips.empty()) add_router_port();
+  }
+
+ private:
+  bool is_gateway() const { return text(port_.doc, "device_owner") == kGatewayOwner; }
+
+  const RouterNetworks& networks() {
+    const auto [known, is_new] = call_.router_networks.try_emplace(router_.id());
+    if (is_new) known->second = read_networks(call_, router_);
+    return known->second;
+  }
+
+  std::vector<std::string> gateway_chassis(const Object& outer) const {
+    return settings_.gateways.candidates(physnet_of_network(outer));
+  }
+
+  int gateway_mtu() {
+    return config::gateway_mtu_for(settings_.provider.defaults.gateway_mtu.value_or(networks().least_mtu),
+                                   networks().has_ipv6_gateway);
+  }
+
+  /// Returns the value for `ha_chassis_group`.
+  ovsdb::Value add_gateway_chassis() {
+    const bool translates = flag(router_.doc.at("external_gateway_info"), "enable_snat");
+    if (settings_.is_ovirt && !translates) return {};
+    const Uuid group = rows_.uuid_for("gateways");
+    const std::vector<std::string> chassis = gateway_chassis(network_);
+    if (chassis.empty()) {
+      // A server whose configuration lacks the nodes must not take every router off the network.
+      const bool has_group = call_.draft.store().row(catalog::ha_chassis_group(), group) != nullptr;
+      if (has_group || translates)
+        rows_.keep_rows("the configuration has no gateway node for it; set `gateway-nodes` in [provider]");
+      return has_group ? ovsdb::Value(group) : ovsdb::Value();
+    }
+    rows_.add(catalog::ha_chassis_group(), group, {}, {{"name", "gateway-" + port_.id()}});
+    for (const auto& [name, priority] : network::gateway_priorities(router_.id(), chassis))
+      rows_.add(catalog::ha_chassis(), rows_.uuid_for(network::gateway_member_role(name)),
+                {{"chassis-name", name}, {"priority", priority}}, {}, group);
+    return group;
+  }
+
+  TextMap interface_options() {
+    const int own = number(network_.doc, "mtu");
+    const bool is_limit = !settings_.is_ovirt && own < std::max(networks().largest_inner_mtu, gateway_mtu());
+    TextMap options = config::mtu_options(is_limit && settings_.provider.defaults.gateway_mtu != 0 ? own : 0);
+    const Object* outer =
+        call_.draft.get(Type::network, text(router_.doc.at("external_gateway_info"), "network_id"));
+    if (networks().has_inner_overlay || outer == nullptr || settings_.is_ovirt ||
+        !settings_.provider.defaults.reside_on_gateway)
+      return options;
+    const std::string& physnet = physnet_of_network(network_);
+    const network::NodeLists& mapped = settings_.gateways.by_physnet;
+    const auto reaches_network = [&](const std::string& chassis) {
+      return physnet == physnet_of_network(*outer) ||
+             (mapped.contains(physnet) && std::ranges::count(mapped.at(physnet), chassis) > 0);
+    };
+    if (const std::vector<std::string> gateways = gateway_chassis(*outer);
+        !gateways.empty() && std::ranges::all_of(gateways, reaches_network))
+      options.merge(config::physical_network_options());
+    return options;
+  }
+
+  void add_router_port() {
+    std::vector<std::string> addresses;
+    TextMap advertisements;
+    for (const Json& fixed : port_.doc.at("fixed_ips")) {
+      const Object* subnet = call_.draft.get(Type::subnet, text(fixed, "subnet_id"));
+      if (subnet == nullptr) return rows_.keep_rows("its subnet is missing");
+      const Ip ip = ip_in(fixed, "ip_address");
+      addresses.push_back(cidr_text({ip, prefix_in(subnet->doc, "cidr").length}));
+      // In Neutron, a subnet without `ipv6_ra_mode` has another router that advertises it.
+      if (ip.v6 && !is_gateway() && (settings_.is_ovirt || !subnet->doc.at("ipv6_ra_mode").is_null()))
+        advertisements = announcements_of(call_, subnet->doc).router_advertisements();
+    }
+    const std::string name = router_port_name(port_.id());
+    const std::vector<Uuid> existing = call_.draft.store().named(catalog::logical_router_port(), name);
+    const Uuid uuid = existing.empty() ? rows_.uuid_for("router port") : existing.front();
+    // The gateway of oVirt's provider has no chassis, unless someone has given it some.
+    ovsdb::Row columns;
+    if (const ovsdb::Value group = is_gateway() ? add_gateway_chassis() : ovsdb::Value();
+        !settings_.is_ovirt || !group.empty() || has_own_group())
+      columns["ha_chassis_group"] = group;
+    rows_.add(catalog::logical_router_port(), uuid,
+              {{"name", name}, {"mac", text(port_.doc, "mac_address")}, {"networks", std::move(addresses)}},
+              std::move(columns), router_.row);
+    OwnKeys own{{"address_mode", {}}, {"send_periodic", {}}, {"mtu", {}}, {"rdnss", {}}, {"dnssl", {}}};
+    for (const auto& [key, value] : advertisements) own[key] = value;
+    rows_.set_keys(uuid, "ipv6_ra_configs", own);
+    rows_.set_default_options(uuid, is_gateway() ? config::mtu_options(gateway_mtu()) : interface_options());
+  }
+
+  bool has_own_group() const {
+    return call_.draft.store().row(catalog::ha_chassis_group(), rows_.uuid_for("gateways")) != nullptr;
+  }
+
+  Call& call_;
+  const Settings& settings_;
+  const Object& port_;
+  const Object& network_;
+  const Object& router_;
+  RowSet& rows_;
+};
+
+}  // namespace
+
+void add_router_port_rows(Call& call, const Object& port, const Object& network, const Object& router,
+                          RowSet& rows) {
+  RouterPortRows(call, port, network, router, rows).add();
+}
+
+}  // namespace kiln::serve

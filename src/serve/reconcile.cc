@@ -1,0 +1,99 @@
+#include "serve/reconcile.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "catalog/catalog.h"
+#include "serve/networking/dhcp_exceptions.h"
+#include "serve/networking/owner_rows.h"
+#include "serve/networking/security_groups.h"
+
+namespace kiln::serve {
+namespace {
+
+/// A call keeps every object that it reads, so each is used for only so many.
+constexpr std::size_t kOwnersOfCall = 256;
+
+/// All owners but the closed groups.
+std::set<Draft::Id> all_owners(const Store& store) {
+  std::set<Draft::Id> owners;
+  for (const Resource& resource : all_resources()) {
+    const std::string prefix = mark_for(resource.type, "");
+    for (const RowKind* kind : store.kinds())
+      for (const Uuid& uuid : store.marked_with_prefix(*kind, prefix))
+        owners.emplace(resource.type, rows::mark_of(*store.row(*kind, uuid))->substr(prefix.size()));
+  }
+  std::erase_if(owners, [](const Draft::Id& owner) {
+    return !Uuid::parse(owner.second) && !network_of_dhcp_exceptions(owner);
+  });
+  for (const Uuid& network : store.rows_with(Type::network))
+    owners.insert(dhcp_exceptions_owner(network.text()));
+  return owners;
+}
+
+/// True if the row that should hold the object's record exists, whatever is in it.
+bool has_main_row(const Store& store, const Draft::Id& owner) {
+  const RowKind& kind = resource_of(owner.first).kind;
+  return store.row(kind, Uuid::parse(owner.second).value_or(Uuid{})) != nullptr ||
+         (owner.first == Type::port && !store.named(kind, owner.second).empty());
+}
+
+class Reconciler {
+ public:
+  explicit Reconciler(const Store& store) : store_(store), plan_(store) {}
+
+  Outcome<Reconciliation> run() && {
+    for (const Draft::Id& owner : all_owners(store_)) compare(owner);
+    for (const auto& [uuid, name] : closed_groups(store_)) compare({Type::security_group, name});
+    KILN_TRY_ASSIGN(ovsdb::Transaction transaction, std::move(plan_).transaction());
+    return Reconciliation{.differences = std::move(differences_), .transaction = std::move(transaction)};
+  }
+
+ private:
+  Call& next_call() {
+    if (!call_ || ++compared_ % kOwnersOfCall == 0)
+      call_.emplace(Call{
+          .draft = Draft(store_), .settings = store_.settings(), .caller = {}, .now = {}, .random = random_});
+    return *call_;
+  }
+
+  void compare(const Draft::Id& owner) {
+    Call& call = next_call();
+    const std::optional<std::string> network = network_of_dhcp_exceptions(owner);
+    const Draft::Id shown = network ? Draft::Id{Type::network, *network} : owner;
+    const Object* const object = call.draft.get(shown.first, shown.second);
+    RowChanges changes;
+    if (object == nullptr && has_main_row(store_, shown)) {
+      if (network) return;
+      changes.obstacle = "its record in external_ids:kiln-api is damaged, or is from a newer kiln";
+    } else if (network || object == nullptr || object->origin == Origin::api) {
+      changes = changes_of(call, owner, plan_);
+      changes.drop_if_impossible(store_);
+    }
+    if (changes.empty() && changes.obstacle.empty()) return;
+    differences_.push_back({.kind = resource_of(shown.first).one,
+                            .id = shown.second,
+                            .name = object == nullptr ? "" : text(object->doc, "name"),
+                            .changes = changes.describe(store_),
+                            .obstacle = changes.obstacle});
+    plan_.add(std::move(changes));
+  }
+
+  const Store& store_;
+  SystemRandom random_;
+  std::optional<Call> call_;
+  std::size_t compared_ = 0;
+  RowPlan plan_;
+  std::vector<Difference> differences_;
+};
+
+}  // namespace
+
+Outcome<Reconciliation> reconcile(const Store& store) {
+  return Reconciler(store).run();
+}
+
+}  // namespace kiln::serve

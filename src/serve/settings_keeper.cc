@@ -1,0 +1,125 @@
+#include "serve/settings_keeper.h"
+
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "base/visible_text.h"
+#include "serve/identity/secrets.h"
+#include "serve/reconcile.h"
+
+namespace kiln::serve {
+namespace {
+
+constexpr Duration kKeeperInterval{250};
+/// Long enough for a server to restart, or to find a new leader.
+constexpr Duration kAbandonedAfter{5000};
+
+std::string lock_of_settings(const std::string& text) {
+  return "kiln_api_" + keyed_digest("settings", text).substr(0, 32);
+}
+
+/// A node that missed an apply must not undo it when it comes back.
+bool is_outdated(const Store& store) {
+  const std::int64_t written = store.own_settings().written;
+  return written != 0 && store.published() && store.published()->written > written;
+}
+
+bool has_other_settings(const Store& store) {
+  return store.published() && store.published()->text != store.own_settings().shared;
+}
+
+Outcome<Answer> publish_settings(const Draft& draft) {
+  const Store& store = draft.store();
+  const bool has_rows = std::ranges::any_of(all_resources(), [&](const Resource& resource) {
+    return resource.is_collection() &&
+           !store.marked_with_prefix(resource.kind, mark_for(resource.type, "")).empty();
+  });
+  if (store.published() ? !has_other_settings(store) || is_outdated(store) : !has_rows) return Answer{};
+  return Answer{.response = {}, .transaction = {store.publication(true)}};
+}
+
+void log_differences(const std::vector<Difference>& differences, const Log& log) {
+  constexpr std::size_t kMostLogged = 100;
+  for (std::size_t at = 0; at < std::min(differences.size(), kMostLogged); ++at) {
+    const Difference& one = differences[at];
+    if (!one.changes.empty())
+      log(visible_text("corrected " + one.subject() + ": " + join(one.changes, "; ")));
+    if (!one.obstacle.empty()) log(visible_text("cannot correct " + one.subject() + ": " + one.obstacle));
+  }
+  if (differences.size() > kMostLogged)
+    log("and " + count_of(differences.size() - kMostLogged, "more object", "more objects"));
+}
+
+}  // namespace
+
+SettingsKeeper::SettingsKeeper(Northbound& northbound, std::function<std::optional<Settings>()> reload,
+                               Log log)
+    : northbound_(northbound), reload_(std::move(reload)), log_(std::move(log)) {}
+
+void SettingsKeeper::start() {
+  northbound_.exclusively([&](Store& store, ovsdb::Replica& replica) {
+    replica.hold_lock(lock_of_settings(store.own_settings().shared));
+    if (is_outdated(store) && has_other_settings(store))
+      log_("the other servers have a newer configuration, so this one follows it; run `kiln apply`");
+  });
+  try_to_reconcile();
+  thread_ = std::jthread([this](const std::stop_token& stop) { keep(stop); });
+}
+
+Outcome<> SettingsKeeper::publish_and_reconcile() {
+  if (must_publish_) KILN_TRY(northbound_.write(guarded(publish_settings)));
+  must_publish_ = false;
+  std::vector<Difference> differences;
+  KILN_TRY(northbound_.write(guarded([&](const Draft& draft) -> Outcome<Answer> {
+    KILN_TRY_ASSIGN(Reconciliation found, reconcile(draft.store()));
+    differences = std::move(found.differences);
+    return Answer{.response = {}, .transaction = std::move(found.transaction)};
+  })));
+  log_differences(differences, log_);
+  return {};
+}
+
+void SettingsKeeper::try_to_reconcile() {
+  due_.reset();
+  const Outcome<> done = publish_and_reconcile();
+  if (done) return;
+  log_("cannot reconcile the rows: " + done.error().message);
+  due_ = std::chrono::steady_clock::now() + kDatabaseTimeout;
+}
+
+bool SettingsKeeper::is_abandoned() {
+  bool is_free = false;
+  northbound_.exclusively([&](Store& store, ovsdb::Replica& replica) {
+    is_free = has_other_settings(store) && store.published()->is_from_server && !is_outdated(store) &&
+              replica.is_lock_free(lock_of_settings(store.published()->text)).value_or(false);
+  });
+  const Instant now = std::chrono::steady_clock::now();
+  abandoned_since_ = is_free ? std::optional(abandoned_since_.value_or(now)) : std::nullopt;
+  return abandoned_since_ && now >= *abandoned_since_ + kAbandonedAfter;
+}
+
+void SettingsKeeper::keep(const std::stop_token& stop) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any stopped;
+  while (!stopped.wait_for(lock, stop, kKeeperInterval, [&] { return stop.stop_requested(); })) {
+    std::optional<Settings> changed = reload_ ? reload_() : std::nullopt;
+    const bool is_needed = changed || (!due_ && is_abandoned());
+    if (changed)
+      northbound_.exclusively([&](Store& /*store*/, ovsdb::Replica& replica) {
+        replica.hold_lock(lock_of_settings(changed->shared));
+        northbound_.replace_settings(std::move(*changed));
+      });
+    must_publish_ = must_publish_ || is_needed;
+    if (is_needed || (due_ && std::chrono::steady_clock::now() >= *due_)) try_to_reconcile();
+  }
+}
+
+}  // namespace kiln::serve

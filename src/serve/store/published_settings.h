@@ -1,0 +1,32 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "ovsdb/operation.h"
+#include "ovsdb/value.h"
+
+/// The settings that rows depend on are published in one row, and every server follows them. Servers whose
+/// configurations differ therefore write the same rows.
+
+namespace kiln::serve {
+
+struct PublishedSettings {
+  std::string text;          ///< Settings::shared
+  std::int64_t written = 0;  ///< Settings::written
+  /// Those of a server hold only while a server has them in its configuration. Those of `kiln provider sync`
+  /// hold until a server starts or reloads.
+  bool is_from_server = true;
+
+  /// The `compat` of the server that has published them. Other servers keep their own.
+  std::string compat() const;
+
+  static Uuid row_uuid();
+  /// Nothing if the row is null or damaged.
+  static std::optional<PublishedSettings> read(const ovsdb::Row* row);
+  /// `row` is the current one, or null.
+  ovsdb::Operation write(const ovsdb::Row* row) const;
+};
+
+}  // namespace kiln::serve

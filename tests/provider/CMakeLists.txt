@@ -1,0 +1,8 @@
+# The pure core of the network provider, on tables in memory.
+set(support "${PROJECT_SOURCE_DIR}/tests/support")
+add_executable(kiln_provider_test
+  access_test.cc reconcile_test.cc ${support}/fake_schema.cc ${support}/fake_transaction.cc)
+target_include_directories(kiln_provider_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(kiln_provider_test PRIVATE
+  kiln_serve kiln_match kiln_warnings GTest::gmock GTest::gtest_main nlohmann_json::nlohmann_json)
+kiln_unit_tests(kiln_provider_test "provider/")
