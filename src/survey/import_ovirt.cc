@@ -65,8 +65,12 @@ void import_vdsm_certificates(const ImportSource& source, Imported& to) {
 }  // namespace
 
 Result<Imported> import_ovirt_tree(const std::string& tree, const std::string& cluster, const FileIo& files) {
-  std::vector<std::string> paths = files.match(tree + "/conf.d/*.conf");
-  std::ranges::sort(paths);
+  const Result<std::vector<std::string>> names = files.list(tree + "/conf.d");
+  if (!names && names.error().code() != ErrorCode::not_found) return std::unexpected(names.error());
+  std::vector<std::string> paths;
+  for (const std::string& name : names.value_or(std::vector<std::string>()))
+    if (name.ends_with(".conf") && !name.starts_with('.'))
+      paths.emplace_back(tree).append("/conf.d/").append(name);
   if (files.is_there(tree + kOvirtMainFile)) paths.insert(paths.begin(), tree + kOvirtMainFile);
   if (paths.empty())
     return fail(
@@ -96,7 +100,8 @@ Result<Imported> import_ovirt_tree(const std::string& tree, const std::string& c
         "`private-key` for HTTPS.");
   }
   RemoteSpec& northbound = desired.northbound;
-  northbound.remotes = split(settings.get("OVN REMOTE/ovn-remote", "tcp:127.0.0.1:6641"), ',');
+  for (const std::string& remote : split(settings.get("OVN REMOTE/ovn-remote", "tcp:127.0.0.1:6641"), ','))
+    northbound.remotes.emplace_back(trim(remote));
   if (std::ranges::any_of(northbound.remotes,
                           [](const std::string& remote) { return remote.starts_with("ssl:"); }))
     northbound = {.remotes = northbound.remotes,
@@ -104,6 +109,7 @@ Result<Imported> import_ovirt_tree(const std::string& tree, const std::string& c
                   .certificate = certificate,
                   .ca_cert = settings.get("SSL/ssl-cacert-file", "/etc/pki/ovirt-engine/ca.pem"),
                   .places = {}};
+  KILN_TRY(settings.first_error());
   return imported;
 }
 
@@ -129,11 +135,16 @@ Result<> import_ovirt_hosts(const ImportSource& source, Imported& to) {
   for (const NodeSpec* host : source.hosts.nodes_in_file_order()) {
     OvirtSettings settings;
     bool has_files = false;
-    for (const std::string& path : ovirt_files_on(source.facts, host->name))
+    if (const auto why = source.facts.unknown(host->name, ovirt_overrides_look()))
+      return fail(ErrorCode::unreachable, *why);
+    for (const std::string& path : ovirt_files_on(source.facts, host->name)) {
+      if (const auto why = source.facts.unknown(host->name, FileLook{path}))
+        return fail(ErrorCode::unreachable, *why);
       if (const auto* file = source.facts.seen<FileSeen>(host->name, FileLook{path})) {
         KILN_TRY(settings.read(host->name + ':' + path, file->content));
         has_files = true;
       }
+    }
     if (!has_files) continue;
     settings.import_to(to);
     if (!to.desired.has_external_databases()) to.desired.provider.nodes = {source.names.at(host->name)};
@@ -142,8 +153,9 @@ Result<> import_ovirt_hosts(const ImportSource& source, Imported& to) {
           "oVirt's provider used HTTP. kiln's uses HTTPS, so change its URLs in the engine.");
     to.notes["provider"].emplace_back(
         "Before you apply this file, run `systemctl disable --now ovirt-provider-ovn` on " +
-        source.names.at(host->name) + '.');
-    return {};
+        source.names.at(host->name) +
+        ". engine-setup starts it again; the oVirt guide has the steps for an upgrade of the engine.");
+    return settings.first_error();
   }
   to.notes[""].push_back(std::string("None of these hosts has ") + kOvirtDirectory +
                          ", so there is no [provider]. Add the engine's host with --host.");

@@ -1,12 +1,7 @@
 #include "survey/ovirt_settings.h"
 
-#include <algorithm>
 #include <array>
-#include <boost/property_tree/ini_parser.hpp>
-#include <cctype>
 #include <optional>
-#include <sstream>
-#include <string_view>
 #include <utility>
 
 #include "base/number.h"
@@ -26,43 +21,19 @@ constexpr auto kFixedOvirtSettings = std::to_array<std::pair<const char*, const 
      {"AUTH/auth-token-timeout", "360000"},
      {"OVIRT/ovirt-auth-timeout", "110"}});
 
-std::string in_lower_case(std::string text) {
-  std::ranges::transform(text, text.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
-
 }  // namespace
 
-Result<> OvirtSettings::read(const std::string& name, std::string text) {
-  if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
-  // Python also accepts lines that end with CR, and "KEY: VALUE".
-  if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
-  for (std::size_t at = 0; at < text.size(); at = std::min(text.find('\n', at), text.size()) + 1)
-    if (const std::size_t sign = text.find_first_of("[=:\n", at);
-        sign != std::string::npos && text[sign] == ':')
-      text[sign] = '=';
-  boost::property_tree::ptree sections;
-  std::istringstream stream(text);
-  try {
-    boost::property_tree::read_ini(stream, sections);
-  } catch (const boost::property_tree::ini_parser_error& error) {
-    return fail(ErrorCode::malformed, name + ':' + std::to_string(error.line()) + ": " + error.message() +
-                                          "; expected [SECTION] or KEY=VALUE");
-  }
-  for (const auto& [section, keys] : sections)
-    for (const auto& [key, value] : keys) values_[section + '/' + in_lower_case(key)] = value.data();
-  return {};
-}
-
 std::string OvirtSettings::get(const std::string& key, const std::string& otherwise) const {
-  const auto found = values_.find(key);
-  return found == values_.end() || found->second.empty() ? otherwise : found->second;
+  const auto found = ini_.text(key.substr(0, key.find('/')), key.substr(key.find('/') + 1));
+  if (!found && first_error_) first_error_ = std::unexpected(found.error());
+  const std::string value = found.value_or(std::nullopt).value_or("");
+  return value.empty() ? otherwise : value;
 }
 
 bool OvirtSettings::is_on(const std::string& key) const {
-  const std::string value = in_lower_case(get(key));
-  return value == "true" || value == "yes" || value == "on" || value == "1";
+  const Result<bool> found = ini_.flag(key.substr(0, key.find('/')), key.substr(key.find('/') + 1));
+  if (!found && first_error_) first_error_ = std::unexpected(found.error());
+  return found.value_or(false);
 }
 
 void OvirtSettings::import_authentication(Imported& to) const {
@@ -113,6 +84,7 @@ void OvirtSettings::import_to(Imported& to) const {
   provider.identity_port = number("PROVIDER/keystone-port", provider.identity_port);
   provider.region = get("PROVIDER/openstack-region", provider.region);
   provider.host = get("PROVIDER/provider-host", "localhost");
+  provider.requested_chassis = is_on("PROVIDER/ovs-version-2.9");
   provider.defaults.port_security = is_on("NETWORK/port-security-enabled-default");
   provider.defaults.places.keys["port-security"] = {};
   if (const int mtu = number("DHCP/dhcp-mtu", kOvirtMtu); mtu != kOvirtMtu) provider.defaults.mtu = mtu;

@@ -79,6 +79,29 @@ load provider
   shows "10-setup.conf:10:"
 }
 
+@test "import reads them as Python does, and does not skip a directory that it cannot list" {
+  own_directory
+  tree='copy [old]'
+  mkdir -p "$tree/conf.d"
+  printf '%s\n' '[DEFAULT]' 'domain = example.net' 'neutron-port = 9697' '[PROVIDER]' 'provider-host = engine.%(domain)s' 'openstack-region = 100%%' \
+    'ovs-version-2.9 = yes' '[OVN REMOTE]' 'ovn-remote = tcp:192.0.2.1:6641,' '  tcp:192.0.2.2:6641' > "$tree/conf.d/10.conf"
+  run -0 kiln import --from ovirt-provider --tree "$tree"
+  for line in 'port = 9697' 'host = "engine.example.net"' 'region = "100%"'; do grep -Fx "$line" "$file"; done
+  grep -F '"tcp:192.0.2.2:6641"' "$file"
+  run -1 grep requested-chassis "$file"
+  printf '[PROVIDER]\novs-version-2.9=false\n' > "$tree/conf.d/20.conf"
+  run -0 kiln import --from ovirt-provider --tree "$tree" --force
+  grep -Fx 'requested-chassis = false' "$file"
+  printf '[SSL]\nhttps-enabled=true # yes\n' >> "$tree/conf.d/20.conf"
+  run -1 kiln import --from ovirt-provider --tree "$tree" --force
+  shows "20.conf:4: https-enabled must be true or false"
+  mv "$tree/conf.d/10.conf" "$tree/ovirt-provider-ovn.conf"
+  rm -r "$tree/conf.d"
+  ln -s conf.d "$tree/conf.d"
+  run -1 kiln import --from ovirt-provider --tree "$tree" --force
+  shows "conf.d"
+}
+
 @test "the hooks change only what is theirs, and xml describes a port" {
   own_directory
   id=11111111-2222-4333-8444-555555555555

@@ -38,5 +38,6 @@ look_at_made_up_file() {
 
 # look_at_folder PATH
 look_at_folder() {
+  [ ! -e "$1" ] || { [ -r "$1" ] && [ -x "$1" ]; } || { echo "cannot list $1" >&2; return 1; }
   for file in "$1"/*; do [ ! -e "$file" ] || printf '%s\n' "${file##*/}"; done
 }

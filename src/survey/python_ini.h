@@ -1,0 +1,35 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/error.h"
+
+namespace kiln::survey {
+
+/// INI files as Python's `configparser` reads them. Boost's parser has no continuation lines, `[DEFAULT]` or
+/// `%(name)s`.
+class PythonIni {
+ public:
+  /// Adds a file, whose keys override those of earlier files.
+  Result<> read(const std::string& name, std::string text);
+  /// Nothing if it is not set. Errors name the file and line.
+  Result<std::optional<std::string>> text(const std::string& section, const std::string& key) const;
+  Result<bool> flag(const std::string& section, const std::string& key) const;
+
+ private:
+  struct Value {
+    std::string text;
+    std::string place;
+  };
+
+  const Value* find(const std::string& section, const std::string& key) const;
+  Result<std::string> expand(const std::string& section, const Value& value, int depth) const;
+
+  std::map<std::string, std::map<std::string, Value>> sections_;
+};
+
+std::string in_lower_case(std::string text);
+
+}  // namespace kiln::survey
