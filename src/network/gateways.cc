@@ -27,8 +27,16 @@ std::vector<Candidate> members_of(const Model& model, const Row& holder) {
   return members;
 }
 
+bool has_chassis_group(const Row& port) {
+  return port.is_set("ha-chassis-group");
+}
+
+const Row* chassis_group_of(const Model& model, const Row& port) {
+  return model.reference(port, "ha-chassis-group");
+}
+
 bool is_gateway_port(const Model& model, const Row& port) {
-  return port.is_set("ha-chassis-group") || !model.children(port, catalog::gateway_chassis()).empty();
+  return has_chassis_group(port) || !model.children(port, catalog::gateway_chassis()).empty();
 }
 
 std::vector<Gateway> gateways_of(const Model& model, const Row& router) {
@@ -37,7 +45,7 @@ std::vector<Gateway> gateways_of(const Model& model, const Row& router) {
   std::vector<Gateway> gateways;
   for (const Row& port : model.children(router, catalog::logical_router_port())) {
     if (!is_gateway_port(model, port)) continue;
-    const Row* group = model.reference(port, "ha-chassis-group");
+    const Row* group = chassis_group_of(model, port);
     gateways.push_back({&router, &port, members_of(model, group == nullptr ? port : *group)});
   }
   return gateways;

@@ -43,6 +43,9 @@ struct Gateway {
 std::vector<Gateway> gateways_of(const Model& model, const Row& router);
 /// The members of an HA chassis group, or the `gateway_chassis` of a router port, the preferred one first.
 std::vector<Candidate> members_of(const Model& model, const Row& holder);
+bool has_chassis_group(const Row& port);
+/// The HA chassis group of a router port, or null.
+const Row* chassis_group_of(const Model& model, const Row& port);
 /// True if the router port has an HA chassis group or gateway chassis.
 bool is_gateway_port(const Model& model, const Row& port);
 

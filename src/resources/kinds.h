@@ -41,6 +41,7 @@ void make_vrfs(const Context& context, Resources& resources);
 void make_bgp_ports(const Context& context, Resources& resources);
 void make_bgp_daemons(const Context& context, Resources& resources);
 void make_provider_users(const Context& context, Resources& resources);
+void make_provider_gateways(const Context& context, Resources& resources);
 void make_providers(const Context& context, Resources& resources);
 void make_nodes(const Context& context, Resources& resources);
 void make_deployment(const Context& context, Resources& resources);

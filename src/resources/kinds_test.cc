@@ -13,6 +13,7 @@
 #include "resources/host/mark.h"
 #include "resources/kind.h"
 #include "resources/nb/roster.h"
+
 #include "resources/resource_for_test.h"
 
 namespace kiln::resources {
@@ -209,6 +210,11 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.see("n1", FileLook{"/etc/firewalld/policies/kiln.xml"}, file(""));
   bench.see("n1", FileLook{kMarkPath}, file(file_header("edge", "mark/n1")));
   bench.see("n1", ModesLook{}, TextSeen{"777 root 22 root /etc/kiln"});
+  // n1 loses a physical network of the provider.
+  bench.desired.provider.physnets = {"public"};
+  const TextMap mapped{{"ovn-bridge-mappings", "public:br-ex"}, {"kiln-bridge-mappings", "public:br-ex"}};
+  bench.see_rows("n1", Database::open_vswitch, "Open_vSwitch",
+                 {{Uuid{}, {{"external_ids", ovsdb::Value::strings(mapped)}}}});
   bench.desired.nodes.at("n2").controller_options["ovn-monitor-all"] = "true";
   for (const RowKind* kind : catalog::row_kinds())
     bench.desired.row(*kind, kind->parent ? "of-a-test/of-a-test" : "of-a-test");

@@ -1,11 +1,11 @@
 #include "survey/import_api_rows.h"
 
-#include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
 
 #include "catalog/catalog.h"
 #include "resources/nb/rows.h"
+#include "resources/provider/object_name.h"
 
 namespace kiln::survey {
 
@@ -31,13 +31,11 @@ std::vector<std::string> api_names(const Facts& facts) {
   std::vector<std::string> lines;
   for (const RowKind* kind : catalog::row_kinds())
     for (const auto& [uuid, row] : resources::rows_seen(facts, *kind)->rows()) {
-      const std::string* const stored = ovsdb::column(row, "external_ids").find("kiln-api");
       const std::string row_name = ovsdb::column(row, "name").as_string().value_or("");
-      const nlohmann::json record = nlohmann::json::parse(stored == nullptr ? "" : *stored, nullptr, false);
-      if (const auto name = record.find("name");
-          name != record.end() && name->is_string() && !row_name.empty() && resources::is_of(row, kApiOwner))
-        lines.push_back("In the API, " + std::string(kind->called) + ' ' + row_name + " was named `" +
-                        name->get<std::string>() + "`.");
+      if (const std::string name = resources::api_object_name(row).value_or("");
+          !name.empty() && !row_name.empty() && resources::is_of(row, kApiOwner))
+        lines.push_back("In the API, " + std::string(kind->called) + ' ' + row_name + " was named `" + name +
+                        "`.");
     }
   return lines;
 }

@@ -220,6 +220,19 @@ COMMANDS
   assert_converged
 }
 
+@test "the gateways move before their node loses its mapping" {
+  sed -i "s/^gateway-nodes = .*/gateway-nodes = [\"$third\"]/; /^\[nodes.$other.bridges.br-phys\]/{n;d}" "$file"
+  run -0 kiln plan
+  shows "provider-gateways"
+  run -0 apply
+  [ "$(on "$lead" ovn-nbctl --no-leader-only --bare --columns=chassis_name list HA_Chassis)" = "$third" ]
+  traffic_is_filtered
+  [ "$(value floating ip list -c Status --long)" = ACTIVE ]
+  cp provider.toml "$file"
+  run -0 apply
+  kiln provider sync --check
+}
+
 @test "traffic and requests continue through a CA rotation" {
   requests_begin
   ping_begins "$other" web 10.0.2.11

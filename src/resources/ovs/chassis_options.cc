@@ -33,6 +33,7 @@
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
+#include "resources/provider/gateways.h"
 #include "resources/resource.h"
 #include "resources/steps.h"
 
@@ -78,6 +79,8 @@ class ChassisOptions : public Resource {
       : Resource(chassis_options_id(node.name), node.name, node.places.self),
         switch_stopped_(is_switch_stopped(context, node.name)) {
     needs_.push_back({bgp_ports_id(host()), "BGP changes the bridge mappings too", true});
+    for (Need& need : needs_of_former_gateway(context, node.name, "external-ids"))
+      needs_.push_back(std::move(need));
     for (const BgpLink& link : bgp_links(context.desired.cluster.name, node))
       bgp_mappings_.insert(link.physnet + ':' + link.bridge);
     if (!context.placement.has(host(), "chassis")) return;

@@ -7,6 +7,7 @@
 #include "resources/ovs/cms_options.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/provider/gateways.h"
 #include "resources/steps.h"
 
 // Kind `chassis/<node>` of a node that the file no longer makes a chassis: ovn-controller exits, which takes
@@ -42,6 +43,7 @@ class UnwantedChassis : public Resource {
         has_rows_(!context.desired.has_external_databases() && !context.placement.centrals.empty()) {
     needs_ = context.needs_of_members(Database::southbound,
                                       "deleting the chassis rows needs the southbound database");
+    for (Need& need : needs_of_former_gateway(context, node.name, "exit")) needs_.push_back(std::move(need));
     for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "ovn-controller must release its ports before it stops"});
   }

@@ -13,6 +13,7 @@
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/provider/files.h"
+#include "resources/provider/gateways.h"
 #include "resources/steps.h"
 
 // Kind `provider/<node>`: `kiln serve` as a unit. The nodes are updated in turn.
@@ -51,6 +52,8 @@ class ProviderResource : public Resource {
     needs_.push_back({listener_id(Database::northbound), "the database must accept TLS connections first"});
     needs_.push_back({provider_user_id(node.name), "the provider runs as its own user"});
     needs_.push_back({certificate_id(node.name, kProviderName), "the provider needs its certificate"});
+    needs_.push_back({provider_gateways_id(context.desired.cluster.name),
+                      "a provider with the new configuration would move the gateways too early"});
     // One that works keeps its files until the earlier one has shown that the new ones work.
     if (!earlier.empty())
       needs_.push_back({.resource = provider_id(earlier),
