@@ -12,6 +12,7 @@
 
 #include "base/text.h"
 #include "base/uuid.h"
+#include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "health/works.h"
 #include "model/database.h"
@@ -25,6 +26,8 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/placement.h"
+#include "resources/provider/object_name.h"
+#include "rows/owner.h"
 
 namespace kiln::health {
 namespace {
@@ -128,7 +131,11 @@ std::optional<LiveGateway> read_gateway(const Context& context, const network::G
                    .spec = gateway.row().spec(),
                    .managed = gateway.router->manager() == network::Manager::configuration,
                    .candidates = gateway.chassis(),
-                   .active = {}};
+                   .active = {},
+                   .of_provider = context.desired.provider.is_configured() &&
+                                          gateway.row().manager() == network::Manager::provider
+                                      ? &gateway.row()
+                                      : nullptr};
   if (gateway.port != nullptr) {
     live.active = active_of_port(context, gateway.port->uuid, live.port);
     return gateway.port->flag("enabled") ? std::optional(live) : std::nullopt;
@@ -154,6 +161,7 @@ std::vector<Probe> binding_probes() {
 
 std::vector<Probe> live_network_probes(const Desired& desired, const resources::Placement& placement) {
   if (!manages_rows(desired, placement) || desired.mode() == Mode::sandbox) return {};
+  if (desired.provider.is_configured()) return binding_probes();
   const network::Model model(desired);
   for (const network::Row& router : model.all(catalog::logical_router()))
     if (!gateways_of(model, router).empty()) return binding_probes();
@@ -178,6 +186,19 @@ const network::Environment& live_environment(const Context& context) {
 
 const Bindings& live_bindings(const Context& context) {
   return *context.cached<Bindings>([&] { return read_bindings(context); }, "bindings");
+}
+
+std::string provider_subject(const network::Row& row) {
+  const network::Row* holder = &row;
+  while (!resources::api_object_name(*holder->columns) && holder->parent != nullptr) holder = holder->parent;
+  const std::string* const mark = rows::mark_of(*holder->columns);
+  if (mark == nullptr || holder->manager() != network::Manager::provider) return row.subject();
+  const std::string name = resources::api_object_name(*holder->columns).value_or("");
+  const std::size_t kind = mark->find(':') + 1;
+  const std::size_t slash = mark->find('/');
+  const std::string id = mark->substr(slash + 1);
+  return mark->substr(kind, slash - kind) + ' ' +
+         (!name.empty() ? '`' + visible_text(name) + "` (" + id + ')' : id) + " of the API";
 }
 
 std::string LiveGateway::text() const {

@@ -35,6 +35,9 @@ const network::Environment& live_environment(const resources::Context& context);
 using Bindings = std::optional<std::map<std::string, std::string>>;
 const Bindings& live_bindings(const resources::Context& context);
 
+/// The object of the network provider that a row belongs to: "router `edge` (ID) of the API".
+std::string provider_subject(const network::Row& row);
+
 /// A gateway router, or a distributed gateway port of a router.
 struct LiveGateway {
   std::string router;
@@ -43,6 +46,8 @@ struct LiveGateway {
   bool managed = false;                 ///< the router has the mark of this deployment
   std::vector<std::string> candidates;  ///< chassis, by falling priority
   std::optional<std::string> active;    ///< "" if it is unbound; nothing if that is unknown
+  const network::Row* of_provider =
+      nullptr;  ///< the port, if it is of the network provider of this configuration
 
   /// "gateway port r1-outside of router r1" or "gateway router r1".
   std::string text() const;

@@ -9,6 +9,7 @@
 #include "network/selectors.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
+#include "resources/provider/provider.h"
 
 // What the findings of network/ mean for a deployment, and for a plan.
 
@@ -52,11 +53,26 @@ Span place_of(const Finding& finding) {
   return finding.span.known() || finding.notes.empty() ? finding.span : finding.notes.front().span;
 }
 
-/// Nothing unless the finding makes a configured row unhealthy.
-std::optional<Trouble> as_trouble(const Finding& finding) {
-  const Row* row = configured_row(finding);
+/// The row that a finding is reported for: a configured one, or one of this configuration's provider, or
+/// null.
+const Row* judged_row(const Finding& finding, const Desired& desired) {
+  if (const Row* const row = configured_row(finding)) return row;
+  return desired.provider.is_configured() && finding.row->manager() == Manager::provider ? finding.row
+                                                                                         : nullptr;
+}
+
+/// Nothing unless the finding makes such a row unhealthy.
+std::optional<Trouble> as_trouble(const Finding& finding, const Desired& desired) {
+  const Row* row = judged_row(finding, desired);
   if (row == nullptr || finding.problem.empty() || finding.verdict == network::Verdict::unknown)
     return std::nullopt;
+  if (row->spec() == nullptr)
+    return Trouble{resources::provider_rows_id(desired.cluster.name),
+                   kCluster,
+                   provider_subject(*row) + ": " + finding.problem,
+                   finding.fix,
+                   Passing::by_hand,
+                   desired.provider.places.self};
   return Trouble{resources::row_id(*row->spec()),
                  kCluster,
                  finding.problem,
@@ -174,10 +190,11 @@ void add_rule_troubles(const resources::Context& context, std::vector<Trouble>& 
                        std::vector<std::string>& unchecked) {
   std::set<std::pair<const Row*, std::string>> reported;
   for (const Finding& finding : live_report(context).findings)
-    if (auto trouble = as_trouble(finding);
-        trouble && reported.emplace(configured_row(finding), finding.key).second)
+    if (auto trouble = as_trouble(finding, context.desired);
+        trouble && reported.emplace(judged_row(finding, context.desired), finding.key).second)
       troubles.push_back(std::move(*trouble));
-    else if (finding.verdict == network::Verdict::unknown && finding.row->spec() != nullptr)
+    else if (finding.verdict == network::Verdict::unknown &&
+             judged_row(finding, context.desired) == finding.row)
       unchecked.push_back(finding.problem);
 }
 
@@ -195,21 +212,22 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
 
   std::set<std::pair<ResourceId, std::string>> shown;
   for (const Finding& finding : before.findings)
-    if (const auto trouble = as_trouble(finding)) shown.emplace(trouble->resource, trouble->seen);
+    if (const auto trouble = as_trouble(finding, desired)) shown.emplace(trouble->resource, trouble->seen);
   std::erase_if(plan.troubles, [&](const Trouble& one) { return shown.contains({one.resource, one.seen}); });
 
   const EarlierFindings earlier(before, after.model);
   std::set<std::pair<const Row*, std::string>> reported;
   for (const Finding& finding : after.findings) {
     const bool is_new = !earlier.has(finding);
-    std::optional<Trouble> trouble = as_trouble(finding);
-    if (!trouble || (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {
+    std::optional<Trouble> trouble = as_trouble(finding, desired);
+    if (!trouble || (is_new && configured_row(finding) == nullptr) ||
+        (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {
       if (has_unconfigured_row(finding) && finding.verdict == network::Verdict::broken &&
           (is_new || finding.row->spec() != nullptr))
         diags.add(as_conflict(finding, is_new && !context.options.destroys));
     } else if (context.options.scope.excludes(kCluster) ||
                context.options.scope.excludes(trouble->resource.text()) ||
-               !reported.emplace(configured_row(finding), finding.key).second) {
+               !reported.emplace(judged_row(finding, desired), finding.key).second) {
       continue;
     } else if (is_new && desired.mode() != Mode::sandbox && earlier.writes_mistake(finding)) {
       diags.add(as_mistake(finding, desired));

@@ -14,6 +14,7 @@
 #include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/ids.h"
+#include "resources/provider/provider.h"
 
 namespace kiln::health {
 namespace {
@@ -32,12 +33,15 @@ void judge_binding(const resources::Context& context, const LiveGateway& gateway
     return chassis.contains(name) && chassis.at(name).is_excused;
   };
   if (!candidates.empty() && std::ranges::all_of(candidates, is_excused)) return;
-  Trouble trouble{resources::row_id(*gateway.spec),
+  const Desired& desired = context.desired;
+  Trouble trouble{gateway.spec == nullptr ? resources::provider_rows_id(desired.cluster.name)
+                                          : resources::row_id(*gateway.spec),
                   kCluster,
                   "the gateway is unbound, because it has no chassis to run on",
                   "add a member to its HA chassis group",
                   Passing::by_hand,
-                  place_of_gateway(*gateway.spec)};
+                  gateway.spec == nullptr ? desired.provider.places.at("gateway-nodes")
+                                          : place_of_gateway(*gateway.spec)};
   if (!candidates.empty()) {
     trouble.seen =
         "the gateway is unbound: " +
@@ -47,6 +51,7 @@ void judge_binding(const resources::Context& context, const LiveGateway& gateway
     if (candidates.size() > 1) trouble.mend += ", and that BFD is up on its tunnels (`ovs-appctl bfd/show`)";
     trouble.passing = Passing::after_steps;
   }
+  if (gateway.spec == nullptr) trouble.seen.insert(0, provider_subject(*gateway.of_provider) + ": ");
   troubles.push_back(std::move(trouble));
 }
 
@@ -61,7 +66,7 @@ void add_gateway_troubles(const resources::Context& context, std::vector<Trouble
   };
   for (const LiveGateway& gateway : live_gateways(context)) {
     // The rules report a gateway none of whose chassis exists.
-    if (gateway.spec == nullptr ||
+    if ((gateway.spec == nullptr && gateway.of_provider == nullptr) ||
         (!gateway.candidates.empty() && std::ranges::none_of(gateway.candidates, may_exist)))
       continue;
     if (gateway.active)

@@ -32,7 +32,7 @@ std::vector<RouterStatus> router_statuses(const resources::Context& context) {
   std::vector<RouterStatus> routers;
   std::set<std::string> with_gateway;
   for (const health::LiveGateway& gateway : health::live_gateways(context)) {
-    if (!gateway.managed) continue;
+    if (!gateway.managed && gateway.of_provider == nullptr) continue;
     with_gateway.insert(gateway.router);
     const char* state = gateway.active == "" ? "unbound" : "active";
     routers.push_back({gateway.router, gateway.port, gateway.active ? state : "unknown",
