@@ -10,11 +10,14 @@ namespace kiln::serve {
 bool Call::can_see(Type type, const Object& object) {
   // An object that the API does not manage has no project, so only the configuration can share it.
   const bool has_project = object.is_writable();
+  if (type == Type::port_forwarding && text(object.doc, "floatingip_id") != parent) return false;
   if (caller.is_admin() || (has_project && caller.owns(object))) return true;
   if (type == Type::network) return flag(object.doc, "shared") || flag(object.doc, "router:external");
+  if (type == Type::subnet_pool) return flag(object.doc, "shared");
   const Object* network =
       type == Type::subnet ? draft.get(Type::network, text(object.doc, "network_id")) : nullptr;
-  return network != nullptr && (flag(network->doc, "shared") || caller.owns(*network));
+  return network != nullptr &&
+         (flag(network->doc, "shared") || flag(network->doc, "router:external") || caller.owns(*network));
 }
 
 const PortText* Call::visible_text(Type type, const Uuid& row) const {
@@ -38,6 +41,8 @@ Outcome<const Object*> Call::owned(Type type, const std::string& id) {
 Outcome<const Object*> Call::writable(Type type, const std::string& id) {
   KILN_TRY_ASSIGN(const Object* const object, owned(type, id));
   if (object->is_writable()) return object;
+  if (type == Type::port && text(object->doc, "device_owner") == kFloatingIpOwner)
+    return conflict("ServicePortInUse", "Port " + id + " belongs to the floating IP with the same id.");
   return conflict("ManagedElsewhere",
                   fmt::format("{} {} {}, so the API cannot change it.", resource_of(type).title, id,
                               object->origin == Origin::declared ? "comes from a kiln configuration"
@@ -55,6 +60,15 @@ const Object& Call::revise(Type type, Json doc) {
   doc["updated_at"] = format_utc(now);
   doc["revision_number"] = (number(doc, "revision_number") % INT_MAX) + 1;
   return draft.put(type, std::move(doc));
+}
+
+void Call::touch(Type type, const std::string& id) {
+  if (const Object* const object = draft.get(type, id); object != nullptr && object->is_writable())
+    revise(type, object->doc);
+}
+
+std::string Call::path_of(const Resource& resource) const {
+  return (resource.is_nested() ? "/v2.0/floatingips/" + parent + '/' : "/v2.0/") + resource.path;
 }
 
 Refusal Call::in_use(std::string type, std::string message) const {

@@ -46,6 +46,10 @@ struct Call {
   std::map<std::string, std::map<Json, std::string>> rules_by_traffic = {};
   /// By router. It is filled while rows are computed, when the objects no longer change.
   std::map<std::string, RouterNetworks> router_networks = {};
+  /// Like `router_networks`: whether a port that the request changes has address pairs.
+  std::optional<bool> changes_address_pairs = {};
+  /// The floating IP in the path of a request for port forwardings.
+  std::string parent = {};
   /// For the log: what the request stores without an effect on traffic.
   std::vector<std::string> warnings = {};
 
@@ -63,6 +67,10 @@ struct Call {
   Json fresh(Type type, const std::string& project);
   /// Stores a changed object with its next revision.
   const Object& revise(Type type, Json doc);
+  /// Raises the revision of an object because a part of it has changed, if the API manages it.
+  void touch(Type type, const std::string& id);
+  /// The path of a collection, from /v2.0.
+  std::string path_of(const Resource& resource) const;
   /// A 409, or what oVirt's provider answers instead.
   Refusal in_use(std::string type, std::string message) const;
 };

@@ -296,7 +296,11 @@ class HttpConnection final : public OpenConnection,
                     .subject_token = message["X-Subject-Token"],
                     .host = std::move(host_),
                     .peer = state_.proxies.client_of(peer_, header_values(message, "Forwarded"),
-                                                     header_values(message, "X-Forwarded-For"))};
+                                                     header_values(message, "X-Forwarded-For")),
+                    .if_match = message["If-Match"],
+                    .has_other_condition = message.count("If-Match") > 1 ||
+                                           message.count("If-None-Match") > 0 ||
+                                           message.count("If-Unmodified-Since") > 0};
     if (std::optional<Response> response = state_.service.try_respond(request))
       return write(std::move(*response));
     tcp().expires_never();

@@ -31,6 +31,12 @@ std::set<Draft::Id> all_owners(const Store& store) {
   });
   for (const Uuid& network : store.rows_with(Type::network))
     owners.insert(dhcp_exceptions_owner(network.text()));
+  // The option would stop the first migration after a takeover.
+  if (!store.settings().provider.requested_chassis)
+    for (const auto& [uuid, row] : store.rows_of(catalog::logical_switch_port()))
+      if (rows::mark_of(row) == nullptr && ovsdb::column(row, "options").find("requested-chassis") != nullptr)
+        if (const std::optional<Object> port = store.load(Type::port, uuid); port && port->is_writable())
+          owners.emplace(Type::port, port->id());
   return owners;
 }
 
@@ -69,7 +75,7 @@ class Reconciler {
     if (object == nullptr && has_main_row(store_, shown)) {
       if (network) return;
       changes.obstacle = "its record in external_ids:kiln-api is damaged, or is from a newer kiln";
-    } else if (network || object == nullptr || object->origin == Origin::api) {
+    } else if (network || object == nullptr || object->is_writable()) {
       changes = changes_of(call, owner, plan_);
       changes.drop_if_impossible(store_);
     }

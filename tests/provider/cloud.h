@@ -89,6 +89,20 @@ class Cloud : public MemoryProvider {
   const ovsdb::Value& column(const std::string& table, const Json& object, const char* name) const {
     return ovsdb::column(tables().at(table).at(uuid_of(object)), name);
   }
+  /// A key of a map column, or "".
+  std::string key(const std::string& table, const Json& object, const char* name,
+                  const std::string& which) const {
+    return column(table, object, name).at(which).value_or("");
+  }
+  /// The names of the port groups that have the port.
+  std::vector<std::string> groups_of(const Json& port) {
+    std::vector<std::string> names;
+    for (const Uuid& group :
+         store().holders_of(serve::group_ports(), store().load(serve::Type::port, id_of(port)).value().row))
+      names.push_back(ovsdb::column(tables().at("Port_Group").at(group), "name").as_string().value_or(""));
+    std::ranges::sort(names);
+    return names;
+  }
   /// A column of all rows of a table, sorted.
   std::vector<std::string> all(const std::string& table, const char* name) const {
     std::vector<std::string> values;

@@ -75,7 +75,14 @@ void check_stream(bool is_ovirt, unsigned seed) {
   Cloud rebuilt(spec);
   rebuilt.replace_tables(records_alone(cloud.tables()));
   rebuilt.correct();
-  EXPECT_THAT(as_lines(rebuilt.tables()), testing::ContainerEq(as_lines(cloud.tables())));
+  std::set<std::string> computed = as_lines(rebuilt.tables());
+  std::set<std::string> written = as_lines(cloud.tables());
+  // As with oVirt's provider, a port stays in groups that it does not list; ovirt_test.cc has the cases.
+  for (std::set<std::string>* lines : {&computed, &written})
+    std::erase_if(*lines, [&](const std::string& line) {
+      return is_ovirt && line.starts_with("Port_Group") && line.contains(" ports: ");
+    });
+  EXPECT_THAT(computed, testing::ContainerEq(written));
 }
 
 class Streams : public testing::TestWithParam<unsigned> {};

@@ -21,6 +21,7 @@ class RequestStream {
                            "floatingips", "security-groups", "security-group-rules"});
     const std::size_t dice = below(20);
     if (dice < 3) return change_interface(dice < 2 ? "add" : "remove");
+    if (below(12) == 0) return change_port_forwarding();
     if (dice < 5) return cloud_.request("DELETE", collection + '/' + any(collection));
     if (dice < 13 || ids_of(collection).size() > (collection == "ports" ? 10 : 3))
       return cloud_.try_update(collection, {{"id", any(collection)}}, some_of(changeable(collection)));
@@ -85,6 +86,8 @@ class RequestStream {
     if (collection == "networks")
       return {{"mtu", pick({1300, 1400, 1500})},
               {"provider:network_type", pick({"vlan", "geneve"})},
+              {"dns_domain", pick({"", "example.org."})},
+              {"shared", coin()},
               {"port_security_enabled", coin()}};
     if (collection == "subnets")
       return {{"enable_dhcp", below(3) > 0},
@@ -104,8 +107,18 @@ class RequestStream {
             {"allowed_address_pairs", pick({none, Json::array({{{"ip_address", address()}}})})},
             {"fixed_ips", Json::array({{{"ip_address", address()}}})},
             {"binding:host_id", pick({"", "n1"})},
+            {"dns_name", pick({"", "a", "b"})},
             {"extra_dhcp_opts", Json::array({{{"opt_name", pick({"mtu", "dhcp_disabled"})},
                                               {"opt_value", pick({nullptr, "1280", "true"})}}})}};
+  }
+
+  int change_port_forwarding() {
+    const std::string path = "floatingips/" + any("floatingips") + "/port_forwardings";
+    if (cloud_.request("GET", path) == 200 && below(3) == 0)
+      return cloud_.request("DELETE", path + '/' + any(path));
+    return cloud_.try_create(path, {{"internal_port_id", any("ports")},
+                                    {"internal_port", 1 + below(3)},
+                                    {"external_port", 1 + below(3)}});
   }
 
   int change_interface(const std::string& verb) {

@@ -60,15 +60,15 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   run -1 ovn-nbctl get DNS "$sequence" external_ids:kiln-api-waiting
 }
 
-@test "the provider narrows the DHCP exception of an earlier group only together with those of the networks" {
+@test "the provider corrects the rows of an earlier release when it starts" {
   sample_database external/OVN_Northbound.db
   dhcp_acls() { ovn-nbctl --bare --columns=match list ACL | grep "$1" | grep -c 'udp.dst == 67'; }
   run -1 dhcp_acls '^(('
+  run -2 kiln provider sync --check
   serve --auth none
-  group=$(ovn-nbctl --bare --columns=_uuid list Port_Group | head -n 1)
-  curl --silent --fail -X PUT --json '{"security_group": {"description": "new"}}' "$api/v2.0/security-groups/$group"
-  [ "$(dhcp_acls '^inport.*255.255.255.255')" = 1 ]
+  [ "$(dhcp_acls '^inport.*255.255.255.255')" = "$(ovn-nbctl --bare --columns=name list Port_Group | grep -c .)" ]
   dhcp_acls '^(('
+  kiln provider sync --check
 }
 
 @test "the provider reads the deployed list of networks" {

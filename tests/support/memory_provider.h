@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include <iostream>
 #include "base/assert.h"
 #include "match/parse.h"
 #include "serve/reconcile.h"
@@ -61,7 +62,11 @@ class MemoryProvider {
       const serve::Object* const wanted = call.draft.get(type, id);
       const std::optional<serve::Object> stored = store_.load(type, id);
       KILN_ASSERT(stored.has_value() == (wanted != nullptr));
-      KILN_ASSERT(!stored || write_record(type, stored->doc) == write_record(type, wanted->doc));
+      const bool is_same = !stored || write_record(type, stored->doc) == write_record(type, wanted->doc);
+      if (!is_same)
+        std::cerr << request.method << ' ' << request.target << ' ' << request.body << '\n'
+                  << serve::Json::diff(wanted->doc, stored->doc) << '\n';
+      KILN_ASSERT(is_same);
     }
     return std::move(answered->response);
   }
@@ -69,7 +74,9 @@ class MemoryProvider {
   void commit(const ovsdb::Transaction& transaction) {
     if (transaction.empty()) return;
     FakeTransaction run(Database::northbound, tables_, random_);
-    KILN_ASSERT(run.run(transaction).has_value());
+    const auto result = run.run(transaction);
+    if (!result) std::cerr << result.error().text() << '\n';
+    KILN_ASSERT(result.has_value());
     replace_tables(std::move(run.tables));
   }
 

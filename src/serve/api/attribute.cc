@@ -27,6 +27,12 @@ Refusal is_not(const Attribute& attribute, const Json& value, std::string_view w
   return bad_input(attribute.name, fmt::format("{} is not {}", quoted_value(value), what));
 }
 
+std::string lower_case(std::string_view word) {
+  std::string lower(word);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return lower;
+}
+
 Outcome<Json> decode_text(const Attribute& attribute, const Json& value) {
   if (!value.is_string()) return is_not(attribute, value, "a valid string");
   const std::string& content = text(value);
@@ -34,6 +40,11 @@ Outcome<Json> decode_text(const Attribute& attribute, const Json& value) {
   const auto characters = std::ranges::count_if(content, [](char c) { return (c & 0xc0) != 0x80; });
   if (std::cmp_greater(characters, attribute.longest()))
     return bad_input(attribute.name, fmt::format("it exceeds the maximum length of {}", attribute.longest()));
+  if (attribute.has(kAnyCase)) {
+    if (attribute.choices.empty()) return Json(lower_case(content));
+    for (const std::string_view choice : attribute.choices)
+      if (lower_case(choice) == lower_case(content)) return Json(choice);
+  }
   if (!attribute.choices.empty() && std::ranges::count(attribute.choices, content) == 0)
     return is_not(attribute, value, fmt::format("in {}", attribute.choices));
   return value;
@@ -64,11 +75,14 @@ Outcome<Json> decode_address(const Attribute& attribute, const Json& value) {
     return is_not(attribute, value, "a valid IP address");
   if (!prefix || (attribute.kind == Kind::cidr && !has_length))
     return is_not(attribute, value, "a valid CIDR");
-  return Json(has_length ? cidr_text(prefix->network()) : prefix->address.text());
+  if (!has_length) return Json(prefix->address.text());
+  return Json(cidr_text(attribute.has(kKeepsHostBits) ? *prefix : prefix->network()));
 }
 
 Outcome<Json> decode_mac(const Attribute& attribute, const Json& value) {
-  const std::optional<Mac> mac = parse_mac(text(value));
+  std::string written = text(value);
+  std::ranges::replace(written, '-', ':');
+  const std::optional<Mac> mac = parse_mac(written);
   const bool is_unicast = mac && *mac != 0 && (*mac >> 40U & 1U) == 0;
   if (!is_unicast) return is_not(attribute, value, "a valid MAC address");
   return Json(mac_text(*mac));
@@ -140,6 +154,13 @@ std::size_t Attribute::longest() const {
 const Attribute* find_attribute(const std::vector<Attribute>& attributes, std::string_view name) {
   const auto found = std::ranges::find(attributes, name, &Attribute::name);
   return found == attributes.end() ? nullptr : &*found;
+}
+
+std::string indexed_text(const Json& value) {
+  if (!value.is_object()) return text(value);
+  const std::string& address = text(value, "ip_address");
+  return address.ends_with(address.contains(':') ? "/128" : "/32") ? address.substr(0, address.find('/'))
+                                                                   : address;
 }
 
 Outcome<Json> parse_body(const std::string& body) {

@@ -25,6 +25,11 @@ enum Use : unsigned {
   kAdminSees = 1U << 5U,
   kComputed = 1U << 6U,  ///< it is not stored
   kIndexed = 1U << 7U,
+
+  kKeepsHostBits = 1U << 8U,  ///< of a CIDR
+  kNotShown = 1U << 9U,
+  kAnyCase = 1U << 10U,  ///< of a text: it gets the case of its choice, or else lower case
+
 };
 
 struct Attribute {
@@ -42,6 +47,9 @@ struct Attribute {
 };
 
 const Attribute* find_attribute(const std::vector<Attribute>& attributes, std::string_view name);
+
+/// What an index holds for a value or an element. That of an object is its `ip_address`.
+std::string indexed_text(const Json& value);
 
 inline constexpr int kDeepestNesting = 16;
 /// Parses a request's body, which must be an object.

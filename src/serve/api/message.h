@@ -20,6 +20,8 @@ struct Request {
   std::string subject_token = {};  ///< X-Subject-Token
   std::string host = {};           ///< from the target or the Host header, without the port
   std::string peer = {};           ///< the client's IP address, also behind a trusted proxy
+  std::string if_match = {};
+  bool has_other_condition = false;  ///< If-None-Match or If-Unmodified-Since
 
   bool only_reads() const { return method == "GET" || method == "HEAD"; }
 };

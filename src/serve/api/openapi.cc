@@ -17,7 +17,7 @@ Json schema_of(const Attribute& attribute);
 Json object_schema(const std::vector<Attribute>& attributes, unsigned verb = 0) {
   Json schema{{"type", "object"}, {"properties", Json::object()}};
   for (const Attribute& attribute : attributes) {
-    if (verb != 0 && (attribute.use & verb) == 0) continue;
+    if (verb == 0 ? attribute.has(kNotShown) : (attribute.use & verb) == 0) continue;
     schema["properties"][std::string(attribute.name)] = schema_of(attribute);
     if (verb != kUpdate && attribute.has(kRequired)) schema["required"].push_back(attribute.name);
   }
@@ -88,7 +88,8 @@ void add_tag_paths(const std::string& item, Json& paths) {
 }
 
 void add_collection_paths(const Resource& resource, Json& paths) {
-  const std::string path = std::string("/v2.0/") + resource.path;
+  const std::string path =
+      std::string(resource.is_nested() ? "/v2.0/floatingips/{floatingip_id}/" : "/v2.0/") + resource.path;
   const Json reference{{"$ref", std::string("#/components/schemas/") + resource.one}};
   const Json one = json_content(resource.one, reference);
   Json list =
@@ -105,10 +106,13 @@ void add_collection_paths(const Resource& resource, Json& paths) {
   Json& item = paths[path + "/{id}"] = {{"parameters", {parameter("id", "path")}},
                                         {"get", operation("Show", "200", one)},
                                         {"delete", operation("Delete", "204")}};
-  if (!resource.has_tags()) return;
+  if (resource.is_nested())
+    for (Json* described : {&paths[path], &item})
+      (*described)["parameters"].push_back(parameter("floatingip_id", "path"));
+  if (!resource.can_change()) return;
   item["put"] = operation("Update", "200", one,
                           json_content(resource.one, object_schema(resource.attributes, kUpdate)));
-  add_tag_paths(path + "/{id}", paths);
+  if (resource.has_tags()) add_tag_paths(path + "/{id}", paths);
 }
 
 Json make_openapi() {
@@ -125,6 +129,16 @@ Json make_openapi() {
     paths["/v2.0/routers/{id}/" + action + "_router_interface"] = {
         {"parameters", {parameter("id", "path")}},
         {"put", operation(action + " an interface", "200", interface, interface)}};
+  const Json routes = json_content(
+      "router", object_schema({*find_attribute(resource_of(Type::router).attributes, "routes")}));
+  for (const std::string action : {"add", "remove"})
+    paths["/v2.0/routers/{id}/" + action + "_extraroutes"] = {
+        {"parameters", {parameter("id", "path")}},
+        {"put", operation(action + " routes", "200",
+                          json_content("router", {{"$ref", "#/components/schemas/router"}}), routes)}};
+  const Json zones{{"type", "array"}, {"items", object_schema({{"name"}, {"resource"}, {"state"}})}};
+  paths["/v2.0/availability_zones"] = {
+      {"get", operation("List", "200", json_content("availability_zones", zones))}};
   const Json quota = json_content("quota", object_schema(resource_of(Type::quota).attributes, kUpdate));
   paths["/v2.0/quotas/{project_id}"] = {{"parameters", {parameter("project_id", "path")}},
                                         {"get", operation("Show the quotas", "200", quota)},

@@ -43,11 +43,21 @@ bool matches_filter(const ListQuery::Filter& filter, const Json& object) {
   return value.is_array() ? std::ranges::any_of(value, is_wanted) : is_wanted(value);
 }
 
+/// "ip_address=FD00::1" becomes "ip_address=fd00::1".
+Json normal_member_filter(const Attribute& object, const std::string& value) {
+  const std::size_t sign = value.find('=');
+  const Attribute* const inner = find_attribute(object.members, value.substr(0, sign));
+  if (inner == nullptr || sign == std::string::npos) return value;
+  const Outcome<Json> decoded = decode_value(*inner, value.substr(sign + 1));
+  return decoded && decoded->is_string() ? value.substr(0, sign + 1) + text(*decoded) : value;
+}
+
 Outcome<ListQuery::Filter> read_filter(const Attribute& attribute, const std::vector<std::string>& values) {
   ListQuery::Filter filter{.name = std::string(attribute.name), .attribute = &attribute, .values = {}};
   const Attribute& scalar = attribute.kind == Kind::list ? attribute.members.front() : attribute;
   for (const std::string& value : values) {
-    const Outcome<Json> decoded = scalar.kind == Kind::object ? Json(value) : decode_value(scalar, value);
+    const Outcome<Json> decoded =
+        scalar.kind == Kind::object ? normal_member_filter(scalar, value) : decode_value(scalar, value);
     if (!decoded && scalar.kind == Kind::flag) return Refusal(decoded.error());
     // No object has a value that is not valid.
     filter.values.push_back(decoded.value_or(value));

@@ -64,6 +64,10 @@ Attribute indexed_name() {
   return {"name", Kind::text, kWrite | kIndexed, ""};
 }
 
+Attribute dns_text(std::string_view name, unsigned use) {
+  return {name, Kind::text, use | kAnyCase, ""};
+}
+
 Attributes network_attributes() {
   constexpr unsigned kProvider = kWrite | kAdminSets | kAdminSees;
   return with_standard({indexed_name(),
@@ -76,6 +80,9 @@ Attributes network_attributes() {
                         choice_of("provider:network_type", kProvider, "geneve", {"geneve", "flat", "vlan"}),
                         {"provider:physical_network", Kind::text, kProvider | kNullable | kIndexed},
                         integer_from("provider:segmentation_id", kProvider | kNullable, 1, 4094),
+                        dns_text("dns_domain", kWrite),
+                        list_of("availability_zone_hints", kCreate, Kind::text),
+                        list_of("availability_zones", kComputed, Kind::text),
                         list_of("subnets", kComputed, Kind::id)});
 }
 
@@ -84,7 +91,7 @@ Attributes subnet_attributes() {
   return with_standard({indexed_name(),
                         {"network_id", Kind::id, kCreate | kRequired | kIndexed},
                         integer_from("ip_version", kCreate | kRequired, 4, 6),
-                        {"cidr", Kind::cidr, kCreate | kRequired},
+                        {"cidr", Kind::cidr, kCreate},
                         {"gateway_ip", Kind::ip, kWrite | kNullable},
                         list_of("allocation_pools", kWrite, Kind::object, 0,
                                 {{"start", Kind::ip, kRequired}, {"end", Kind::ip, kRequired}}),
@@ -93,31 +100,52 @@ Attributes subnet_attributes() {
                         routes_in("host_routes"),
                         choice_of("ipv6_address_mode", kCreate | kNullable, {}, modes),
                         choice_of("ipv6_ra_mode", kCreate | kNullable, {}, modes),
-                        {"subnetpool_id", Kind::id, kComputed | kNullable}});
+                        {"subnetpool_id", Kind::id, kCreate | kNullable | kIndexed},
+                        integer_from("prefixlen", kCreate | kComputed | kNullable | kNotShown, 1, 128),
+                        {"use_default_subnetpool", Kind::flag, kCreate | kComputed | kNotShown},
+                        {"shared", Kind::flag, kComputed},
+                        {"router:external", Kind::flag, kComputed}});
+}
+
+Attributes subnet_pool_attributes() {
+  return with_standard({indexed_name(),
+                        list_of("prefixes", kWrite | kRequired, Kind::cidr),
+                        integer_from("ip_version", 0, 4, 6),
+                        integer_from("min_prefixlen", kWrite, 0, 128),
+                        integer_from("max_prefixlen", kWrite, 0, 128),
+                        integer_from("default_prefixlen", kWrite, 0, 128),
+                        integer_from("default_quota", kWrite | kNullable, 0, INT_MAX),
+                        {"shared", Kind::flag, kCreate | kAdminSets, false},
+                        {"is_default", Kind::flag, kWrite | kAdminSets, false},
+                        {"address_scope_id", Kind::id, kComputed | kNullable}});
 }
 
 Attributes port_attributes() {
-  return with_standard({indexed_name(),
-                        {"network_id", Kind::id, kCreate | kRequired | kIndexed},
-                        {"admin_state_up", Kind::flag, kWrite, true},
-                        {"status", Kind::text, kComputed},
-                        {"mac_address", Kind::mac, kWrite},
-                        fixed_ips_in("fixed_ips", kWrite),
-                        {"device_id", Kind::text, kWrite | kIndexed, ""},
-                        {"device_owner", Kind::text, kWrite, ""},
-                        {"port_security_enabled", Kind::flag, kWrite, true},
-                        list_of("security_groups", kWrite | kIndexed, Kind::id),
-                        list_of("allowed_address_pairs", kWrite, Kind::object, 0,
-                                {{"ip_address", Kind::ip_or_cidr, kRequired}, {"mac_address", Kind::mac}}),
-                        list_of("extra_dhcp_opts", kWrite, Kind::object, 0,
-                                {{"opt_name", Kind::text, kRequired},
-                                 {"opt_value", Kind::text, kRequired | kNullable},
-                                 integer_from("ip_version", 0, 4, 6)}),
-                        {"binding:host_id", Kind::text, kWrite | kAdminSets | kAdminSees | kNullable, ""},
-                        {"binding:profile", Kind::text_map, kWrite | kAdminSets | kAdminSees, Json::object()},
-                        choice_of("binding:vnic_type", kWrite, "normal", {"normal"}),
-                        {"binding:vif_type", Kind::text, kComputed | kAdminSees},
-                        {"binding:vif_details", Kind::text_map, kComputed | kAdminSees}});
+  return with_standard(
+      {indexed_name(),
+       {"network_id", Kind::id, kCreate | kRequired | kIndexed},
+       {"admin_state_up", Kind::flag, kWrite, true},
+       {"status", Kind::text, kComputed},
+       {"mac_address", Kind::mac, kWrite},
+       fixed_ips_in("fixed_ips", kWrite | kIndexed),
+       dns_text("dns_name", kWrite | kIndexed),
+       list_of("dns_assignment", kComputed, Kind::object, 0,
+               {{"hostname"}, {"ip_address", Kind::ip}, {"fqdn"}}),
+       {"device_id", Kind::text, kWrite | kIndexed, ""},
+       {"device_owner", Kind::text, kWrite, ""},
+       {"port_security_enabled", Kind::flag, kWrite, true},
+       list_of("security_groups", kWrite | kIndexed, Kind::id),
+       list_of("allowed_address_pairs", kWrite | kIndexed, Kind::object, 0,
+               {{"ip_address", Kind::ip_or_cidr, kRequired | kKeepsHostBits}, {"mac_address", Kind::mac}}),
+       list_of("extra_dhcp_opts", kWrite, Kind::object, 0,
+               {{"opt_name", Kind::text, kRequired},
+                {"opt_value", Kind::text, kRequired | kNullable},
+                integer_from("ip_version", 0, 4, 6)}),
+       {"binding:host_id", Kind::text, kWrite | kAdminSets | kAdminSees | kNullable, ""},
+       {"binding:profile", Kind::text_map, kWrite | kAdminSets | kAdminSees, Json::object()},
+       choice_of("binding:vnic_type", kWrite, "normal", {"normal"}),
+       {"binding:vif_type", Kind::text, kComputed | kAdminSees},
+       {"binding:vif_details", Kind::text_map, kComputed | kAdminSees}});
 }
 
 Attributes router_attributes() {
@@ -125,6 +153,8 @@ Attributes router_attributes() {
                         {"admin_state_up", Kind::flag, kWrite, true},
                         {"status", Kind::text, kComputed},
                         routes_in("routes"),
+                        list_of("availability_zone_hints", kCreate, Kind::text),
+                        list_of("availability_zones", kComputed, Kind::text),
                         {.name = "external_gateway_info",
                          .kind = Kind::object,
                          .use = kWrite | kNullable,
@@ -135,12 +165,26 @@ Attributes router_attributes() {
 
 Attributes floating_ip_attributes() {
   return with_standard({{"floating_network_id", Kind::id, kCreate | kRequired | kIndexed},
-                        {"floating_ip_address", Kind::ip, kCreate | kAdminSets | kNullable},
+                        {"floating_ip_address", Kind::ip, kCreate | kAdminSets | kNullable | kIndexed},
                         {"subnet_id", Kind::id, kCreate | kNullable},
                         {"port_id", Kind::id, kWrite | kNullable | kIndexed},
                         {"fixed_ip_address", Kind::ip, kWrite | kNullable},
                         {"router_id", Kind::id, kNullable | kIndexed},
-                        {"status", Kind::text, kComputed}});
+                        {"status", Kind::text, kComputed},
+                        dns_text("dns_name", kCreate),
+                        dns_text("dns_domain", kCreate),
+                        {"port_details", Kind::object, kComputed | kNullable},
+                        list_of("port_forwardings", kComputed, Kind::object)});
+}
+
+Attributes port_forwarding_attributes() {
+  return with_standard({{"floatingip_id", Kind::id, kIndexed | kNotShown},
+                        choice_of("protocol", kWrite | kAnyCase, "tcp", {"tcp", "udp", "sctp"}),
+                        integer_from("external_port", kWrite | kRequired, 1, 65535),
+                        {"internal_port_id", Kind::id, kWrite | kRequired | kIndexed},
+                        {"internal_ip_address", Kind::ip, kWrite},
+                        integer_from("internal_port", kWrite | kRequired, 1, 65535)},
+                       false);
 }
 
 Attributes security_group_attributes() {
@@ -152,7 +196,7 @@ Attributes security_group_attributes() {
 Attributes security_rule_attributes() {
   return with_standard({{"security_group_id", Kind::id, kCreate | kRequired | kIndexed},
                         choice_of("direction", kCreate | kRequired, {}, {"ingress", "egress"}),
-                        choice_of("ethertype", kCreate, "IPv4", {"IPv4", "IPv6"}),
+                        choice_of("ethertype", kCreate | kAnyCase, "IPv4", {"IPv4", "IPv6"}),
                         {"protocol", Kind::text, kCreate | kNullable},
                         integer_from("port_range_min", kCreate | kNullable, 0, 65535),
                         integer_from("port_range_max", kCreate | kNullable, 0, 65535),
@@ -163,8 +207,8 @@ Attributes security_rule_attributes() {
 
 Attributes quota_attributes() {
   Attributes all{{"id", Kind::id}, {"project_id", Kind::text, 0, ""}};
-  for (const char* name :
-       {"network", "subnet", "port", "router", "floatingip", "security_group", "security_group_rule"})
+  for (const char* name : {"network", "subnet", "port", "router", "floatingip", "security_group",
+                           "security_group_rule", "subnetpool"})
     all.push_back(integer_from(name, kUpdate | kNullable, -1, INT_MAX));
   return all;
 }
@@ -187,6 +231,10 @@ const std::vector<Resource>& all_resources() {
        catalog::port_group(), security_group_attributes()},
       {Type::security_group_rule, "security_group_rule", "security_group_rules", "security-group-rules",
        "Security group rule", catalog::acl(), security_rule_attributes()},
+      {Type::subnet_pool, "subnetpool", "subnetpools", "subnetpools", "Subnet pool", record,
+       subnet_pool_attributes()},
+      {Type::port_forwarding, "port_forwarding", "port_forwardings", "port_forwardings", "Port forwarding",
+       catalog::load_balancer(), port_forwarding_attributes()},
       {Type::project,
        "project",
        "projects",

@@ -19,6 +19,8 @@ enum class Type : std::uint8_t {
   floating_ip,
   security_group,
   security_group_rule,
+  subnet_pool,
+  port_forwarding,
   project,
   quota,
   revocation,
@@ -35,7 +37,9 @@ struct Resource {
   std::vector<Attribute> attributes;
 
   bool is_collection() const { return *path != '\0'; }
-  /// Rules cannot be changed.
+  /// Its path is below that of a floating IP.
+  bool is_nested() const { return type == Type::port_forwarding; }
+  bool can_change() const { return type != Type::security_group_rule; }
   bool has_tags() const { return find_attribute(attributes, "tags") != nullptr; }
 };
 
@@ -47,6 +51,8 @@ Refusal not_found(Type type, std::string_view id);
 /// The `device_owner` of a router's ports.
 inline constexpr std::string_view kInterfaceOwner = "network:router_interface";
 inline constexpr std::string_view kGatewayOwner = "network:router_gateway";
+/// That of the port that holds a floating IP.
+inline constexpr std::string_view kFloatingIpOwner = "network:floatingip";
 
 inline bool is_router_port(const Json& port) {
   return text(port, "device_owner") == kInterfaceOwner || text(port, "device_owner") == kGatewayOwner;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.h"
+#include "catalog/catalog.h"
 #include "serve/networking/pools.h"
 
 namespace kiln::serve {
@@ -16,6 +18,35 @@ Ip slaac_address(const Json& subnet, const std::string& mac) {
 
 Refusal no_address_left(const std::string& network) {
   return conflict("IpAddressGenerationFailure", "No more IP addresses available on network " + network + '.');
+}
+
+/// With oVirt's provider OVN allocates, and it skips the first address and the switch's `exclude_ips`.
+std::vector<IpRange> excluded_by_ovirt(const Call& call, const Object& network, const Json& subnet) {
+  const Ip first = IpRange::hosts_of(prefix_in(subnet, "cidr")).first;
+  std::vector<IpRange> ranges{{first, first}};
+  const ovsdb::Row* const row = call.draft.store().row(catalog::logical_switch(), network.row);
+  for (const std::string& word :
+       split(row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""), ' ')) {
+    const std::size_t dots = word.find("..");
+    const std::optional<Ip> from = Ip::parse(word.substr(0, dots));
+    const std::optional<Ip> to = dots == std::string::npos ? from : Ip::parse(word.substr(dots + 2));
+    if (from && to && from->v6 == first.v6 && to->v6 == first.v6) ranges.push_back({*from, *to});
+  }
+  std::ranges::sort(ranges, {}, &IpRange::first);
+  return ranges;
+}
+
+/// `holes` are sorted.
+std::vector<IpRange> ranges_without(IpRange range, const std::vector<IpRange>& holes) {
+  std::vector<IpRange> parts;
+  for (const IpRange& hole : holes) {
+    if (hole.last < range.first || range.last < hole.first) continue;
+    if (range.first < hole.first) parts.push_back({range.first, {hole.first.v6, hole.first.value - 1}});
+    if (range.last <= hole.last) return parts;
+    range.first.value = hole.last.value + 1;
+  }
+  parts.push_back(range);
+  return parts;
 }
 
 class PortAddressing {
@@ -90,8 +121,7 @@ class PortAddressing {
     } else if (const Json fixed = fixed_ip(subnet->doc, *ip); had(fixed) && !has(fixed)) {
       // A conflict that someone else has caused must not stop other changes to the port.
       static_cast<void>(allocator_.take(*ip, subnet->doc));
-    } else if (ip == gateway_of(subnet->doc) && !is_router_port(port_.doc) &&
-               (call_.settings.is_ovirt || !call_.caller.owns(*subnet))) {
+    } else if (ip == gateway_of(subnet->doc) && !is_router_port(port_.doc) && !call_.caller.owns(*subnet)) {
       return bad_input("fixed_ips", ip->text() + " is the gateway of the subnet");
     } else {
       KILN_TRY(allocator_.take(*ip, subnet->doc));
@@ -154,8 +184,11 @@ Outcome<Ip> Allocator::next(const Json& subnet, const std::string& mac) {
     KILN_TRY(take(ip, subnet));
     return ip;
   }
+  const std::vector<IpRange> excluded =
+      call_.settings.is_ovirt ? excluded_by_ovirt(call_, network_, subnet) : std::vector<IpRange>();
   for (const Json& pool : subnet.at("allocation_pools"))
-    if (const std::optional<Ip> ip = pool_.allocate(range_of(pool), 0)) return *ip;
+    for (const IpRange& range : ranges_without(range_of(pool), excluded))
+      if (const std::optional<Ip> ip = pool_.allocate(range, 0)) return *ip;
   return no_address_left(network_.id());
 }
 

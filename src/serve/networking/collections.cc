@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/quotas.h"
+#include "serve/networking/security_groups.h"
 
 namespace kiln::serve {
 namespace {
@@ -16,19 +17,21 @@ namespace {
 constexpr std::size_t kLargestBulk = 500;
 
 /// Accepts the spellings that only oVirt's provider takes.
-void translate_ovirt_request(const Call& call, const Resource& resource, Json& object) {
+void translate_ovirt_request(Call& call, const Resource& resource, Json& object) {
   if (!object.is_object()) return;
   if (member(object, "fixed_ips").is_object()) object["fixed_ips"] = Json::array({object["fixed_ips"]});
   if (member(object, "ipv6_address_mode").is_string())
     object["ipv6_address_mode"] = with_hyphens(text(object, "ipv6_address_mode"));
+  if (member(object, "gateway_ip") == Json("")) object["gateway_ip"] = nullptr;
+  if (member(object, "provider:segmentation_id") == 0) {
+    object.erase("provider:segmentation_id");
+    if (text(object, "provider:network_type") == "vlan") object["provider:network_type"] = "flat";
+  }
   for (const char* key : {"tenant_id", "project_id"})
     if (call.caller.project == kDefaultProject) object.erase(key);
   if (resource.type != Type::port || !member(object, "security_groups").is_array()) return;
   for (Json& group : object["security_groups"])
-    for (const Uuid& row : group == "Default"
-                               ? call.draft.store().rows_with(Type::security_group, "name", "Default")
-                               : std::vector<Uuid>())
-      group = row.text();
+    if (group == "Default") group = ensure_default_group(call, call.caller.project);
 }
 
 Outcome<Json> decode_given(Call& call, const Resource& resource, Json object, const Json* before) {
@@ -49,11 +52,11 @@ Outcome<std::string> project_for(const Call& call, const Json& given) {
   const std::string& project = text(given, "project_id");
   const std::string& tenant = text(given, "tenant_id");
   if (!project.empty() && !tenant.empty() && project != tenant)
-    return bad_input("tenant_id", "it differs from project_id");
+    return bad_request("'project_id' and 'tenant_id' do not match");
   const std::string& named = project.empty() ? tenant : project;
   if (named.empty()) return call.caller.project;
   if (named != call.caller.project && !call.caller.is_admin())
-    return forbidden("Only an admin can create objects for another project.");
+    return bad_request("Only an admin can create objects for another project.");
   return named;
 }
 
@@ -120,10 +123,9 @@ Outcome<Response> create_objects(Call& call, const Resource& resource, const Req
   KILN_TRY_ASSIGN(const Json body, parse_body(request.body));
   if (body.contains(resource.one)) {
     KILN_TRY_ASSIGN(const Json created, create_one(call, resource, body.at(resource.one)));
-    return Response{
-        .status = 201,
-        .body = wrapped(resource, created),
-        .headers = {{"Location", fmt::format("/v2.0/{}/{}", resource.path, text(created, "id"))}}};
+    return Response{.status = 201,
+                    .body = wrapped(resource, created),
+                    .headers = {{"Location", call.path_of(resource) + '/' + text(created, "id")}}};
   }
   const Json& objects = member(body, resource.many);
   if (!objects.is_array()) return missing_key(resource);
@@ -143,6 +145,11 @@ Outcome<Response> update_object(Call& call, const Resource& resource, const Requ
                                 const Target& target) {
   KILN_TRY_ASSIGN(const Json body, parse_body(request.body));
   if (!body.contains(resource.one)) return missing_key(resource);
+  // As in Neutron, this comes before the search for the object.
+  for (const Attribute& attribute : resource.attributes)
+    if (!call.settings.is_ovirt && attribute.has(kCreate) && !attribute.has(kUpdate) &&
+        body.at(resource.one).contains(attribute.name))
+      return bad_request(fmt::format("Cannot update read-only attribute {}", attribute.name));
   KILN_TRY_ASSIGN(const Object* const object, call.writable(resource.type, target.at(2)));
   const Json before = object->doc;
   KILN_TRY_ASSIGN(const Json given, decode_given(call, resource, body.at(resource.one), &before));

@@ -29,7 +29,7 @@ struct Transition {
 
 class Dependents {
  public:
-  explicit Dependents(Call& call) : draft_(call.draft), owners_(call.draft.changed()) {}
+  explicit Dependents(Call& call) : call_(call), draft_(call.draft), owners_(call.draft.changed()) {}
 
   std::set<Draft::Id> collect() && {
     static const Json kNothing;
@@ -57,19 +57,28 @@ class Dependents {
     add(Type::router, draft_.get(Type::router, router));
     for (const Object* port : draft_.find(Type::port, "device_id", router))
       if (is_router_port(port->doc) && port->origin == Origin::api) add(Type::port, port);
+    for (const Object* floating : draft_.find(Type::floating_ip, "router_id", router))
+      for (const Object* forwarding : draft_.find(Type::port_forwarding, "floatingip_id", floating->id()))
+        add(Type::port_forwarding, forwarding);
   }
 
   /// Other ports only refer to the DHCP options of their subnet.
   void add_if_it_has_own_settings(const Object& port) {
     if (is_router_port(port.doc)) add_router_and_ports(text(port.doc, "device_id"));
-    if (is_router_port(port.doc) || !port.doc.at("extra_dhcp_opts").empty()) add(Type::port, &port);
+    if (is_router_port(port.doc) || !port.doc.at("extra_dhcp_opts").empty() ||
+        !text(port.doc, "dns_name").empty())
+      add(Type::port, &port);
   }
 
   void add_for_network(const std::string& id, const Transition& network) {
-    if (!network.changes({"mtu", "provider:physical_network"})) return;
+    if (!network.changes({"mtu", "provider:physical_network", "dns_domain", "shared"})) return;
     owners_.insert(dhcp_exceptions_owner(id));
     for (const Object* subnet : draft_.find(Type::subnet, "network_id", id)) add(Type::subnet, subnet);
-    for (const Object* port : draft_.find(Type::port, "network_id", id)) add_if_it_has_own_settings(*port);
+    for (const Object* port : draft_.find(Type::port, "network_id", id)) {
+      add_if_it_has_own_settings(*port);
+      if (call_.settings.is_ovirt && network.changes({"shared"}) && port->origin == Origin::api)
+        add(Type::port, port);
+    }
   }
 
   void add_for_subnet(const std::string& id, const Transition& subnet) {
@@ -90,15 +99,28 @@ class Dependents {
     if (is_secured ? !has_dhcp_exceptions(draft_.store(), network)
                    : flag(port.before, "port_security_enabled"))
       owners_.insert(dhcp_exceptions_owner(network));
-    if (!port.changes({"fixed_ips", "device_owner"})) return;
-    for (const Json* state : {&port.before, &port.after})
-      if (is_router_port(*state)) add_router_and_ports(text(*state, "device_id"));
+    for (const Json* state : {&port.before, &port.after}) {
+      if (port.changes({"allowed_address_pairs"})) add_virtual_ports(*state);
+      if (!is_router_port(*state) || !port.changes({"fixed_ips", "device_owner"})) continue;
+      add_router_and_ports(text(*state, "device_id"));
+      if (!call_.settings.is_ovirt) continue;
+      add(Type::network, draft_.get(Type::network, network));
+      for (const Json& fixed : state->at("fixed_ips"))
+        add(Type::subnet, draft_.get(Type::subnet, text(fixed, "subnet_id")));
+    }
+  }
+
+  void add_virtual_ports(const Json& parent) {
+    for (const Json& pair : member(parent, "allowed_address_pairs"))
+      for (const Object* port : draft_.find(Type::port, "fixed_ips", indexed_text(pair)))
+        if (port->doc.at("network_id") == parent.at("network_id")) add(Type::port, port);
   }
 
   void add_for_router(const std::string& id, const Transition& router) {
     if (router.changes({"external_gateway_info"})) add_router_and_ports(id);
   }
 
+  Call& call_;
   Draft& draft_;
   std::set<Draft::Id> owners_;
   std::set<std::string> routers_;

@@ -1,79 +1,83 @@
 #include "serve/networking/dhcp.h"
 
 #include <algorithm>
-#include <cstdint>
-#include <map>
+#include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "catalog/dhcp_option_types.h"
-#include "config/sugar/wiring.h"
 #include "model/bgp.h"
+#include "model/id.h"
+#include "rows/map_keys.h"
+#include "serve/api/dns_names.h"
 #include "serve/networking/pools.h"
 
 namespace kiln::serve {
 namespace {
 
-/// Clients use the names of dnsmasq, or the numbers of the options.
-std::string ovn_option_name(std::string name) {
-  static const std::map<std::string, std::string> kAliases{{"3", "router"},
-                                                           {"6", "dns_server"},
-                                                           {"15", "domain_name"},
-                                                           {"26", "mtu"},
-                                                           {"42", "ntp_server"},
-                                                           {"66", "tftp_server"},
-                                                           {"67", "bootfile_name"},
-                                                           {"119", "domain_search_list"},
-                                                           {"121", "classless_static_route"},
-                                                           {"150", "tftp_server_address"},
-                                                           {"server-ip-address", "tftp_server_address"}};
-  if (const auto alias = kAliases.find(name); alias != kAliases.end()) return alias->second;
-  std::ranges::replace(name, '-', '_');
-  return name;
+constexpr const char* kRoutesOption = "classless_static_route";
+constexpr std::size_t kLargestOption = 255;
+
+Prefix destination_of(const std::string& route) {
+  return Prefix::parse(route.substr(0, route.find(','))).value_or(Prefix{});
 }
 
-std::optional<std::string> address_list_value(const std::string& value, catalog::DhcpType type, bool v6) {
-  std::vector<std::string> items;
-  for (const std::string& item : split(value, ',')) {
-    const bool is_destination = type == catalog::DhcpType::routes && items.size() % 2 == 0;
-    const std::optional<Prefix> address = Prefix::parse(trim(item));
-    if (!address || address->address.v6 != v6 || item.contains('/') != is_destination) return std::nullopt;
-    items.push_back(is_destination ? cidr_text(address->network()) : address->address.text());
-  }
-  const bool fits = type == catalog::DhcpType::address
-                        ? items.size() == 1
-                        : type != catalog::DhcpType::routes || items.size() % 2 == 0;
-  return fits && !items.empty() ? std::optional(config::match_set(items)) : std::nullopt;
+/// RFC 3442: the length, the significant bytes of the destination, and the router.
+std::size_t encoded_size(const std::string& route) {
+  return 5 + static_cast<std::size_t>((destination_of(route).length + 7) / 8);
 }
 
-/// Values become part of a logical flow, so each is rebuilt from what was parsed, or quoted.
-std::optional<std::string> ovn_option_value(const std::string& value, catalog::DhcpType type, bool v6) {
-  using enum catalog::DhcpType;
-  if (type == address || type == addresses || type == routes) return address_list_value(value, type, v6);
-  if (const std::optional<Ip> ip = Ip::parse(value); type == host && ip && !ip->v6) return ip->text();
-  if (type == string || type == domains || type == host) {
-    const bool is_printable = std::ranges::all_of(value, [](char c) { return c >= ' ' && c <= '~'; });
-    return is_printable && !value.empty() ? std::optional(config::match_string(value)) : std::nullopt;
-  }
-  const std::map<catalog::DhcpType, std::uint64_t> largest{
-      {flag, 1}, {uint8, 255}, {uint16, 65535}, {uint32, 4294967295}};
-  const std::optional<std::uint64_t> read = number_in<std::uint64_t>(value);
-  return read && largest.contains(type) && *read <= largest.at(type) ? std::optional(std::to_string(*read))
-                                                                     : std::nullopt;
+/// The first route to a destination wins. A client that gets routes ignores the option `router`, so they
+/// include the default route. Those that do not fit into the option are left out.
+void set_route_option(std::vector<std::string> routes, TextMap& options) {
+  if (options.contains("router"))
+    for (const std::string& router : split(options.at("router"), ',')) {
+      std::string address = router;
+      std::erase_if(address, [](char c) { return c == '{' || c == '}' || c == ' '; });
+      routes.push_back("0.0.0.0/0," + address);
+    }
+  const auto is_default = [](const std::string& route) { return destination_of(route).length == 0; };
+  std::size_t size = std::ranges::any_of(routes, is_default) ? encoded_size("0.0.0.0/0") : 0;
+  std::set<Prefix> destinations;
+  std::erase_if(routes, [&](const std::string& route) {
+    if (!destinations.insert(destination_of(route)).second) return true;
+    if (!is_default(route)) size += encoded_size(route);
+    return !is_default(route) && size > kLargestOption;
+  });
+  options[kRoutesOption] = '{' + join(routes, ", ") + '}';
 }
 
-/// The options that someone has added to the subnet's row, and that no attribute decides.
-TextMap unmanaged_options_of(const Call& call, const Json& subnet) {
-  const ovsdb::Row* const row =
-      call.draft.store().row(catalog::dhcp_options(), Uuid::parse(text(subnet, "id")).value_or(Uuid{}));
-  TextMap options = row == nullptr ? TextMap() : ovsdb::column(*row, "options").as_string_map();
-  for (const char* own : {"classless_static_route", "dhcpv6_stateless", "dns_server", "router"})
-    options.erase(own);
+std::vector<std::string> host_routes_of(const Json& subnet) {
+  std::vector<std::string> routes;
+  for (const Json& route : subnet.at("host_routes"))
+    if (number(subnet, "ip_version") == 4)
+      routes.push_back(text(route, "destination") + ',' + text(route, "nexthop"));
+  return routes;
+}
+
+/// The options in the subnet's row that no attribute has decided.
+TextMap unmanaged_options_of(const ovsdb::Row& row) {
+  TextMap options = ovsdb::column(row, "options").as_string_map();
+  for (const char* own : {"dhcpv6_stateless", "dns_server", "router"}) options.erase(own);
+  for (const std::string& noted : split(rows::seen_note(row), ' '))
+    options.erase(noted.substr(noted.find(':') + 1));
   return options;
+}
+
+/// oVirt's provider takes the server and the lease time from its configuration, and may announce no MTU.
+void keep_ovirt_options(Call& call, const Json& subnet, const TextMap& stored, TextMap& options) {
+  if (options.contains("lease_time")) options["lease_time"] = "86400";
+  if (!stored.contains("server_id")) return;
+  for (const char* name : {"server_id", "server_mac", "lease_time"})
+    if (stored.contains(name)) options[name] = stored.at(name);
+  const std::optional<Object> before = call.draft.store().load(Type::network, text(subnet, "network_id"));
+  if (!stored.contains("mtu") && before && options.contains("mtu") &&
+      options.at("mtu") == std::to_string(number(before->doc, "mtu")))
+    options.erase("mtu");
 }
 
 }  // namespace
@@ -85,41 +89,52 @@ config::SubnetOptions announcements_of(Call& call, const Json& subnet) {
   if (servers.empty()) servers = call.settings.provider.defaults.dns_servers;
   std::erase_if(servers, [&](const std::string& server) { return server.contains(':') != cidr.address.v6; });
   // No port can have the address of the network.
-  return {.server = gateway_of(subnet).value_or(cidr.address),
+  return {.server = call.settings.is_ovirt ? cidr.address : gateway_of(subnet).value_or(cidr.address),
           .server_mac = stable_mac(kApiOwner, text(subnet, "id")),
           .gateway = gateway_of(subnet),
           .dns_servers = std::move(servers),
-          .domain = "",
+          .domain = network == nullptr ? "" : without_final_dot(text(network->doc, "dns_domain")),
           .mtu = network == nullptr ? std::nullopt : std::optional(number(network->doc, "mtu")),
           .ipv6_mode = ipv6_mode_of(subnet)};
 }
 
 TextMap dhcp_options_of(Call& call, const Json& subnet) {
+  const ovsdb::Row* const row =
+      call.draft.store().row(catalog::dhcp_options(), Uuid::parse(text(subnet, "id")).value_or(Uuid{}));
+  TextMap stored = row == nullptr ? TextMap() : unmanaged_options_of(*row);
   TextMap options = announcements_of(call, subnet).dhcp();
-  options.merge(unmanaged_options_of(call, subnet));
-  std::vector<std::string> routes;
-  bool has_default = false;
-  for (const Json& route : subnet.at("host_routes")) {
-    routes.push_back(text(route, "destination") + ',' + text(route, "nexthop"));
-    has_default = has_default || prefix_in(route, "destination").length == 0;
-  }
-  if (routes.empty() || number(subnet, "ip_version") == 6) return options;
-  // A client that gets routes ignores the option `router` (RFC 3442).
-  if (!has_default && options.contains("router")) routes.push_back("0.0.0.0/0," + options.at("router"));
-  options["classless_static_route"] = '{' + join(routes, ", ") + '}';
+  if (call.settings.is_ovirt) keep_ovirt_options(call, subnet, stored, options);
+  options.merge(stored);
+  if (std::vector<std::string> routes = host_routes_of(subnet); !routes.empty())
+    set_route_option(std::move(routes), options);
   return options;
 }
 
-TextMap extra_dhcp_options_of(const Json& port, bool v6) {
-  TextMap options;
-  for (const Json& extra : port.at("extra_dhcp_opts")) {
-    const std::string name = ovn_option_name(text(extra, "opt_name"));
-    const catalog::DhcpOption* option = catalog::find_dhcp_option(name, v6);
-    if (option == nullptr || name == "server_id" || (number(extra, "ip_version") == 6) != v6) continue;
-    if (const std::optional<std::string> value = ovn_option_value(text(extra, "opt_value"), option->type, v6))
-      options[name] = *value;
-  }
+std::optional<std::string> note_of_optional_dhcp_options(Call& call, const Json& subnet) {
+  std::vector<std::string> note;
+  if (!host_routes_of(subnet).empty()) note.push_back(std::string("options:") + kRoutesOption);
+  if (!announcements_of(call, subnet).domain.empty())
+    note.emplace_back(number(subnet, "ip_version") == 4 ? "options:domain_name" : "options:domain_search");
+  return note.empty() ? std::nullopt : std::optional(join(note, " "));
+}
+
+TextMap with_extra_options(TextMap options, const ExtraDhcpOptions& extra) {
+  std::vector<std::string> routes = extra.routes;
+  const std::string old_default = options.contains("router") ? "0.0.0.0/0," + options.at("router") : "";
+  // The default route follows the port's `router`.
+  for (const std::string& route :
+       routes_in_dhcp_option(options.contains(kRoutesOption) ? options.at(kRoutesOption) : ""))
+    if (route != old_default) routes.push_back(route);
+  for (const auto& [name, value] : extra.options) options[name] = value;
+  if (!routes.empty() || options.contains(kRoutesOption)) set_route_option(std::move(routes), options);
   return options;
+}
+
+bool host_routes_fit(const Json& subnet) {
+  std::size_t size = encoded_size("0.0.0.0/0");
+  for (const std::string& route : host_routes_of(subnet))
+    size += destination_of(route).length == 0 ? 0 : encoded_size(route);
+  return size <= kLargestOption;
 }
 
 }  // namespace kiln::serve

@@ -8,6 +8,7 @@
 #include "config/sugar/security_acls.h"
 #include "config/sugar/wiring.h"
 #include "serve/networking/dhcp.h"
+#include "serve/networking/security_groups.h"
 #include "serve/store/other_rows.h"
 
 namespace kiln::serve {
@@ -28,13 +29,20 @@ std::string localnet_name(const Store& store, const Object& network) {
               : "localnet-" + network.id();
 }
 
+std::string dhcp_server_of(Call& call, const Json& subnet) {
+  return Ip::parse(dhcp_options_of(call, subnet).at("server_id"))
+      .value_or(prefix_in(subnet, "cidr").address)
+      .text();
+}
+
 /// Another manager may rename a port or move the gateway without telling the provider, so the exceptions of
 /// its network depend only on the subnets.
 void add_exceptions(Call& call, const Object& network, RowSet& rows) {
   const auto allow = [&](bool is_ingress, const std::string& match) {
     rows.add(catalog::switch_acl(), rows.uuid_for(is_ingress ? "ingress" : "egress"),
-             config::filter_acl(is_ingress, config::kInfrastructurePriority, match, "allow"), {},
-             network.row);
+             in_stage_of(call.settings.is_ovirt,
+                         config::filter_acl(is_ingress, config::kInfrastructurePriority, match, "allow")),
+             {}, network.row);
   };
   std::set<std::string> servers;
   config::PeerAddresses external;
@@ -43,9 +51,10 @@ void add_exceptions(Call& call, const Object& network, RowSet& rows) {
     if (!flag(subnet->doc, "enable_dhcp"))
       external.add(false, text(subnet->doc, "cidr"));
     else
-      servers.insert(network.is_writable() ? announcements_of(call, subnet->doc).server.text()
-                                           : text(subnet->doc, "cidr"));
+      servers.insert(network.is_writable() ? dhcp_server_of(call, subnet->doc) : text(subnet->doc, "cidr"));
   }
+  // oVirt's provider admits nothing from the physical network.
+  if (call.settings.is_ovirt) return allow(false, config::dhcp_requests(servers));
   if (servers.empty() && external.empty()) external.add(false, "0.0.0.0/0");
   if (!external.empty() && !member(network.doc, "provider:physical_network").is_null()) {
     servers.insert(external.by_version[0].begin(), external.by_version[0].end());

@@ -1,3 +1,5 @@
+#include "serve/networking/floating_ips.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,9 +11,11 @@
 #include "config/sugar/uplink_rows.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/addresses.h"
+#include "serve/networking/dns.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/routers.h"
+#include "serve/networking/zones.h"
 
 // A floating IP is a disabled port that holds its address on the external network, and a NAT rule while it is
 // associated.
@@ -49,22 +53,24 @@ Outcome<> allocate_floating_ip(Call& call, Revision& floating) {
 }
 
 /// The element of the port's `fixed_ips` that the floating IP leads to.
-Outcome<Json> floating_target(const Object& port, const std::string& address) {
+Outcome<Json> floating_target(const Object& port, const std::string& address, const char* port_attribute,
+                              const char* address_attribute) {
   std::vector<Json> candidates;
   for (const Json& fixed : port.doc.at("fixed_ips"))
     if (!ip_in(fixed, "ip_address").v6 && (address.empty() || text(fixed, "ip_address") == address))
       candidates.push_back(fixed);
   if (candidates.size() == 1) return candidates.front();
-  if (candidates.empty() && address.empty()) return bad_input("port_id", "the port has no IPv4 address");
-  return bad_input("fixed_ip_address", candidates.empty()
-                                           ? "the port has no such IPv4 address"
-                                           : "it is needed for a port with several IPv4 addresses");
+  if (candidates.empty() && address.empty()) return bad_input(port_attribute, "the port has no IPv4 address");
+  return bad_input(address_attribute, candidates.empty()
+                                          ? "the port has no such IPv4 address"
+                                          : "it is needed for a port with several IPv4 addresses");
 }
 
 Outcome<std::string> router_between(Call& call, const Object& port, const std::string& subnet,
-                                    const std::string& external) {
+                                    const std::string& external, const std::string& required) {
   for (const Object* gateway : call.draft.find(Type::router)) {
-    if (text(gateway->doc.at("external_gateway_info"), "network_id") != external || !gateway->is_writable())
+    if (text(gateway->doc.at("external_gateway_info"), "network_id") != external || !gateway->is_writable() ||
+        (!required.empty() && gateway->id() != required))
       continue;
     const auto is_on_subnet = [&](const Object* interface) {
       return address_in(interface->doc, subnet).has_value();
@@ -80,40 +86,77 @@ Outcome<std::string> router_between(Call& call, const Object& port, const std::s
 
 Outcome<> associate_floating_ip(Call& call, Revision& floating) {
   Json& doc = floating.doc;
+  const bool forwards = call.draft.has(Type::port_forwarding, "floatingip_id", floating.id());
+  // Old clients disassociate with an empty update.
+  if (floating.given.empty()) doc["port_id"] = nullptr;
   if (doc["port_id"].is_null()) {
     if (!member(floating.given, "fixed_ip_address").is_null())
       return bad_input("fixed_ip_address", "it needs a port_id");
-    doc["fixed_ip_address"] = doc["router_id"] = nullptr;
+    doc["fixed_ip_address"] = nullptr;
+    if (!forwards) doc["router_id"] = nullptr;
     return {};
   }
   if (!floating.changes("port_id") && !floating.changes("fixed_ip_address")) return {};
-  KILN_TRY_ASSIGN(const Object* const port, call.writable(Type::port, text(doc, "port_id")));
-  if (is_router_port(port->doc)) return bad_input("port_id", "it is the port of a router");
-  if (!call.caller.is_admin() && text(port->doc, "project_id") != floating.project())
-    return bad_input("port_id", "the port belongs to another project");
-  KILN_TRY_ASSIGN(const Json target, floating_target(*port, text(floating.given, "fixed_ip_address")));
-  doc["fixed_ip_address"] = target.at("ip_address");
-  const std::string external = text(doc, "floating_network_id");
-  KILN_TRY_ASSIGN(doc["router_id"], router_between(call, *port, text(target, "subnet_id"), external));
-  for (const Object* other : call.draft.find(Type::floating_ip, "port_id", port->id()))
+  if (forwards || call.draft.has(Type::port_forwarding, "internal_port_id", text(doc, "port_id")))
+    return conflict("PortHasPortForwarding", "The floating IP or the port has port forwardings.");
+  doc["router_id"] = nullptr;
+  KILN_TRY_ASSIGN(const FloatingTarget target, find_floating_target(call, doc, text(doc, "port_id"),
+                                                                    text(floating.given, "fixed_ip_address"),
+                                                                    "port_id", "fixed_ip_address"));
+  doc.update({{"fixed_ip_address", target.address}, {"router_id", target.router}});
+  for (const Object* other : call.draft.find(Type::floating_ip, "port_id", text(doc, "port_id")))
     if (other->id() != floating.id() && other->doc.at("fixed_ip_address") == doc["fixed_ip_address"] &&
         other->doc.at("router_id") == doc["router_id"])
       return conflict("FloatingIPPortAlreadyAssociated",
-                      fmt::format("Port {} already has floating IP {}.", port->id(), other->id()));
-  const Object* network = call.draft.get(Type::network, external);
-  if (network == nullptr || call.settings.is_ovirt ||
-      call.settings.gateways.candidates(text(network->doc, "provider:physical_network")).empty())
-    return conflict("NoGatewayChassis", "A floating IP needs a router with a gateway chassis.");
+                      fmt::format("Port {} already has floating IP {}.", text(doc, "port_id"), other->id()));
   return {};
 }
 
 Outcome<> check_floating_ip(Call& call, Revision& floating) {
   if (floating.is_new()) KILN_TRY(allocate_floating_ip(call, floating));
+  KILN_TRY(check_dns_domain(floating));
+  for (const char* name : {"dns_name", "dns_domain"})
+    if (!text(floating.doc, name).empty())
+      warn_of_no_effect(call, floating, name, "there is no external DNS service");
   return associate_floating_ip(call, floating);
 }
 
-void present_floating_ip(Call& /*call*/, const Object& floating, Json& shown) {
-  shown["status"] = floating.doc.at("port_id").is_null() ? "DOWN" : "ACTIVE";
+Outcome<> release_floating_ip(Call& call, const Json& floating) {
+  if (!call.draft.has(Type::port_forwarding, "floatingip_id", text(floating, "id"))) return {};
+  return conflict("FipInUseByPortForwarding",
+                  "Floating IP " + text(floating, "id") + " still has port forwardings.");
+}
+
+bool is_reachable(Call& call, const Object& floating) {
+  const Object* const router = call.draft.get(Type::router, text(floating.doc, "router_id"));
+  if (router == nullptr || !flag(router->doc, "admin_state_up") ||
+      std::string_view(router_status(call, router->id())) != "ACTIVE")
+    return false;
+  if (floating.doc.at("port_id").is_null() ||
+      call.draft.changed().contains({Type::floating_ip, floating.id()}))
+    return true;
+  return call.draft.get(Type::port, text(floating.doc, "port_id")) != nullptr &&
+         !call.draft.store().marked(catalog::nat(), mark_for(Type::floating_ip, floating.id())).empty();
+}
+
+Json only_attributes(const Json& object, std::initializer_list<const char*> names) {
+  Json part;
+  for (const char* name : names) part[name] = member(object, name);
+  return part;
+}
+
+void present_floating_ip(Call& call, const Object& floating, Json& shown) {
+  shown["status"] = is_reachable(call, floating) ? "ACTIVE" : "DOWN";
+  const Object* const port = call.draft.get(Type::port, text(floating.doc, "port_id"));
+  shown["port_details"] = port == nullptr
+                              ? Json()
+                              : only_attributes(present(call, Type::port, *port),
+                                                {"name", "network_id", "mac_address", "admin_state_up",
+                                                 "status", "device_id", "device_owner"});
+  Json& forwardings = shown["port_forwardings"] = Json::array();
+  for (const Object* forwarding : call.draft.find(Type::port_forwarding, "floatingip_id", floating.id()))
+    forwardings.push_back(only_attributes(
+        forwarding->doc, {"protocol", "external_port", "internal_ip_address", "internal_port"}));
 }
 
 void add_floating_ip_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
@@ -124,6 +167,7 @@ void add_floating_ip_rows(Call& call, const Object* /*before*/, const Object* af
   rows.add_main(*after, {{"name", after->id()}, {"enabled", false}}, {}, network->row);
   rows.set_keys(after->row, "external_ids", {{resources::kAllocatedKey, text(doc, "floating_ip_address")}});
   if (!network->is_writable()) rows.guard_ports(network->row);
+  if (doc.at("port_id").is_null()) return;
   if (const Object* router = call.draft.get(Type::router, text(doc, "router_id")))
     rows.add(catalog::nat(), rows.uuid_for("nat " + router->id()),
              config::floating_ip_rule(ip_in(doc, "floating_ip_address"), ip_in(doc, "fixed_ip_address")), {},
@@ -134,8 +178,34 @@ void add_floating_ip_rows(Call& call, const Object* /*before*/, const Object* af
 
 }  // namespace
 
+Outcome<FloatingTarget> find_floating_target(Call& call, const Json& floating, const std::string& port_id,
+                                             const std::string& address, const char* port_attribute,
+                                             const char* address_attribute) {
+  // The owner of a network knows its ports.
+  const Object* port = call.draft.get(Type::port, port_id);
+  const Object* const inner =
+      port == nullptr ? nullptr : call.draft.get(Type::network, text(port->doc, "network_id"));
+  if (inner != nullptr && !call.caller.is_admin() && call.caller.owns(*inner) &&
+      port->doc.at("project_id") != floating.at("project_id"))
+    return bad_input(port_attribute, "the port belongs to another project");
+  KILN_TRY_ASSIGN(port, call.writable(Type::port, port_id));
+  if (is_router_port(port->doc)) return bad_input(port_attribute, "it is the port of a router");
+  KILN_TRY_ASSIGN(const Json fixed, floating_target(*port, address, port_attribute, address_attribute));
+  const std::string& external = text(floating, "floating_network_id");
+  KILN_TRY_ASSIGN(std::string router, router_between(call, *port, text(fixed, "subnet_id"), external,
+                                                     text(floating, "router_id")));
+  const Object* const outer = call.draft.get(Type::network, external);
+  if (outer == nullptr || call.settings.is_ovirt ||
+      gateway_chassis_of(call, call.draft.get(Type::router, router)->doc, *outer).empty())
+    return conflict("NoGatewayChassis", "A floating IP needs a router with a gateway chassis.");
+  return FloatingTarget{.address = text(fixed, "ip_address"), .router = std::move(router)};
+}
+
 Handlers floating_ip_handlers() {
-  return {.check = check_floating_ip, .present = present_floating_ip, .add_rows = add_floating_ip_rows};
+  return {.check = check_floating_ip,
+          .release = release_floating_ip,
+          .present = present_floating_ip,
+          .add_rows = add_floating_ip_rows};
 }
 
 }  // namespace kiln::serve

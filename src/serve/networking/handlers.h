@@ -42,7 +42,14 @@ Handlers router_handlers();
 Handlers floating_ip_handlers();
 Handlers security_group_handlers();
 Handlers security_rule_handlers();
+Handlers subnet_pool_handlers();
+Handlers port_forwarding_handlers();
 const Handlers& handlers_of(Type type);
+
+/// For an object that has only its record.
+void add_record_row(Call& call, const Object* before, const Object* after, RowSet& rows);
+/// Logs that the request sets an attribute that has no effect on traffic.
+void warn_of_no_effect(Call& call, const Revision& object, const char* attribute, const std::string& why);
 
 /// An object as the caller sees it.
 Json present(Call& call, Type type, const Object& object);

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include <iterator>
 #include "base/url.h"
 #include "serve/networking/collections.h"
 #include "serve/networking/handlers.h"
@@ -16,28 +17,49 @@
 namespace kiln::serve {
 namespace {
 
+/// What the index holds for the value of a filter, or "" if it cannot tell.
+std::string index_key_of(const Attribute& attribute, const std::string& value) {
+  constexpr std::string_view kAddress = "ip_address=";
+  if (attribute.kind != Kind::list || attribute.members.front().kind != Kind::object) return value;
+  return value.starts_with(kAddress) ? indexed_text({{"ip_address", value.substr(kAddress.size())}}) : "";
+}
+
 /// The fewest rows that an index shows to contain all matches.
 std::vector<Uuid> candidate_rows(const Call& call, const Resource& resource, const ListQuery& query) {
   const Store& store = call.draft.store();
+  if (resource.is_nested()) return store.rows_with(resource.type, "floatingip_id", call.parent);
+  const bool has_floating_ips = resource.type == Type::port && call.caller.is_admin();
   std::optional<std::vector<Uuid>> fewest;
   const auto consider = [&](std::string_view attribute, const std::vector<Json>& values) {
     std::set<Uuid> rows;
     for (const Json& value : values) {
-      if (text(value).empty()) return;
+      const std::string key = index_key_of(*find_attribute(resource.attributes, attribute), text(value));
+      if (key.empty()) return;
       if (attribute != "id")
-        for (const Uuid& row : store.rows_with(resource.type, attribute, text(value))) rows.insert(row);
-      else if (const std::optional<Object> object = store.load(resource.type, text(value)))
-        rows.insert(object->row);
+        std::ranges::copy(store.rows_with(resource.type, attribute, key), std::inserter(rows, rows.end()));
+      if (attribute == "id" || (has_floating_ips && attribute == "device_id"))
+        if (const std::optional<Object> object = store.load(resource.type, key)) rows.insert(object->row);
+      if (has_floating_ips && (attribute == "network_id" || attribute == "fixed_ips"))
+        std::ranges::copy(
+            store.rows_with(Type::floating_ip,
+                            attribute == "network_id" ? "floating_network_id" : "floating_ip_address", key),
+            std::inserter(rows, rows.end()));
     }
     if (!fewest || rows.size() < fewest->size()) fewest.emplace(rows.begin(), rows.end());
   };
   for (const ListQuery::Filter& filter : query.filters)
     if (filter.attribute != nullptr && (filter.attribute->has(kIndexed) || filter.name == "id"))
       consider(filter.name, filter.values);
-  const bool sees_only_own =
-      !call.caller.is_admin() && resource.type != Type::network && resource.type != Type::subnet;
-  if (!fewest && sees_only_own) consider("project_id", {Json(call.caller.project)});
-  return fewest ? std::move(*fewest) : store.rows_with(resource.type);
+  const bool may_be_shared =
+      resource.type == Type::network || resource.type == Type::subnet || resource.type == Type::subnet_pool;
+  if (!fewest && !call.caller.is_admin() && !may_be_shared)
+    consider("project_id", {Json(call.caller.project)});
+  if (fewest) return std::move(*fewest);
+  std::vector<Uuid> all;
+  std::ranges::merge(store.rows_with(resource.type),
+                     has_floating_ips ? store.rows_with(Type::floating_ip) : std::vector<Uuid>(),
+                     std::back_inserter(all));
+  return all;
 }
 
 class Listing {
@@ -65,11 +87,12 @@ class Listing {
     for (const Item& item : page_) (body += &item == page_.data() ? "" : ",") += item.json;
     body += ']';
     Json links = Json::array();
-    if (query_.limit > 0 && !page_.empty()) {
-      if (has_more_ || query_.reverse) links.push_back(link(url, page_.back().id, false));
-      if (query_.reverse ? has_more_ : !query_.marker.empty())
-        links.push_back(link(url, page_.front().id, true));
-    }
+    // As in Neutron, a full page links to the next one even if that is empty.
+    const bool is_full = page_.size() == query_.limit;
+    if (query_.limit > 0 && (is_full || query_.reverse))
+      links.push_back(link(url, page_.empty() ? "" : page_.back().id, false));
+    if (query_.limit > 0 && (is_full || !query_.reverse))
+      links.push_back(link(url, page_.empty() ? "" : page_.front().id, true));
     if (!links.empty()) body += std::string(",\"") + resource_.many + "_links\":" + to_text(links);
     return body + '}';
   }
@@ -85,14 +108,21 @@ class Listing {
     const std::optional<Object> object = call_.draft.store().load(resource_.type, row);
     if (!object || !call_.can_see(resource_.type, *object)) return {};
     Json shown = present(call_, resource_.type, *object);
-    return query_.matches(shown) ? std::move(shown) : Json();
+    return query_.matches(shown) && !is_left_out(*object, shown) ? std::move(shown) : Json();
   }
 
-  /// Returns false if the page is full.
-  bool has_room() {
-    has_more_ = query_.limit > 0 && page_.size() == query_.limit;
-    return !has_more_;
+  /// Neutron once hid the subnets of external networks from members. Clients from that time, such as tempest,
+  /// rely on it when they filter by `network_id` or `shared`.
+  bool is_left_out(const Object& subnet, const Json& shown) {
+    if (resource_.type != Type::subnet || flag(shown, "shared") || !flag(shown, "router:external") ||
+        call_.caller.owns(subnet))
+      return false;
+    const auto filters_by = [&](const char* name) { return target_.query.contains(name); };
+    return (filters_by("network_id") || filters_by("shared")) && !filters_by("router:external") &&
+           !call_.caller.owns(*call_.draft.get(Type::network, text(shown, "network_id")));
   }
+
+  bool has_room() const { return query_.limit == 0 || page_.size() < query_.limit; }
 
   bool add(Json shown) {
     if (!has_room()) return false;
@@ -136,12 +166,12 @@ class Listing {
   }
 
   Json link(const std::string& url, const std::string& marker, bool backwards) const {
-    std::string href = url + "?marker=" + marker + (backwards ? "&page_reverse=True" : "");
+    std::string query = (marker.empty() ? "" : "&marker=" + marker) + (backwards ? "&page_reverse=True" : "");
     for (const auto& [name, values] : target_.query)
       for (const std::string& value : values)
         if (name != "marker" && name != "page_reverse")
-          href += '&' + percent_encoded(name) + '=' + percent_encoded(value);
-    return {{"rel", backwards ? "previous" : "next"}, {"href", href}};
+          query += '&' + percent_encoded(name) + '=' + percent_encoded(value);
+    return {{"rel", backwards ? "previous" : "next"}, {"href", url + '?' + query.substr(1)}};
   }
 
   Call& call_;
@@ -149,7 +179,6 @@ class Listing {
   const Target& target_;
   ListQuery query_;
   std::vector<Item> page_;
-  bool has_more_ = false;
 };
 
 }  // namespace
@@ -162,7 +191,7 @@ Outcome<Response> list_objects(Call& call, const Resource& resource, const Reque
   Listing listing(call, resource, target, std::move(query));
   KILN_TRY(listing.collect());
   return Response{
-      .body = listing.body(base_url(call.settings, request, Api::networking) + "/v2.0/" + resource.path)};
+      .body = listing.body(base_url(call.settings, request, Api::networking) + call.path_of(resource))};
 }
 
 }  // namespace kiln::serve

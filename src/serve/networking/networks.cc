@@ -7,7 +7,9 @@
 
 #include "catalog/catalog.h"
 #include "config/sugar/uplink_rows.h"
+#include "serve/networking/dns.h"
 #include "serve/networking/handlers.h"
+#include "serve/networking/zones.h"
 #include "serve/store/other_rows.h"
 
 // A network is a logical switch. One on a physical network also has a port of type `localnet`.
@@ -67,6 +69,12 @@ Outcome<> check_network(Call& call, Revision& network) {
   const ProviderSpec& provider = call.settings.provider;
   if (call.settings.is_ovirt && network.is_new() && !network.given.contains("name"))
     return bad_request("Network name is a required parameter");
+  KILN_TRY(check_dns_domain(network));
+  KILN_TRY(check_zone_hints(call, network));
+  if (!flag(doc, "admin_state_up"))
+    warn_of_no_effect(call, network, "admin_state_up", "disable the ports instead");
+  if (!doc["availability_zone_hints"].empty())
+    warn_of_no_effect(call, network, "availability_zone_hints", "every chassis serves DHCP to its own ports");
   KILN_TRY(check_segment(call, network));
   if (network.is_new() && !network.given.contains("mtu"))
     doc["mtu"] = call.settings.default_mtu(doc[kNetworkType] != "geneve");
@@ -96,6 +104,7 @@ Outcome<> release_network(Call& call, const Json& network) {
 
 void present_network(Call& call, const Object& network, Json& shown) {
   shown["status"] = "ACTIVE";
+  shown["availability_zones"] = Json::array();
   shown["subnets"] = Json::array();
   for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id()))
     shown["subnets"].push_back(subnet->id());
@@ -128,6 +137,7 @@ void add_network_rows(Call& call, const Object* before, const Object* after, Row
            {{"name", "localnet-" + after->id()}, {"tag", vlan == 0 ? ovsdb::Value() : ovsdb::Value(vlan)}},
            after->row);
   rows.set_keys(localnet, "options", {{"network_name", text(after->doc, kPhysnet)}});
+  if (call.settings.is_ovirt) rows.set_keys(localnet, "external_ids", {{"ovirt_nic_name", "localnet_port"}});
 }
 
 }  // namespace

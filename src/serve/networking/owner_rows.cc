@@ -11,6 +11,7 @@
 #include "serve/networking/dependencies.h"
 #include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/handlers.h"
+#include "serve/networking/ovirt_keys.h"
 #include "serve/networking/security_groups.h"
 
 namespace kiln::serve {
@@ -33,6 +34,7 @@ void add_object_rows(Call& call, const Draft::Id& owner, RowSet& rows) {
   const Object* const before = !is_changed ? after : stored ? &*stored : nullptr;
   if (before != nullptr) rows.adopt(resource_of(type).kind, before->row);
   handlers_of(type).add_rows(call, before, after, rows);
+  if (after != nullptr && rows.has(after->row)) add_ovirt_keys(call, type, *after, rows);
 }
 
 }  // namespace

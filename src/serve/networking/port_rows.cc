@@ -9,10 +9,12 @@
 #include "catalog/catalog.h"
 #include "catalog/port_security.h"
 #include "serve/networking/dhcp.h"
+#include "serve/networking/dns.h"
 #include "serve/networking/migration.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/router_port_rows.h"
 #include "serve/networking/security_groups.h"
+#include "serve/networking/virtual_ports.h"
 
 namespace kiln::serve {
 namespace {
@@ -27,43 +29,61 @@ class HostPortRows {
   }
 
   void add() {
-    const std::string& mac = text(doc_, "mac_address");
-    const bool is_secured = flag(doc_, "port_security_enabled");
-    std::vector<std::string> entries{addresses_.empty() ? mac : mac + ' ' + ip_words()};
+    VirtualPort shared = VirtualPort::of(call_, port_);
+    const bool is_virtual = !shared.options.empty();
+    std::vector<std::string> entries{own_entry()};
     // Without port security, a port may use other MAC addresses, and must get their traffic.
-    if (!is_secured && !call_.settings.is_ovirt) entries.emplace_back("unknown");
-    std::vector<std::string> allowed;
-    for (const Json& pair : doc_.at("allowed_address_pairs")) {
-      const std::string& other = text(pair, "mac_address");
-      const bool is_own = other == mac && !addresses_.empty();
-      allowed.push_back(is_own ? text(pair, "ip_address") : other + ' ' + text(pair, "ip_address"));
-      if (other != mac && std::ranges::count(entries, other) == 0) entries.push_back(other);
-    }
-    TextMap options;
-    if (const std::string& host = text(doc_, "binding:host_id"); !host.empty())
+    if (!flag(doc_, "port_security_enabled") && !call_.settings.is_ovirt && !is_virtual)
+      entries.emplace_back("unknown");
+    for (const Json& pair : doc_.at("allowed_address_pairs"))
+      if (const std::string& other = text(pair, "mac_address");
+          other != mac() && std::ranges::count(entries, other) == 0)
+        entries.push_back(other);
+    TextMap options = std::move(shared.options);
+    if (const std::string& host = text(doc_, "binding:host_id");
+        !host.empty() && call_.settings.provider.requested_chassis)
       options["requested-chassis"] =
           requested_chassis(store_.row(catalog::logical_switch_port(), port_.row), host);
-    // The other MAC addresses are only destinations; alone in `port_security`, they would allow every IP
-    // address.
-    RowSpec security(catalog::logical_switch_port());
-    // A MAC address alone allows every IP address, which only the owner of the network may use.
-    const bool must_have_no_ip = addresses_.empty() && doc_.at("project_id") != network_.doc.at("project_id");
-    security["addresses"] = std::vector{must_have_no_ip ? mac + " 0.0.0.0" : entries.front()};
-    security["port-security"] = is_secured;
-    security["allowed-addresses"] = std::move(allowed);
     rows_.add_main(port_,
                    {{"name", port_.id()},
-                    {"type", ""},
+                    {"type", is_virtual ? "virtual" : ""},
                     {"addresses", std::move(entries)},
                     {"enabled", flag(doc_, "admin_state_up")}},
-                   {{"port_security", catalog::port_security(security)},
+                   {{"port_security", port_security()},
                     {"dhcpv4_options", dhcp_set(false)},
                     {"dhcpv6_options", dhcp_set(true)}},
                    network_.row);
     set_port_options(port_, options, rows_);
+    rows_.set_keys(port_.row, "external_ids",
+                   {{kBoundKey, shared.is_bound ? std::optional<std::string>("true") : std::nullopt}});
   }
 
  private:
+  const std::string& mac() const { return text(doc_, "mac_address"); }
+  std::string own_entry() const { return addresses_.empty() ? mac() : mac() + ' ' + ip_words(); }
+
+  /// A MAC address alone allows every IP address, which only the owner of the network may use. It is all that
+  /// oVirt's provider checks.
+  ovsdb::Value port_security() const {
+    const bool is_guest = doc_.at("project_id") != network_.doc.at("project_id") &&
+                          (!call_.settings.is_ovirt || flag(network_.doc, "shared"));
+    const bool is_any_ip = !is_guest && (addresses_.empty() || call_.settings.is_ovirt);
+    std::vector<std::string> allowed;
+    for (const Json& pair : doc_.at("allowed_address_pairs")) {
+      const std::string& other = text(pair, "mac_address");
+      if (other == mac() && is_any_ip && !addresses_.empty()) continue;
+      allowed.push_back(other == mac() && !addresses_.empty() ? text(pair, "ip_address")
+                                                              : other + ' ' + text(pair, "ip_address"));
+    }
+    RowSpec security(catalog::logical_switch_port());
+    security["addresses"] = std::vector{is_any_ip            ? mac()
+                                        : addresses_.empty() ? mac() + " 0.0.0.0"
+                                                             : own_entry()};
+    security["port-security"] = flag(doc_, "port_security_enabled");
+    security["allowed-addresses"] = std::move(allowed);
+    return catalog::port_security(security);
+  }
+
   std::string ip_words() const {
     std::vector<std::string> words;
     for (const auto& [ip, subnet] : addresses_) words.push_back(ip.text());
@@ -80,7 +100,14 @@ class HostPortRows {
 
   /// OVN serves one subnet of each IP version to a port. A port with its own options gets its own set.
   ovsdb::Value dhcp_set(bool v6) {
-    for (const auto& [ip, subnet] : addresses_) {
+    const ExtraDhcpOptions extra = ExtraDhcpOptions::of(doc_, v6);
+    if (extra.is_disabled) return {};
+    // A host makes its other IPv6 addresses by itself.
+    auto by_need = addresses_;
+    std::ranges::stable_partition(by_need, [](const auto& address) {
+      return address.second == nullptr || !uses_slaac(address.second->doc);
+    });
+    for (const auto& [ip, subnet] : by_need) {
       if (const ovsdb::Row* row = store_.row(catalog::logical_switch_port(), port_.row);
           ip.v6 == v6 && subnet == nullptr && row != nullptr) {
         rows_.keep_rows("its subnet is missing");
@@ -91,12 +118,12 @@ class HostPortRows {
         continue;
       const std::optional<Uuid> shared = dhcp_row_of(*subnet);
       if (!shared) continue;
-      TextMap options = extra_dhcp_options_of(doc_, v6);
-      if (options.empty()) return *shared;
-      options.merge(
+      if (extra.empty()) return *shared;
+      TextMap options = with_extra_options(
           subnet->origin == Origin::declared
               ? ovsdb::column(*store_.row(catalog::dhcp_options(), *shared), "options").as_string_map()
-              : dhcp_options_of(call_, subnet->doc));
+              : dhcp_options_of(call_, subnet->doc),
+          extra);
       const Uuid own = rows_.uuid_for(v6 ? "dhcpv6" : "dhcpv4");
       rows_.add(catalog::dhcp_options(), own,
                 {{"cidr", text(subnet->doc, "cidr")}, {"options", std::move(options)}});
@@ -126,6 +153,7 @@ void add_port_rows(Call& call, const Object* before, const Object* after, RowSet
   const Object* network = call.draft.get(Type::network, text(after->doc, "network_id"));
   if (network == nullptr) return rows.keep_rows("its network is missing");
   if (!network->is_writable()) rows.guard_ports(network->row);
+  add_dns_rows(call, *after, *network, rows);
   if (!is_router_port(after->doc)) return HostPortRows(call, *after, *network, rows).add();
   const Object* router = call.draft.get(Type::router, text(after->doc, "device_id"));
   if (router == nullptr) return rows.keep_rows("its router is missing; delete the port");
@@ -133,7 +161,11 @@ void add_port_rows(Call& call, const Object* before, const Object* after, RowSet
 }
 
 void set_port_options(const Object& port, const TextMap& options, RowSet& rows) {
-  OwnKeys own{{"requested-chassis", {}}, {"router-port", {}}, {"nat-addresses", {}}};
+  OwnKeys own{{"requested-chassis", {}},
+              {"router-port", {}},
+              {"nat-addresses", {}},
+              {"virtual-ip", {}},
+              {"virtual-parents", {}}};
   for (const auto& [key, value] : options) own[key] = value;
   rows.set_keys(port.row, "options", own);
 }

@@ -4,10 +4,15 @@
 #include <string>
 #include <utility>
 
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "serve/networking/addresses.h"
+#include "serve/networking/dns.h"
+#include "serve/networking/extra_dhcp_options.h"
 #include "serve/networking/handlers.h"
+#include "serve/networking/port_forwardings.h"
 #include "serve/networking/port_rows.h"
+#include "serve/networking/router_port_rows.h"
 #include "serve/networking/routers.h"
 #include "serve/networking/security_groups.h"
 #include "serve/store/port_text.h"
@@ -71,6 +76,8 @@ Outcome<> check_port_security(Call& call, const Object& network, Revision& port)
   if (!has_groups && port.changes("port_security_enabled") && (port.is_new() || call.settings.is_ovirt))
     doc["security_groups"] =
         is_secured ? Json::array({ensure_default_group(call, port.project())}) : Json::array();
+  if (call.settings.is_ovirt && port.is_new() && joins_default_group(doc))
+    ensure_default_group(call, port.project());
   if (is_secured) return {};
   if (!doc["security_groups"].empty() && !call.settings.is_ovirt)
     return refuse(has_groups ? 400 : 409, "PortSecurityPortHasSecurityGroup",
@@ -109,6 +116,7 @@ void complete_address_pairs(Json& port) {
 
 /// Disassociates the floating IPs that lead to the port, unless it still has their address.
 void drop_floating_ips(Call& call, const std::string& port, const Json& fixed_ips) {
+  drop_port_forwardings(call, port, fixed_ips);
   for (const Object* floating : call.draft.find(Type::floating_ip, "port_id", port)) {
     const auto is_target = [&](const Json& fixed) {
       return member(fixed, "ip_address") == floating->doc.at("fixed_ip_address");
@@ -120,6 +128,21 @@ void drop_floating_ips(Call& call, const std::string& port, const Json& fixed_ip
   }
 }
 
+void warn_of_port_attributes(Call& call, const Revision& port) {
+  if (!port.doc.at("binding:profile").empty())
+    warn_of_no_effect(call, port, "binding:profile", "it is only stored");
+  if (text(port.doc, "device_owner").starts_with("network:") && !is_router_port(port.doc))
+    warn_of_no_effect(call, port, "device_owner", "the port is filtered and served like any other");
+  if (!call.settings.provider.requested_chassis && !call.settings.is_ovirt &&
+      !text(port.doc, "binding:host_id").empty())
+    warn_of_no_effect(call, port, "binding:host_id", "`requested-chassis` is false");
+  if (port.doc.at("extra_dhcp_opts").empty()) return;
+  for (const bool v6 : {false, true})
+    if (const std::vector<std::string> ignored = ExtraDhcpOptions::of(port.doc, v6).ignored; !ignored.empty())
+      warn_of_no_effect(call, port, "extra_dhcp_opts",
+                        "OVN cannot send the name or value of " + join(ignored, ", ").substr(0, 200));
+}
+
 Outcome<> check_port(Call& call, Revision& port) {
   const std::string network_id = text(port.doc, "network_id");
   const Object* network = call.draft.get(Type::network, network_id);
@@ -129,6 +152,8 @@ Outcome<> check_port(Call& call, Revision& port) {
   KILN_TRY(check_port_groups(call, port));
   KILN_TRY(check_port_security(call, *network, port));
   KILN_TRY(merge_dhcp_options(port));
+  KILN_TRY(check_dns_name(call, *network, port));
+  warn_of_port_attributes(call, port);
   if (text(port.doc, "binding:host_id").contains(','))
     return bad_input("binding:host_id", "it must name one host");
   KILN_TRY(assign_addresses(call, *network, port));
@@ -150,7 +175,12 @@ Outcome<> release_port(Call& call, const Json& port) {
 }
 
 void present_port(Call& call, const Object& port, Json& shown) {
-  add_port_state(call.draft.store().row(catalog::logical_switch_port(), port.row), shown);
+  const Object* const network = call.draft.get(Type::network, text(port.doc, "network_id"));
+  add_port_state(call.draft.store().row(catalog::logical_switch_port(), port.row),
+                 network == nullptr ? "" : text(network->doc, "dns_domain"), shown);
+  if (text(port.doc, "device_owner") == kFloatingIpOwner) shown["status"] = "N/A";
+  if (text(port.doc, "device_owner") == kGatewayOwner && gateway_state(call, port) != GatewayState::up)
+    shown["status"] = "DOWN";
 }
 
 }  // namespace

@@ -12,6 +12,10 @@ std::string quota_id(const std::string& project) {
   return derived_uuid("quota of " + project).text();
 }
 
+bool has_quota(const Resource& resource) {
+  return resource.is_collection() && !resource.is_nested();
+}
+
 /// `own` is the project's quota object, or null.
 int limit_of(const Call& call, Type type, const Object* own) {
   const ProviderQuotas& quotas = call.settings.provider.quotas;
@@ -22,7 +26,8 @@ int limit_of(const Call& call, Type type, const Object* own) {
                             quotas.floating_ip,
                             quotas.security_group,
                             quotas.security_group_rule};
-  const int usual = defaults.at(static_cast<std::size_t>(type));
+  const auto position = static_cast<std::size_t>(type);
+  const int usual = position < defaults.size() ? defaults.at(position) : -1;
   return own == nullptr ? usual : number(own->doc, resource_of(type).one, usual);
 }
 
@@ -31,14 +36,14 @@ Json limits_of(Call& call, const std::string& project) {
   const Object* own = call.draft.get(Type::quota, quota_id(project));
   Json limits;
   for (const Resource& resource : all_resources())
-    if (resource.is_collection()) limits[resource.one] = limit_of(call, resource.type, own);
+    if (has_quota(resource)) limits[resource.one] = limit_of(call, resource.type, own);
   return limits;
 }
 
 Json usage_of(Call& call, const std::string& project) {
   Json details = limits_of(call, project);
   for (const Resource& resource : all_resources())
-    if (resource.is_collection())
+    if (has_quota(resource))
       details[resource.one] = {{"limit", details[resource.one]},
                                {"used", call.draft.count(resource.type, project)},
                                {"reserved", 0}};

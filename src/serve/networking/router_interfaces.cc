@@ -54,7 +54,8 @@ Outcome<const Object*> attach_port(Call& call, const Object& router, const std::
   // A router port has no port security, so it could forge the addresses of other projects.
   KILN_TRY(call.owned(Type::network, text(port->doc, "network_id")));
   if (is_router_port(port->doc) || (!call.settings.is_ovirt && !text(port->doc, "device_id").empty()) ||
-      call.draft.has(Type::floating_ip, "port_id", id))
+      call.draft.has(Type::floating_ip, "port_id", id) ||
+      call.draft.has(Type::port_forwarding, "internal_port_id", id))
     return call.in_use("PortInUse", "Port " + id + " already has a device or a floating IP.");
   if (port->doc.at("fixed_ips").empty())
     return refuse(call.settings.is_ovirt ? 404 : 400, "BadRequest", "A router port must have a fixed IP.");
@@ -77,7 +78,9 @@ Outcome<Json> add_router_interface(Call& call, const std::string& id, const Json
                                                 ? attach_port(call, *router, text(given, "port_id"))
                                                 : attach_subnet(call, *router, text(given, "subnet_id")));
   KILN_TRY(check_router_links(call, id));
-  return interface_info(*router, port->doc);
+  Json info = interface_info(*router, port->doc);
+  call.touch(Type::router, id);
+  return info;
 }
 
 Outcome<Json> remove_router_interface(Call& call, const std::string& id, const Json& body) {
@@ -101,6 +104,7 @@ Outcome<Json> remove_router_interface(Call& call, const std::string& id, const J
     else
       call.revise(Type::port, std::move(doc));
     KILN_TRY(check_router_links(call, id));
+    call.touch(Type::router, id);
     return info;
   }
   return refuse(call.settings.is_ovirt ? 400 : 404, "RouterInterfaceNotFound",

@@ -6,13 +6,16 @@
 #include <utility>
 #include <vector>
 
+#include <chrono>
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/default_options.h"
+#include "network/gateways.h"
 #include "network/provider_gateways.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/dhcp.h"
 #include "serve/networking/port_rows.h"
+#include "serve/networking/zones.h"
 
 namespace kiln::serve {
 namespace {
@@ -74,7 +77,7 @@ class RouterPortRows {
   }
 
   std::vector<std::string> gateway_chassis(const Object& outer) const {
-    return settings_.gateways.candidates(physnet_of_network(outer));
+    return gateway_chassis_of(call_, router_.doc, outer);
   }
 
   int gateway_mtu() {
@@ -96,6 +99,9 @@ class RouterPortRows {
       return has_group ? ovsdb::Value(group) : ovsdb::Value();
     }
     rows_.add(catalog::ha_chassis_group(), group, {}, {{"name", "gateway-" + port_.id()}});
+    const std::string zones = join(texts_in(router_.doc.at("availability_zone_hints")), " ");
+    rows_.set_keys(group, "external_ids",
+                   {{network::kZonesKey, zones.empty() ? std::nullopt : std::optional(zones)}});
     for (const auto& [name, priority] : network::gateway_priorities(router_.id(), chassis))
       rows_.add(catalog::ha_chassis(), rows_.uuid_for(network::gateway_member_role(name)),
                 {{"chassis-name", name}, {"priority", priority}}, {}, group);
@@ -131,8 +137,9 @@ class RouterPortRows {
       if (subnet == nullptr) return rows_.keep_rows("its subnet is missing");
       const Ip ip = ip_in(fixed, "ip_address");
       addresses.push_back(cidr_text({ip, prefix_in(subnet->doc, "cidr").length}));
-      // In Neutron, a subnet without `ipv6_ra_mode` has another router that advertises it.
-      if (ip.v6 && !is_gateway() && (settings_.is_ovirt || !subnet->doc.at("ipv6_ra_mode").is_null()))
+      if (ip.v6 && !is_gateway() &&
+          (settings_.is_ovirt || !subnet->doc.at("ipv6_ra_mode").is_null() ||
+           !subnet->doc.at("ipv6_address_mode").is_null()))
         advertisements = announcements_of(call_, subnet->doc).router_advertisements();
     }
     const std::string name = router_port_name(port_.id());
@@ -165,6 +172,33 @@ class RouterPortRows {
 };
 
 }  // namespace
+
+GatewayState gateway_state(Call& call, const Object& port) {
+  using std::chrono::seconds;
+  const Store& store = call.draft.store();
+  const RowKind& kind = catalog::logical_router_port();
+  if (call.draft.changed().contains({Type::port, port.id()}) || !port.is_writable() ||
+      port.doc.at("fixed_ips").empty())
+    return GatewayState::up;
+  const std::vector<Uuid> found = store.named(kind, router_port_name(port.id()));
+  if (found.empty()) return GatewayState::down;
+  const ovsdb::Row& row = *store.row(kind, found.front());
+  if (!network::has_chassis_group({kind, row}) && ovsdb::column(row, "gateway_chassis").empty()) {
+    const Object* const router = call.draft.get(Type::router, text(port.doc, "device_id"));
+    return router != nullptr && flag(router->doc.at("external_gateway_info"), "enable_snat")
+               ? GatewayState::down
+               : GatewayState::up;
+  }
+  // OVN reports the chassis since 23.09.
+  if (!store.has_column(kind.table, "status") ||
+      ovsdb::column(row, "status").find("hosting-chassis") != nullptr)
+    return GatewayState::up;
+  // Clients expect a new router to be active at once, and a chassis needs a moment to claim it.
+  const std::string& created = text(port.doc, "created_at");
+  return created >= format_utc(call.now - seconds(3))    ? GatewayState::up
+         : created >= format_utc(call.now - seconds(30)) ? GatewayState::starting
+                                                         : GatewayState::down;
+}
 
 void add_router_port_rows(Call& call, const Object& port, const Object& network, const Object& router,
                           RowSet& rows) {

@@ -12,6 +12,7 @@
 #include "serve/networking/addresses.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/router_port_rows.h"
+#include "serve/networking/zones.h"
 #include "serve/store/other_rows.h"
 
 // A router is a logical router with routes and SNAT rules. Its ports and floating IPs own their rows in it.
@@ -41,6 +42,15 @@ std::vector<RouterAddress> addresses_of_router(Call& call, const std::string& ro
   return addresses;
 }
 
+/// The addresses that a floating IP leads to.
+std::vector<Ip> targets_of(Call& call, const Object& floating) {
+  if (!floating.doc.at("port_id").is_null()) return {ip_in(floating.doc, "fixed_ip_address")};
+  std::vector<Ip> targets;
+  for (const Object* forwarding : call.draft.find(Type::port_forwarding, "floatingip_id", floating.id()))
+    targets.push_back(ip_in(forwarding->doc, "internal_ip_address"));
+  return targets;
+}
+
 Outcome<> check_routes(const Call& call, const Json& router, const std::vector<RouterAddress>& addresses,
                        int status) {
   for (const Json& route : router.at("routes")) {
@@ -62,7 +72,8 @@ Outcome<> check_routes(const Call& call, const Json& router, const std::vector<R
   return {};
 }
 
-Outcome<> check_gateway_network(Call& call, const Object& network, const Json& info, const Json& old) {
+Outcome<> check_gateway_network(Call& call, const Json& router, const Object& network, const Json& info,
+                                const Json& old) {
   const bool is_ovirt = call.settings.is_ovirt;
   if (!is_ovirt && !flag(network.doc, "router:external"))
     return bad_input(kGatewayInfo, "network " + network.id() + " is not an external network");
@@ -72,9 +83,11 @@ Outcome<> check_gateway_network(Call& call, const Object& network, const Json& i
   if (!call.caller.is_admin() &&
       (chooses_address || (!flag(info, "enable_snat") && member(old, "enable_snat") != false)))
     return forbidden("Only an admin can choose the external address or turn off enable_snat.");
-  if (flag(info, "enable_snat") &&
-      call.settings.gateways.candidates(text(network.doc, "provider:physical_network")).empty())
-    return conflict("NoGatewayChassis", "SNAT needs a gateway chassis. Set `gateway-nodes` in [provider].");
+  if (flag(info, "enable_snat") && gateway_chassis_of(call, router, network).empty())
+    return conflict("NoGatewayChassis",
+                    router.at("availability_zone_hints").empty()
+                        ? "SNAT needs a gateway chassis. Set `gateway-nodes` in [provider]."
+                        : "No gateway chassis for this network is in the availability zones of the router.");
   return {};
 }
 
@@ -101,7 +114,7 @@ Outcome<> set_gateway(Call& call, Revision& router) {
   if (call.settings.is_ovirt && flag(info, "enable_snat"))
     return refuse(501, "NotImplemented", "enable_snat must be false");
   KILN_TRY_ASSIGN(const Object* const network, call.visible(Type::network, text(info, "network_id")));
-  KILN_TRY(check_gateway_network(call, *network, info, old));
+  KILN_TRY(check_gateway_network(call, router.doc, *network, info, old));
   router.doc[kGatewayInfo] = {{"network_id", network->id()}, {"enable_snat", info["enable_snat"]}};
   Json wish = Json::object();
   if (!member(info, "external_fixed_ips").empty()) wish["fixed_ips"] = info["external_fixed_ips"];
@@ -119,6 +132,7 @@ Outcome<> set_gateway(Call& call, Revision& router) {
 }
 
 Outcome<> check_router(Call& call, Revision& router) {
+  KILN_TRY(check_zone_hints(call, router));
   if (router.given.contains(kGatewayInfo)) KILN_TRY(set_gateway(call, router));
   if (router.changes("routes"))
     KILN_TRY(check_routes(call, router.doc, addresses_of_router(call, router.id()), 400));
@@ -136,7 +150,8 @@ Outcome<> release_router(Call& call, const Json& router) {
 }
 
 void present_router(Call& call, const Object& router, Json& shown) {
-  shown["status"] = "ACTIVE";
+  shown["status"] = router_status(call, router.id());
+  shown["availability_zones"] = zones_of_router(call, router.doc);
   shown[kGatewayInfo] = gateway_info_of(call, router.doc);
 }
 
@@ -150,9 +165,17 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
     const auto outer = std::ranges::find_if(
         addresses, [&](const RouterAddress& own) { return own.is_external() && own.ip.v6 == v6; });
     if (outer == addresses.end()) continue;
-    if (const std::optional<Ip> gateway = gateway_of(outer->subnet->doc))
+    // OVN would spread the traffic over two default routes, so that of the user replaces this one.
+    const bool is_replaced = std::ranges::any_of(router.doc.at("routes"), [&](const Json& route) {
+      return prefix_in(route, "destination") == Prefix{{v6, 0}, 0};
+    });
+    if (const std::optional<Ip> gateway = gateway_of(outer->subnet->doc); gateway && !is_replaced)
       rows.add(catalog::static_route(), rows.uuid_for("default " + gateway->text()),
-               config::default_route(*gateway, router_port_name(outer->port->id())), {}, router.row);
+               config::default_route(*gateway, router_port_name(outer->port->id())),
+               outer->network().contains(*gateway)
+                   ? ovsdb::Row()
+                   : ovsdb::Row{{"output_port", router_port_name(outer->port->id())}},
+               router.row);
     // As in Neutron, IPv6 is routed.
     if (v6 || !flag(router.doc.at(kGatewayInfo), "enable_snat")) continue;
     for (const RouterAddress& inner : addresses)
@@ -163,7 +186,9 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
 }
 
 void add_router_rows(Call& call, const Object* before, const Object* after, RowSet& rows) {
-  if (before != nullptr && before->origin == Origin::ovirt)
+  if (before != nullptr &&
+      (before->origin == Origin::ovirt ||
+       has_ovirt_keys(call.draft.store(), *call.draft.store().row(catalog::logical_router(), before->row))))
     for (const auto& [uuid, route] :
          plain_routes_of(call.draft.store(), *call.draft.store().row(catalog::logical_router(), before->row)))
       rows.adopt(catalog::static_route(), uuid);
@@ -199,18 +224,45 @@ Outcome<> check_router_links(Call& call, const std::string& id) {
             "Cidr {} of subnet {} overlaps with cidr {} of subnet {} on the same router.",
             cidr_text(one.network()), one.subnet->id(), cidr_text(other.network()), other.subnet->id()));
   KILN_TRY(check_routes(call, router->doc, addresses, 409));
-  for (const Object* floating : call.draft.find(Type::floating_ip, "router_id", id)) {
-    const auto reaches_port = [&](const RouterAddress& own) {
-      return !own.is_external() && own.network().contains(ip_in(floating->doc, "fixed_ip_address"));
-    };
-    if (member(router->doc.at(kGatewayInfo), "network_id") != floating->doc.at("floating_network_id") ||
-        std::ranges::none_of(addresses, reaches_port))
-      return conflict(
-          "RouterInUseByFloatingIP",
-          "Floating IP " + floating->id() +
-              " needs the router's gateway, and its interface to the port. Disassociate it first.");
-  }
+  for (const Object* floating : call.draft.find(Type::floating_ip, "router_id", id))
+    for (const Ip& target : targets_of(call, *floating)) {
+      const auto reaches_port = [&](const RouterAddress& own) {
+        return !own.is_external() && own.network().contains(target);
+      };
+      if (member(router->doc.at(kGatewayInfo), "network_id") != floating->doc.at("floating_network_id") ||
+          std::ranges::none_of(addresses, reaches_port))
+        return conflict(
+            "RouterInUseByFloatingIP",
+            "Floating IP " + floating->id() +
+                " needs the router's gateway, and its interface to the port. Disassociate it first.");
+    }
   return {};
+}
+
+const char* router_status(Call& call, const std::string& router) {
+  for (const Object* port : ports_of_router(call, router, kGatewayOwner))
+    if (const GatewayState state = gateway_state(call, *port); state != GatewayState::up)
+      return state == GatewayState::starting ? "BUILD" : "ERROR";
+  return "ACTIVE";
+}
+
+Outcome<Json> change_extra_routes(Call& call, const std::string& id, const Json& body, bool adds) {
+  KILN_TRY_ASSIGN(const Object* const router, call.writable(Type::router, id));
+  if (!member(body, "router").contains("routes"))
+    return bad_request("Unable to find 'routes' of 'router' in request body");
+  KILN_TRY_ASSIGN(const Json given,
+                  decode_value(*find_attribute(resource_of(Type::router).attributes, "routes"),
+                               body.at("router").at("routes")));
+  Json doc = router->doc;
+  auto& routes = doc["routes"].get_ref<Json::array_t&>();
+  for (const Json& route : given)
+    if (!adds)
+      std::erase(routes, route);
+    else if (std::ranges::count(routes, route) == 0)
+      routes.push_back(route);
+  if (adds) KILN_TRY(check_routes(call, doc, addresses_of_router(call, id), 400));
+  return Json{{"router", present(call, Type::router,
+                                 doc == router->doc ? *router : call.revise(Type::router, std::move(doc)))}};
 }
 
 Outcome<const Object*> create_router_port(Call& call, const Json& router, const Object& network, Json given) {

@@ -14,11 +14,15 @@ std::vector<const Object*> ports_of_router(Call& call, const std::string& router
 /// Checks that the router's subnets, routes and floating IPs still fit its ports.
 Outcome<> check_router_links(Call& call, const std::string& router);
 
+/// "ACTIVE", or "BUILD" or "ERROR" while no chassis holds its gateway.
+const char* router_status(Call& call, const std::string& router);
+
 /// Attaches a new port to a router. `given` has the attributes that differ from the defaults.
 Outcome<const Object*> create_router_port(Call& call, const Json& router, const Object& network, Json given);
 
 /// These return the body of the response.
 Outcome<Json> add_router_interface(Call& call, const std::string& router, const Json& body);
 Outcome<Json> remove_router_interface(Call& call, const std::string& router, const Json& body);
+Outcome<Json> change_extra_routes(Call& call, const std::string& router, const Json& body, bool adds);
 
 }  // namespace kiln::serve

@@ -5,8 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include <optional>
 #include "catalog/catalog.h"
 #include "config/sugar/security_acls.h"
+#include "serve/networking/quotas.h"
 
 // A security group is a port group with default drops, as in the configuration. Its rules are objects of
 // their own.
@@ -16,6 +18,9 @@ namespace {
 
 /// Holds the ports that have port security, but no group with its own drops.
 constexpr const char* kClosedGroup = "kiln_api_closed";
+/// The port groups that oVirt's provider finds by name. The first has the same purpose.
+constexpr const char* kOvirtClosedGroup = "DropAll";
+constexpr const char* kOvirtDefaultGroup = "Default";
 
 const char* default_group_name(const Call& call) {
   return call.settings.is_ovirt ? "Default" : "default";
@@ -31,11 +36,13 @@ std::string own_port_group_name(const std::string& id) {
   return name;
 }
 
-void add_first_rules(Call& call, const Json& group, bool admits_members) {
+/// A default group admits its members, and no quota stops it.
+Outcome<> add_first_rules(Call& call, const Json& group, bool is_default) {
   for (const char* direction : {"egress", "ingress"})
     for (const char* ethertype : {"IPv4", "IPv6"}) {
       const bool is_ingress = std::string_view(direction) == "ingress";
-      if (is_ingress && !admits_members) continue;
+      if (is_ingress && !is_default) continue;
+      if (!is_default) KILN_TRY(check_quota(call, Type::security_group_rule, text(group, "project_id")));
       Json rule = call.fresh(Type::security_group_rule, text(group, "project_id"));
       rule.update({{"security_group_id", group.at("id")},
                    {"direction", direction},
@@ -43,6 +50,7 @@ void add_first_rules(Call& call, const Json& group, bool admits_members) {
                    {"remote_group_id", is_ingress ? group.at("id") : Json()}});
       call.draft.put(Type::security_group_rule, std::move(rule));
     }
+  return {};
 }
 
 Outcome<> check_security_group(Call& call, Revision& group) {
@@ -54,8 +62,7 @@ Outcome<> check_security_group(Call& call, Revision& group) {
     return call.in_use("SecurityGroupCannotUpdateDefault", "Updating default security group not allowed.");
   if (group.changes("name") && is_default_name(text(group.doc, "name")))
     return call.in_use("SecurityGroupDefaultAlreadyExists", "Default security group already exists.");
-  if (group.is_new()) add_first_rules(call, group.doc, false);
-  return {};
+  return group.is_new() ? add_first_rules(call, group.doc, false) : Outcome<>();
 }
 
 Outcome<> release_security_group(Call& call, const Json& group) {
@@ -90,15 +97,10 @@ void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows)
       {}, group);
 }
 
-/// The groups of oVirt's provider have no drops.
-bool has_own_drops(const Call& call, const Object& group) {
-  return port_group_name(call, group) == own_port_group_name(group.id());
-}
-
 void add_security_group_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
   if (after == nullptr) return;
-  rows.add_main(*after, {}, {{"name", own_port_group_name(after->id())}});
-  if (has_own_drops(call, *after)) add_default_drops(own_port_group_name(after->id()), after->row, rows);
+  rows.add_main(*after, {}, {{"name", port_group_name(call, *after)}});
+  if (!is_like_ovirts(call, *after)) add_default_drops(own_port_group_name(after->id()), after->row, rows);
 }
 
 /// `seed`, with a number if a configuration has taken over the port group that it stands for.
@@ -110,65 +112,134 @@ std::string free_seed(const Store& store, const std::string& seed) {
   }
 }
 
+std::optional<Uuid> port_group_named(const Store& store, const char* name) {
+  const std::vector<Uuid> found = store.named(catalog::port_group(), name);
+  return found.empty() ? std::nullopt : std::optional(found.front());
+}
+
+Uuid ovirt_closed_group(const Store& store) {
+  return port_group_named(store, kOvirtClosedGroup)
+      .value_or(derived_uuid(free_seed(store, kOvirtClosedGroup)));
+}
+
 std::set<Uuid> port_groups_of(Call& call, const Json& port) {
   std::set<Uuid> groups;
-  if (!flag(port, "port_security_enabled") || is_router_port(port)) return groups;
-  bool is_closed = false;
+  if (is_router_port(port)) return groups;
+  bool is_closed = !flag(port, "port_security_enabled");
   for (const Json& id : port.at("security_groups"))
     if (const Object* group = call.draft.get(Type::security_group, text(id))) {
       groups.insert(group->row);
-      is_closed = is_closed || has_own_drops(call, *group);
+      is_closed = is_closed || !is_like_ovirts(call, *group);
     }
-  if (!is_closed) groups.insert(derived_uuid(free_seed(call.draft.store(), kClosedGroup)));
+  const Store& store = call.draft.store();
+  if (!is_closed)
+    groups.insert(call.settings.is_ovirt || !groups.empty() ? ovirt_closed_group(store)
+                                                            : derived_uuid(free_seed(store, kClosedGroup)));
   return groups;
+}
+
+/// With oVirt's provider, a port stays in its groups when it loses port security, and stays in `Default`
+/// until a request takes that off its list. Other ports admit its traffic because of that.
+bool stays_in_group(Call& call, const Json* before, const Json& after, const Uuid& row) {
+  const Object* const group = call.draft.get(Type::security_group, row.text());
+  if (group == nullptr || is_router_port(after)) return false;
+  const bool is_secured = flag(after, "port_security_enabled");
+  const bool was_listed =
+      before != nullptr && std::ranges::count(before->at("security_groups"), Json(group->id())) > 0;
+  if (was_listed) return !is_secured && flag(*before, "port_security_enabled");
+  return !is_secured || text(group->doc, "name") == kOvirtDefaultGroup;
 }
 
 }  // namespace
 
-std::string ensure_default_group(Call& call, const std::string& project) {
+std::string ensure_default_group(Call& call, const std::string& own_project) {
+  // oVirt's provider has one default group, and the engine logs in as an admin.
+  const bool is_common =
+      call.settings.is_ovirt && call.caller.is_admin() && own_project == call.caller.project;
+  const std::string project = is_common ? kDefaultProject : own_project;
   std::string id = derived_uuid(free_seed(call.draft.store(), "default security group of " + project)).text();
+  if (const std::optional<Uuid> ovirts = project == kDefaultProject
+                                             ? port_group_named(call.draft.store(), kOvirtDefaultGroup)
+                                             : std::nullopt)
+    if (const Object* group = call.draft.get(Type::security_group, ovirts->text());
+        group != nullptr && group->is_writable() &&
+        (call.settings.is_ovirt || call.draft.get(Type::security_group, id) == nullptr))
+      return group->id();
   if (call.draft.get(Type::security_group, id) != nullptr) return id;
-  if (project == kDefaultProject)
-    for (const Uuid& uuid : call.draft.store().named(catalog::port_group(), "Default"))
-      if (const Object* group = call.draft.get(Type::security_group, uuid.text());
-          group != nullptr && group->is_writable())
-        return group->id();
+  if (const std::string earlier = derived_uuid("default security group of " + own_project).text();
+      is_common && call.draft.get(Type::security_group, earlier) != nullptr &&
+      call.draft.get(Type::security_group, earlier)->is_writable())
+    return earlier;
   Json group = call.fresh(Type::security_group, project);
   group.update({{"id", id}, {"name", default_group_name(call)}, {"description", "Default security group"}});
-  add_first_rules(call, group, true);
+  static_cast<void>(add_first_rules(call, group, true));
   return call.draft.put(Type::security_group, std::move(group)).id();
 }
 
 std::string port_group_name(const Call& call, const Object& group) {
-  const ovsdb::Row* row = call.draft.store().row(catalog::port_group(), group.row);
-  return row == nullptr ? own_port_group_name(group.id())
-                        : ovsdb::column(*row, "name").as_string().value_or("");
+  const Store& store = call.draft.store();
+  if (const ovsdb::Row* row = store.row(catalog::port_group(), group.row))
+    return ovsdb::column(*row, "name").as_string().value_or("");
+  const bool is_common = call.settings.is_ovirt && text(group.doc, "name") == kOvirtDefaultGroup &&
+                         text(group.doc, "project_id") == kDefaultProject;
+  return is_common && !port_group_named(store, kOvirtDefaultGroup) ? kOvirtDefaultGroup
+                                                                   : own_port_group_name(group.id());
+}
+
+bool is_like_ovirts(const Call& call, const Object& group) {
+  return call.settings.is_ovirt || port_group_name(call, group) != own_port_group_name(group.id());
+}
+
+RowValues in_stage_of(bool is_ovirts, RowValues acl) {
+  for (auto& [key, value] : acl)
+    if (is_ovirts && std::string_view(key) == "options") value = TextMap();
+  return acl;
 }
 
 void add_memberships(Call& call, const Object* before, const Object* after, RowSet& rows) {
   const Store& store = call.draft.store();
   const Object* const port = after == nullptr ? before : after;
   if (port == nullptr) return;
+  const bool is_ovirt = call.settings.is_ovirt && after != nullptr;
   std::set<Uuid> former = store.holders_of(group_ports(), port->row);
   std::erase_if(former, [&](const Uuid& group) {
     const ovsdb::Row& row = *store.row(catalog::port_group(), group);
-    return !rows::has_mark_of(row, kApiOwner) &&
-           ovsdb::column(row, "external_ids").find("ovirt_sec_group_name") == nullptr;
+    const bool is_foreign = !rows::has_mark_of(row, kApiOwner) &&
+                            ovsdb::column(row, "name").as_string() != kOvirtClosedGroup &&
+                            ovsdb::column(row, "external_ids").find("ovirt_sec_group_name") == nullptr;
+    return is_foreign ||
+           (is_ovirt && stays_in_group(call, before == nullptr ? nullptr : &before->doc, after->doc, group));
   });
-  rows.set_holders(group_ports(), port->row,
-                   after == nullptr ? std::set<Uuid>() : port_groups_of(call, after->doc), former);
+  std::set<Uuid> groups = after == nullptr ? std::set<Uuid>() : port_groups_of(call, after->doc);
+  if (is_ovirt && before == nullptr && joins_default_group(after->doc))
+    groups.insert(
+        call.draft.get(Type::security_group, ensure_default_group(call, text(after->doc, "project_id")))
+            ->row);
+  rows.set_holders(group_ports(), port->row, groups, former);
+}
+
+bool joins_default_group(const Json& port) {
+  return flag(port, "port_security_enabled") && text(port, "device_owner") == "oVirt";
 }
 
 std::map<Uuid, std::string> closed_groups(const Store& store) {
   const std::string name = free_seed(store, kClosedGroup);
-  return {{derived_uuid(name), name}};
+  return {{derived_uuid(name), name}, {ovirt_closed_group(store), kOvirtClosedGroup}};
 }
 
-void add_closed_group_rows(Call& /*call*/, const std::string& name, const RowPlan& earlier, RowSet& rows) {
-  const Uuid group = derived_uuid(name);
-  if (!earlier.has_members(group)) return;
+void add_closed_group_rows(Call& call, const std::string& name, const RowPlan& earlier, RowSet& rows) {
+  const Store& store = call.draft.store();
+  const bool is_ovirts = name == kOvirtClosedGroup;
+  const Uuid group = is_ovirts ? ovirt_closed_group(store) : derived_uuid(name);
+  const ovsdb::Row* const row = store.row(catalog::port_group(), group);
+  if (!earlier.has_members(group) || (row != nullptr && !rows::has_mark_of(*row, kApiOwner))) return;
   rows.add(catalog::port_group(), group, {}, {{"name", name}});
-  add_default_drops(name, group, rows);
+  if (!is_ovirts) return add_default_drops(name, group, rows);
+  rows.set_keys(group, "external_ids", {{"ovirt_sec_group_name", name}, {"ovirt_revision_number", "1"}});
+  for (const bool is_ingress : {true, false})
+    rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
+             in_stage_of(true, config::security_acl(name, is_ingress, config::kDropPriority, "ip", "drop")),
+             {}, group);
 }
 
 Handlers security_group_handlers() {

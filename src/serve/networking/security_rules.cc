@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include <set>
 #include "base/number.h"
 #include "base/text.h"
 #include "config/sugar/security_acls.h"
@@ -83,7 +84,10 @@ Outcome<> check_security_rule(Call& call, Revision& rule) {
   const std::optional<int> protocol = protocol_number(doc);
   if (!protocol && !doc["protocol"].is_null())
     return bad_input("protocol", "it is neither a known name nor a number from 0 to 255");
-  if (!v6 && protocol == kIcmpv6Protocol) return bad_input("ethertype", "ICMPv6 needs IPv6");
+  static const std::set<int> kOnlyInIpv6{41, 43, 44, 59, 60};
+  if (!v6 && protocol &&
+      (protocol == kIcmpv6Protocol || (kOnlyInIpv6.contains(*protocol) && !call.settings.is_ovirt)))
+    return bad_input("ethertype", "protocol " + text(doc, "protocol") + " needs IPv6");
   KILN_TRY(check_rule_ports(doc));
   if (!doc["remote_ip_prefix"].is_null() && !doc["remote_group_id"].is_null())
     return bad_request("Only remote_ip_prefix or remote_group_id may be provided.");
@@ -107,9 +111,7 @@ Outcome<> check_security_rule(Call& call, Revision& rule) {
 }
 
 Outcome<> release_security_rule(Call& call, const Json& rule) {
-  if (const Object* group = call.draft.get(Type::security_group, text(rule, "security_group_id"));
-      group != nullptr && group->is_writable())
-    call.revise(Type::security_group, group->doc);
+  call.touch(Type::security_group, text(rule, "security_group_id"));
   return {};
 }
 
@@ -148,10 +150,14 @@ void add_security_rule_rows(Call& call, const Object* /*before*/, const Object* 
     peers.add_group(v6, port_group_name(call, *remote));
   else
     peers.add(v6, cidr_text(Prefix::parse(text(rule, "remote_ip_prefix")).value_or(Prefix{{v6, 0}, 0})));
+  constexpr int kOvirtPriority = 1001;
+  const bool is_ovirts = is_like_ovirts(call, *group);
   rows.add_main(
       *after,
-      config::security_acl(port_group_name(call, *group), is_ingress, config::kRulePriority,
-                           config::rule_match(is_ingress, peers, services_of(rule)), "allow-related"),
+      in_stage_of(is_ovirts, config::security_acl(port_group_name(call, *group), is_ingress,
+                                                  is_ovirts ? kOvirtPriority : config::kRulePriority,
+                                                  config::rule_match(is_ingress, peers, services_of(rule)),
+                                                  "allow-related")),
       {}, group->row);
 }
 

@@ -9,6 +9,7 @@
 #include "serve/networking/dhcp.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/pools.h"
+#include "serve/networking/subnet_pools.h"
 
 // A subnet is a DHCP option set. Ports refer to it only if `enable_dhcp` is true.
 
@@ -37,7 +38,8 @@ Outcome<> check_cidr(Call& call, const Json& subnet, const Object& network) {
   const Prefix cidr = prefix_in(subnet, "cidr");
   if (number(subnet, "ip_version") != (cidr.address.v6 ? 6 : 4))
     return bad_input("ip_version", "it does not match cidr " + cidr_text(cidr));
-  if (cidr.length == 0 || !IpRange::hosts_of(cidr).first.is_unicast())
+  // oVirt's own examples use reserved ranges.
+  if (cidr.length == 0 || (!call.settings.is_ovirt && !IpRange::hosts_of(cidr).first.is_unicast()))
     return bad_input("cidr", "it is not a network of unicast addresses");
   for (const Object* other : call.draft.find(Type::subnet, "network_id", network.id())) {
     if (call.settings.is_ovirt)
@@ -53,8 +55,9 @@ Outcome<> check_cidr(Call& call, const Json& subnet, const Object& network) {
 Outcome<> check_pools(const Json& subnet) {
   const IpRange hosts = IpRange::hosts_of(prefix_in(subnet, "cidr"));
   const std::optional<Ip> gateway = gateway_of(subnet);
-  if (gateway && !hosts.contains(*gateway) && !(hosts.first.v6 && gateway->text().starts_with("fe80:")))
-    return bad_input("gateway_ip", gateway->text() + " is not a host address in the subnet");
+  if (gateway && (gateway->v6 != hosts.first.v6 || gateway->value == 0 ||
+                  (prefix_in(subnet, "cidr").contains(*gateway) && !hosts.contains(*gateway))))
+    return bad_input("gateway_ip", gateway->text() + " is not a host address for the subnet");
   std::vector<IpRange> ranges;
   for (const Json& pool : subnet.at("allocation_pools")) {
     const IpRange range = range_of(pool);
@@ -108,6 +111,7 @@ Outcome<> check_subnet(Call& call, Revision& subnet) {
     return bad_request("Subnet can not be created, network " + network_id + " does not exist");
   KILN_TRY_ASSIGN(const Object* const network, call.owned(Type::network, network_id));
   if (network->origin == Origin::declared) KILN_TRY(call.writable(Type::network, network_id));
+  if (subnet.is_new()) KILN_TRY(take_from_subnet_pool(call, subnet));
   const Prefix cidr = prefix_in(doc, "cidr");
   if (subnet.is_new()) KILN_TRY(check_cidr(call, doc, *network));
   if (subnet.is_new() && !subnet.given.contains("gateway_ip") && !is_ovirt)
@@ -122,6 +126,18 @@ Outcome<> check_subnet(Call& call, Revision& subnet) {
     doc["ipv6_address_mode"] = ipv6_mode_of(doc);
   KILN_TRY(check_ipv6_modes(doc, network->doc));
   KILN_TRY(check_pools(doc));
+  if (!doc["host_routes"].empty() && (cidr.address.v6 || !flag(doc, "enable_dhcp")))
+    warn_of_no_effect(call, subnet, "host_routes", "only DHCPv4 announces routes");
+  if (!host_routes_fit(doc))
+    warn_of_no_effect(call, subnet, "host_routes", "DHCP leaves out the routes beyond 255 bytes");
+  if (!doc["dns_nameservers"].empty() && !flag(doc, "enable_dhcp"))
+    warn_of_no_effect(call, subnet, "dns_nameservers", "enable_dhcp is false");
+  else if (std::ranges::any_of(doc["dns_nameservers"], [&](const Json& server) {
+             return text(server).contains(':') != cidr.address.v6;
+           }))
+    warn_of_no_effect(call, subnet, "dns_nameservers",
+                      "a subnet announces only the servers of its IP version");
+  call.touch(Type::network, network_id);
   return subnet.is_new() ? address_existing_ports(call, doc, *network) : check_gateway_is_free(call, subnet);
 }
 
@@ -140,18 +156,24 @@ Outcome<> release_subnet(Call& call, const Json& subnet) {
     if (!address_in(port->doc, id)) continue;
     const bool gives_way = uses_slaac(subnet) || call.settings.is_ovirt;
     if (!gives_way || is_router_port(port->doc) || !port->is_writable() ||
-        call.draft.has(Type::floating_ip, "port_id", port->id()))
+        call.draft.has(Type::floating_ip, "port_id", port->id()) ||
+        call.draft.has(Type::port_forwarding, "internal_port_id", port->id()))
       return refusal("port " + port->id());
     Json doc = port->doc;
     std::erase_if(doc["fixed_ips"].get_ref<Json::array_t&>(),
                   [&](const Json& fixed) { return text(fixed, "subnet_id") == id; });
     call.revise(Type::port, std::move(doc));
   }
+  call.touch(Type::network, network);
   return {};
 }
 
-void present_subnet(Call& /*call*/, const Object& /*subnet*/, Json& shown) {
-  shown["subnetpool_id"] = nullptr;
+void present_subnet(Call& call, const Object& subnet, Json& shown) {
+  const Object* const network = call.draft.get(Type::network, text(subnet.doc, "network_id"));
+  shown["shared"] = network != nullptr && flag(network->doc, "shared");
+  shown["router:external"] = network != nullptr && flag(network->doc, "router:external");
+  // The engine's client fails on any subnet that has one.
+  if (call.settings.is_ovirt) shown["host_routes"] = Json::array();
 }
 
 void add_subnet_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
@@ -159,6 +181,7 @@ void add_subnet_rows(Call& call, const Object* /*before*/, const Object* after, 
   if (call.draft.get(Type::network, text(after->doc, "network_id")) == nullptr)
     return rows.keep_rows("its network is missing");
   rows.add_main(*after, {{"cidr", text(after->doc, "cidr")}, {"options", dhcp_options_of(call, after->doc)}});
+  rows.set_keys(after->row, "external_ids", {{kKeysKey, note_of_optional_dhcp_options(call, after->doc)}});
 }
 
 }  // namespace

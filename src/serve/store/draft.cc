@@ -9,8 +9,9 @@ namespace kiln::serve {
 namespace {
 
 bool has_value(const Object& object, std::string_view attribute, const std::string& value) {
-  return attribute.empty() || std::ranges::any_of(member(object.doc, attribute),
-                                                  [&](const Json& one) { return text(one) == value; });
+  return attribute.empty() || std::ranges::any_of(member(object.doc, attribute), [&](const Json& one) {
+           return indexed_text(one) == value;
+         });
 }
 
 PortAddresses own_addresses(Type type, const Json& doc) {
@@ -100,7 +101,10 @@ std::optional<PendingPort> Draft::only_new_port() && {
   if (changed_.size() != 1 || added_.size() != 1 || changed_.begin()->first != Type::port)
     return std::nullopt;
   const Object* const port = get(Type::port, changed_.begin()->second);
-  if (port == nullptr || is_router_port(port->doc)) return std::nullopt;
+  // The rows and checks of these depend on other ports.
+  if (port == nullptr || is_router_port(port->doc) || !port->doc.at("allowed_address_pairs").empty() ||
+      !text(port->doc, "dns_name").empty())
+    return std::nullopt;
   const Object* const network = get(Type::network, text(port->doc, "network_id"));
   if (network == nullptr || !network->is_writable()) return std::nullopt;
   return PendingPort{.network = network->row,

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include <string_view>
 #include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -32,7 +33,7 @@ class OtherRow {
   }
 
  private:
-  bool is_declared() const { return rows::mark_of(row_) != nullptr; }
+  bool is_declared() const { return rows::mark_of(row_) != nullptr && !rows::has_mark_of(row_, kApiOwner); }
   std::optional<std::string> id(const char* key) const { return column(row_, "external_ids").at(key); }
   void copy(const char* attribute, const char* key) {
     if (const std::optional<std::string> value = id(key)) doc_[attribute] = *value;
@@ -123,7 +124,8 @@ class OtherRow {
     doc_["network_id"] = parent_id(catalog::logical_switch_port(), uuid_);
     doc_["admin_state_up"] = column(row_, "enabled").as_bool().value_or(true);
     doc_["port_security_enabled"] = !column(row_, "port_security").empty();
-    doc_["binding:host_id"] = column(row_, "options").at("requested-chassis").value_or("");
+    const std::string chassis = column(row_, "options").at("requested-chassis").value_or("");
+    doc_["binding:host_id"] = is_declared() ? chassis : chassis.substr(chassis.rfind(',') + 1);
     copy("device_id", "ovirt_device_id");
     copy("device_owner", "ovirt_device_owner");
     for (const Uuid& peer : store_.named(catalog::logical_router_port(),
@@ -196,11 +198,52 @@ class OtherRow {
   bool is_ovirts_ = false;
 };
 
+/// `seen` is what oVirt's provider shows for the row.
+bool is_change_by_ovirt(const Store& store, const ovsdb::Row& row, std::string_view attribute,
+                        const Json& recorded, const Json& seen) {
+  if (attribute == "binding:host_id") return !text(seen).empty();
+  if (attribute == "port_security_enabled") return text_in(row, "type") != "router";
+  if (attribute == "external_gateway_info")
+    return member(seen, "network_id") != member(recorded, "network_id");
+  if (attribute != "fixed_ips") return !seen.is_array() || !std::ranges::is_permutation(recorded, seen);
+  // It changes addresses when it creates or deletes the subnet. Any other change is a difference to report.
+  const auto has_no_subnet = [&](const Json& fixed) {
+    return store.row(catalog::dhcp_options(), Uuid::parse(text(fixed, "subnet_id")).value_or(Uuid{})) ==
+           nullptr;
+  };
+  const std::string addresses = join(network::address_entries({catalog::logical_switch_port(), row}), " ");
+  return addresses.contains("dynamic") ||
+         (!addresses.contains(' ') && addresses != "router" && std::ranges::any_of(recorded, has_no_subnet));
+}
+
 }  // namespace
 
 std::optional<Object> decode_other_row(const Store& store, Type type, const Uuid& uuid,
                                        const ovsdb::Row& row) {
   return OtherRow(store, uuid, row).decode(type);
+}
+
+bool has_ovirt_keys(const Store& store, const ovsdb::Row& row) {
+  return store.settings().is_ovirt && column(row, "external_ids").find(kOvirtKeysKey) != nullptr;
+}
+
+void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const ovsdb::Row& row,
+                         Json& record) {
+  static const std::map<Type, std::vector<const char*>> kAttributes{
+      {Type::network, {"name", "mtu", "port_security_enabled"}},
+      {Type::port,
+       {"name", "device_id", "device_owner", "security_groups", "port_security_enabled", "binding:host_id",
+        "fixed_ips"}},
+      {Type::router, {"name", "admin_state_up", "external_gateway_info", "routes"}},
+      {Type::security_group, {"name", "description", "updated_at", "revision_number"}}};
+  if (!kAttributes.contains(type) || !has_ovirt_keys(store, row)) return;
+  const std::optional<Object> seen = decode_other_row(store, type, uuid, row);
+  if (!seen) return;
+  for (const char* name : kAttributes.at(type))
+    if (const Json& value = seen->doc.at(name);
+        is_change_by_ovirt(store, row, name, record[name], value) &&
+        decode_value(*find_attribute(resource_of(type).attributes, name), value).has_value())
+      record[name] = value;
 }
 
 std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network) {
@@ -213,11 +256,14 @@ std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network) {
 
 std::map<Uuid, Json> plain_routes_of(const Store& store, const ovsdb::Row& router) {
   constexpr std::size_t kMostRoutes = 100;
+  const auto is_routers_own = [&](const ovsdb::Row& route) {
+    const std::string* const mark = rows::mark_of(route);
+    return mark == nullptr || (rows::has_mark_of(router, kApiOwner) && *mark == *rows::mark_of(router));
+  };
   std::map<Uuid, Json> routes;
   for (const Uuid& uuid : column(router, "static_routes").as_uuids()) {
     const ovsdb::Row* route = store.row(catalog::static_route(), uuid);
-    if (route == nullptr || rows::mark_of(*route) != nullptr || text_in(*route, "policy") == "src-ip")
-      continue;
+    if (route == nullptr || !is_routers_own(*route) || text_in(*route, "policy") == "src-ip") continue;
     const auto is_set = [&](const char* name) { return !column(*route, name).empty(); };
     const std::optional<Prefix> to = Prefix::parse(text_in(*route, "ip_prefix"));
     const std::optional<Ip> hop = Ip::parse(text_in(*route, "nexthop"));

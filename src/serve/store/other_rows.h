@@ -13,6 +13,13 @@ namespace kiln::serve {
 std::optional<Object> decode_other_row(const Store& store, Type type, const Uuid& uuid,
                                        const ovsdb::Row& row);
 
+/// In `external_ids` of a row whose `ovirt_*` keys were written together with its record.
+inline constexpr const char* kOvirtKeysKey = "kiln-api-ovirt";
+bool has_ovirt_keys(const Store& store, const ovsdb::Row& row);
+/// oVirt's provider does not update a record. This brings one up to date with what that has changed since.
+void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const ovsdb::Row& row,
+                         Json& record);
+
 /// The switch's port of type `localnet`, if it has one.
 std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network);
 

@@ -3,21 +3,30 @@
 #include <string_view>
 #include <utility>
 
+#include "serve/api/dns_names.h"
 #include "serve/api/resources.h"
 
 namespace kiln::serve {
 
-void add_port_state(const ovsdb::Row* row, Json& port) {
+void add_port_state(const ovsdb::Row* row, const std::string& domain, Json& port) {
   const bool is_up =
       is_router_port(port) || (row != nullptr && ovsdb::column(*row, "up").as_bool().value_or(false));
   port["status"] = is_up && flag(port, "admin_state_up") ? "ACTIVE" : "DOWN";
   port["binding:vif_type"] = "ovs";
   port["binding:vif_details"] = Json::object();
+  Json& names = port["dns_assignment"] = Json::array();
+  for (const Json& fixed : port.at("fixed_ips")) {
+    const std::string host = host_name_of(port, text(fixed, "ip_address"));
+    names.push_back({{"hostname", host},
+                     {"ip_address", member(fixed, "ip_address")},
+                     {"fqdn", qualified_name(host, domain) + '.'}});
+  }
 }
 
-PortText::PortText(Json port, const ovsdb::Row& row) : project_(text(port, "project_id")) {
+PortText::PortText(Json port, const ovsdb::Row& row, const std::string& domain)
+    : project_(text(port, "project_id")) {
   port["tenant_id"] = project_;
-  add_port_state(&row, port);
+  add_port_state(&row, domain, port);
   Json for_admins = Json::object();
   for (const Attribute& attribute : resource_of(Type::port).attributes)
     if (const auto value = attribute.has(kAdminSees) ? port.find(attribute.name) : port.end();

@@ -32,6 +32,8 @@ class RowSet {
 
   // These change a row that was added. The keys of other writers stay.
 
+  bool has(const Uuid& uuid) const { return wanted_.contains(uuid); }
+  void set_name(const Uuid& uuid, const std::string& name) { wanted_.at(uuid).columns["name"] = name; }
   void set_keys(const Uuid& uuid, const char* column, const OwnKeys& keys);
   /// Options that another writer has set keep their values.
   void set_default_options(const Uuid& uuid, const TextMap& options);

@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "catalog/catalog.h"
+#include "model/bgp.h"
 #include "ovsdb/modify.h"
 #include "serve/store/other_rows.h"
 
@@ -14,6 +15,22 @@ namespace {
 bool is_read_often(Type type) {
   return type == Type::network || type == Type::subnet || type == Type::security_group ||
          type == Type::signing_key;
+}
+
+/// Neutron shows the address of a floating IP as a port without a project.
+Object as_port(const Object& floating) {
+  Json port{{"id", floating.id()},
+            {"device_id", floating.id()},
+            {"device_owner", kFloatingIpOwner},
+            {"network_id", floating.doc.at("floating_network_id")},
+            {"mac_address", stable_mac(kApiOwner, floating.id())},
+            {"fixed_ips", Json::array({{{"subnet_id", floating.doc.at("subnet_id")},
+                                        {"ip_address", floating.doc.at("floating_ip_address")}}})},
+            {"port_security_enabled", false},
+            {"created_at", floating.doc.at("created_at")},
+            {"updated_at", floating.doc.at("created_at")}};
+  add_fallbacks(resource_of(Type::port).attributes, port);
+  return {.doc = std::move(port), .row = floating.row, .origin = Origin::foreign};
 }
 
 bool is_released(const ovsdb::Row& port) {
@@ -119,6 +136,17 @@ void Store::note_ports(const ovsdb::Set& ports) {
     changed_[catalog::logical_switch_port().table].insert(std::get<Uuid>(port));
 }
 
+void Store::note_ports_of_new_domain(const Uuid& network) {
+  if (const std::optional<Object> now = decode(Type::network, network);
+      now && text(now->doc, "dns_domain") != domain_of(network.text()))
+    note_ports(ovsdb::column(*row(catalog::logical_switch(), network), "ports").atoms());
+}
+
+std::string Store::domain_of(const std::string& network) const {
+  const Object* const found = kept(Type::network, network);
+  return found == nullptr ? "" : text(found->doc, "dns_domain");
+}
+
 void Store::erase(const std::string& table, const Uuid& uuid) {
   if (const ovsdb::Row* const network =
           table == catalog::logical_switch().table ? find(table, uuid) : nullptr)
@@ -143,6 +171,7 @@ void Store::reset(const ovsdb::Schema& schema) {
 
 void Store::end_update() {
   if (changed_[catalog::dns().table].contains(PublishedSettings::row_uuid())) follow_settings();
+  for (const Uuid& uuid : changed_[catalog::logical_switch().table]) note_ports_of_new_domain(uuid);
   for (const auto& [table, uuids] : changed_)
     for (const Uuid& uuid : uuids) forget(uuid);
   for (const Uuid& uuid : changed_[catalog::logical_switch_port().table]) addresses_.update(uuid);
@@ -181,17 +210,21 @@ void Store::index(Type type, const Uuid& uuid) {
   for (const Attribute& attribute : resource_of(type).attributes)
     if (attribute.has(kIndexed))
       for (const Json& value : member(object->doc, attribute.name))
-        if (!text(value).empty()) entry.keys.push_back(key_of(type, attribute.name, text(value)));
+        if (const std::string key = indexed_text(value); !key.empty())
+          entry.keys.push_back(key_of(type, attribute.name, key));
   for (const Key& key : entry.keys) index_.emplace(key, uuid);
   ++*entry.count;
   if (object->origin == Origin::api && type == Type::port &&
       is_released(*row(catalog::logical_switch_port(), uuid)))
     released_.insert(uuid);
-  if (object->origin == Origin::api && is_read_often(type))
+  if (object->origin == Origin::api && is_read_often(type)) {
     entry.object = std::make_unique<const Object>(std::move(*object));
-  else if (object->origin == Origin::api && type == Type::port && purpose_ == Purpose::serving &&
-           object->id() == uuid.text())
-    entry.text = std::make_unique<const PortText>(std::move(object->doc), *row(resource_of(type).kind, uuid));
+  } else if (object->origin == Origin::api && type == Type::port && purpose_ == Purpose::serving &&
+             object->id() == uuid.text() && !is_router_port(object->doc)) {
+    const std::string domain = domain_of(text(object->doc, "network_id"));
+    entry.text =
+        std::make_unique<const PortText>(std::move(object->doc), *row(resource_of(type).kind, uuid), domain);
+  }
   entries_.emplace(uuid, std::move(entry));
 }
 
@@ -240,11 +273,14 @@ std::optional<Object> Store::decode(Type type, const Uuid& uuid) const {
   const std::string id =
       type == Type::port ? ovsdb::column(*found, "name").as_string().value_or("") : uuid.text();
   if (!doc || text(*doc, "id") != id) return std::nullopt;
+  if (settings_.is_ovirt) apply_ovirt_changes(*this, type, uuid, *found, *doc);
   return Object{.doc = std::move(*doc), .row = uuid};
 }
 
 std::optional<Object> Store::load(Type type, const Uuid& uuid) const {
   const auto entry = entries_.find(uuid);
+  if (entry != entries_.end() && type == Type::port && entry->second.type == Type::floating_ip)
+    return decode(Type::floating_ip, uuid).transform(as_port);
   if (entry == entries_.end() || entry->second.type != type) return std::nullopt;
   return entry->second.object ? *entry->second.object : decode(type, uuid);
 }

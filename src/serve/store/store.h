@@ -69,7 +69,7 @@ class Store : public rows::RowStore {
     expected_[uuid] = {std::move(record), std::move(doc)};
   }
   void forget_expected() { expected_.clear(); }
-  /// Null unless the row is a port of the API whose id is this UUID.
+  /// Null unless the row is a host's port of the API whose id is this UUID.
   const PortText* port_text(const Uuid& uuid) const;
 
   /// The ports of the API that several chassis may bind, and that the first of those has released.
@@ -98,6 +98,9 @@ class Store : public rows::RowStore {
   void index(Type type, const Uuid& uuid);
   void replace(const std::string& table, const Uuid& uuid, ovsdb::Row row);
   void note_ports(const ovsdb::Set& ports);
+  /// The text of a port includes the DNS domain of its network.
+  void note_ports_of_new_domain(const Uuid& network);
+  std::string domain_of(const std::string& network) const;
   void forget(const Uuid& uuid);
   void index_declared_subnets(const Uuid& network);
   void follow_settings();

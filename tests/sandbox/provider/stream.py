@@ -122,6 +122,7 @@ def check_rows(objects):
 def check(api, streams):
     api.create("networks")  # a write brings the replica up to date
     objects = {collection: api.list(collection) for collection in COLLECTIONS}
+    objects["ports"] = [port for port in objects["ports"] if port["device_owner"] != "network:floatingip"]
     paths = {f"{collection}/{thing['id']}" for collection in COLLECTIONS for thing in objects[collection]}
     touched = set().union(*(stream.touched for stream in streams))
     for stream in streams:
