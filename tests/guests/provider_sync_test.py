@@ -1,0 +1,61 @@
+"""The rows of the provider's objects follow its configuration, also those of an earlier release."""
+import json
+import unittest
+
+from testbed import OUTER_ADDRESSES, ROOT, Connection, Testbed, wait_for
+from testbed.provider import SETTINGS, Provider
+
+SAMPLE = ROOT / "tests/compat/samples/c8faa6a0/external"
+
+
+def configuration(*gateways):
+    return f'cluster.name = "cloud"\n{SETTINGS}\ngateway-nodes = {json.dumps(gateways)}'
+
+
+class Upgrade(unittest.TestCase):
+    releases = ("25.03",)
+
+    def test_a_server_corrects_the_rows_and_no_connection_is_lost(self):
+        objects = json.loads((SAMPLE / "objects.json").read_text())["objects"]
+        floating, = objects["floatingips"].values()
+        bed = self.enterContext(Testbed(configuration("sandbox"), chassis=("n1", "sandbox"), northbound=SAMPLE / "OVN_Northbound.db"))
+        bed.outside.add_gateway("public", None, "203.0.113.1/24")
+        guest, = bed.boot(floating["port_id"])
+        client = bed.outside.host("198.51.100.7")
+        connections = [Connection(client, floating["floating_ip_address"], "tcp", 80), Connection(guest, client.ip4, "tcp", 443)]
+        streams = bed.hold(connections)
+        self.assertIn("gateway_mtu", bed.kiln("provider", "sync", "--check", check=False).stdout)
+        with bed.keeping_busy(streams):
+            self.enterContext(Provider(bed))
+            bed.settle()
+        bed.kiln("provider", "sync", "--check")
+        self.assertEqual([outcome for outcome in bed.check(streams) if not outcome] + bed.failures(connections), [])
+        self.assertEqual(guest.renew(), "RENEW")
+
+
+class Gateways(unittest.TestCase):
+    releases = ("25.03",)
+
+    def test_they_move_with_the_configuration_and_the_status_is_true(self):
+        bed = self.enterContext(Testbed(configuration("n1")))
+        api = self.enterContext(Provider(bed))
+        public = api.public_subnet()
+        router = api.router(public, name="edge")
+        port = api.port(api.subnet("10.0.0.0/24", router=router), security_groups=[api.group({})])
+        floating = api.create("floatingip", floating_network_id=public["network_id"], port_id=port["id"])
+        bed.boot(port["id"], chassis="n2")
+        incoming = [Connection(bed.outside.host(*OUTER_ADDRESSES), floating["floating_ip_address"], "tcp", 443)]
+        self.assertEqual(bed.failures(incoming), [])
+        self.assertEqual(json.loads(bed.kiln("status", "--json").stdout)["routers"][0]["chassis"], "n1")
+
+        bed.write(configuration("gone"))
+        wait_for(lambda: api.show("floatingip", floating)["status"] == "DOWN", "the floating IP to be down")
+        self.assertNotEqual(api.show("router", router)["status"], "ACTIVE")
+        for command in ("plan", "status", "doctor"):
+            self.assertRegex(" ".join(bed.kiln(command, check=False).stdout.split()), "router `edge`.* no chassis gone")
+
+        bed.write(configuration("n2"))
+        wait_for(lambda: api.show("floatingip", floating)["status"] == "ACTIVE", "the floating IP to be active")
+        bed.settle()
+        bed.chassis["n1"].power_off()
+        self.assertEqual(bed.failures(incoming), [])
