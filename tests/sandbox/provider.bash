@@ -90,3 +90,9 @@ self_signed() {
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -addext "subjectAltName=${names#,}" \
     -keyout "$1.key" -out "$1.pem" 2> /dev/null
 }
+
+public_network() {
+  as_user admin
+  public=$(openstack network create public --external --provider-network-type flat --provider-physical-network public -f value -c id)
+  openstack subnet create public --network public --subnet-range 203.0.113.0/24 --no-dhcp > /dev/null
+}

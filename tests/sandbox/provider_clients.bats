@@ -1,49 +1,8 @@
 #!/usr/bin/env bats
-# OpenStack's own clients and conformance tests, against `kiln serve`.
+# OpenStack's own clients, against `kiln serve`.
 # shellcheck disable=SC2154 # provider.bash sets its own
 
 load provider
-
-public_network() {
-  as_user admin
-  public=$(openstack network create public --external --provider-network-type flat --provider-physical-network public -f value -c id)
-  openstack subnet create public --network public --subnet-range 203.0.113.0/24 --no-dhcp > /dev/null
-}
-
-@test "tempest passes 235 of 235" {
-  provider
-  public_network
-  # Debian's copy sleeps for ten seconds before it deletes a subnet.
-  mkdir python
-  cp -r /usr/lib/python3/dist-packages/tempest python/
-  sed -i '/time\.sleep(10)/d' python/tempest/lib/services/network/subnets_client.py
-  cat > accounts.yaml << YAML
-- {username: alice, project_name: alice, password: $MEMBER_PASSWORD}
-- {username: bob, project_name: bob, password: $MEMBER_PASSWORD}
-- {username: admin, project_name: admin, password: $ADMIN_PASSWORD, types: [admin]}
-YAML
-  cat > tempest.conf << INI
-[auth]
-use_dynamic_credentials = false
-test_accounts_file = accounts.yaml
-[identity]
-uri_v3 = $OS_AUTH_URL
-ca_certificates_file = $OS_CACERT
-[service_available]
-neutron = true
-nova = false
-[network]
-public_network_id = $public
-[network-feature-enabled]
-ipv6_subnet_attributes = true
-api_extensions = router,external-net,ext-gw-mode,extraroute,security-group,allowed-address-pairs,extra_dhcp_opt,binding,provider,net-mtu,standard-attr-description,ip-substring-filtering,quotas,quota_details,tag,filter-validation
-[oslo_concurrency]
-lock_path = locks
-INI
-  PYTHONPATH=$PWD/python tempest run --config-file tempest.conf --regex '^tempest\.api\.network\.' --serial > tempest.out 2>&1 ||
-    { sed -n '/^Failed [0-9]* tests/,$p' tempest.out | grep -E '^tempest\.|Error|Details|exceptions\.|in test_|^ - '; false; }
-  grep -x ' - Passed: 235' tempest.out
-}
 
 @test "the sandbox needs no configuration, and what the CLI makes carries the right traffic" {
   own_directory

@@ -42,6 +42,7 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   done
   touch stop
   wait "$stream" || { cat stream.log; false; }
+  kiln provider sync --check
   grep -Ev '^kiln_provider_retries_total 0$' <(curl --silent "https://$first:9696/metrics") | grep ^kiln_provider_retries_total
 }
 
