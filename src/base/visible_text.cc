@@ -54,12 +54,11 @@ std::string escape_characters(std::string_view text, bool all_controls) {
   shown.reserve(text.size());
   while (!text.empty()) {
     const auto [point, size, valid] = first_character(text);
-    if (is_layout_control(point))
+    if (is_layout_control(point) || (!all_controls && valid && point >= 0x80 && point < 0xa0))
       shown += fmt::format("\\u{:04x}", point);
     else if (all_controls && (!valid || point < 0x20 || (point >= 0x7f && point < 0xa0)))
       shown += escaped_byte(point);
-    else if (valid && point >= 0x80 && point < 0xa0)
-      shown += fmt::format("\\u{:04x}", point);
+
     else
       shown += text.substr(0, size);
     text.remove_prefix(size);

@@ -50,6 +50,14 @@ ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, Worl
       count_with([](const serve::Difference& one) { return !one.changes.empty(); }), "object", "objects");
   if (!found.transaction.empty()) {
     if (arguments.check) return ExitCode::pending;
+    if (survey::needs_apply(desired, found)) {
+      screen.error("the configuration has other gateway nodes than the servers use",
+                   "run `kiln apply`, which prepares the nodes before it moves the gateways");
+      return ExitCode::failed;
+    }
+    if (found.replaces_settings)
+      screen.result(
+          "The servers use another configuration. They will follow this one until they restart or reload.\n");
     if (const ExitCode code = check_approval("Correct the rows of " + objects + '?', arguments, screen);
         code != ExitCode::done)
       return code;

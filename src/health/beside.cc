@@ -170,7 +170,8 @@ class Neighbours {
   void add_columns(const ovsdb::Row& row, std::span<const Column> columns) {
     for (const Column& of : columns)
       for (const Uuid& uuid : column(row, of.name).as_uuids())
-        if (!is_ours(rows_of(look_of(of.rows())), uuid))
+        if (const ovsdb::Table& rows = rows_of(look_of(of.rows()));
+            !is_ours(rows, uuid) && !(rows.contains(uuid) && is_of(rows.at(uuid), kApiOwner)))
           add(of.kind, "on " + row_name(row) + ": " + of.does, true,
               of.may_stop ? logical_switch_id(row_name(row)) : ResourceId{});
   }

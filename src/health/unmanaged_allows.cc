@@ -9,6 +9,7 @@
 #include "base/uuid.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
+#include "health/live_network.h"
 #include "health/network_parts.h"
 #include "health/works_parts.h"
 #include "match/expression.h"
@@ -20,6 +21,7 @@
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
+#include "resources/provider/provider.h"
 #include "resources/rows/exclusive.h"
 
 // The ACLs of a port group apply to every switch on which the group has a port; only their matches restrict
@@ -38,6 +40,13 @@ std::pair<std::int64_t, std::int64_t> rank_of(const ovsdb::Row& acl) {
 bool is_dropping(const ovsdb::Row& acl) {
   const std::string action = text_in(acl, "action");
   return action == "drop" || action == "reject";
+}
+
+constexpr std::size_t kLongestText = 160;
+
+std::string how_to_remove(const Row& acl) {
+  return std::string("run `ovn-nbctl remove ") + acl.parent->kind->table + ' ' + acl.parent->uuid.text() +
+         " acls " + acl.uuid.text() + '`' + or_meant("ACL " + acl.uuid.text());
 }
 
 class AllowJudge {
@@ -115,7 +124,6 @@ class AllowJudge {
   }
 
   static Trouble trouble_of(const Row& acl, const RowSpec& overridden) {
-    constexpr std::size_t kLongestText = 160;
     const std::string text = resources::describe_acl(*acl.columns);
     return {resources::row_id(overridden),
             kCluster,
@@ -124,8 +132,7 @@ class AllowJudge {
                 (catalog::is_acl(*overridden.kind) ? "this ACL" : "options:default_acl_drop") +
                 " would drop: " + std::string(utf8_prefix(text, kLongestText)) +
                 (text.size() > kLongestText ? "..." : ""),
-            std::string("run `ovn-nbctl remove ") + acl.parent->kind->table + ' ' + acl.parent->uuid.text() +
-                " acls " + acl.uuid.text() + '`' + or_meant("ACL " + acl.uuid.text()),
+            how_to_remove(acl),
             Passing::by_hand,
             overridden.places.self};
   }
@@ -138,6 +145,18 @@ class AllowJudge {
 
 void add_unmanaged_allow_troubles(const resources::Context& context, std::vector<Trouble>& troubles) {
   AllowJudge(context).judge(troubles);
+  if (!context.desired.provider.is_configured()) return;
+  const network::Model& model = resources::live_model(context);
+  // oVirt's provider adds its rules without a mark.
+  for (const Row& acl : model.all(catalog::acl()))
+    if (acl.manager() == network::Manager::other && acl.parent != nullptr &&
+        acl.parent->manager() == network::Manager::provider && !is_dropping(*acl.columns) &&
+        !is_meant(*acl.columns) && acl.column("external_ids").find("ovirt_port_group_id") == nullptr)
+      troubles.push_back({resources::provider_rows_id(context.desired.cluster.name), kCluster,
+                          provider_subject(*acl.parent) +
+                              ": an unmanaged ACL allows traffic that none of its rules does: " +
+                              std::string(utf8_prefix(resources::describe_acl(*acl.columns), kLongestText)),
+                          how_to_remove(acl), Passing::by_hand, context.desired.provider.places.self});
 }
 
 }  // namespace kiln::health

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include <functional>
 #include "model/bgp.h"
 #include "network/gateways.h"
 
@@ -36,12 +37,15 @@ std::vector<std::string> ProviderGateways::candidates(const std::string& physnet
   return chassis;
 }
 
-std::map<std::string, int> gateway_priorities(const std::string& router,
-                                              std::vector<std::string> candidates) {
+std::map<std::string, int> gateway_priorities(const std::string& router, std::vector<std::string> candidates,
+                                              const std::map<std::string, int>& current) {
   std::map<std::string, int> priorities;
   if (candidates.empty()) return priorities;
   std::ranges::rotate(candidates, candidates.begin() +
                                       static_cast<std::ptrdiff_t>(stable_number(router) % candidates.size()));
+  std::ranges::stable_sort(candidates, std::greater(), [&](const std::string& name) {
+    return current.contains(name) ? current.at(name) : -1;
+  });
   for (std::size_t at = 0; at < candidates.size(); ++at) priorities[candidates[at]] = gateway_priority(at);
   return priorities;
 }

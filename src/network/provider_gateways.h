@@ -32,8 +32,10 @@ struct ProviderGateways {
                                       const std::vector<std::string>& zones = {}) const;
 };
 
-/// The priority of each chassis. Routers start at different ones, which spreads their traffic.
-std::map<std::string, int> gateway_priorities(const std::string& router, std::vector<std::string> candidates);
+/// The priority of each chassis. Routers start at different ones, which spreads their traffic. Those in
+/// `current` keep their order above the others, so that a gateway moves only if its chassis leaves.
+std::map<std::string, int> gateway_priorities(const std::string& router, std::vector<std::string> candidates,
+                                              const std::map<std::string, int>& current);
 
 /// With the mark of the gateway's port, this gives the UUID of a member of its group.
 inline std::string gateway_member_role(const std::string& chassis) {

@@ -25,7 +25,9 @@ struct Difference {
 
 struct Reconciliation {
   std::vector<Difference> differences;
-  ovsdb::Transaction transaction;  ///< empty if nothing can be corrected
+  ovsdb::Transaction transaction;
+  bool replaces_settings = false;  ///< the servers write rows by another configuration
+  ///< empty if nothing can be corrected
 };
 
 /// The objects of oVirt's provider that were never changed have no record, so their rows cannot differ. An

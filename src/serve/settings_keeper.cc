@@ -66,6 +66,7 @@ SettingsKeeper::SettingsKeeper(Northbound& northbound, std::function<std::option
 void SettingsKeeper::start() {
   northbound_.exclusively([&](Store& store, ovsdb::Replica& replica) {
     replica.hold_lock(lock_of_settings(store.own_settings().shared));
+    dhcp_changes_ = store.declared_dhcp_changes();
     if (is_outdated(store) && has_other_settings(store))
       log_("the other servers have a newer configuration, so this one follows it; run `kiln apply`");
   });
@@ -105,6 +106,15 @@ bool SettingsKeeper::is_abandoned() {
   return abandoned_since_ && now >= *abandoned_since_ + kAbandonedAfter;
 }
 
+/// `kiln apply` may write them after this server has read the configuration.
+bool SettingsKeeper::has_new_dhcp_rows() {
+  const std::size_t known = dhcp_changes_;
+  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
+    dhcp_changes_ = store.declared_dhcp_changes();
+  });
+  return dhcp_changes_ != known;
+}
+
 void SettingsKeeper::keep(const std::stop_token& stop) {
   std::mutex mutex;
   std::unique_lock lock(mutex);
@@ -118,7 +128,8 @@ void SettingsKeeper::keep(const std::stop_token& stop) {
         northbound_.replace_settings(std::move(*changed));
       });
     must_publish_ = must_publish_ || is_needed;
-    if (is_needed || (due_ && std::chrono::steady_clock::now() >= *due_)) try_to_reconcile();
+    if (has_new_dhcp_rows() || is_needed || (due_ && std::chrono::steady_clock::now() >= *due_))
+      try_to_reconcile();
   }
 }
 

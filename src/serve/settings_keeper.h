@@ -4,6 +4,7 @@
 #include <optional>
 #include <thread>
 
+#include <cstddef>
 #include "serve/northbound.h"
 #include "serve/settings.h"
 
@@ -25,6 +26,7 @@ class SettingsKeeper {
  private:
   void keep(const std::stop_token& stop);
   bool is_abandoned();
+  bool has_new_dhcp_rows();
   Outcome<> publish_and_reconcile();
   void try_to_reconcile();
 
@@ -34,6 +36,7 @@ class SettingsKeeper {
   bool must_publish_ = true;
   std::optional<Instant> due_;  ///< when to reconcile next
   std::optional<Instant> abandoned_since_;
+  std::size_t dhcp_changes_ = 0;
   std::jthread thread_;
 };
 

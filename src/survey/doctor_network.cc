@@ -51,6 +51,15 @@ void judge_missing_ports(const Patient& patient, const HostName& host, const Row
   const std::set<std::string> ignored = interfaces_of_other_bridges(patient.facts(), host);
   for (const auto& [name, uuid] : interfaces.names()) {
     const std::string id = column(interfaces.rows().at(uuid), "external_ids").at("iface-id").value_or("");
+    if (const auto port = ports->names().find(id);
+        port != ports->names().end() &&
+        column(ports->rows().at(port->second), "options").at("virtual-parents"))
+      found.fail(
+          "port " + id,
+          fmt::format(
+              "it is the iface-id of {} on {}, but it is a virtual port, so the interface has no network",
+              name, host),
+          "if it is a port of the API, set its device_id; otherwise give the interface another port");
     if (id.empty() || ports->names().contains(id) || ignored.contains(std::string(name))) continue;
     found.warn("port " + id,
                fmt::format("it is the iface-id of {} on {}, but no logical switch port has this name, so the "

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "base/visible_text.h"
+#include "catalog/catalog.h"
 #include "config/provider_files.h"
 #include "engine/observation/cluster.h"
 #include "resources/nb/api_sequence.h"
@@ -78,8 +79,9 @@ bool has_only_objects_of(const serve::Reconciliation& now, const std::vector<ser
   });
 }
 
-std::vector<Trouble> as_troubles(const Desired& desired, const std::vector<serve::Difference>& differences) {
+std::vector<Trouble> as_troubles(const Desired& desired, const serve::Reconciliation& found) {
   constexpr std::size_t kMostListed = 20;
+  const std::vector<serve::Difference>& differences = found.differences;
   std::vector<Trouble> troubles;
   const auto add = [&](const std::string& seen, const char* mend) {
     troubles.push_back({.resource = resources::provider_rows_id(desired.cluster.name),
@@ -88,11 +90,11 @@ std::vector<Trouble> as_troubles(const Desired& desired, const std::vector<serve
                         .mend = mend,
                         .passing = Passing::by_hand});
   };
-  constexpr const char* kSync = "run `kiln provider sync`";
+  const char* const sync = needs_apply(desired, found) ? "run `kiln apply`" : "run `kiln provider sync`";
   for (std::size_t at = 0; at < std::min(differences.size(), kMostListed); ++at) {
     const serve::Difference& one = differences[at];
     if (!one.changes.empty())
-      add("the rows of " + one.subject() + " need changes: " + join(one.changes, "; "), kSync);
+      add("the rows of " + one.subject() + " need changes: " + join(one.changes, "; "), sync);
     if (!one.obstacle.empty())
       add("the rows of " + one.subject() + " cannot be corrected: " + one.obstacle,
           "restore what is missing, or delete the object");
@@ -100,11 +102,19 @@ std::vector<Trouble> as_troubles(const Desired& desired, const std::vector<serve
   if (differences.size() > kMostListed)
     add("the rows of " + count_of(differences.size() - kMostListed, "more object", "more objects") +
             " differ",
-        kSync);
+        sync);
   return troubles;
 }
 
 }  // namespace
+
+bool needs_apply(const Desired& desired, const serve::Reconciliation& found) {
+  return found.replaces_settings && !desired.nodes.empty() &&
+         std::ranges::any_of(found.transaction, [](const ovsdb::Operation& operation) {
+           const auto* const mutate = std::get_if<ovsdb::Mutate>(&operation);
+           return mutate != nullptr && mutate->table == catalog::ha_chassis_group().table;
+         });
+}
 
 Result<std::optional<serve::Reconciliation>> compare_provider_rows(const Desired& desired,
                                                                    const Facts& facts) {
@@ -119,8 +129,9 @@ Result<std::optional<serve::Reconciliation>> compare_provider_rows(const Desired
   if (!found) return fail(ErrorCode::failed, found.error().message);
   if (found->transaction.empty()) return std::move(*found);
   // Otherwise the servers would return each object to their settings with its next change.
-  if (desired.provider.is_configured() &&
-      (!store.published() || store.published()->text != store.own_settings().shared))
+  found->replaces_settings = desired.provider.is_configured() && store.published() &&
+                             store.published()->text != store.own_settings().shared;
+  if (found->replaces_settings || (desired.provider.is_configured() && !store.published()))
     found->transaction.push_back(store.publication(false));
   order_among_servers(found->transaction, facts);
   return std::move(*found);
@@ -164,7 +175,7 @@ Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation fo
 std::vector<Trouble> provider_row_troubles(const Desired& desired, const Facts& facts) {
   if (!desired.network_errors.empty()) return {};
   const auto found = compare_provider_rows(desired, facts);
-  return found && *found ? as_troubles(desired, (*found)->differences) : std::vector<Trouble>();
+  return found && *found ? as_troubles(desired, **found) : std::vector<Trouble>();
 }
 
 std::optional<Examination> examine_provider_rows(const Desired& desired, const Facts& facts) {
@@ -174,8 +185,7 @@ std::optional<Examination> examine_provider_rows(const Desired& desired, const F
                     .findings = {}};
   const auto found = compare_provider_rows(desired, facts);
   if (!found) check.unknown("OVN_Northbound", found.error().text());
-  for (Trouble& trouble :
-       found && *found ? as_troubles(desired, (*found)->differences) : std::vector<Trouble>())
+  for (Trouble& trouble : found && *found ? as_troubles(desired, **found) : std::vector<Trouble>())
     check.fail("provider", std::move(trouble.seen), std::move(trouble.mend));
   return check;
 }

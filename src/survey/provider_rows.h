@@ -31,4 +31,7 @@ Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation fo
 std::vector<Trouble> provider_row_troubles(const Desired& desired, const Facts& facts);
 std::optional<Examination> examine_provider_rows(const Desired& desired, const Facts& facts);
 
+/// True if a change of the configuration moves gateways. Only `kiln apply` prepares their nodes first.
+bool needs_apply(const Desired& desired, const serve::Reconciliation& found);
+
 }  // namespace kiln::survey

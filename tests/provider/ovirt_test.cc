@@ -92,6 +92,41 @@ TEST_F(Ovirt, FollowsWhatTheOriginalHasChangedMeanwhile) {
   EXPECT_THAT(cloud.differences(), ElementsAre(HasSubstr("10.0.0.20")));
 }
 
+TEST_F(Ovirt, ALaterListTakesAPortOutOfGroupsThatItDoesNotShow) {
+  const Json closed = engine_port({{"security_groups", Json::array()}});
+  cloud.update("ports", closed, {{"port_security_enabled", true}});
+  cloud.update("ports", closed, {{"security_groups", Json::array()}});
+  EXPECT_THAT(cloud.groups_of(closed), ElementsAre("DropAll"));
+  const Json open = engine_port();
+  cloud.update("ports", open, {{"port_security_enabled", false}});
+  cloud.update("ports", open,
+               {{"security_groups", {cloud.create("security-groups", {{"name", "web"}})["id"]}}});
+  EXPECT_THAT(cloud.groups_of(open), ElementsAre(HasSubstr("sg_")));
+}
+
+TEST_F(Ovirt, KeepsADefaultRouteAndAVlanThatTheOriginalHasSet) {
+  const Json router = cloud.create(
+      "routers", {{"external_gateway_info", {{"network_id", network["id"]}, {"enable_snat", false}}}});
+  const Uuid route = serve::derived_uuid("route");
+  const Uuid localnet = serve::derived_uuid("localnet");
+  cloud.commit(
+      {ovsdb::Insert{
+           "Logical_Router_Static_Route", {{"ip_prefix", "0.0.0.0/0"}, {"nexthop", "10.0.0.9"}}, route, {}},
+       ovsdb::Update{"Logical_Router", ovsdb::by_uuid(Cloud::uuid_of(router)), {{"static_routes", route}}},
+       ovsdb::Insert{kSwitchPorts,
+                     {{"name", "l"},
+                      {"type", "localnet"},
+                      {"tag", 21},
+                      {"options", ovsdb::Value::string_map({{"network_name", "public"}})}},
+                     localnet,
+                     {}},
+       ovsdb::Mutate{"Logical_Switch", {}, {{"ports", "insert", localnet}}}});
+  cloud.update("routers", router, {{"name", "renamed"}});
+  EXPECT_THAT(cloud.all("Logical_Router_Static_Route", "nexthop"), ElementsAre("10.0.0.9"));
+  EXPECT_EQ(cloud.update("networks", network, {{"name", "renamed"}})["provider:segmentation_id"], 21);
+  EXPECT_THAT(cloud.all(kSwitchPorts, "type"), ElementsAre("localnet", "router"));
+}
+
 TEST_F(Ovirt, CanLeaveOutTheRequestedChassis) {
   const Json port = engine_port();
   ProviderSpec spec = Cloud::usual_spec(true);

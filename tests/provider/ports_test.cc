@@ -42,17 +42,22 @@ TEST_F(Ports, AreVirtualWhileOthersShareTheirAddress) {
   cloud.update("ports", second, pairs("10.0.0.0/24"));
   EXPECT_EQ(cloud.column(kPorts, shared, "type").as_string().value_or(""), "");
   EXPECT_THAT(cloud.column(kPorts, shared, "options").as_string_map(), IsEmpty());
+  cloud.set(kPorts, Cloud::uuid_of(shared), {{"up", true}});  // ovn-northd has not cleared it yet
+  cloud.update("ports", second, pairs("10.0.0.100"));
+  EXPECT_EQ(parents_of(shared), Cloud::id_of(second));
 }
 
 TEST_F(Ports, OfGuestsNeverBecomeVirtual) {
   const Json with_host = port_at("10.0.0.100", {{"binding:host_id", "n1"}});
   const Json running = port_at("10.0.0.101");
   cloud.set(kPorts, Cloud::uuid_of(running), {{"up", true}});
+  const Json mutual = port_at("10.0.0.102", pairs("10.0.0.103"));
+  port_at("10.0.0.103", pairs("10.0.0.102"));
   cloud.port(subnet, pairs("10.0.0.100"));
   cloud.port(subnet, pairs("10.0.0.101"));
   cloud.set(kPorts, Cloud::uuid_of(running), {{"up", false}});
   cloud.correct();
-  EXPECT_EQ(parents_of(with_host) + parents_of(running), "");
+  EXPECT_EQ(parents_of(with_host) + parents_of(running) + parents_of(mutual), "");
 }
 
 TEST_F(Ports, TakeNeutronsSpellings) {

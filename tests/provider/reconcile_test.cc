@@ -3,9 +3,11 @@
 #include <set>
 #include <string>
 
+#include <fmt/format.h>
 #include "provider/cloud.h"
 #include "provider/request_stream.h"
 #include "rows/columns.h"
+#include "serve/networking/virtual_ports.h"
 
 namespace kiln::test::reconcile_test {
 namespace {
@@ -45,7 +47,7 @@ ovsdb::Tables records_alone(ovsdb::Tables tables) {
   return tables;
 }
 
-/// One line for each column that does not have its default.
+/// One line for each column that does not have its default. kBoundKey tells the past of a port.
 std::set<std::string> as_lines(const ovsdb::Tables& tables) {
   std::set<std::string> lines;
   for (const auto& [table, rows] : tables)
@@ -53,7 +55,7 @@ std::set<std::string> as_lines(const ovsdb::Tables& tables) {
       for (const auto& [name, value] : row) {
         std::string text = value.is_map() ? "" : rows::text_of(value);
         for (const auto& [key, content] : value.as_string_map())
-          text.append(key).append("=").append(content).append(" ");
+          if (key != serve::kBoundKey) text.append(key).append("=").append(content).append(" ");
         if (!text.empty() && !text.contains("kiln-api-settings"))
           lines.insert(fmt::format("{} {} {}: {}", table, uuid.text(), name, text));
       }
@@ -110,6 +112,35 @@ TEST_F(Reconcile, MovesGatewaysWithTheSettings) {
   EXPECT_THAT(cloud.all("HA_Chassis", "chassis_name"), ElementsAre("n3"));
 }
 
+TEST_F(Reconcile, AFurtherGatewayNodeMovesNoGateway) {
+  for (int number = 1; number < 9; ++number)
+    cloud.router(outer, cloud.subnet("10." + std::to_string(number) + ".0.0/24"));
+  const ovsdb::Table before = cloud.tables().at("HA_Chassis");
+  ProviderSpec spec = Cloud::usual_spec();
+  spec.gateway_nodes = {"n3", "n2", "n1"};
+  cloud.restart(spec);
+  for (const auto& [uuid, row] : before) EXPECT_EQ(cloud.tables().at("HA_Chassis").at(uuid), row);
+  EXPECT_THAT(cloud.all("HA_Chassis", "chassis_name"), Contains("n3").Times(9));
+}
+
+TEST_F(Reconcile, LeadsNoFloatingIpToAPortThatIsGone) {
+  const Json floating =
+      cloud.create("floatingips", {{"floating_network_id", outer["network_id"]}, {"port_id", port["id"]}});
+  cloud.commit({ovsdb::Mutate{"Logical_Switch", {}, {{"ports", "delete", Cloud::uuid_of(port)}}}});
+  cloud.correct();
+  EXPECT_THAT(cloud.all("NAT", "type"), ElementsAre("snat"));
+  EXPECT_EQ(cloud.show("floatingips", floating)["status"], "DOWN");
+}
+
+TEST_F(Reconcile, RestoresNoAddressThatAnotherPortHasNow) {
+  cloud.set("Logical_Switch_Port", Cloud::uuid_of(port),
+            {{"addresses", serve::text(port, "mac_address") + " 10.0.0.9"}});
+  cloud.port(inner, {{"fixed_ips", port["fixed_ips"]}});
+  EXPECT_THAT(cloud.differences(), ElementsAre(HasSubstr("another port now has its address 10.0.0.2")));
+  cloud.update("ports", port, {{"fixed_ips", {{{"ip_address", "10.0.0.9"}}}}});
+  EXPECT_THAT(cloud.differences(), IsEmpty());
+}
+
 TEST_F(Reconcile, KeepsGatewaysIfTheSettingsHaveNoNode) {
   ProviderSpec spec = Cloud::usual_spec();
   spec.gateway_nodes = {};
@@ -132,7 +163,7 @@ TEST_F(Reconcile, NamesAndRepairsWhatWasChangedByHand) {
   cloud.set("Logical_Router", Cloud::uuid_of(router), {{"nat", {}}});
   EXPECT_THAT(cloud.differences(),
               ElementsAre(testing::AllOf(HasSubstr("port vm ("), HasSubstr("10.0.0.9")),
-                          HasSubstr("add it to port group `sg_"), HasSubstr("create NAT rule")));
+                          HasSubstr("add it to `ports` of port group `sg_"), HasSubstr("create NAT rule")));
   cloud.correct();
   EXPECT_EQ(as_lines(cloud.tables()), before);
 }

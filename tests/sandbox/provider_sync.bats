@@ -67,6 +67,23 @@ set_gateways() { sed -i "s/^gateway-nodes = .*/gateway-nodes = [\"$1\"]/" "${2:-
   kiln provider sync --check
 }
 
+@test "ports on a configured switch follow an apply that comes after the reload" {
+  existing_ovn
+  provider_configuration 'shared-networks = "web"' > "$file"
+  printf '[switches.web]\nsubnet = "10.0.1.0/24"\ndhcp = false\n' >> "$file"
+  apply
+  serve
+  api 'api.create("ports", network_id=api.list("networks")[0]["id"], dns_name="vm")'
+  sed -i '/^dhcp = false/d' "$file"
+  eventually 30 grep -q '^reloaded' "$log"
+  run -0 apply
+  [[ $output != *unmanaged* ]]
+  eventually 30 grep -q '^corrected port .*dhcpv4_options' "$log"
+  ovn-nbctl acl-add "$(ovn-nbctl --bare --columns=name list Port_Group)" to-lport 2000 ip4 allow
+  run ! kiln status
+  shows 'security_group `default`*an unmanaged ACL allows'
+}
+
 # bats test_tags=extended
 @test "the CLI lists and pages 5,000 ports of 50 projects" {
   provider

@@ -44,10 +44,9 @@ struct GatewayMove {
 struct GatewayMoves {
   std::optional<std::string> unknown;  ///< why the rows were not read
   std::vector<GatewayMove> moves;
-  std::set<std::string> joining;  ///< chassis that get a gateway
-  std::set<std::string> leaving;  ///< chassis that lose a gateway, or its physical network
-  std::set<std::string>
-      stranded;  ///< physical networks whose gateways would have no chassis that reaches them
+  std::set<std::string> joining;   ///< chassis that get a gateway
+  std::set<std::string> leaving;   ///< chassis that lose a gateway, or its physical network
+  std::set<std::string> stranded;  ///< physical networks that a chassis loses while it keeps their gateways
 };
 
 std::vector<Probe> gateway_probes() {
@@ -82,14 +81,18 @@ void compare_gateway(const Context& context, const network::ProviderGateways& ga
       split(group->column("external_ids").at(network::kZonesKey).value_or(""), ' ');
   std::erase(zones, "");
   const std::vector<std::string> candidates = gateways.candidates(physnet, zones);
+  std::map<std::string, int> current;
+  for (const network::Candidate& member : network::members_of(model, *group))
+    current[member.chassis] = static_cast<int>(member.priority);
   GatewayMove move{.group = group->uuid,
                    .mark = *rows::mark_of(*group->columns),
                    .members = {},
-                   .wanted = network::gateway_priorities(link.router().uuid.text(), candidates)};
+                   .wanted = network::gateway_priorities(link.router().uuid.text(), candidates, current)};
   const auto loses = [&](const std::string& chassis) { return loses_physnet(context, chassis, physnet); };
   for (const network::Candidate& member : network::members_of(model, *group)) {
     move.members.emplace(member.chassis, member.row->uuid);
-    if (loses(member.chassis) && std::ranges::all_of(candidates, loses)) found.stranded.insert(physnet);
+    if (loses(member.chassis) && (candidates.empty() || move.wanted.contains(member.chassis)))
+      found.stranded.insert(physnet);
     if (loses(member.chassis) || (!candidates.empty() && !move.wanted.contains(member.chassis)))
       found.leaving.insert(member.chassis);
   }
@@ -183,8 +186,10 @@ class ProviderGatewaysResource : public Resource {
     if (!found_.stranded.empty())
       return hindered(
           Reason::not_possible,
-          "routers of the network provider have gateways on physical network " + *found_.stranded.begin() +
-              ", and no gateway node would reach it; keep `physnet` on one, or first remove those gateways");
+          "routers of the network provider would keep gateways on a node that loses physical network " +
+              *found_.stranded.begin() +
+              "; keep its `physnet`, or give them other nodes in `gateway-nodes`, or first remove those "
+              "gateways");
     Step step = make_step(change, "move",
                           "move the gateways of " + count_of(found_.moves.size(), "router", "routers") +
                               " of the network provider");
@@ -206,7 +211,7 @@ class ProviderGatewaysResource : public Resource {
     for (const GatewayMove& move : found_.moves)
       for (const auto& [name, value] : move.*chassis) names.insert(name);
     State state{{"chassis", std::move(names)}, {"gateways to move", std::to_string(to_move)}};
-    if (!stranded.empty()) state["physical networks without a gateway node"] = stranded;
+    if (!stranded.empty()) state["physical networks that a gateway node loses"] = stranded;
     return state;
   }
 

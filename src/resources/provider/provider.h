@@ -20,7 +20,7 @@ inline ResourceId provider_id(const HostName& node) {
 }
 /// What the problems of the provider's rows are reported for. It is not a resource of a plan.
 inline ResourceId provider_rows_id(const std::string& cluster) {
-  return {"provider-rows", cluster};
+  return {"provider-objects", cluster};
 }
 inline ResourceId provider_user_id(const HostName& node) {
   return {"provider-user", node};

@@ -49,6 +49,13 @@ std::vector<IpRange> ranges_without(IpRange range, const std::vector<IpRange>& h
   return parts;
 }
 
+/// oVirt's provider also gives one to a port that has none whenever the port changes.
+bool needs_first_address(const Call& call, const Revision& port) {
+  return !port.given.contains("fixed_ips") &&
+         (port.is_new() ||
+          (call.settings.is_ovirt && port.before->at("fixed_ips").empty() && !is_router_port(port.doc)));
+}
+
 class PortAddressing {
  public:
   PortAddressing(Call& call, const Object& network, Revision& port)
@@ -57,7 +64,7 @@ class PortAddressing {
   Outcome<> assign() {
     KILN_TRY(assign_mac());
     const Json wishes = std::exchange(port_.doc["fixed_ips"], Json::array());
-    const bool is_automatic = port_.is_new() && !port_.given.contains("fixed_ips");
+    const bool is_automatic = needs_first_address(call_, port_);
     for (const bool v6 : {false, true})
       if (is_automatic) KILN_TRY(add_of_version(v6));
     // Addresses that are asked for come first, so that no allocation takes one of them.
@@ -204,7 +211,8 @@ Outcome<Json> Allocator::next_of_version(bool v6) {
 }
 
 Outcome<> assign_addresses(Call& call, const Object& network, Revision& port) {
-  if (!port.changes("mac_address") && !port.changes("fixed_ips")) return {};
+  if (!port.changes("mac_address") && !port.changes("fixed_ips") && !needs_first_address(call, port))
+    return {};
   KILN_TRY(PortAddressing(call, network, port).assign());
   if (text(port.doc, "device_owner") != kGatewayOwner || call.caller.is_admin()) return {};
   // No quota counts the addresses of a gateway.

@@ -99,7 +99,6 @@ Outcome<> associate_floating_ip(Call& call, Revision& floating) {
   if (!floating.changes("port_id") && !floating.changes("fixed_ip_address")) return {};
   if (forwards || call.draft.has(Type::port_forwarding, "internal_port_id", text(doc, "port_id")))
     return conflict("PortHasPortForwarding", "The floating IP or the port has port forwardings.");
-  doc["router_id"] = nullptr;
   KILN_TRY_ASSIGN(const FloatingTarget target, find_floating_target(call, doc, text(doc, "port_id"),
                                                                     text(floating.given, "fixed_ip_address"),
                                                                     "port_id", "fixed_ip_address"));
@@ -130,6 +129,7 @@ Outcome<> release_floating_ip(Call& call, const Json& floating) {
 bool is_reachable(Call& call, const Object& floating) {
   const Object* const router = call.draft.get(Type::router, text(floating.doc, "router_id"));
   if (router == nullptr || !flag(router->doc, "admin_state_up") ||
+      !carries_floating_ip(call, *router, floating) ||
       std::string_view(router_status(call, router->id())) != "ACTIVE")
     return false;
   if (floating.doc.at("port_id").is_null() ||
@@ -167,7 +167,7 @@ void add_floating_ip_rows(Call& call, const Object* /*before*/, const Object* af
   rows.add_main(*after, {{"name", after->id()}, {"enabled", false}}, {}, network->row);
   rows.set_keys(after->row, "external_ids", {{resources::kAllocatedKey, text(doc, "floating_ip_address")}});
   if (!network->is_writable()) rows.guard_ports(network->row);
-  if (doc.at("port_id").is_null()) return;
+  if (doc.at("port_id").is_null() || is_port_gone(call, text(doc, "port_id"))) return;
   if (const Object* router = call.draft.get(Type::router, text(doc, "router_id")))
     rows.add(catalog::nat(), rows.uuid_for("nat " + router->id()),
              config::floating_ip_rule(ip_in(doc, "floating_ip_address"), ip_in(doc, "fixed_ip_address")), {},
@@ -192,13 +192,21 @@ Outcome<FloatingTarget> find_floating_target(Call& call, const Json& floating, c
   if (is_router_port(port->doc)) return bad_input(port_attribute, "it is the port of a router");
   KILN_TRY_ASSIGN(const Json fixed, floating_target(*port, address, port_attribute, address_attribute));
   const std::string& external = text(floating, "floating_network_id");
-  KILN_TRY_ASSIGN(std::string router, router_between(call, *port, text(fixed, "subnet_id"), external,
-                                                     text(floating, "router_id")));
+  KILN_TRY_ASSIGN(std::string router,
+                  router_between(call, *port, text(fixed, "subnet_id"), external,
+                                 call.draft.has(Type::port_forwarding, "floatingip_id", text(floating, "id"))
+                                     ? text(floating, "router_id")
+                                     : ""));
   const Object* const outer = call.draft.get(Type::network, external);
   if (outer == nullptr || call.settings.is_ovirt ||
       gateway_chassis_of(call, call.draft.get(Type::router, router)->doc, *outer).empty())
     return conflict("NoGatewayChassis", "A floating IP needs a router with a gateway chassis.");
   return FloatingTarget{.address = text(fixed, "ip_address"), .router = std::move(router)};
+}
+
+bool is_port_gone(Call& call, const std::string& port) {
+  return call.draft.get(Type::port, port) == nullptr &&
+         call.draft.store().named(catalog::logical_switch_port(), port).empty();
 }
 
 Handlers floating_ip_handlers() {

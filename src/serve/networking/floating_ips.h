@@ -17,4 +17,7 @@ Outcome<FloatingTarget> find_floating_target(Call& call, const Json& floating, c
                                              const std::string& address, const char* port_attribute,
                                              const char* address_attribute);
 
+/// True if someone has deleted the port's row. Its address is then free, so nothing may lead there.
+bool is_port_gone(Call& call, const std::string& port);
+
 }  // namespace kiln::serve

@@ -41,6 +41,10 @@ inline std::string ipv6_mode_of(const Json& subnet) {
   return "dhcpv6-stateful";
 }
 
+inline bool has_dhcp(const Json& subnet) {
+  return flag(subnet, "enable_dhcp") && ipv6_mode_of(subnet) != "slaac";
+}
+
 /// True if hosts make their address from their MAC address.
 inline bool uses_slaac(const Json& subnet) {
   return ipv6_mode_of(subnet) != "dhcpv6-stateful";

@@ -73,7 +73,9 @@ void add_port_forwarding_rows(Call& call, const Object* /*before*/, const Object
   const TextMap vips{
       {fmt::format("{}:{}", text(floating->doc, "floating_ip_address"), number(doc, "external_port")),
        fmt::format("{}:{}", text(doc, "internal_ip_address"), number(doc, "internal_port"))}};
-  rows.add_main(*after, {{"vips", vips}, {"protocol", text(doc, "protocol")}},
+  rows.add_main(*after,
+                {{"vips", is_port_gone(call, text(doc, "internal_port_id")) ? TextMap() : vips},
+                 {"protocol", text(doc, "protocol")}},
                 {{"name", "port-forwarding-" + after->id()}});
   // The address may be in a subnet of the external network in which the router has none.
   rows.set_keys(after->row, "options", {{"neighbor_responder", "all"}});

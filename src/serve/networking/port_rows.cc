@@ -44,23 +44,38 @@ class HostPortRows {
         !host.empty() && call_.settings.provider.requested_chassis)
       options["requested-chassis"] =
           requested_chassis(store_.row(catalog::logical_switch_port(), port_.row), host);
-    rows_.add_main(port_,
-                   {{"name", port_.id()},
-                    {"type", is_virtual ? "virtual" : ""},
-                    {"addresses", std::move(entries)},
-                    {"enabled", flag(doc_, "admin_state_up")}},
-                   {{"port_security", port_security()},
-                    {"dhcpv4_options", dhcp_set(false)},
-                    {"dhcpv6_options", dhcp_set(true)}},
-                   network_.row);
+    RowValues values{{"name", port_.id()},
+                     {"type", is_virtual ? "virtual" : ""},
+                     {"enabled", flag(doc_, "admin_state_up")}};
+    ovsdb::Row columns{{"dhcpv4_options", dhcp_set(false)}, {"dhcpv6_options", dhcp_set(true)}};
+    if (const std::string taken = address_of_another_port(); taken.empty()) {
+      values.emplace_back("addresses", std::move(entries));
+      columns["port_security"] = port_security();
+    } else {
+      rows_.keep_rows("another port now has its address " + taken + "; give it another one through the API");
+    }
+    rows_.add_main(port_, values, std::move(columns), network_.row);
     set_port_options(port_, options, rows_);
-    rows_.set_keys(port_.row, "external_ids",
-                   {{kBoundKey, shared.is_bound ? std::optional<std::string>("true") : std::nullopt}});
+    rows_.set_keys(port_.row, "external_ids", {{kBoundKey, shared.note}});
   }
 
  private:
   const std::string& mac() const { return text(doc_, "mac_address"); }
   std::string own_entry() const { return addresses_.empty() ? mac() : mac() + ' ' + ip_words(); }
+
+  /// An address that someone has moved from the port's row to another row, or "".
+  std::string address_of_another_port() const {
+    if (store_.row(catalog::logical_switch_port(), port_.row) == nullptr) return "";
+    const PortAddresses own = store_.addresses().of_port(port_.row);
+    const auto others = [&] { return store_.addresses().of_switch(network_.row, {port_.row}); };
+    for (const auto& [ip, subnet] : addresses_)
+      if (std::ranges::count(own.ips, ip) == 0 && std::ranges::binary_search(others().ips, ip))
+        return ip.text();
+    const Mac wanted = parse_mac(mac()).value_or(0);
+    return std::ranges::count(own.macs, wanted) == 0 && std::ranges::binary_search(others().macs, wanted)
+               ? mac()
+               : "";
+  }
 
   /// A MAC address alone allows every IP address, which only the owner of the network may use. It is all that
   /// oVirt's provider checks.
@@ -113,9 +128,7 @@ class HostPortRows {
         rows_.keep_rows("its subnet is missing");
         return ovsdb::column(*row, v6 ? "dhcpv6_options" : "dhcpv4_options");
       }
-      if (ip.v6 != v6 || subnet == nullptr || !flag(subnet->doc, "enable_dhcp") ||
-          ipv6_mode_of(subnet->doc) == "slaac")
-        continue;
+      if (ip.v6 != v6 || subnet == nullptr || !has_dhcp(subnet->doc)) continue;
       const std::optional<Uuid> shared = dhcp_row_of(*subnet);
       if (!shared) continue;
       if (extra.empty()) return *shared;
@@ -127,6 +140,10 @@ class HostPortRows {
       const Uuid own = rows_.uuid_for(v6 ? "dhcpv6" : "dhcpv4");
       rows_.add(catalog::dhcp_options(), own,
                 {{"cidr", text(subnet->doc, "cidr")}, {"options", std::move(options)}});
+      // oVirt's provider lists no port if it cannot read the subnet of one. No network has this one.
+      if (call_.settings.is_ovirt)
+        rows_.set_keys(own, "external_ids",
+                       {{"ovirt_network_id", port_.id()}, {"ip_version", v6 ? "6" : "4"}});
       return own;
     }
     return {};

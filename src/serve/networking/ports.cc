@@ -10,6 +10,7 @@
 #include "serve/networking/dns.h"
 #include "serve/networking/extra_dhcp_options.h"
 #include "serve/networking/handlers.h"
+#include "serve/networking/pools.h"
 #include "serve/networking/port_forwardings.h"
 #include "serve/networking/port_rows.h"
 #include "serve/networking/router_port_rows.h"
@@ -76,6 +77,10 @@ Outcome<> check_port_security(Call& call, const Object& network, Revision& port)
   if (!has_groups && port.changes("port_security_enabled") && (port.is_new() || call.settings.is_ovirt))
     doc["security_groups"] =
         is_secured ? Json::array({ensure_default_group(call, port.project())}) : Json::array();
+  // It then also lists the default group, so that a later list can take the port out of that.
+  if (call.settings.is_ovirt && !has_groups && flag(port.given, "port_security_enabled") &&
+      joins_default_group(doc) && doc["security_groups"].empty())
+    doc["security_groups"].push_back(ensure_default_group(call, port.project()));
   if (call.settings.is_ovirt && port.is_new() && joins_default_group(doc))
     ensure_default_group(call, port.project());
   if (is_secured) return {};
@@ -137,10 +142,19 @@ void warn_of_port_attributes(Call& call, const Revision& port) {
       !text(port.doc, "binding:host_id").empty())
     warn_of_no_effect(call, port, "binding:host_id", "`requested-chassis` is false");
   if (port.doc.at("extra_dhcp_opts").empty()) return;
-  for (const bool v6 : {false, true})
-    if (const std::vector<std::string> ignored = ExtraDhcpOptions::of(port.doc, v6).ignored; !ignored.empty())
+  for (const bool v6 : {false, true}) {
+    const ExtraDhcpOptions extra = ExtraDhcpOptions::of(port.doc, v6);
+    const auto is_served = [&](const Json& fixed) {
+      const Object* const subnet = call.draft.get(Type::subnet, text(fixed, "subnet_id"));
+      return subnet != nullptr && ip_in(fixed, "ip_address").v6 == v6 && has_dhcp(subnet->doc);
+    };
+    if (!extra.ignored.empty())
       warn_of_no_effect(call, port, "extra_dhcp_opts",
-                        "OVN cannot send the name or value of " + join(ignored, ", ").substr(0, 200));
+                        "OVN cannot send the name or value of " + join(extra.ignored, ", ").substr(0, 200));
+    if (!extra.empty() && std::ranges::none_of(port.doc.at("fixed_ips"), is_served))
+      warn_of_no_effect(call, port, "extra_dhcp_opts",
+                        "the port has no subnet of their IP version with DHCP");
+  }
 }
 
 Outcome<> check_port(Call& call, Revision& port) {
@@ -152,12 +166,13 @@ Outcome<> check_port(Call& call, Revision& port) {
   KILN_TRY(check_port_groups(call, port));
   KILN_TRY(check_port_security(call, *network, port));
   KILN_TRY(merge_dhcp_options(port));
-  KILN_TRY(check_dns_name(call, *network, port));
-  warn_of_port_attributes(call, port);
+
   if (text(port.doc, "binding:host_id").contains(','))
     return bad_input("binding:host_id", "it must name one host");
   KILN_TRY(assign_addresses(call, *network, port));
   complete_address_pairs(port.doc);
+  KILN_TRY(check_dns_name(call, *network, port));
+  warn_of_port_attributes(call, port);
   if (port.is_new() || !port.changes("fixed_ips")) return {};
   drop_floating_ips(call, port.id(), port.doc["fixed_ips"]);
   if (!is_router_port(port.doc)) return {};

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <chrono>
+#include <map>
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/default_options.h"
@@ -91,18 +92,26 @@ class RouterPortRows {
     if (settings_.is_ovirt && !translates) return {};
     const Uuid group = rows_.uuid_for("gateways");
     const std::vector<std::string> chassis = gateway_chassis(network_);
+    const std::string zones = join(texts_in(router_.doc.at("availability_zone_hints")), " ");
     if (chassis.empty()) {
       // A server whose configuration lacks the nodes must not take every router off the network.
       const bool has_group = call_.draft.store().row(catalog::ha_chassis_group(), group) != nullptr;
       if (has_group || translates)
-        rows_.keep_rows("the configuration has no gateway node for it; set `gateway-nodes` in [provider]");
+        rows_.keep_rows(
+            "the configuration has no gateway node for router " + router_.id() +
+            (zones.empty() ? "; set `gateway-nodes` in [provider]" : " in its availability zones: " + zones));
       return has_group ? ovsdb::Value(group) : ovsdb::Value();
     }
     rows_.add(catalog::ha_chassis_group(), group, {}, {{"name", "gateway-" + port_.id()}});
-    const std::string zones = join(texts_in(router_.doc.at("availability_zone_hints")), " ");
+
     rows_.set_keys(group, "external_ids",
                    {{network::kZonesKey, zones.empty() ? std::nullopt : std::optional(zones)}});
-    for (const auto& [name, priority] : network::gateway_priorities(router_.id(), chassis))
+    std::map<std::string, int> current;
+    for (const std::string& name : chassis)
+      if (const ovsdb::Row* const row = call_.draft.store().row(
+              catalog::ha_chassis(), rows_.uuid_for(network::gateway_member_role(name))))
+        current[name] = static_cast<int>(ovsdb::column(*row, "priority").as_integer().value_or(0));
+    for (const auto& [name, priority] : network::gateway_priorities(router_.id(), chassis, current))
       rows_.add(catalog::ha_chassis(), rows_.uuid_for(network::gateway_member_role(name)),
                 {{"chassis-name", name}, {"priority", priority}}, {}, group);
     return group;

@@ -51,6 +51,16 @@ std::vector<Ip> targets_of(Call& call, const Object& floating) {
   return targets;
 }
 
+bool reaches_all(const Object& router, const std::vector<RouterAddress>& addresses, const Object& floating,
+                 const std::vector<Ip>& targets) {
+  return member(router.doc.at(kGatewayInfo), "network_id") == floating.doc.at("floating_network_id") &&
+         std::ranges::all_of(targets, [&](const Ip& target) {
+           return std::ranges::any_of(addresses, [&](const RouterAddress& own) {
+             return !own.is_external() && own.network().contains(target);
+           });
+         });
+}
+
 Outcome<> check_routes(const Call& call, const Json& router, const std::vector<RouterAddress>& addresses,
                        int status) {
   for (const Json& route : router.at("routes")) {
@@ -58,16 +68,20 @@ Outcome<> check_routes(const Call& call, const Json& router, const std::vector<R
     const Prefix destination = prefix_in(route, "destination");
     if (hop.v6 != destination.address.v6)
       return bad_input("routes", "destination and nexthop have different IP versions");
-    if (call.settings.is_ovirt && destination.length == 0 && !router.at(kGatewayInfo).is_null())
-      return bad_input("routes", "a default route cannot be added to a router with an external gateway");
+
     const auto leads_there = [&](const RouterAddress& own) {
       return own.network().contains(hop) && own.ip != hop;
     };
     // oVirt's provider takes routes before the interfaces that they need.
     if (!call.settings.is_ovirt && std::ranges::none_of(addresses, leads_there))
-      return refuse(status, status == 400 ? "InvalidRoutes" : "RouterInterfaceInUseByRoute",
-                    fmt::format("The nexthop {} in routes must be another host in a subnet of the router.",
-                                hop.text()));
+      return refuse(
+          status, status == 400 ? "InvalidRoutes" : "RouterInterfaceInUseByRoute",
+          status == 400
+              ? fmt::format("The nexthop {} in routes must be another host in a subnet of the router.",
+                            hop.text())
+              : fmt::format(
+                    "The route to {} needs the subnet of its nexthop {}. Remove it from routes first.",
+                    cidr_text(destination), hop.text()));
   }
   return {};
 }
@@ -133,6 +147,10 @@ Outcome<> set_gateway(Call& call, Revision& router) {
 
 Outcome<> check_router(Call& call, Revision& router) {
   KILN_TRY(check_zone_hints(call, router));
+  const auto is_default = [](const Json& route) { return prefix_in(route, "destination").length == 0; };
+  if (call.settings.is_ovirt && !member(router.given, kGatewayInfo).is_null() &&
+      std::ranges::any_of(member(router.given, "routes"), is_default))
+    return bad_input("routes", "a default route cannot be added together with an external gateway");
   if (router.given.contains(kGatewayInfo)) KILN_TRY(set_gateway(call, router));
   if (router.changes("routes"))
     KILN_TRY(check_routes(call, router.doc, addresses_of_router(call, router.id()), 400));
@@ -170,7 +188,7 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
       return prefix_in(route, "destination") == Prefix{{v6, 0}, 0};
     });
     if (const std::optional<Ip> gateway = gateway_of(outer->subnet->doc); gateway && !is_replaced)
-      rows.add(catalog::static_route(), rows.uuid_for("default " + gateway->text()),
+      rows.add(catalog::static_route(), rows.uuid_for(default_route_role(gateway->text())),
                config::default_route(*gateway, router_port_name(outer->port->id())),
                outer->network().contains(*gateway)
                    ? ovsdb::Row()
@@ -225,18 +243,19 @@ Outcome<> check_router_links(Call& call, const std::string& id) {
             cidr_text(one.network()), one.subnet->id(), cidr_text(other.network()), other.subnet->id()));
   KILN_TRY(check_routes(call, router->doc, addresses, 409));
   for (const Object* floating : call.draft.find(Type::floating_ip, "router_id", id))
-    for (const Ip& target : targets_of(call, *floating)) {
-      const auto reaches_port = [&](const RouterAddress& own) {
-        return !own.is_external() && own.network().contains(target);
-      };
-      if (member(router->doc.at(kGatewayInfo), "network_id") != floating->doc.at("floating_network_id") ||
-          std::ranges::none_of(addresses, reaches_port))
-        return conflict(
-            "RouterInUseByFloatingIP",
-            "Floating IP " + floating->id() +
-                " needs the router's gateway, and its interface to the port. Disassociate it first.");
-    }
+    if (const std::vector<Ip> targets = targets_of(call, *floating);
+        !targets.empty() && !reaches_all(*router, addresses, *floating, targets))
+      return conflict(
+          "RouterInUseByFloatingIP",
+          "Floating IP " + floating->id() +
+              " needs the router's gateway, and its interface to the port. Disassociate it first.");
   return {};
+}
+
+bool carries_floating_ip(Call& call, const Object& router, const Object& floating) {
+  const std::vector<Ip> targets = targets_of(call, floating);
+  return !targets.empty() && !ports_of_router(call, router.id(), kGatewayOwner).empty() &&
+         reaches_all(router, addresses_of_router(call, router.id()), floating, targets);
 }
 
 const char* router_status(Call& call, const std::string& router) {
@@ -261,8 +280,8 @@ Outcome<Json> change_extra_routes(Call& call, const std::string& id, const Json&
     else if (std::ranges::count(routes, route) == 0)
       routes.push_back(route);
   if (adds) KILN_TRY(check_routes(call, doc, addresses_of_router(call, id), 400));
-  return Json{{"router", present(call, Type::router,
-                                 doc == router->doc ? *router : call.revise(Type::router, std::move(doc)))}};
+  if (doc != router->doc) call.revise(Type::router, std::move(doc));
+  return Json{{"router", present(call, Type::router, *call.draft.get(Type::router, id))}};
 }
 
 Outcome<const Object*> create_router_port(Call& call, const Json& router, const Object& network, Json given) {

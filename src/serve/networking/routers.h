@@ -14,6 +14,8 @@ std::vector<const Object*> ports_of_router(Call& call, const std::string& router
 /// Checks that the router's subnets, routes and floating IPs still fit its ports.
 Outcome<> check_router_links(Call& call, const std::string& router);
 
+/// True if the router has the ports that the floating IP needs, and that leads somewhere.
+bool carries_floating_ip(Call& call, const Object& router, const Object& floating);
 /// "ACTIVE", or "BUILD" or "ERROR" while no chassis holds its gateway.
 const char* router_status(Call& call, const std::string& router);
 

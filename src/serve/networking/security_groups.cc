@@ -146,8 +146,11 @@ bool stays_in_group(Call& call, const Json* before, const Json& after, const Uui
   const bool is_secured = flag(after, "port_security_enabled");
   const bool was_listed =
       before != nullptr && std::ranges::count(before->at("security_groups"), Json(group->id())) > 0;
-  if (was_listed) return !is_secured && flag(*before, "port_security_enabled");
-  return !is_secured || text(group->doc, "name") == kOvirtDefaultGroup;
+  const bool loses_security = before != nullptr && !is_secured && flag(*before, "port_security_enabled");
+  if (was_listed) return loses_security && after.at("security_groups").empty();
+  const bool has_new_list =
+      before != nullptr && !loses_security && before->at("security_groups") != after.at("security_groups");
+  return !is_secured ? !has_new_list : text(group->doc, "name") == kOvirtDefaultGroup;
 }
 
 }  // namespace

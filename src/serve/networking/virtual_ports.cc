@@ -21,18 +21,22 @@ bool may_have_parents(Call& call, const std::string& address) {
          !call.draft.store().rows_with(Type::port, "allowed_address_pairs", address).empty();
 }
 
-bool was_bound(const ovsdb::Row* row) {
-  return row != nullptr && (ovsdb::column(*row, "external_ids").find(kBoundKey) != nullptr ||
-                            (ovsdb::column(*row, "type").as_string().value_or("").empty() &&
-                             ovsdb::column(*row, "up").as_bool() == true));
+bool is_of_a_guest(const Json& port) {
+  const std::string& owner = text(port, "device_owner");
+  return !text(port, "binding:host_id").empty() || !text(port, "device_id").empty() ||
+         owner.starts_with("compute:") || owner == "oVirt" || !port.at("allowed_address_pairs").empty();
 }
 
 }  // namespace
 
 VirtualPort VirtualPort::of(Call& call, const Object& port) {
-  const std::string& owner = text(port.doc, "device_owner");
-  if (!text(port.doc, "binding:host_id").empty() || owner.starts_with("compute:") || owner == "oVirt")
-    return {};
+  if (is_of_a_guest(port.doc)) return {};
+  const ovsdb::Row* const row = call.draft.store().row(catalog::logical_switch_port(), port.row);
+  const std::optional<std::string> note =
+      row == nullptr ? std::nullopt : ovsdb::column(*row, "external_ids").at(kBoundKey);
+  const bool is_plain_and_up = row != nullptr &&
+                               ovsdb::column(*row, "type").as_string().value_or("").empty() &&
+                               ovsdb::column(*row, "up").as_bool() == true;
   for (const Json& fixed : port.doc.at("fixed_ips")) {
     const std::string& address = text(fixed, "ip_address");
     if (!may_have_parents(call, address)) continue;
@@ -41,11 +45,10 @@ VirtualPort VirtualPort::of(Call& call, const Object& port) {
       if (other->id() != port.id() && other->doc.at("network_id") == port.doc.at("network_id"))
         parents.push_back(other->id());
     if (parents.empty()) continue;
-    if (was_bound(call.draft.store().row(catalog::logical_switch_port(), port.row)))
-      return {.options = {}, .is_bound = true};
-    return {.options = {{"virtual-ip", address}, {"virtual-parents", join(parents, ",")}}, .is_bound = false};
+    if (note ? note == "true" : is_plain_and_up) return {.options = {}, .note = "true"};
+    return {.options = {{"virtual-ip", address}, {"virtual-parents", join(parents, ",")}}, .note = "false"};
   }
-  return {};
+  return {.options = {}, .note = note == "false" ? note : std::nullopt};
 }
 
 }  // namespace kiln::serve

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+#include <string>
 #include "serve/networking/handlers.h"
 
 /// A port that only reserves an address, which other ports have as an allowed address pair, is a virtual port
@@ -7,12 +9,13 @@
 
 namespace kiln::serve {
 
-/// In `external_ids` of a port that a chassis had bound before it got parents. It stays a plain port.
+/// In `external_ids` of a port: "true" if a chassis had bound it when it got parents, so it stays a plain
+/// port; "false" once it has been virtual, because its `up` may then be that of the virtual port.
 inline constexpr const char* kBoundKey = "kiln-api-bound";
 
 struct VirtualPort {
-  TextMap options;        ///< empty for a plain port
-  bool is_bound = false;  ///< see kBoundKey
+  TextMap options;                  ///< empty for a plain port
+  std::optional<std::string> note;  ///< for kBoundKey
 
   static VirtualPort of(Call& call, const Object& port);
 };

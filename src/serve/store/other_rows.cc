@@ -141,6 +141,17 @@ class OtherRow {
     return true;
   }
 
+  /// oVirt's provider lists the gateway's default route in `routes`, where a user may replace it.
+  bool is_route_of_gateway(const Uuid& uuid, const Json& route, const Object& port) const {
+    if (prefix_in(route, "destination").length > 0) return false;
+    if (const std::string* const mark = rows::mark_of(*store_.row(catalog::static_route(), uuid)))
+      return uuid == derived_uuid(*mark + '#' + default_route_role(text(route, "nexthop")));
+    return std::ranges::any_of(port.doc.at("fixed_ips"), [&](const Json& fixed) {
+      const std::optional<Object> subnet = store_.load(Type::subnet, text(fixed, "subnet_id"));
+      return subnet && subnet->doc.at("gateway_ip") == route.at("nexthop");
+    });
+  }
+
   bool read_router() {
     // oVirt's provider does not mark its routers, but it names their ports after the switch ports.
     is_ovirts_ = store_.settings().is_ovirt && column(row_, "ports").empty();
@@ -155,7 +166,7 @@ class OtherRow {
       doc_["external_gateway_info"] = {{"network_id", gateway->doc.at("network_id")}, {"enable_snat", false}};
     std::set<Json> routes;
     for (const auto& [uuid, route] : plain_routes_of(store_, row_))
-      if (!gateway || prefix_in(route, "destination").length > 0) routes.insert(route);
+      if (!gateway || !is_route_of_gateway(uuid, route, *gateway)) routes.insert(route);
     doc_["routes"] = routes;
     return true;
   }
@@ -206,14 +217,14 @@ bool is_change_by_ovirt(const Store& store, const ovsdb::Row& row, std::string_v
   if (attribute == "external_gateway_info")
     return member(seen, "network_id") != member(recorded, "network_id");
   if (attribute != "fixed_ips") return !seen.is_array() || !std::ranges::is_permutation(recorded, seen);
-  // It changes addresses when it creates or deletes the subnet. Any other change is a difference to report.
+  // It may have created or deleted the subnet. Any other change is a difference to report.
   const auto has_no_subnet = [&](const Json& fixed) {
     return store.row(catalog::dhcp_options(), Uuid::parse(text(fixed, "subnet_id")).value_or(Uuid{})) ==
            nullptr;
   };
   const std::string addresses = join(network::address_entries({catalog::logical_switch_port(), row}), " ");
   return addresses.contains("dynamic") ||
-         (!addresses.contains(' ') && addresses != "router" && std::ranges::any_of(recorded, has_no_subnet));
+         (addresses != "router" && std::ranges::any_of(recorded, has_no_subnet));
 }
 
 }  // namespace
@@ -230,10 +241,12 @@ bool has_ovirt_keys(const Store& store, const ovsdb::Row& row) {
 void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const ovsdb::Row& row,
                          Json& record) {
   static const std::map<Type, std::vector<const char*>> kAttributes{
-      {Type::network, {"name", "mtu", "port_security_enabled"}},
+      {Type::network,
+       {"name", "mtu", "port_security_enabled", "provider:network_type", "provider:physical_network",
+        "provider:segmentation_id"}},
       {Type::port,
-       {"name", "device_id", "device_owner", "security_groups", "port_security_enabled", "binding:host_id",
-        "fixed_ips"}},
+       {"name", "admin_state_up", "device_id", "device_owner", "security_groups", "port_security_enabled",
+        "binding:host_id", "fixed_ips"}},
       {Type::router, {"name", "admin_state_up", "external_gateway_info", "routes"}},
       {Type::security_group, {"name", "description", "updated_at", "revision_number"}}};
   if (!kAttributes.contains(type) || !has_ovirt_keys(store, row)) return;

@@ -23,6 +23,11 @@ void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const 
 /// The switch's port of type `localnet`, if it has one.
 std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network);
 
+/// With the mark of a router, this gives the UUID of the default route of its gateway.
+inline std::string default_route_role(const std::string& nexthop) {
+  return "default " + nexthop;
+}
+
 /// The static routes of a router that `routes` can express, each as an element of it. The API leaves the
 /// others alone.
 std::map<Uuid, Json> plain_routes_of(const Store& store, const ovsdb::Row& router);

@@ -17,9 +17,10 @@ void add_port_state(const ovsdb::Row* row, const std::string& domain, Json& port
   Json& names = port["dns_assignment"] = Json::array();
   for (const Json& fixed : port.at("fixed_ips")) {
     const std::string host = host_name_of(port, text(fixed, "ip_address"));
-    names.push_back({{"hostname", host},
-                     {"ip_address", member(fixed, "ip_address")},
-                     {"fqdn", qualified_name(host, domain) + '.'}});
+    Json& entry = names.emplace_back();
+    entry.emplace("hostname", host);
+    entry.emplace("ip_address", member(fixed, "ip_address"));
+    entry.emplace("fqdn", qualified_name(host, domain) + '.');
   }
 }
 

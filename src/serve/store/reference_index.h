@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
@@ -62,9 +61,10 @@ class ReferenceIndex {
     return holders;
   }
 
-  std::size_t member_count(const Uuid& holder) const {
+  const std::set<Uuid>& members_of(const Uuid& holder) const {
+    static const std::set<Uuid> kNone;
     const auto members = by_holder_.find(holder);
-    return members == by_holder_.end() ? 0 : members->second.size();
+    return members == by_holder_.end() ? kNone : members->second;
   }
 
  private:

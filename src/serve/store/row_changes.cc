@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "model/id.h"
 #include "rows/columns.h"
@@ -37,12 +38,17 @@ std::string shown_value(const std::string& value) {
                                    : value;
 }
 
+std::string column_text(const ovsdb::Value& value) {
+  if (const std::optional<bool> flag = value.as_bool()) return *flag ? "true" : "false";
+  return value.as_strings().size() > 1 ? join(value.as_strings(), ", ") : rows::text_of(value);
+}
+
 void describe_column(const std::string& name, const ovsdb::Value& stored, const ovsdb::Value& wanted,
                      std::vector<std::string>& to) {
   const auto add = [&](const std::string& path, const std::string& from, const std::string& into) {
     to.push_back(fmt::format("{} {} -> {}", path, shown_value(from), shown_value(into)));
   };
-  if (!stored.is_map() && !wanted.is_map()) return add(name, rows::text_of(stored), rows::text_of(wanted));
+  if (!stored.is_map() && !wanted.is_map()) return add(name, column_text(stored), column_text(wanted));
   TextMap keys = stored.as_string_map();
   keys.merge(wanted.as_string_map());
   for (const auto& [key, value] : keys)
@@ -78,7 +84,7 @@ std::vector<std::string> RowChanges::describe(const Store& store) const {
   for (const rows::Edit& edit : edits) lines.push_back(describe_edit(edit, store));
   for (const ReferenceChange& change : references)
     lines.push_back(
-        (change.is_added ? "add it to " : "remove it from ") +
+        fmt::format("{} `{}` of ", change.is_added ? "add it to" : "remove it from", change.column.name) +
         row_label(*change.column.kind, change.holder, store.row(*change.column.kind, change.holder)));
   return lines;
 }
@@ -96,7 +102,7 @@ void RowPlan::add(RowChanges changes) {
 }
 
 bool RowPlan::has_members(const Uuid& group) const {
-  auto members = static_cast<std::ptrdiff_t>(store_.member_count(group));
+  auto members = static_cast<std::ptrdiff_t>(store_.members_of(group).size());
   for (const ReferenceChange& change : references_)
     if (change.holder == group) members += change.is_added ? 1 : -1;
   return members > 0;

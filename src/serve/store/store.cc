@@ -172,6 +172,10 @@ void Store::reset(const ovsdb::Schema& schema) {
 void Store::end_update() {
   if (changed_[catalog::dns().table].contains(PublishedSettings::row_uuid())) follow_settings();
   for (const Uuid& uuid : changed_[catalog::logical_switch().table]) note_ports_of_new_domain(uuid);
+  for (const Uuid& uuid : changed_[catalog::dhcp_options().table])
+    if (const ovsdb::Row* const set = row(catalog::dhcp_options(), uuid);
+        set != nullptr && rows::mark_of(*set) != nullptr && !rows::has_mark_of(*set, kApiOwner))
+      ++declared_dhcp_changes_;
   for (const auto& [table, uuids] : changed_)
     for (const Uuid& uuid : uuids) forget(uuid);
   for (const Uuid& uuid : changed_[catalog::logical_switch_port().table]) addresses_.update(uuid);
@@ -185,8 +189,8 @@ void Store::end_update() {
 Store::Key Store::key_of(Type type, std::string_view attribute, const std::string& value) {
   const std::vector<Attribute>& attributes = resource_of(type).attributes;
   const auto position = std::ranges::find(attributes, attribute, &Attribute::name) - attributes.begin();
-  return {type, static_cast<std::uint8_t>(position),
-          static_cast<std::uint32_t>(std::hash<std::string>{}(value))};
+  return Key{static_cast<std::uint8_t>(type)} << 40U | Key{static_cast<std::uint8_t>(position)} << 32U |
+         static_cast<std::uint32_t>(std::hash<std::string>{}(value));
 }
 
 std::optional<Object> Store::decode_and_check(Type type, const Uuid& uuid) {

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <tuple>
+
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -75,14 +75,17 @@ class Store : public rows::RowStore {
   /// The ports of the API that several chassis may bind, and that the first of those has released.
   const std::set<Uuid>& released_ports() const { return released_; }
   std::set<Uuid> holders_of(const ReferenceColumn& column, const Uuid& member) const;
-  std::size_t member_count(const Uuid& group) const { return references_.member_count(group); }
+  /// What the row's reference columns hold.
+  const std::set<Uuid>& members_of(const Uuid& holder) const { return references_.members_of(holder); }
+  /// It grows whenever a DHCP option set of a configuration changes. Ports of the API use those.
+  std::size_t declared_dhcp_changes() const { return declared_dhcp_changes_; }
   const AddressIndex& addresses() const { return addresses_; }
   /// Null unless the switch is in the configuration.
   const DeclaredNetwork* declared(const Uuid& network) const;
 
  private:
   /// A type, the position of an attribute, and the hash of a value.
-  using Key = std::tuple<Type, std::uint8_t, std::uint32_t>;
+  using Key = std::uint64_t;
   struct Entry {
     Type type = Type::network;
     std::vector<Key> keys;
@@ -115,6 +118,7 @@ class Store : public rows::RowStore {
   std::set<std::pair<Key, Uuid>> index_;
   std::map<std::pair<Type, std::string>, std::size_t> counts_;
   std::map<Uuid, std::pair<std::string, Json>> expected_;
+  std::size_t declared_dhcp_changes_ = 0;
   std::set<Uuid> released_;
   AddressIndex addresses_{*this};
   std::map<Uuid, Json> declared_subnets_;  ///< these have no row
