@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include <set>
 #include "base/number.h"
 
 namespace kiln::survey {
@@ -27,6 +28,12 @@ std::string OvirtSettings::get(const std::string& key, const std::string& otherw
   const auto found = ini_.text(key.substr(0, key.find('/')), key.substr(key.find('/') + 1));
   if (!found && first_error_) first_error_ = std::unexpected(found.error());
   const std::string value = found.value_or(std::nullopt).value_or("");
+  // Python keeps them too, so oVirt's provider has not used the intended value.
+  if (first_error_ &&
+      (value.contains(" #") || value.contains(" ;") || value.starts_with('"') || value.starts_with('\'')))
+    first_error_ = fail(ErrorCode::malformed,
+                        ini_.place_of(key.substr(0, key.find('/')), key.substr(key.find('/') + 1)) +
+                            ": quotes and comments would become part of this value; remove them");
   return value.empty() ? otherwise : value;
 }
 
@@ -91,6 +98,12 @@ void OvirtSettings::import_to(Imported& to) const {
   if (const int mtu = number("VALIDATION/validation-max-allowed-mtu", 0); mtu != 0)
     provider.limits.max_mtu = mtu;
   import_authentication(to);
+  static const std::set<std::string> kSections{"AUTH",       "DHCP",     "NETWORK", "OVIRT",
+                                               "OVN REMOTE", "PROVIDER", "SSL",     "VALIDATION"};
+  for (const std::string& section : ini_.sections())
+    if (!kSections.contains(section))
+      to.notes["provider"].push_back("Not imported, because oVirt's provider does not read it: [" + section +
+                                     ']');
   for (const auto& [key, usual] : kFixedOvirtSettings)
     if (in_lower_case(get(key, usual)) != usual)
       to.notes["provider"].push_back(std::string("Not imported: ") + key + " = " + get(key));

@@ -60,6 +60,13 @@ Result<> PythonIni::read(const std::string& name, std::string text) {
   return {};
 }
 
+std::vector<std::string> PythonIni::sections() const {
+  std::vector<std::string> names;
+  for (const auto& [name, keys] : sections_)
+    if (name != kDefaultSection) names.push_back(name);
+  return names;
+}
+
 const PythonIni::Value* PythonIni::find(const std::string& section, const std::string& key) const {
   if (!sections_.contains(section)) return nullptr;
   for (const std::string& name : {section, std::string(kDefaultSection)})
@@ -105,7 +112,7 @@ Result<bool> PythonIni::flag(const std::string& section, const std::string& key)
   if (word == "true" || word == "yes" || word == "on" || word == "1") return true;
   if (word == "false" || word == "no" || word == "off" || word == "0") return false;
   return fail(ErrorCode::malformed,
-              find(section, key)->place + ": " + key + " must be true or false, with no comment after it");
+              find(section, key)->place + ": " + key + " must be true or false, without quotes or a comment");
 }
 
 }  // namespace kiln::survey

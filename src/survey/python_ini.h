@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include <vector>
 #include "base/error.h"
 
 namespace kiln::survey {
@@ -17,6 +18,11 @@ class PythonIni {
   /// Nothing if it is not set. Errors name the file and line.
   Result<std::optional<std::string>> text(const std::string& section, const std::string& key) const;
   Result<bool> flag(const std::string& section, const std::string& key) const;
+  std::vector<std::string> sections() const;
+  /// "FILE:LINE" of a key that is set.
+  const std::string& place_of(const std::string& section, const std::string& key) const {
+    return find(section, key)->place;
+  }
 
  private:
   struct Value {

@@ -95,6 +95,9 @@ load provider
   printf '[SSL]\nhttps-enabled=true # yes\n' >> "$tree/conf.d/20.conf"
   run -1 kiln import --from ovirt-provider --tree "$tree" --force
   shows "20.conf:4: https-enabled must be true or false"
+  printf '[AUTH]\nauth-plugin=auth.plugins.ovirt:AuthorizationByGroup # admins\n' > "$tree/conf.d/20.conf"
+  run -1 kiln import --from ovirt-provider --tree "$tree" --force
+  shows "20.conf:2: quotes and comments"
   mv "$tree/conf.d/10.conf" "$tree/ovirt-provider-ovn.conf"
   rm -r "$tree/conf.d"
   ln -s conf.d "$tree/conf.d"
