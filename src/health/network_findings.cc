@@ -5,6 +5,8 @@
 #include "health/live_network.h"
 #include "health/network_parts.h"
 #include "health/networks.h"
+#include "network/ports.h"
+#include "network/provider_gateways.h"
 #include "network/rules.h"
 #include "network/selectors.h"
 #include "resources/ids.h"
@@ -132,6 +134,21 @@ Diag as_conflict(const Finding& finding, bool is_new) {
   return diag;
 }
 
+/// The rules see the bridge mappings as they are now. True if the plan adds those that the provider's
+/// gateways lack.
+bool is_mapped_by_plan(const Finding& finding, const resources::Context& context) {
+  if (finding.slug != "physnet-without-bridge") return false;
+  const std::string physnet = network::physnet_of(*finding.row);
+  auto gateways =
+      network::ProviderGateways::of(context.desired.provider, network::nodes_by_physnet(context.desired));
+  const std::map<std::string, network::Chassis>& live = live_environment(context).chassis;
+  return std::ranges::all_of(gateways.candidates(physnet), [&](const std::string& name) {
+    return std::ranges::count(gateways.by_physnet[physnet], name) > 0 ||
+           (live.contains(name) &&
+            live.at(name).physnets.value_or(std::set<std::string>()).contains(physnet));
+  });
+}
+
 Diag as_mistake(const Finding& finding, const Desired& desired) {
   const Row& row = *configured_row(finding);
   Diags one;
@@ -219,6 +236,8 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
   std::set<std::pair<const Row*, std::string>> reported;
   for (const Finding& finding : after.findings) {
     const bool is_new = !earlier.has(finding);
+    if (is_new && finding.row->manager() == Manager::provider && is_mapped_by_plan(finding, context))
+      continue;
     std::optional<Trouble> trouble = as_trouble(finding, desired);
     if (!trouble || (is_new && configured_row(finding) == nullptr) ||
         (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {
