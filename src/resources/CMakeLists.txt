@@ -7,7 +7,7 @@ kiln_layer(resources RANK 5
     ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc
     ovs/bridge_ports.cc ovs/chassis_options.cc ovs/shared_list.cc ovs/port_move.cc ovs/reopen_link.cc ovs/stopped_guests.cc ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
-    provider/files.cc provider/gateways.cc provider/object_name.cc provider/provider.cc provider/seen.cc provider/user.cc
+    provider/files.cc provider/gateways.cc provider/object_name.cc provider/provider.cc provider/published_settings.cc provider/seen.cc provider/user.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/api_sequence.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc rows/renames.cc
@@ -25,5 +25,5 @@ kiln_layer(resources RANK 5
     rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc
   TEST_LINK kiln_health)
 kiln_shell(resources bgp_links)
-# Only this file needs the large JSON header.
-set_source_files_properties(provider/object_name.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Only these files need the large JSON header.
+set_source_files_properties(provider/object_name.cc provider/published_settings.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -8,7 +8,7 @@ kiln_layer(serve RANK 6
     networking/port_forwardings.cc networking/port_rows.cc networking/ports.cc networking/quotas.cc
     networking/router_interfaces.cc networking/router_port_rows.cc networking/routers.cc networking/routes.cc networking/security_groups.cc
     networking/security_rules.cc networking/subnet_pools.cc networking/subnets.cc networking/virtual_ports.cc networking/zones.cc
-    store/address_index.cc store/draft.cc store/object.cc store/other_rows.cc store/port_text.cc store/published_settings.cc store/row_changes.cc store/row_set.cc store/store.cc
+    store/address_index.cc store/draft.cc store/object.cc store/other_rows.cc store/port_text.cc  store/row_changes.cc store/row_set.cc store/store.cc
   DEPENDS base ovsdb model catalog rows network resources transport config
   LINK nlohmann_json::nlohmann_json OpenSSL::SSL Boost::headers crypt)
 # Boost.Beast takes as long to compile as all the rest.

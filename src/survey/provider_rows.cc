@@ -14,6 +14,7 @@
 #include "resources/nb/api_sequence.h"
 #include "resources/nb/rows.h"
 #include "resources/provider/provider.h"
+#include "resources/provider/published_settings.h"
 
 namespace kiln::survey {
 namespace {
@@ -36,7 +37,7 @@ bool has_provider_rows(const Facts& facts) {
 
 Result<serve::Settings> settings_to_compare(const Desired& desired, const Facts& facts) {
   const auto published =
-      serve::PublishedSettings::read(record_row(facts, serve::PublishedSettings::row_uuid()));
+      resources::PublishedSettings::read(record_row(facts, resources::PublishedSettings::row_uuid()));
   ProviderSpec provider = desired.provider;
   // `kiln serve --compat` may have set it.
   if (published && !provider.places.has("compat")) provider.compat = published->compat();

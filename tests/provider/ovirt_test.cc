@@ -125,6 +125,8 @@ TEST_F(Ovirt, KeepsADefaultRouteAndAVlanThatTheOriginalHasSet) {
   EXPECT_THAT(cloud.all("Logical_Router_Static_Route", "nexthop"), ElementsAre("10.0.0.9"));
   EXPECT_EQ(cloud.update("networks", network, {{"name", "renamed"}})["provider:segmentation_id"], 21);
   EXPECT_THAT(cloud.all(kSwitchPorts, "type"), ElementsAre("localnet", "router"));
+  cloud.commit({ovsdb::Mutate{"Logical_Switch", {}, {{"ports", "delete", localnet}}}});
+  EXPECT_THAT(cloud.differences(), ElementsAre(HasSubstr("create logical switch port `localnet-")));
 }
 
 TEST_F(Ovirt, CanLeaveOutTheRequestedChassis) {

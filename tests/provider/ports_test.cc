@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include <chrono>
 #include "provider/cloud.h"
 
 namespace kiln::test::ports_test {
@@ -45,6 +46,10 @@ TEST_F(Ports, AreVirtualWhileOthersShareTheirAddress) {
   cloud.set(kPorts, Cloud::uuid_of(shared), {{"up", true}});  // ovn-northd has not cleared it yet
   cloud.update("ports", second, pairs("10.0.0.100"));
   EXPECT_EQ(parents_of(shared), Cloud::id_of(second));
+  cloud.update("ports", second, pairs("10.0.0.0/24"));
+  cloud.now += std::chrono::minutes(1);
+  cloud.update("ports", second, pairs("10.0.0.100"));
+  EXPECT_EQ(parents_of(shared), "") << "it is still up, so a VM uses it";
 }
 
 TEST_F(Ports, OfGuestsNeverBecomeVirtual) {
@@ -93,6 +98,10 @@ TEST_F(Ports, HaveNamesInTheDomainOfTheirNetwork) {
                 "ports",
                 {{"network_id", network["id"]}, {"project_id", "other"}, {"dns_name", "web.example.org."}}),
             409);
+  cloud.port(subnet, {{"dns_name", "db.example.org."}, {"fixed_ips", Json::array()}});
+  EXPECT_EQ(
+      cloud.try_create("ports", {{"network_id", network["id"]}, {"project_id", "other"}, {"dns_name", "db"}}),
+      409);
   cloud.update("ports", port, {{"dns_name", ""}});
   EXPECT_FALSE(cloud.tables().at("DNS").contains(records));
 }

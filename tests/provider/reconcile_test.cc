@@ -4,6 +4,8 @@
 #include <string>
 
 #include <fmt/format.h>
+#include <tuple>
+#include <vector>
 #include "provider/cloud.h"
 #include "provider/request_stream.h"
 #include "rows/columns.h"
@@ -137,6 +139,8 @@ TEST_F(Reconcile, RestoresNoAddressThatAnotherPortHasNow) {
             {{"addresses", serve::text(port, "mac_address") + " 10.0.0.9"}});
   cloud.port(inner, {{"fixed_ips", port["fixed_ips"]}});
   EXPECT_THAT(cloud.differences(), ElementsAre(HasSubstr("another port now has its address 10.0.0.2")));
+  cloud.update("ports", port, {{"port_security_enabled", false}, {"security_groups", Json::array()}});
+  EXPECT_TRUE(cloud.column("Logical_Switch_Port", port, "port_security").empty());
   cloud.update("ports", port, {{"fixed_ips", {{{"ip_address", "10.0.0.9"}}}}});
   EXPECT_THAT(cloud.differences(), IsEmpty());
 }
@@ -166,6 +170,19 @@ TEST_F(Reconcile, NamesAndRepairsWhatWasChangedByHand) {
                           HasSubstr("add it to `ports` of port group `sg_"), HasSubstr("create NAT rule")));
   cloud.correct();
   EXPECT_EQ(as_lines(cloud.tables()), before);
+}
+
+TEST_F(Reconcile, ResetsColumnsThatItNeverSets) {
+  for (const auto& [table, name, value] : std::vector<std::tuple<std::string, std::string, ovsdb::Value>>{
+           {"Logical_Router_Port", "enabled", false},
+           {"Logical_Router_Static_Route", "policy", "src-ip"},
+           {"Logical_Router_Static_Route", "route_table", "x"},
+           {"Logical_Router_Static_Route", "output_port", "p"}}) {
+    cloud.set(table, cloud.tables().at(table).begin()->first, {{name, value}});
+    EXPECT_THAT(cloud.differences(), ElementsAre(HasSubstr(name)));
+    cloud.correct();
+    EXPECT_THAT(cloud.differences(), IsEmpty());
+  }
 }
 
 TEST_F(Reconcile, LeavesTheKeysOfOtherWriters) {

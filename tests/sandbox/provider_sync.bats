@@ -67,6 +67,19 @@ set_gateways() { sed -i "s/^gateway-nodes = .*/gateway-nodes = [\"$1\"]/" "${2:-
   kiln provider sync --check
 }
 
+@test "a server that has not reloaded keeps the gateways where an apply has moved them" {
+  existing_ovn
+  provider_configuration | tee new.toml > "$file"
+  set_gateways old
+  serve
+  api 'small_cloud(api)'
+  printf '[switches.web]\nsubnet = "10.0.1.0/24"\n' >> new.toml
+  run -0 kiln apply --auto-approve new.toml
+  shows "move the gateways of 1 router"
+  api 'api.attach(api.list("routers")[0], subnet_id=api.subnet("10.9.0.0/24")["id"])'
+  gateways_are sandbox
+}
+
 @test "ports on a configured switch follow an apply that comes after the reload" {
   existing_ovn
   provider_configuration 'shared-networks = "web"' > "$file"

@@ -24,7 +24,9 @@
 #include "resources/ovs/chassis_options.h"
 #include "resources/ovs/rows.h"
 #include "resources/provider/provider.h"
+#include "resources/provider/published_settings.h"
 #include "resources/steps.h"
+#include "rows/edit.h"
 #include "rows/owner.h"
 
 // Kind `provider-gateways/<cluster>`: the chassis of the gateways that the network provider has created. A
@@ -159,11 +161,30 @@ void add_move(const GatewayMove& move, ovsdb::Transaction& transaction) {
                                          .mutations = std::move(mutations)});
 }
 
+/// A server that has not read the new configuration yet would otherwise move the gateways back.
+ovsdb::Transaction tell_servers(const Facts& facts, const network::ProviderGateways& gateways) {
+  const RowsSeen* const records = rows_seen(facts, catalog::dns());
+  const auto row_with = [&](const Uuid& uuid) {
+    return records != nullptr && records->rows().contains(uuid) ? &records->rows().at(uuid) : nullptr;
+  };
+  ovsdb::Transaction transaction;
+  const ovsdb::Row* const row = row_with(PublishedSettings::row_uuid());
+  if (const std::optional<PublishedSettings> published = PublishedSettings::read(row))
+    transaction = {
+        rows::unchanged(catalog::dns().table, PublishedSettings::row_uuid(), *row, {"external_ids"}),
+        published->with_gateways(gateways).write(row)};
+  if (row_with(api_sequence::row_uuid()) != nullptr)
+    transaction.emplace_back(api_sequence::replace("apply-gateways", false));
+  return transaction;
+}
+
 class ProviderGatewaysResource : public Resource {
  public:
   ProviderGatewaysResource(const Context& context, GatewayMoves found)
       : Resource(provider_gateways_id(context.desired.cluster.name), kCluster,
                  context.desired.provider.places.at("gateway-nodes")),
+        gateways_(network::ProviderGateways::of(context.desired.provider,
+                                                network::nodes_by_physnet(context.desired))),
         found_(std::move(found)) {}
 
   std::vector<Probe> probes() const override { return gateway_probes(); }
@@ -193,10 +214,7 @@ class ProviderGatewaysResource : public Resource {
     Step step = make_step(change, "move",
                           "move the gateways of " + count_of(found_.moves.size(), "router", "routers") +
                               " of the network provider");
-    ovsdb::Transaction transaction;
-    if (const RowsSeen* const records = rows_seen(facts, catalog::dns());
-        records != nullptr && records->rows().contains(api_sequence::row_uuid()))
-      transaction.emplace_back(api_sequence::replace("apply-gateways", false));
+    ovsdb::Transaction transaction = tell_servers(facts, gateways_);
     for (const GatewayMove& move : found_.moves) add_move(move, transaction);
     step.actions.emplace_back(
         Transact{.database = Database::northbound, .transaction = std::move(transaction)});
@@ -215,6 +233,7 @@ class ProviderGatewaysResource : public Resource {
     return state;
   }
 
+  network::ProviderGateways gateways_;
   GatewayMoves found_;
 };
 

@@ -1,16 +1,23 @@
-#include "serve/store/published_settings.h"
+#include "resources/provider/published_settings.h"
 
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "catalog/catalog.h"
 #include "model/id.h"
-#include "serve/api/json.h"
-#include "serve/store/object.h"
+#include "resources/ids.h"
+#include "rows/owner.h"
 
-namespace kiln::serve {
+namespace kiln::resources {
 namespace {
 
+using Json = nlohmann::json;
+
 constexpr const char* kSettingsKey = "kiln-api-settings";
+
+std::string compact_json(const Json& value) {
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
 
 std::string settings_mark() {
   return owner_mark(kApiOwner, {"settings", "1"});
@@ -19,11 +26,19 @@ std::string settings_mark() {
 }  // namespace
 
 std::string PublishedSettings::compat() const {
-  return serve::text(Json::parse(text, nullptr, false), "compat");
+  const Json mode = Json::parse(text)["compat"];
+  return mode.is_string() ? mode.get<std::string>() : "";
+}
+
+PublishedSettings PublishedSettings::with_gateways(const network::ProviderGateways& gateways) const {
+  Json all = Json::parse(text);
+  all.update(
+      {{"gateway_nodes", gateways.listed}, {"physnets", gateways.by_physnet}, {"zones", gateways.by_zone}});
+  return {.text = compact_json(all), .written = written, .is_from_server = false};
 }
 
 Uuid PublishedSettings::row_uuid() {
-  static const Uuid kRow = derived_uuid(settings_mark());
+  static const Uuid kRow = resources::row_uuid(settings_mark());
   return kRow;
 }
 
@@ -31,13 +46,13 @@ std::optional<PublishedSettings> PublishedSettings::read(const ovsdb::Row* row) 
   const std::string* const value =
       row == nullptr ? nullptr : ovsdb::column(*row, "external_ids").find(kSettingsKey);
   if (value == nullptr) return std::nullopt;
-  const Json record = Json::parse(*value, nullptr, false);
-  if (member(record, "format") != 1 || !member(record, "written").is_number_integer() ||
-      !member(record, "settings").is_object())
+  Json record = Json::parse(*value, nullptr, false);
+  if (!record.is_object() || record["format"] != 1 || !record["written"].is_number_integer() ||
+      !record["settings"].is_object())
     return std::nullopt;
-  return PublishedSettings{.text = to_text(record.at("settings")),
+  return PublishedSettings{.text = compact_json(record.at("settings")),
                            .written = record.at("written").get<std::int64_t>(),
-                           .is_from_server = flag(record, "from_server")};
+                           .is_from_server = record["from_server"] == true};
 }
 
 ovsdb::Operation PublishedSettings::write(const ovsdb::Row* row) const {
@@ -45,11 +60,11 @@ ovsdb::Operation PublishedSettings::write(const ovsdb::Row* row) const {
                     {"settings", Json::parse(text, nullptr, false)},
                     {"written", written},
                     {"from_server", is_from_server}};
-  ovsdb::Row columns{{"external_ids", ovsdb::Value::string_map(
-                                          {{kOwnerKey, settings_mark()}, {kSettingsKey, to_text(record)}})}};
+  ovsdb::Row columns{{"external_ids", ovsdb::Value::string_map({{kOwnerKey, settings_mark()},
+                                                                {kSettingsKey, compact_json(record)}})}};
   const std::string table = catalog::dns().table;
   if (row == nullptr) return ovsdb::Insert{table, std::move(columns), row_uuid(), {}};
   return ovsdb::Update{table, ovsdb::by_uuid(row_uuid()), std::move(columns)};
 }
 
-}  // namespace kiln::serve
+}  // namespace kiln::resources

@@ -156,7 +156,8 @@ const Attribute* find_attribute(const std::vector<Attribute>& attributes, std::s
   return found == attributes.end() ? nullptr : &*found;
 }
 
-std::string indexed_text(const Json& value) {
+std::string indexed_text(std::string_view attribute, const Json& value) {
+  if (attribute == "dns_name") return text(value).substr(0, text(value).find('.'));
   if (!value.is_object()) return text(value);
   const std::string& address = text(value, "ip_address");
   return address.ends_with(address.contains(':') ? "/128" : "/32") ? address.substr(0, address.find('/'))

@@ -48,8 +48,9 @@ struct Attribute {
 
 const Attribute* find_attribute(const std::vector<Attribute>& attributes, std::string_view name);
 
-/// What an index holds for a value or an element. That of an object is its `ip_address`.
-std::string indexed_text(const Json& value);
+/// What an index holds for a value or an element: of an object its `ip_address`, and of a `dns_name` its
+/// first label.
+std::string indexed_text(std::string_view attribute, const Json& value);
 
 inline constexpr int kDeepestNesting = 16;
 /// Parses a request's body, which must be an object.

@@ -128,7 +128,7 @@ Attributes port_attributes() {
        {"status", Kind::text, kComputed},
        {"mac_address", Kind::mac, kWrite},
        fixed_ips_in("fixed_ips", kWrite | kIndexed),
-       dns_text("dns_name", kWrite),
+       dns_text("dns_name", kWrite | kIndexed),
        list_of("dns_assignment", kComputed, Kind::object, 0,
                {{"hostname"}, {"ip_address", Kind::ip}, {"fqdn"}}),
        {"device_id", Kind::text, kWrite | kIndexed, ""},

@@ -112,7 +112,7 @@ class Dependents {
 
   void add_virtual_ports(const Json& parent) {
     for (const Json& pair : member(parent, "allowed_address_pairs"))
-      for (const Object* port : draft_.find(Type::port, "fixed_ips", indexed_text(pair)))
+      for (const Object* port : draft_.find(Type::port, "fixed_ips", indexed_text("fixed_ips", pair)))
         if (port->doc.at("network_id") == parent.at("network_id")) add(Type::port, port);
   }
 

@@ -33,6 +33,18 @@ std::string reverse_name(const Ip& ip) {
   return name + (ip.v6 ? "ip6.arpa" : "in-addr.arpa");
 }
 
+bool is_name_of_another(Call& call, const Object& network, const Revision& port, const std::string& host) {
+  const Store& store = call.draft.store();
+  for (const Uuid& uuid : store.members_of(network.row))
+    if (const ovsdb::Row* const row = store.row(catalog::dns(), uuid);
+        row != nullptr && !rows::has_mark_of(*row, kApiOwner) &&
+        ovsdb::column(*row, "records").find(host) != nullptr)
+      return true;
+  return std::ranges::any_of(call.draft.find(Type::port, "dns_name", host), [&](const Object* other) {
+    return text(other->doc, "network_id") == network.id() && text(other->doc, "project_id") != port.project();
+  });
+}
+
 }  // namespace
 
 Outcome<> check_dns_domain(const Revision& object) {
@@ -49,26 +61,16 @@ Outcome<> check_dns_domain(const Revision& object) {
 
 Outcome<> check_dns_name(Call& call, const Object& network, const Revision& port) {
   const std::string& name = text(port.doc, "dns_name");
-  if (name.empty() || (!port.changes("dns_name") && !port.before->at("fixed_ips").empty())) return {};
+  if (name.empty() || !port.changes("dns_name")) return {};
   const std::string host = host_name_of(port.doc);
   const std::string whole = qualified_name(host, text(network.doc, "dns_domain")) + '.';
-  if (port.changes("dns_name") && (!is_dns_label(host) || (name != host && name != whole)))
+  if (!is_dns_label(host) || (name != host && name != whole))
     return bad_input(
         "dns_name",
         "it must be one label of letters, digits and hyphens, alone or with the domain of the network");
   // A project must not get the traffic for the name of another.
-  const Store& store = call.draft.store();
-  const std::string of_ports = mark_for(Type::port, "");
-  for (const Uuid& uuid : store.members_of(network.row)) {
-    const ovsdb::Row* const row = store.row(catalog::dns(), uuid);
-    if (row == nullptr || ovsdb::column(*row, "records").find(host) == nullptr) continue;
-    const std::string* const mark = rows::mark_of(*row);
-    const Object* const other = mark != nullptr && mark->starts_with(of_ports)
-                                    ? call.draft.get(Type::port, mark->substr(of_ports.size()))
-                                    : nullptr;
-    if (other == nullptr || text(other->doc, "project_id") != port.project())
-      return conflict("DuplicateRecordSet", "Someone else has the dns_name " + host + " on this network.");
-  }
+  if (is_name_of_another(call, network, port, host))
+    return conflict("DuplicateRecordSet", "Someone else has the dns_name " + host + " on this network.");
   return {};
 }
 

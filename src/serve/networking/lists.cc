@@ -20,8 +20,11 @@ namespace {
 /// What the index holds for the value of a filter, or "" if it cannot tell.
 std::string index_key_of(const Attribute& attribute, const std::string& value) {
   constexpr std::string_view kAddress = "ip_address=";
-  if (attribute.kind != Kind::list || attribute.members.front().kind != Kind::object) return value;
-  return value.starts_with(kAddress) ? indexed_text({{"ip_address", value.substr(kAddress.size())}}) : "";
+  if (attribute.kind != Kind::list || attribute.members.front().kind != Kind::object)
+    return indexed_text(attribute.name, value);
+  return value.starts_with(kAddress)
+             ? indexed_text(attribute.name, {{"ip_address", value.substr(kAddress.size())}})
+             : "";
 }
 
 /// The fewest rows that an index shows to contain all matches.

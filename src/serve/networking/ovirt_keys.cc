@@ -73,9 +73,8 @@ OwnKeys ovirt_subnet_keys(Call& call, const Json& subnet) {
       if (text(port->doc, "device_owner") == kInterfaceOwner && address_in(port->doc, text(subnet, "id")))
         keys["gateway_router"] = text(port->doc, "device_id");
   if (number(subnet, "ip_version") == 4) return keys;
-  std::string mode = ipv6_mode_of(subnet);
-  std::ranges::replace(mode, '-', '_');
-  keys["ovirt_ipv6_address_mode"] = mode;
+  // oVirt's provider knows only these two.
+  keys["ovirt_ipv6_address_mode"] = uses_slaac(subnet) ? "dhcpv6_stateless" : "dhcpv6_stateful";
   keys["router"] = key_value(subnet, "gateway_ip");
   keys["mtu"] = key_value(call.draft.get(Type::network, text(subnet, "network_id"))->doc, "mtu");
   return keys;

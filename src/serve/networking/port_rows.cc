@@ -48,12 +48,15 @@ class HostPortRows {
                      {"type", is_virtual ? "virtual" : ""},
                      {"enabled", flag(doc_, "admin_state_up")}};
     ovsdb::Row columns{{"dhcpv4_options", dhcp_set(false)}, {"dhcpv6_options", dhcp_set(true)}};
-    if (const std::string taken = address_of_another_port(); taken.empty()) {
+    const std::string taken = address_of_another_port();
+    if (taken.empty())
       values.emplace_back("addresses", std::move(entries));
-      columns["port_security"] = port_security();
-    } else {
+    else
       rows_.keep_rows("another port now has its address " + taken + "; give it another one through the API");
-    }
+    if (taken.empty() ||
+        flag(doc_, "port_security_enabled") ==
+            ovsdb::column(*store_.row(catalog::logical_switch_port(), port_.row), "port_security").empty())
+      columns["port_security"] = port_security();
     rows_.add_main(port_, values, std::move(columns), network_.row);
     set_port_options(port_, options, rows_);
     rows_.set_keys(port_.row, "external_ids", {{kBoundKey, shared.note}});

@@ -4,11 +4,14 @@
 #include <string>
 #include <vector>
 
+#include <chrono>
 #include "base/text.h"
 #include "catalog/catalog.h"
 
 namespace kiln::serve {
 namespace {
+
+constexpr std::chrono::seconds kReleaseTime{15};
 
 /// A search in the draft takes time for each changed port, and most addresses have no parent.
 bool may_have_parents(Call& call, const std::string& address) {
@@ -34,9 +37,10 @@ VirtualPort VirtualPort::of(Call& call, const Object& port) {
   const ovsdb::Row* const row = call.draft.store().row(catalog::logical_switch_port(), port.row);
   const std::optional<std::string> note =
       row == nullptr ? std::nullopt : ovsdb::column(*row, "external_ids").at(kBoundKey);
-  const bool is_plain_and_up = row != nullptr &&
-                               ovsdb::column(*row, "type").as_string().value_or("").empty() &&
-                               ovsdb::column(*row, "up").as_bool() == true;
+  const bool was_virtual = row != nullptr && ovsdb::column(*row, "type").as_string() == "virtual";
+  const bool is_bound =
+      note == "true" || (row != nullptr && !was_virtual && ovsdb::column(*row, "up").as_bool() == true &&
+                         (!note || *note < format_utc(call.now - kReleaseTime)));
   for (const Json& fixed : port.doc.at("fixed_ips")) {
     const std::string& address = text(fixed, "ip_address");
     if (!may_have_parents(call, address)) continue;
@@ -45,10 +49,13 @@ VirtualPort VirtualPort::of(Call& call, const Object& port) {
       if (other->id() != port.id() && other->doc.at("network_id") == port.doc.at("network_id"))
         parents.push_back(other->id());
     if (parents.empty()) continue;
-    if (note ? note == "true" : is_plain_and_up) return {.options = {}, .note = "true"};
-    return {.options = {{"virtual-ip", address}, {"virtual-parents", join(parents, ",")}}, .note = "false"};
+    if (is_bound) return {.options = {}, .note = "true"};
+    return {.options = {{"virtual-ip", address}, {"virtual-parents", join(parents, ",")}}, .note = {}};
   }
-  return {.options = {}, .note = note == "false" ? note : std::nullopt};
+  return {.options = {},
+          .note = was_virtual      ? std::optional(format_utc(call.now))
+                  : note == "true" ? std::nullopt
+                                   : note};
 }
 
 }  // namespace kiln::serve

@@ -9,8 +9,9 @@
 
 namespace kiln::serve {
 
-/// In `external_ids` of a port: "true" if a chassis had bound it when it got parents, so it stays a plain
-/// port; "false" once it has been virtual, because its `up` may then be that of the virtual port.
+/// In `external_ids` of a plain port: "true" if a chassis had bound it when it got parents, so it stays
+/// plain; or the time when it stopped being virtual, because its `up` is that of the virtual port for a
+/// moment.
 inline constexpr const char* kBoundKey = "kiln-api-bound";
 
 struct VirtualPort {

@@ -10,7 +10,7 @@ namespace {
 
 bool has_value(const Object& object, std::string_view attribute, const std::string& value) {
   return attribute.empty() || std::ranges::any_of(member(object.doc, attribute), [&](const Json& one) {
-           return indexed_text(one) == value;
+           return indexed_text(attribute, one) == value;
          });
 }
 

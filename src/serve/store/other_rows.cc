@@ -213,6 +213,7 @@ class OtherRow {
 bool is_change_by_ovirt(const Store& store, const ovsdb::Row& row, std::string_view attribute,
                         const Json& recorded, const Json& seen) {
   if (attribute == "binding:host_id") return !text(seen).empty();
+  if (attribute.starts_with("provider:")) return localnet_of(store, row).has_value();
   if (attribute == "port_security_enabled") return text_in(row, "type") != "router";
   if (attribute == "external_gateway_info")
     return member(seen, "network_id") != member(recorded, "network_id");
@@ -276,12 +277,15 @@ std::map<Uuid, Json> plain_routes_of(const Store& store, const ovsdb::Row& route
   std::map<Uuid, Json> routes;
   for (const Uuid& uuid : column(router, "static_routes").as_uuids()) {
     const ovsdb::Row* route = store.row(catalog::static_route(), uuid);
-    if (route == nullptr || !is_routers_own(*route) || text_in(*route, "policy") == "src-ip") continue;
+    if (route == nullptr || !is_routers_own(*route)) continue;
     const auto is_set = [&](const char* name) { return !column(*route, name).empty(); };
+    const bool is_plain =
+        rows::mark_of(*route) != nullptr ||
+        (text_in(*route, "policy") != "src-ip" &&
+         std::ranges::none_of(std::array{"output_port", "route_table", "bfd", "options"}, is_set));
     const std::optional<Prefix> to = Prefix::parse(text_in(*route, "ip_prefix"));
     const std::optional<Ip> hop = Ip::parse(text_in(*route, "nexthop"));
-    if (to && hop && routes.size() < kMostRoutes &&
-        std::ranges::none_of(std::array{"output_port", "route_table", "bfd", "options"}, is_set))
+    if (to && hop && routes.size() < kMostRoutes && is_plain)
       routes[uuid] = {{"destination", cidr_text(to->network())}, {"nexthop", hop->text()}};
   }
   return routes;

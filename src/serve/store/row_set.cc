@@ -17,6 +17,19 @@ bool is_same_value(const ovsdb::Value& wanted, const ovsdb::Value& stored) {
   return wanted == stored || (stored.empty() && (wanted == ovsdb::Value("") || wanted == ovsdb::Value(0)));
 }
 
+/// The provider leaves these columns at their defaults, and any other value would change what the row does.
+void reset_unused_columns(const RowKind& kind, const ovsdb::Row& stored, ovsdb::Row& columns) {
+  static const std::map<std::string, ovsdb::Row> kNeutral{
+      {catalog::logical_router_port().table, {{"enabled", true}}},
+      {catalog::logical_switch_port().table, {{"enabled", true}}},
+      {catalog::static_route().table, {{"policy", "dst-ip"}, {"route_table", ""}, {"output_port", {}}}},
+      {catalog::nat().table, {{"match", ""}, {"allowed_ext_ips", {}}, {"exempted_ext_ips", {}}}},
+      {catalog::acl().table, {{"tier", 0}}}};
+  if (const auto neutral = kNeutral.find(kind.table); neutral != kNeutral.end())
+    for (const auto& [name, value] : neutral->second)
+      if (!ovsdb::column(stored, name).empty()) columns.emplace(name, value);
+}
+
 /// The ACLs of switches and of port groups are in one table.
 bool is_of_kind(const Store& store, const RowKind& kind, const Uuid& uuid) {
   if (&kind != &catalog::acl()) return true;
@@ -58,7 +71,10 @@ void RowSet::add(const RowKind& kind, const Uuid& uuid, const RowValues& values,
       columns[key->column] =
           content.empty() && std::string_view(name) == "type" ? ovsdb::Value("") : std::move(content);
     }
-  if (store_.row(kind, uuid) != nullptr) columns.erase(kind.name_column);
+  if (const ovsdb::Row* const stored = store_.row(kind, uuid)) {
+    columns.erase(kind.name_column);
+    reset_unused_columns(kind, *stored, columns);
+  }
   wanted_[uuid] = {
       .kind = &kind, .uuid = uuid, .columns = std::move(columns), .parent = parent, .shares_parent = true};
   set_keys(uuid, "external_ids", {{kOwnerKey, mark_}});

@@ -214,7 +214,7 @@ void Store::index(Type type, const Uuid& uuid) {
   for (const Attribute& attribute : resource_of(type).attributes)
     if (attribute.has(kIndexed))
       for (const Json& value : member(object->doc, attribute.name))
-        if (const std::string key = indexed_text(value); !key.empty())
+        if (const std::string key = indexed_text(attribute.name, value); !key.empty())
           entry.keys.push_back(key_of(type, attribute.name, key));
   for (const Key& key : entry.keys) index_.emplace(key, uuid);
   ++*entry.count;

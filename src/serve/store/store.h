@@ -14,15 +14,17 @@
 #include <vector>
 
 #include "ovsdb/client.h"
+#include "resources/provider/published_settings.h"
 #include "rows/store.h"
 #include "serve/settings.h"
 #include "serve/store/address_index.h"
 #include "serve/store/object.h"
 #include "serve/store/port_text.h"
-#include "serve/store/published_settings.h"
 #include "serve/store/reference_index.h"
 
 namespace kiln::serve {
+
+using resources::PublishedSettings;
 
 /// The rows of the northbound database, with indexes of the objects in them. Rows that are not valid objects
 /// are left out of the indexes.
