@@ -5,6 +5,7 @@
 #include "health/live_network.h"
 #include "health/network_parts.h"
 #include "health/networks.h"
+#include "network/gateways.h"
 #include "network/ports.h"
 #include "network/provider_gateways.h"
 #include "network/rules.h"
@@ -136,17 +137,22 @@ Diag as_conflict(const Finding& finding, bool is_new) {
 
 /// The rules see the bridge mappings as they are now. True if the plan adds those that the provider's
 /// gateways lack.
-bool is_mapped_by_plan(const Finding& finding, const resources::Context& context) {
+bool is_mapped_by_plan(const Finding& finding, const network::Model& after,
+                       const resources::Context& context) {
   if (finding.slug != "physnet-without-bridge") return false;
   const std::string physnet = network::physnet_of(*finding.row);
-  auto gateways =
-      network::ProviderGateways::of(context.desired.provider, network::nodes_by_physnet(context.desired));
+  const std::vector<std::string> configured = network::nodes_by_physnet(context.desired)[physnet];
   const std::map<std::string, network::Chassis>& live = live_environment(context).chassis;
-  return std::ranges::all_of(gateways.candidates(physnet), [&](const std::string& name) {
-    return std::ranges::count(gateways.by_physnet[physnet], name) > 0 ||
+  const auto is_mapped = [&](const std::string& name) {
+    return std::ranges::count(configured, name) > 0 ||
            (live.contains(name) &&
             live.at(name).physnets.value_or(std::set<std::string>()).contains(physnet));
-  });
+  };
+  for (const network::Link& link : after.links_of(*finding.row->parent))
+    for (const network::Gateway& gateway : gateways_of(after, link.router()))
+      if (gateway.port == link.router_port && !std::ranges::all_of(gateway.chassis(), is_mapped))
+        return false;
+  return true;
 }
 
 Diag as_mistake(const Finding& finding, const Desired& desired) {
@@ -236,7 +242,8 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
   std::set<std::pair<const Row*, std::string>> reported;
   for (const Finding& finding : after.findings) {
     const bool is_new = !earlier.has(finding);
-    if (is_new && finding.row->manager() == Manager::provider && is_mapped_by_plan(finding, context))
+    if (is_new && finding.row->manager() == Manager::provider &&
+        is_mapped_by_plan(finding, after.model, context))
       continue;
     std::optional<Trouble> trouble = as_trouble(finding, desired);
     if (!trouble || (is_new && configured_row(finding) == nullptr) ||

@@ -126,7 +126,9 @@ TEST_F(Ovirt, KeepsADefaultRouteAndAVlanThatTheOriginalHasSet) {
   EXPECT_EQ(cloud.update("networks", network, {{"name", "renamed"}})["provider:segmentation_id"], 21);
   EXPECT_THAT(cloud.all(kSwitchPorts, "type"), ElementsAre("localnet", "router"));
   cloud.commit({ovsdb::Mutate{"Logical_Switch", {}, {{"ports", "delete", localnet}}}});
-  EXPECT_THAT(cloud.differences(), ElementsAre(HasSubstr("create logical switch port `localnet-")));
+  cloud.restart(Cloud::usual_spec(true));
+  EXPECT_THAT(cloud.all(kSwitchPorts, "type"), ElementsAre("router"));
+  EXPECT_FALSE(cloud.show("networks", network).contains("provider:physical_network"));
 }
 
 TEST_F(Ovirt, CanLeaveOutTheRequestedChassis) {

@@ -213,7 +213,7 @@ class OtherRow {
 bool is_change_by_ovirt(const Store& store, const ovsdb::Row& row, std::string_view attribute,
                         const Json& recorded, const Json& seen) {
   if (attribute == "binding:host_id") return !text(seen).empty();
-  if (attribute.starts_with("provider:")) return localnet_of(store, row).has_value();
+
   if (attribute == "port_security_enabled") return text_in(row, "type") != "router";
   if (attribute == "external_gateway_info")
     return member(seen, "network_id") != member(recorded, "network_id");
