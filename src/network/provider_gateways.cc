@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <utility>
 
-#include <functional>
 #include "model/bgp.h"
 #include "network/gateways.h"
 

@@ -1,10 +1,10 @@
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <thread>
 
-#include <cstddef>
 #include "serve/northbound.h"
 #include "serve/settings.h"
 

@@ -2,9 +2,9 @@
 
 #include <array>
 #include <optional>
+#include <set>
 #include <utility>
 
-#include <set>
 #include "base/number.h"
 
 namespace kiln::survey {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include <string>
-
 #include <utility>
+
 #include "base/error.h"
 #include "survey/import.h"
 #include "survey/python_ini.h"

@@ -3,8 +3,8 @@
 #include <map>
 #include <optional>
 #include <string>
-
 #include <vector>
+
 #include "base/error.h"
 
 namespace kiln::survey {

@@ -1,12 +1,11 @@
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "fault/story.h"
-
-#include <algorithm>
 #include "resources/ids.h"
 
 namespace kiln::test::provider_test {

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
+#include <chrono>
 #include <string>
 
-#include <chrono>
 #include "provider/cloud.h"
 
 namespace kiln::test::ports_test {

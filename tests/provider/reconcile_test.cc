@@ -1,11 +1,11 @@
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include <set>
 #include <string>
-
-#include <fmt/format.h>
 #include <tuple>
 #include <vector>
+
 #include "provider/cloud.h"
 #include "provider/request_stream.h"
 #include "rows/columns.h"

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iostream>
 #include <random>
 #include <string>
 #include <utility>
 
-#include <iostream>
 #include "base/assert.h"
 #include "match/parse.h"
 #include "serve/reconcile.h"

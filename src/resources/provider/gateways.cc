@@ -1,16 +1,16 @@
 #include "resources/provider/gateways.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <cstddef>
-#include <ranges>
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "network/gateways.h"

@@ -1,12 +1,13 @@
 #include "serve/networking/dns.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "serve/api/dns_names.h"

@@ -1,11 +1,11 @@
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <iterator>
 #include "base/url.h"
 #include "serve/networking/collections.h"
 #include "serve/networking/handlers.h"

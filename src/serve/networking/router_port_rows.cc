@@ -1,13 +1,13 @@
 #include "serve/networking/router_port_rows.h"
 
 #include <algorithm>
+#include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include <chrono>
-#include <map>
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/default_options.h"

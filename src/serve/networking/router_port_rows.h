@@ -1,8 +1,8 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 
-#include <cstdint>
 #include "serve/networking/handlers.h"
 
 namespace kiln::serve {

@@ -1,11 +1,11 @@
 #include "serve/networking/security_groups.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include <optional>
 #include "catalog/catalog.h"
 #include "config/sugar/security_acls.h"
 #include "serve/networking/quotas.h"

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
-#include <set>
 #include "base/number.h"
 #include "base/text.h"
 #include "config/sugar/security_acls.h"

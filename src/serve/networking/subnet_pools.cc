@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <optional>
 #include <set>
@@ -11,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include <array>
 #include "serve/networking/addresses.h"
 
 // A subnet pool hands out prefixes that do not overlap. It has no effect on traffic.

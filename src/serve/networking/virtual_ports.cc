@@ -1,10 +1,10 @@
 #include "serve/networking/virtual_ports.h"
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <vector>
 
-#include <chrono>
 #include "base/text.h"
 #include "catalog/catalog.h"
 

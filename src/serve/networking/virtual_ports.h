@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+
 #include "serve/networking/handlers.h"
 
 /// A port that only reserves an address, which other ports have as an allowed address pair, is a virtual port

@@ -4,10 +4,10 @@
 #include <array>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include <string_view>
 #include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
