@@ -192,7 +192,7 @@ GatewayState gateway_state(Call& call, const Object& port) {
   const std::vector<Uuid> found = store.named(kind, router_port_name(port.id()));
   if (found.empty()) return GatewayState::down;
   const ovsdb::Row& row = *store.row(kind, found.front());
-  if (!network::has_chassis_group({kind, row}) && ovsdb::column(row, "gateway_chassis").empty()) {
+  if (!network::has_chassis_group({kind, row})) {
     const Object* const router = call.draft.get(Type::router, text(port.doc, "device_id"));
     return router != nullptr && flag(router->doc.at("external_gateway_info"), "enable_snat")
                ? GatewayState::down
