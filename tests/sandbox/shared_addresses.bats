@@ -13,10 +13,14 @@ setup() {
   eventually 60 apply
 }
 add() { printf '%s\n' "$@" >> "$file"; }
+add_uplink() {
+  add '[[routers.edge.uplink]]' 'physnet = "public"' 'address = "203.0.113.2/24"' 'gateway = "203.0.113.1"' 'nodes = ["sandbox"]'
+}
 client=(env "PYTHONPATH=$root/tests/sandbox/provider" /usr/bin/python3 -m races)
 no_duplicate() { ! kiln audit --northbound "$OVN_NB_DB" | grep -A3 duplicate-; }
 
 # overtake FILE TEXT COMMAND…: FILE is a copy of the configuration, whose first write of TEXT comes just after COMMAND.
+# A running server reloads the original and may then refuse COMMAND, so a scenario with a server edits only the copy.
 overtake() {
   "$BATS_TEST_DIRNAME/overtake.py" "$TMPDIR/slow.sock" "${@:2}" > overtake.log 2>&1 3>&- &
   servers+=($!)
@@ -28,7 +32,7 @@ overtake() {
   serve
   [ "$("${client[@]}" gateway 203.0.113.2) $("${client[@]}" port 10.0.0.7)" = "201 201" ]
   cp "$file" base.toml
-  add '[[routers.edge.uplink]]' 'physnet = "public"' 'address = "203.0.113.2/24"' 'gateway = "203.0.113.1"' 'nodes = ["sandbox"]'
+  add_uplink
   run -3 apply
   shows "203.0.113.2*duplicate-ip"
   cp base.toml "$file"
@@ -102,8 +106,8 @@ overtake() {
 
 @test "an apply that the provider overtakes writes no duplicate" {
   serve
-  add 'ports.web2.ip = "10.0.0.12"'
   overtake slow.toml web-web2 "${client[@]}" port 10.0.0.12
+  file=slow.toml add 'ports.web2.ip = "10.0.0.12"'
   run -7 kiln apply slow.toml --auto-approve
   shows "another writer has taken an address*10.0.0.12"
   no_duplicate
@@ -111,10 +115,19 @@ overtake() {
 
 @test "an uplink that a floating IP overtakes is not connected" {
   serve
-  add '[[routers.edge.uplink]]' 'physnet = "public"' 'address = "203.0.113.2/24"' 'gateway = "203.0.113.1"' 'nodes = ["sandbox"]'
   overtake slow.toml 203.0.113.2 "${client[@]}" floating 203.0.113.2
+  file=slow.toml add_uplink
   run ! kiln apply slow.toml --auto-approve
   shows "another writer has taken an address*203.0.113.2"
+  no_duplicate
+}
+
+@test "a server that has reloaded reserves the address of an uplink before the apply" {
+  serve
+  add_uplink
+  eventually 30 grep -q '^reloaded' "$log"
+  [ "$("${client[@]}" floating 203.0.113.2)" = 409 ]
+  apply
   no_duplicate
 }
 
@@ -130,8 +143,8 @@ overtake() {
 
 @test "a later transaction of the plan is guarded after an earlier one was overtaken" {
   serve
-  add 'ports."p[1-600]" = {}' 'ports.z.ip = "10.0.6.88"'
   overtake slow.toml '"web-p1"' "${client[@]}" port 10.0.6.88
+  file=slow.toml add 'ports."p[1-600]" = {}' 'ports.z.ip = "10.0.6.88"'
   run ! kiln apply slow.toml --auto-approve
   shows "another writer has taken an address*10.0.6.88"
   no_duplicate
