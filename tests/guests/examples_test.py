@@ -23,6 +23,12 @@ class Example:
         cls.bed.listen("tcp", 443)  # for health checks
         cls.bed.boot(*cls.ports)
         cls.guests = {name.partition("/")[2]: guest for name, guest in cls.bed.guests.items()}
+        if cls.bed.release == "23.03":
+            # Before 23.06, OVN can lose a packet that it buffers just as it learns the next hop. glibc sends two queries
+            # at once, so the next hop must be known before a lookup is timed.
+            for guest in cls.guests.values():
+                guest.lookup(OUTER_NAME)
+            cls.bed.settle()
 
     def domain_of(self, guest):
         switch = guest.name.partition("/")[0]
