@@ -58,7 +58,8 @@ ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, Worl
     if (found.replaces_settings)
       screen.result(
           "The servers use another configuration. They will follow this one until they restart or reload.\n");
-    if (const ExitCode code = check_approval("Correct the rows of " + objects + '?', arguments, screen);
+    if (const ExitCode code =
+            check_approval("Correct the rows of " + objects + "? [y/N] ", arguments, screen);
         code != ExitCode::done)
       return code;
     const Result<> written = survey::correct_provider_rows(desired, std::move(found), !arguments.auto_approve,

@@ -25,6 +25,8 @@ set_gateways() { sed -i "s/^gateway-nodes = .*/gateway-nodes = [\"$1\"]/" "${2:-
   done
   run -2 kiln provider sync --check
   run ! kiln provider sync < /dev/null
+  run ! script -qec '"$KILN" provider sync' /dev/null <<< n
+  [[ $output == *"Correct the rows of "*"? [y/N] "*"not approved"* ]]
   [ "$(ovn-nbctl lsp-get-addresses "$port")" != "$addresses" ]
   run -0 kiln provider sync --auto-approve
   [ "$(ovn-nbctl lsp-get-addresses "$port")" = "$addresses" ]
