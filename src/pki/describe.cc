@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <ctime>
 
 #include "base/address.h"
+#include "base/lower_case.h"
 #include "pki/digest.h"
 
 namespace kiln::pki {
@@ -26,9 +26,8 @@ std::string serial_of(const X509* certificate) {
   using Number = std::unique_ptr<BIGNUM, Deleter<BN_free>>;
   const Number number(ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), nullptr));
   char* digits = number ? BN_bn2hex(number.get()) : nullptr;
-  std::string text = digits ? digits : "";
+  std::string text = lower_case(digits ? digits : "");
   OPENSSL_free(digits);
-  for (char& digit : text) digit = static_cast<char>(std::tolower(static_cast<unsigned char>(digit)));
   // BN_bn2hex writes whole octets: "0a"; "0" stays.
   while (text.size() > 1 && text.starts_with('0')) text.erase(0, 1);
   return text;

@@ -1,7 +1,8 @@
 #include "render/style.h"
 
 #include <algorithm>
-#include <cctype>
+
+#include "base/lower_case.h"
 
 namespace kiln::render {
 namespace {
@@ -43,8 +44,7 @@ bool use_utf8(const Environment& environment) {
   std::string locale = environment("LC_ALL");
   if (locale.empty()) locale = environment("LC_CTYPE");
   if (locale.empty()) locale = environment("LANG");
-  std::ranges::transform(locale, locale.begin(),
-                         [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });
+  locale = lower_case(locale);
   return locale.find("utf-8") != std::string::npos || locale.find("utf8") != std::string::npos;
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/lower_case.h"
 #include "base/number.h"
 
 namespace kiln::survey {
@@ -105,7 +106,7 @@ void OvirtSettings::import_to(Imported& to) const {
       to.notes["provider"].push_back("Not imported, because oVirt's provider does not read it: [" + section +
                                      ']');
   for (const auto& [key, usual] : kFixedOvirtSettings)
-    if (in_lower_case(get(key, usual)) != usual)
+    if (lower_case(get(key, usual)) != usual)
       to.notes["provider"].push_back(std::string("Not imported: ") + key + " = " + get(key));
 }
 

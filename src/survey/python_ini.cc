@@ -1,12 +1,12 @@
 #include "survey/python_ini.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "base/lower_case.h"
 #include "base/text.h"
 
 namespace kiln::survey {
@@ -17,12 +17,6 @@ constexpr int kDeepestInterpolation = 10;
 constexpr std::size_t kLongestValue = 65536;
 
 }  // namespace
-
-std::string in_lower_case(std::string text) {
-  std::ranges::transform(text, text.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
 
 Result<> PythonIni::read(const std::string& name, std::string text) {
   text = without_bom(text);
@@ -48,7 +42,7 @@ Result<> PythonIni::read(const std::string& name, std::string text) {
     if (!is_header && (section.empty() || sign == 0 || sign == std::string_view::npos))
       return fail(ErrorCode::malformed,
                   place + (section.empty() ? ": expected [SECTION]" : ": expected [SECTION] or KEY=VALUE"));
-    const std::string key = is_header ? "" : in_lower_case(std::string(trim(line.substr(0, sign))));
+    const std::string key = is_header ? "" : lower_case(trim(line.substr(0, sign)));
     if (!seen.emplace(section, key).second && (!is_header || section != kDefaultSection))
       return fail(ErrorCode::malformed, place + ": this file already has " +
                                             (is_header ? "the section" : "the key") + "; remove one");
@@ -86,9 +80,8 @@ Result<std::string> PythonIni::expand(const std::string& section, const Value& v
       rest.remove_prefix(2);
     } else if (!rest.empty()) {
       const std::size_t end = rest.starts_with("%(") ? rest.find(")s") : std::string_view::npos;
-      const Value* const named = end == std::string_view::npos
-                                     ? nullptr
-                                     : find(section, in_lower_case(std::string(rest.substr(2, end - 2))));
+      const Value* const named =
+          end == std::string_view::npos ? nullptr : find(section, lower_case(rest.substr(2, end - 2)));
       if (named == nullptr || depth == kDeepestInterpolation || done.size() > kLongestValue)
         return fail(ErrorCode::malformed,
                     value.place + ": `%` must be written `%%`, or name another key as `%(KEY)s`");
@@ -108,7 +101,7 @@ Result<std::optional<std::string>> PythonIni::text(const std::string& section, c
 
 Result<bool> PythonIni::flag(const std::string& section, const std::string& key) const {
   KILN_TRY_ASSIGN(const std::optional<std::string> written, text(section, key));
-  const std::string word = in_lower_case(written.value_or("false"));
+  const std::string word = lower_case(written.value_or("false"));
   if (word == "true" || word == "yes" || word == "on" || word == "1") return true;
   if (word == "false" || word == "no" || word == "off" || word == "0") return false;
   return fail(ErrorCode::malformed,

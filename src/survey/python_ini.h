@@ -36,6 +36,4 @@ class PythonIni {
   std::map<std::string, std::map<std::string, Value>> sections_;
 };
 
-std::string in_lower_case(std::string text);
-
 }  // namespace kiln::survey

@@ -1,8 +1,8 @@
 #include "survey/support.h"
 
 #include <algorithm>
-#include <cctype>
 
+#include "base/lower_case.h"
 #include "base/text.h"
 #include "engine/credentials/secret_source.h"
 #include "engine/execution/runner.h"
@@ -15,8 +15,7 @@ constexpr std::string_view kTakenOut = "[redacted]";
 
 /// Where what may be a secret begins, or npos.
 std::size_t secret_in(std::string line) {
-  std::ranges::transform(line, line.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  line = lower_case(line);
   std::size_t first = std::string::npos;
   for (const std::string_view word :
        {"password", "passphrase", "secret", "token", "authorization:", "psk=", "command =", "://"})

@@ -1,8 +1,8 @@
 #include <algorithm>
-#include <cctype>
 
 #include "base/address.h"
 #include "base/idna.h"
+#include "base/lower_case.h"
 #include "base/text.h"
 #include "network/rules.h"
 
@@ -13,7 +13,7 @@ namespace {
 
 /// OVN converts the name in a query to lower case and then compares it exactly.
 std::string name_as_queried(std::string name) {
-  for (char& letter : name) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  name = lower_case(name);
   while (name.ends_with('.')) name.pop_back();
   return name;
 }

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/lower_case.h"
 #include "base/number.h"
 #include "base/uuid.h"
 
@@ -25,12 +26,6 @@ std::string quoted_value(const Json& value) {
 
 Refusal is_not(const Attribute& attribute, const Json& value, std::string_view what) {
   return bad_input(attribute.name, fmt::format("{} is not {}", quoted_value(value), what));
-}
-
-std::string lower_case(std::string_view word) {
-  std::string lower(word);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
 }
 
 Outcome<Json> decode_text(const Attribute& attribute, const Json& value) {
