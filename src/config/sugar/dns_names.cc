@@ -1,3 +1,5 @@
+#include "config/sugar/dns_names.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -77,16 +79,6 @@ std::string internal_domain(const std::string& label) {
 /// "" if there is no host, or the name is too long to be queried.
 std::string dns_name_in(const std::string& domain, const std::string& host) {
   return host.empty() || host.size() + 1 + domain.size() > kLongestDnsName ? "" : host + '.' + domain;
-}
-
-std::string reverse_dns_name(const Ip& ip) {
-  const int bits = ip.v6 ? 4 : 8;
-  std::string name;
-  for (int shift = 0; shift < ip.width(); shift += bits) {
-    const auto part = static_cast<unsigned>(ip.value >> shift & low_bits(bits));
-    name += ip.v6 ? fmt::format("{:x}.", part) : fmt::format("{}.", part);
-  }
-  return name + (ip.v6 ? "ip6.arpa" : "in-addr.arpa");
 }
 
 /// The records of the switches of one router, or of one switch without a router.
@@ -199,6 +191,16 @@ void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSp
 }
 
 }  // namespace
+
+std::string reverse_dns_name(const Ip& ip) {
+  const int bits = ip.v6 ? 4 : 8;
+  std::string name;
+  for (int shift = 0; shift < ip.width(); shift += bits) {
+    const auto part = static_cast<unsigned>(ip.value >> shift & low_bits(bits));
+    name += ip.v6 ? fmt::format("{:x}.", part) : fmt::format("{}.", part);
+  }
+  return name + (ip.v6 ? "ip6.arpa" : "in-addr.arpa");
+}
 
 std::string dns_domain_of(Expansion& to, const RowSpec& on) {
   if (!on.flag("dns")) return "";

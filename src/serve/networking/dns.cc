@@ -1,7 +1,5 @@
 #include "serve/networking/dns.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <string>
@@ -10,6 +8,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/sugar/dns_names.h"
 #include "serve/api/dns_names.h"
 
 namespace kiln::serve {
@@ -22,16 +21,6 @@ bool is_dns_label(const std::string& label) {
   const auto is_allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   return !label.empty() && label.size() <= kLongestLabel && std::ranges::all_of(label, is_allowed) &&
          !label.starts_with('-') && !label.ends_with('-');
-}
-
-std::string reverse_name(const Ip& ip) {
-  std::string name;
-  const unsigned step = ip.v6 ? 4 : 8;
-  for (unsigned shift = 0; std::cmp_less(shift, ip.width()); shift += step) {
-    const auto part = static_cast<unsigned>(ip.value >> shift) & ((1U << step) - 1);
-    name += (ip.v6 ? fmt::format("{:x}.", part) : fmt::format("{}.", part));
-  }
-  return name + (ip.v6 ? "ip6.arpa" : "in-addr.arpa");
 }
 
 bool is_name_of_another(Call& call, const Object& network, const Revision& port, const std::string& host) {
@@ -83,7 +72,7 @@ void add_dns_rows(Call& call, const Object& port, const Object& network, RowSet&
   TextMap records;
   for (const Json& fixed : port.doc.at("fixed_ips")) {
     addresses.push_back(text(fixed, "ip_address"));
-    records[reverse_name(ip_in(fixed, "ip_address"))] = whole;
+    records[config::reverse_dns_name(ip_in(fixed, "ip_address"))] = whole;
   }
   records[host] = records[whole] = join(addresses, " ");
   const Uuid row = rows.uuid_for("dns");
