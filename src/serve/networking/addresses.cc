@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/text.h"
-#include "catalog/catalog.h"
+#include "serve/networking/ovirt_keys.h"
 #include "serve/networking/pools.h"
 
 namespace kiln::serve {
@@ -24,9 +24,7 @@ Refusal no_address_left(const std::string& network) {
 std::vector<IpRange> excluded_by_ovirt(const Call& call, const Object& network, const Json& subnet) {
   const Ip first = IpRange::hosts_of(prefix_in(subnet, "cidr")).first;
   std::vector<IpRange> ranges{{first, first}};
-  const ovsdb::Row* const row = call.draft.store().row(catalog::logical_switch(), network.row);
-  for (const std::string& word :
-       split(row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""), ' ')) {
+  for (const std::string& word : exclude_ips_of(call.draft.store(), network)) {
     const std::size_t dots = word.find("..");
     const std::optional<Ip> from = Ip::parse(word.substr(0, dots));
     const std::optional<Ip> to = dots == std::string::npos ? from : Ip::parse(word.substr(dots + 2));

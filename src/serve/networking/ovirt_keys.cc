@@ -27,10 +27,7 @@ std::optional<std::string> key_value(const Json& doc, const char* attribute) {
 /// The addresses of gateways, and those that someone has added.
 std::optional<std::string> excluded_addresses(Call& call, const Object& network) {
   const Store& store = call.draft.store();
-  const ovsdb::Row* const row = store.row(catalog::logical_switch(), network.row);
-  std::vector<std::string> words =
-      split(row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""), ' ');
-  std::erase(words, "");
+  std::vector<std::string> words = exclude_ips_of(store, network);
   const auto gateway_addresses = [&](const Object& port) {
     std::vector<std::string> addresses;
     if (text(port.doc, "device_owner") == kGatewayOwner && text(port.doc, "network_id") == network.id())
@@ -129,6 +126,14 @@ OwnKeys ovirt_keys_of(Call& call, Type type, const Object& object, RowSet& rows)
 }
 
 }  // namespace
+
+std::vector<std::string> exclude_ips_of(const Store& store, const Object& network) {
+  const ovsdb::Row* const row = store.row(catalog::logical_switch(), network.row);
+  std::vector<std::string> words =
+      split(row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""), ' ');
+  std::erase(words, "");
+  return words;
+}
 
 void add_ovirt_keys(Call& call, Type type, const Object& object, RowSet& rows) {
   OwnKeys keys = call.settings.is_ovirt ? ovirt_keys_of(call, type, object, rows) : OwnKeys();
