@@ -45,6 +45,7 @@ struct GatewayMove {
 
 struct GatewayMoves {
   std::optional<std::string> unknown;  ///< why the rows were not read
+  network::ProviderGateways gateways;
   std::vector<GatewayMove> moves;
   std::set<std::string> joining;   ///< chassis that get a gateway
   std::set<std::string> leaving;   ///< chassis that lose a gateway, or its physical network
@@ -72,8 +73,7 @@ bool loses_physnet(const Context& context, const HostName& name, const std::stri
                               [&](const auto& bridge) { return bridge.second.physnet == physnet; });
 }
 
-void compare_gateway(const Context& context, const network::ProviderGateways& gateways,
-                     const network::Link& link, GatewayMoves& found) {
+void compare_gateway(const Context& context, const network::Link& link, GatewayMoves& found) {
   const network::Model& model = live_model(context);
   const network::Row* const group = network::chassis_group_of(model, *link.router_port);
   if (group == nullptr || group->manager() != network::Manager::provider) return;
@@ -82,16 +82,17 @@ void compare_gateway(const Context& context, const network::ProviderGateways& ga
   std::vector<std::string> zones =
       split(group->column("external_ids").at(network::kZonesKey).value_or(""), ' ');
   std::erase(zones, "");
-  const std::vector<std::string> candidates = gateways.candidates(physnet, zones);
+  const std::vector<std::string> candidates = found.gateways.candidates(physnet, zones);
+  const auto members = network::members_of(model, *group);
   std::map<std::string, int> current;
-  for (const network::Candidate& member : network::members_of(model, *group))
+  for (const network::Candidate& member : members)
     current[member.chassis] = static_cast<int>(member.priority);
   GatewayMove move{.group = group->uuid,
                    .mark = *rows::mark_of(*group->columns),
                    .members = {},
                    .wanted = network::gateway_priorities(link.router().uuid.text(), candidates, current)};
   const auto loses = [&](const std::string& chassis) { return loses_physnet(context, chassis, physnet); };
-  for (const network::Candidate& member : network::members_of(model, *group)) {
+  for (const network::Candidate& member : members) {
     move.members.emplace(member.chassis, member.row->uuid);
     if (loses(member.chassis) && (candidates.empty() || move.wanted.contains(member.chassis)))
       found.stranded.insert(physnet);
@@ -125,12 +126,11 @@ const GatewayMoves& gateway_moves(const Context& context) {
       return found;
     for (const Probe& probe : gateway_probes())
       if (const auto why = context.facts.unknown(probe.host, probe.look)) return without_rows(context, *why);
-    const auto gateways = network::ProviderGateways::of(desired.provider, network::nodes_by_physnet(desired));
+    found.gateways = network::ProviderGateways::of(desired.provider, network::nodes_by_physnet(desired));
     const network::Model& model = live_model(context);
     for (const network::Row& router : model.all(catalog::logical_router()))
       if (router.manager() == network::Manager::provider)
-        for (const network::Link& link : model.links_of(router))
-          compare_gateway(context, gateways, link, found);
+        for (const network::Link& link : model.links_of(router)) compare_gateway(context, link, found);
     return found;
   });
 }
@@ -183,8 +183,6 @@ class ProviderGatewaysResource : public Resource {
   ProviderGatewaysResource(const Context& context, GatewayMoves found)
       : Resource(provider_gateways_id(context.desired.cluster.name), kCluster,
                  context.desired.provider.places.at("gateway-nodes")),
-        gateways_(network::ProviderGateways::of(context.desired.provider,
-                                                network::nodes_by_physnet(context.desired))),
         found_(std::move(found)) {}
 
   std::vector<Probe> probes() const override { return gateway_probes(); }
@@ -214,7 +212,7 @@ class ProviderGatewaysResource : public Resource {
     Step step = make_step(change, "move",
                           "move the gateways of " + count_of(found_.moves.size(), "router", "routers") +
                               " of the network provider");
-    ovsdb::Transaction transaction = tell_servers(facts, gateways_);
+    ovsdb::Transaction transaction = tell_servers(facts, found_.gateways);
     for (const GatewayMove& move : found_.moves) add_move(move, transaction);
     step.actions.emplace_back(
         Transact{.database = Database::northbound, .transaction = std::move(transaction)});
@@ -233,7 +231,6 @@ class ProviderGatewaysResource : public Resource {
     return state;
   }
 
-  network::ProviderGateways gateways_;
   GatewayMoves found_;
 };
 
