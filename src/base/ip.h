@@ -28,6 +28,8 @@ struct Ip {
   bool is_unicast() const;
   /// True for the ranges of RFC 1918, RFC 6598 and RFC 4193.
   bool is_private() const;
+  /// True for fe80::/10.
+  bool is_link_local() const { return v6 && value >> 118 == 0x3fa; }
   auto operator<=>(const Ip&) const = default;
 };
 
@@ -44,6 +46,7 @@ struct Prefix {
   bool contains(const Ip& ip) const {
     return ip.v6 == address.v6 && ((ip.value ^ address.value) & mask()) == 0;
   }
+  bool includes(const Prefix& other) const { return length <= other.length && contains(other.address); }
   std::string text() const;
   auto operator<=>(const Prefix&) const = default;
 };

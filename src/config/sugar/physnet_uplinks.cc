@@ -125,10 +125,8 @@ class PhysnetUplink {
   }
 
   bool is_routed(const Prefix& network) const {
-    return std::ranges::any_of(spec_.inbound, [&](const std::string& text) {
-      const Prefix open = valid_prefix(text);
-      return open.length <= network.length && open.contains(network.address);
-    });
+    return std::ranges::any_of(spec_.inbound,
+                               [&](const std::string& text) { return valid_prefix(text).includes(network); });
   }
 
   /// A network that the outside reaches directly is not translated.

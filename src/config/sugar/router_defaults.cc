@@ -252,9 +252,7 @@ class RouterDefaults {
     }
     PeerAddresses sources;
     for (const Prefix& network : networks) {
-      const auto is_outside_too = [&](const Prefix& outer) {
-        return outer.length >= network.length && network.contains(outer.address);
-      };
+      const auto is_outside_too = [&](const Prefix& outer) { return network.includes(outer); };
       if (std::ranges::none_of(outside, is_outside_too)) sources.add(network.address.v6, network.text());
     }
     if (sources.empty() || !to_.has_defaults(2)) return;

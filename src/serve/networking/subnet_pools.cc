@@ -21,10 +21,6 @@ namespace {
 
 constexpr auto kLengthAttributes = std::to_array({"min_prefixlen", "default_prefixlen", "max_prefixlen"});
 
-bool includes(const Prefix& outer, const Prefix& inner) {
-  return outer.length <= inner.length && outer.contains(inner.address);
-}
-
 /// The fewest prefixes with the same addresses, in ascending order.
 std::vector<Prefix> compact_prefixes(const Json& pool) {
   std::set<Prefix> sorted;
@@ -32,7 +28,7 @@ std::vector<Prefix> compact_prefixes(const Json& pool) {
     sorted.insert(Prefix::parse(text(prefix)).value_or(Prefix{}));
   std::vector<Prefix> compact;
   for (Prefix next : sorted) {
-    if (!compact.empty() && includes(compact.back(), next)) continue;
+    if (!compact.empty() && compact.back().includes(next)) continue;
     while (!compact.empty() && next.length > 0 && compact.back().length == next.length &&
            Prefix{next.address, next.length - 1}.contains(compact.back().address)) {
       next = {compact.back().address, next.length - 1};
@@ -44,7 +40,7 @@ std::vector<Prefix> compact_prefixes(const Json& pool) {
 }
 
 bool pool_has(const std::vector<Prefix>& prefixes, const Prefix& part) {
-  return std::ranges::any_of(prefixes, [&](const Prefix& prefix) { return includes(prefix, part); });
+  return std::ranges::any_of(prefixes, [&](const Prefix& prefix) { return prefix.includes(part); });
 }
 
 Outcome<> check_prefix_lengths(Json& pool, bool v6) {
@@ -107,7 +103,7 @@ std::optional<Prefix> lowest_free_prefix(const std::vector<Prefix>& prefixes, co
       }
     // The sum is 0 after the last IPv6 address, and beyond the IPv4 addresses after the last of those.
     if (next.address >= prefix.address && next.address.value <= low_bits(next.address.width()) &&
-        includes(prefix, next) &&
+        prefix.includes(next) &&
         std::ranges::none_of(used, [&](const Prefix& taken) { return overlap(taken, next); }))
       return next;
   }
