@@ -8,6 +8,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "base/lower_case.h"
 #include "base/text.h"
 
 namespace kiln {
@@ -22,7 +23,9 @@ std::optional<std::uint32_t> read_bit_rate(std::string_view text) {
   if (error != std::errc() || prefix == std::string_view::npos) return std::nullopt;
   const std::string_view base = unit.substr(1);
   const bool is_bytes = base == "B/s";
-  if (!is_bytes && base != "bit/s" && base != "bit" && base != "bps" && base != "b/s") return std::nullopt;
+  // `MBps` could mean bytes, so only the word `bit` may have any case.
+  const std::string word = lower_case(base);
+  if (!is_bytes && word != "bit/s" && word != "bit" && base != "bps" && base != "b/s") return std::nullopt;
   const std::size_t power = prefix / 2;
   const double rate = number * std::pow(1000.0, static_cast<double>(power)) * (is_bytes ? 8 : 1);
   if (!std::isfinite(rate) || rate < 1 || rate > kHighest) return std::nullopt;

@@ -1,5 +1,6 @@
 #include "config/decoding/column_formats.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -13,12 +14,18 @@
 
 namespace kiln::config {
 
+std::optional<std::string> written_mac(std::string_view text) {
+  std::string mac(text);
+  if (!mac.contains(':')) std::ranges::replace(mac, '-', ':');
+  return normal_mac(mac);
+}
+
 std::optional<std::string> normal_allowed_address(std::string_view text) {
   std::vector<std::string> words = split(text, ' ');
   std::erase(words, "");
-  if (words.empty() || (words.size() > 1 && !normal_mac(words.front()))) return std::nullopt;
+  if (words.empty() || (words.size() > 1 && !written_mac(words.front()))) return std::nullopt;
   for (std::string& word : words) {
-    if (const auto mac = normal_mac(word); mac && &word == &words.front())
+    if (const auto mac = written_mac(word); mac && &word == &words.front())
       word = *mac;
     else if (const auto address = IpAddress::parse(word))
       word = address->text;

@@ -226,7 +226,7 @@ Normal interface(std::string_view text) {
   return parsed->text();
 }
 
-/// Twelve digits in groups of others' taste: "02-AC-10-FF-00-11", "02ac.10ff.0011".
+/// Twelve digits in groups of others' taste: "02AC10-FF0011", "02ac.10ff.0011".
 std::optional<std::string> mac_with_colons(std::string_view text) {
   std::string mac;
   for (const char c : text) {
@@ -241,7 +241,7 @@ std::optional<std::string> mac_with_colons(std::string_view text) {
 std::string with_mac(const std::vector<std::string>& words) {
   std::vector<std::string> better = words;
   const auto mac = mac_with_colons(words[0]);
-  if (IpAddress::parse(words[0]) && words.size() > 1 && normal_mac(words[1]))
+  if (IpAddress::parse(words[0]) && words.size() > 1 && written_mac(words[1]))
     std::swap(better[0], better[1]);
   else if (IpAddress::parse(words[0]))
     return fmt::format("put the port's MAC address first, in the same string: \"02:ac:10:ff:00:11 {}\"",
@@ -260,7 +260,7 @@ Normal port_address(std::string_view text) {
   if (words.empty()) return refuse(Format::port_address, "bad-address");
   if (words.size() == 1 && (words[0] == "router" || words[0] == "unknown")) return words[0];
   if (words[0] != "dynamic") {
-    const auto mac = normal_mac(words[0]);
+    const auto mac = written_mac(words[0]);
     if (!mac)
       return refuse(Format::port_address, "bad-address",
                     fmt::format("{} is not a MAC address", in_backticks(words[0])), with_mac(words));
@@ -311,7 +311,7 @@ Normal network(Format format, std::string_view text) {
 
 /// ovn-nb(5), Address_Set: OVN takes no network there that has bits which its length leaves out.
 Normal set_address(std::string_view text) {
-  if (const auto mac = normal_mac(text)) return *mac;
+  if (const auto mac = written_mac(text)) return *mac;
   if (const auto address = IpAddress::parse(text)) return address->text;
   return network(Format::set_address, text);
 }
@@ -462,7 +462,7 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
     case Format::network:
       return network(format, text);
     case Format::mac:
-      return normal_mac(text) && port_address(text) ? port_address(text) : refuse(format, "bad-address");
+      return written_mac(text) && port_address(text) ? port_address(text) : refuse(format, "bad-address");
     case Format::ip_or_network:
       return IpAddress::parse(text) ? ip(text) : network(format, text);
     case Format::next_hop:

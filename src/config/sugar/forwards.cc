@@ -8,6 +8,7 @@
 
 #include "base/address.h"
 #include "base/diag.h"
+#include "base/lower_case.h"
 #include "catalog/catalog.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
@@ -37,7 +38,7 @@ void expand_forwards(Expansion& to) {
       const Span& place = router.places.at("forwards." + text);
       const std::size_t slash = text.find('/');
       const std::string vip = text.substr(0, slash);
-      const std::string protocol = slash == std::string::npos ? "tcp" : text.substr(slash + 1);
+      const std::string protocol = slash == std::string::npos ? "tcp" : lower_case(text.substr(slash + 1));
       const std::optional<Endpoint> external = Endpoint::parse(vip);
       if (!external || external->port == 0 ||
           (protocol != "tcp" && protocol != "udp" && protocol != "sctp")) {

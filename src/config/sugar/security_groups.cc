@@ -16,6 +16,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/checks/check_traffic.h"
 #include "config/checks/first_use.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
@@ -45,6 +46,16 @@ std::string security_rule_name(const std::string& side, const SecurityRule& rule
   if (name.size() > kLongest || !is_ascii)
     name = fmt::format("{}.{:08x}", is_ascii ? name.substr(0, kLongest - 9) : side, stable_number(name));
   return as_key_part(name);
+}
+
+/// Advice for the ways in which other firewalls write peers, or "".
+std::string help_for_peer(const std::string& text) {
+  if (means_everything(text)) return "write `*` for every address, or leave the key out";
+  std::string words = text;
+  std::ranges::replace(words, ',', ' ');
+  std::vector<std::string> parts = split(words, ' ');
+  std::erase(parts, "");
+  return parts.size() > 1 ? "write several as an array: [\"" + join(parts, "\", \"") + "\"]" : "";
 }
 
 /// The sources of the packets that OVN itself sends to a backend of a load balancer.
@@ -206,6 +217,14 @@ class GroupRules {
                    fmt::format("{} is not a network: {}", in_backticks(text), normal.error().why))
             .help = normal.error().help;
       return normal.has_value();
+    }
+    if (const std::string help = help_for_peer(text);
+        !help.empty() && selector.kind != Selector::Kind::group &&
+        to_.desired().find(catalog::logical_switch_port(), text) == nullptr) {
+      to_.diags()
+          .error("unknown-reference", place, in_backticks(text) + " is not a port, a group or a network")
+          .help = help;
+      return false;
     }
     const auto ports = ports_of(to_, text, place);
     if (!ports) return false;
