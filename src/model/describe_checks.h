@@ -54,7 +54,9 @@ void describe(Visitor& visit, CheckSpec& check) {
   visit(
       {.name = "to",
        .doc = "Endpoints that receive the connection, written as in `from`. An address can also be a virtual "
-              "IP address of a load balancer, or the external address of a NAT rule.",
+              "IP address of a load balancer, or the external address of a NAT rule. With "
+              "`load-balancer/NAME` or "
+              "`floating-ip/ADDRESS`, the check fails if that no longer exists.",
        .minimum = 1,
        .example = "\"db/db1\"",
        .takes_ranges = true},
@@ -70,6 +72,27 @@ void describe(Visitor& visit, CheckSpec& check) {
   visit({.name = "udp", .doc = "UDP destination ports to check.", .example = "53"}, traffic.udp);
   visit({.name = "icmp", .doc = "If true, checks an ICMP or ICMPv6 echo request.", .example = "true"},
         traffic.icmp);
+  visit({.name = "size",
+         .doc = "Size of the IP packets. Each must arrive, or its sender must be told the MTU of the path.",
+         .minimum = 100,
+         .maximum = 9216,
+         .unit = "bytes",
+         .example = "1500"},
+        traffic.size);
+  visit({.name = "dhcp",
+         .doc = "If true, checks that each port in `from` is offered its addresses, gateway and MTU. It "
+                "needs no `to`.",
+         .example = "true"},
+        traffic.dhcp);
+  visit({.name = "resolve",
+         .doc = "DNS names that each port in `from` must resolve. The A and AAAA queries must both get an "
+                "answer at "
+                "once. It needs no `to`.",
+         .format = Format::domain_name,
+         .minimum = 1,
+         .example = "\"db1.db.internal\"",
+         .or_one = true},
+        traffic.resolve);
   visit({.name = "expect",
          .doc = "`allow`: every request arrives and its reply comes back. `deny`: no connection succeeds.",
          .choices = {"allow", "deny"},

@@ -24,6 +24,23 @@ Selector Selector::parse(std::string_view text) {
   return {Kind::workload, std::string(text)};
 }
 
+std::string Selector::load_balancer() const {
+  constexpr std::string_view kPrefix = "load-balancer/";
+  return kind == Kind::port && name.starts_with(kPrefix) ? name.substr(kPrefix.size()) : "";
+}
+
+std::string Selector::floating_ip() const {
+  constexpr std::string_view kPrefix = "floating-ip/";
+  if (kind != Kind::port || !name.starts_with(kPrefix)) return "";
+  const auto address = IpAddress::parse(name.substr(kPrefix.size()));
+  return address ? address->text : "";
+}
+
+bool Selector::has_host_bits() const {
+  const auto network = kind == Kind::network ? IpInterface::parse(name) : std::nullopt;
+  return network && network->network() != network->address;
+}
+
 std::string TrafficSpec::services() const {
   std::vector<std::string> all;
   for (const auto& [protocol, ranges] : {std::pair("tcp/", &tcp), std::pair("udp/", &udp)}) {
@@ -37,8 +54,15 @@ std::string TrafficSpec::services() const {
 
 std::string TrafficSpec::title() const {
   if (!name.empty()) return name;
-  return join(from, ", ") + (expects_allow() ? " reaches " : " does not reach ") + join(to, ", ") + " on " +
-         services() + (except.empty() ? "" : ", except " + join(except, ", "));
+  std::vector<std::string> claims;
+  if (dhcp) claims.emplace_back(expects_allow() ? "is configured by DHCP" : "is not configured by DHCP");
+  if (!resolve.empty())
+    claims.push_back((expects_allow() ? "resolves " : "does not resolve ") + join(resolve, ", "));
+  if (has_connections())
+    claims.push_back((expects_allow() ? "reaches " : "does not reach ") + join(to, ", ") + " on " +
+                     services() + (size ? " with packets of " + std::to_string(*size) + " bytes" : ""));
+  return join(from, ", ") + ' ' + join(claims, " and ") +
+         (except.empty() ? "" : ", except " + join(except, ", "));
 }
 
 }  // namespace kiln

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,13 @@ struct Selector {
   std::string name;  ///< without `@` and `/*`; an address is in its normal form
 
   static Selector parse(std::string_view text);
+
+  /// NAME in `load-balancer/NAME` and ADDRESS in `floating-ip/ADDRESS`, or "". Both have the kind `port`,
+  /// because a switch may have such a name.
+  std::string load_balancer() const;
+  std::string floating_ip() const;
+  /// True for a network that is written with the address of a host, such as `10.0.1.11/24`.
+  bool has_host_bits() const;
 };
 
 struct TrafficSpec {
@@ -46,8 +54,12 @@ struct TrafficSpec {
   std::vector<PortRange> udp;
   bool icmp = false;
   std::string expect = "allow";
+  bool dhcp = false;
+  std::vector<std::string> resolve = {};  ///< DNS names
+  std::optional<int> size = {};           ///< of the IP packets, in bytes
 
   bool expects_allow() const { return expect == "allow"; }
+  bool has_connections() const { return !tcp.empty() || !udp.empty() || icmp; }
   /// "tcp/80,443 and icmp".
   std::string services() const;
   /// Its name, or a description such as "@web reaches db/db1 on tcp/5432".

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "base/ip.h"
+#include "base/lower_case.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/decoding/format.h"
@@ -23,6 +25,9 @@ bool may_have_unmanaged_ports(const Desired& desired) {
 }
 
 std::string help_for_endpoint(const std::string& text, const Desired& desired) {
+  if (means_everything(text)) return "write `*` for every port and the outside";
+  if (text.starts_with("floating-ip/"))
+    return "write `floating-ip/ADDRESS` with an address in `floating-ips` of a router";
   std::vector<std::string> names;
   std::vector<std::string> meant;
   for (const auto& [name, workload] : desired.workloads) names.push_back(name);
@@ -32,10 +37,42 @@ std::string help_for_endpoint(const std::string& text, const Desired& desired) {
     (name == text ? meant : names).push_back(name + "/*");
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
     (port.name == text || port.row_name() == text ? meant : names).push_back(key);
+  for (const auto& [name, row] : desired.rows_of(catalog::load_balancer()))
+    (name == text ? meant : names).push_back("load-balancer/" + name);
   if (meant.empty()) meant = near_names(text, names);
   if (!meant.empty()) return "did you mean `" + meant.front() + "`?";
+  if (text.starts_with("load-balancer/")) return "define it in [load-balancers], or remove the check";
   return "write a port as `SWITCH/PORT`, the ports of a switch as `SWITCH/*`, a port group as `@GROUP`, a "
-         "workload, an IP address or network, or `*`";
+         "workload, `load-balancer/NAME`, an IP address or network, or `*`";
+}
+
+bool names_translation(const Selector& selector, const Desired& desired) {
+  return (!selector.load_balancer().empty() || !selector.floating_ip().empty()) &&
+         desired.find(catalog::logical_switch(), selector.name.substr(0, selector.name.find('/'))) == nullptr;
+}
+
+bool has_translation(const Selector& selector, const Desired& desired) {
+  if (!selector.load_balancer().empty())
+    return desired.find(catalog::load_balancer(), selector.load_balancer()) != nullptr;
+  return std::ranges::any_of(desired.rows_of(catalog::nat()), [&](const auto& rule) {
+    return rule.second.text("type") != "snat" && rule.second.text("external-ip") == selector.floating_ip();
+  });
+}
+
+void check_form_of_endpoint(const std::string& key, const std::string& text, const Span& place,
+                            const Desired& desired, Diags& diags) {
+  const Selector selector = Selector::parse(text);
+  if (const auto prefix = Prefix::parse(selector.name); prefix && selector.has_host_bits())
+    diags
+        .warning("ambiguous-network", place,
+                 fmt::format("`{}` in [[checks]] has {}, which could mean a host or a network, so kiln "
+                             "cannot decide the check",
+                             key, in_backticks(text)))
+        .help = fmt::format("write {} for the host, or {} for the network", prefix->address.text(),
+                            cidr_text(prefix->network()));
+  if (key == "from" && names_translation(selector, desired) && has_translation(selector, desired))
+    diags.error("bad-value", place, in_backticks(text) + " cannot start a connection").help =
+        "name the ports behind it in `from`";
 }
 
 void check_endpoints(const CheckSpec& check, const Desired& desired, Diags& diags) {
@@ -44,6 +81,7 @@ void check_endpoints(const CheckSpec& check, const Desired& desired, Diags& diag
   for (const auto& [key, texts] :
        {std::pair("from", &traffic.from), std::pair("to", &traffic.to), std::pair("except", &traffic.except)})
     for (const std::string& text : *texts) {
+      check_form_of_endpoint(key, text, check.places.at(key), desired, diags);
       if (const auto workload = desired.workloads.find(text);
           workload != desired.workloads.end() && !workload->second.iface_id.empty())
         diags
@@ -61,14 +99,20 @@ void check_endpoints(const CheckSpec& check, const Desired& desired, Diags& diag
 void check_keys_of_check(const CheckSpec& check, Diags& diags) {
   const Places& places = check.places;
   if (places.has("ping")) {
-    for (const char* const key : {"from", "to", "except", "tcp", "udp", "icmp", "expect"})
+    for (const char* const key :
+         {"from", "to", "except", "tcp", "udp", "icmp", "expect", "size", "dhcp", "resolve"})
       if (places.has(key))
         diags.error("bad-value", places.at(key), fmt::format("a check cannot have both `ping` and `{}`", key))
             .help = "replace `ping` with `from`, `to` and icmp = true";
     return;
   }
-  for (const char* const key : {"from", "to"})
-    if (!places.has(key))
+  const bool needs_target = !(check.traffic.dhcp || places.has("resolve")) || places.has("tcp") ||
+                            places.has("udp") || check.traffic.icmp || places.has("size");
+  if (places.has("size") && !check.traffic.expects_allow())
+    diags.error("bad-value", places.at("size"), "a check with `size` cannot expect `deny`").help =
+        "remove `size`; a denial holds for packets of any size";
+  for (const std::string key : {"from", "to"})
+    if (!places.has(key) && (key == "from" || needs_target))
       diags.error("missing-key", places.self, fmt::format("[[checks]] has no `{}`", key)).help =
           "a check needs `from`, `to` and a protocol, such as from = \"@web\", to = \"db/db1\", tcp = 5432";
   if (places.has("from") && places.has("to") && !places.has("tcp") && !places.has("udp") &&
@@ -81,6 +125,11 @@ void check_keys_of_check(const CheckSpec& check, Diags& diags) {
 
 }  // namespace
 
+bool means_everything(std::string_view text) {
+  const std::string word = lower_case(text);
+  return word == "any" || word == "all" || word == "anywhere";
+}
+
 bool is_defined(const Selector& selector, const Desired& desired) {
   switch (selector.kind) {
     case Selector::Kind::group:
@@ -88,7 +137,9 @@ bool is_defined(const Selector& selector, const Desired& desired) {
     case Selector::Kind::whole_switch:
       return desired.find(catalog::logical_switch(), selector.name) != nullptr;
     case Selector::Kind::port:
-      return desired.find(catalog::logical_switch_port(), selector.name) != nullptr;
+      return names_translation(selector, desired)
+                 ? has_translation(selector, desired)
+                 : desired.find(catalog::logical_switch_port(), selector.name) != nullptr;
     case Selector::Kind::workload:
       return desired.workloads.contains(selector.name);
     default:
