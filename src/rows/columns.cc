@@ -57,6 +57,17 @@ ovsdb::Value column_value(const RowKey& key, const RowSpec& row) {
   return key.derived ? key.derived(row) : std::visit(ToColumn{key}, row.at(key));
 }
 
+ovsdb::Value omitted_value(const RowKey& key) {
+  if (key.refers_to != nullptr || key.derived != nullptr) return {};
+  if (std::holds_alternative<std::string>(key.otherwise))
+    return key.never_absent || key.field.required ? ovsdb::Value("") : ovsdb::Value();
+  if (const bool* const flag = std::get_if<bool>(&key.otherwise))
+    return *flag ? ovsdb::Value() : ovsdb::Value(false);
+  const bool is_number = std::holds_alternative<std::optional<int>>(key.otherwise) ||
+                         std::holds_alternative<std::optional<std::int64_t>>(key.otherwise);
+  return is_number && (key.field.required || number_of(key.otherwise)) ? ovsdb::Value(0) : ovsdb::Value();
+}
+
 std::optional<AttributeValue> column_attribute(const RowKey& key, const ovsdb::Value& value) {
   const FromColumn from{value, key.field.required};
   return key.derived ? from(std::vector<std::string>()) : std::visit(from, key.otherwise);

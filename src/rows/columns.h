@@ -12,6 +12,8 @@ namespace kiln::rows {
 
 /// What the key's column is to hold.
 ovsdb::Value column_value(const RowKey& key, const RowSpec& row);
+/// The value of the column where the server has omitted it. Not every column may be empty.
+ovsdb::Value omitted_value(const RowKey& key);
 /// What a column holds, so that it compares equal however others spelled it; nothing where a number is not
 /// there, and for a map (map_keys.h).
 std::optional<AttributeValue> column_attribute(const RowKey& key, const ovsdb::Value& value);
