@@ -12,6 +12,7 @@
 #include "checks/gateways.h"
 #include "checks/network.h"
 #include "model/id.h"
+#include "network/ports.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 
@@ -36,7 +37,13 @@ class Adaptation {
     }
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch"))
       adapt_map("Logical_Switch", uuid, row, "other_config");
-    for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch_Port")) adapt_port(uuid, row);
+    for (const network::Row& port : model_.all(catalog::logical_switch_port())) adapt_port(port);
+    for (const auto& [uuid, row] : table_in(tables_, "Load_Balancer"))
+      adapt_map("Load_Balancer", uuid, row, "options");
+    for (const auto& [uuid, row] : table_in(tables_, "QoS"))
+      update("QoS", uuid, {{"bandwidth", ovsdb::Value::string_map({})}});
+    for (const auto& [uuid, row] : table_in(tables_, "Copp"))
+      update("Copp", uuid, {{"meters", ovsdb::Value::string_map({})}});
     for (const auto& [uuid, row] : table_in(tables_, "BFD"))
       changes_.emplace_back(ovsdb::Delete{"BFD", ovsdb::by_uuid(uuid)});
     add_control_port();
@@ -73,7 +80,8 @@ class Adaptation {
     std::map<std::string, std::string> after = before;
     std::erase_if(after, [](const auto& pair) {
       return pair.first.starts_with("dynamic-routing") || pair.first.starts_with("vif-plug") ||
-             pair.first == "iface-id-ver" || pair.first == "activation-strategy";
+             pair.first == "iface-id-ver" || pair.first == "activation-strategy" ||
+             pair.first == "affinity_timeout" || pair.first == "ct-zone-limit";
     });
     for (const char* const key : {"chassis", "requested-chassis"})
       if (const auto found = after.find(key); found != after.end() && chassis_.any_is_up(found->second))
@@ -83,12 +91,20 @@ class Adaptation {
     if (after != before) update(table, uuid, {{name, ovsdb::Value::string_map(after)}});
   }
 
-  void adapt_port(const Uuid& uuid, const ovsdb::Row& row) {
-    adapt_map("Logical_Switch_Port", uuid, row, "options");
-    const std::string type = text_in(row, "type");
-    if (type == "virtual" || type == "external" || !text_in(row, "parent_name").empty())
-      update("Logical_Switch_Port", uuid,
+  void adapt_port(const network::Row& port) {
+    const char* const table = "Logical_Switch_Port";
+    const std::string& type = port.text("type");
+    if (is_host_port(port) || !has_simulated_host(port))
+      adapt_map(table, port.uuid, *port.columns, "options");
+    else
+      update(table, port.uuid, {{"options", ovsdb::Value::string_map({})}});
+    if (has_simulated_host(port) && type != "localport" && (!type.empty() || port.is_set("parent-name")))
+      update(table, port.uuid,
              {{"type", ""}, {"parent_name", {}}, {"tag", {}}, {"tag_request", {}}, {"ha_chassis_group", {}}});
+    if (virtual_parents(model_, port).empty()) return;
+    changes_.emplace_back(
+        ovsdb::Mutate{"Logical_Switch", ovsdb::by_uuid(port.parent->uuid), {{"ports", "delete", port.uuid}}});
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch", {{"ports", port.uuid}}, {}, ""});
   }
 
   /// The routes lead to a peer on the first port that a routing daemon uses.

@@ -54,7 +54,10 @@ std::string unknown_gateway_chassis(const network::Model& model, const Chassis& 
 /// Changes a sandbox's copy of the rows for probing:
 /// - Gateways and ports of chassis that are up move to the sandbox's chassis.
 /// - Gateways of chassis that --down stops move to kStoppedChassis, with their priorities.
-/// - Container, virtual and external ports become ordinary ports.
+/// - Container, external, remote and gateway ports become ordinary ports.
+/// - A virtual port moves to a switch of its own, so that its parents answer for its addresses and its groups
+///   keep them.
+/// - Load balancers lose their session affinity, and rates and numbers of connections their limits.
 /// - A router that speaks BGP gets default routes instead, so ovn-controller never touches this machine's
 ///   routing tables.
 /// - BFD sessions count as up.

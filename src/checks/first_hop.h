@@ -12,25 +12,22 @@
 
 namespace kiln::checks {
 
-/// The MAC address of every host on a physical network.
-inline constexpr Mac kOutsideMac = 0x026b696c6e01;
-
-/// The name of a physical network's interface. No port's label contains a space.
-inline std::string outside_interface(const std::string& physnet) {
-  return "physical network " + physnet;
-}
-inline bool is_outside_interface(const std::string& interface) {
-  return interface.starts_with(outside_interface(""));
-}
-
 struct FirstHop {
-  std::string interface;  ///< a port's label, or outside_interface()
+  std::string interface;  ///< a port's label, or Localnet::interface
   int vlan = 0;
   Mac source_mac = 0;
   /// Either the neighbour's MAC address, or the IP address to resolve with ARP or neighbour discovery.
   std::optional<Mac> mac = {};
   Ip neighbour = {};
+  Uuid on = {};               ///< the switch that it enters
+  bool is_arbitrary = false;  ///< the host may prefer any of its first hops, so all of them must work
 };
+
+/// Those of a probe's request.
+std::vector<FirstHop> first_hops(const Probe& probe, const Network& network);
+/// How an outside host on this localnet port sends to an address on its link, or else to a router.
+FirstHop hop_from_outside(const Localnet& localnet, const Ip& destination,
+                          const RouterLink* router = nullptr);
 
 /// The ways in which `source` can send to `destination`. A port has one, unless its switch has several
 /// routers and nothing selects a gateway, and none if it has no route. An outside host can send to every

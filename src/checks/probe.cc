@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/lower_case.h"
 #include "base/number.h"
+#include "base/text.h"
 
 namespace kiln::checks {
 
@@ -29,11 +31,13 @@ std::string_view to_string(Verdict verdict) {
 }
 
 std::optional<Service> Service::parse(std::string_view text) {
-  if (text == "icmp") return Service{};
-  if (!text.starts_with("tcp/") && !text.starts_with("udp/")) return std::nullopt;
-  const int number = number_in<int>(text.substr(4)).value_or(0);
-  if (number < 1 || number > 65535) return std::nullopt;
-  return Service{text.starts_with("tcp") ? Protocol::tcp : Protocol::udp, number};
+  std::vector<std::string> words = split(lower_case(text), '/');
+  if (words == std::vector<std::string>{"icmp"}) return Service{};
+  if (words.size() != 2) return std::nullopt;
+  if (number_in<int>(words[0])) std::swap(words[0], words[1]);
+  const int number = number_in<int>(words[1]).value_or(0);
+  if ((words[0] != "tcp" && words[0] != "udp") || number < 1 || number > 65535) return std::nullopt;
+  return Service{words[0] == "tcp" ? Protocol::tcp : Protocol::udp, number};
 }
 
 std::string Service::text() const {
@@ -55,12 +59,17 @@ std::string Probe::text(std::string_view arrow) const {
   const auto shown = [](const End& end) {
     return end.port.empty() ? end.ip.text() : end.port + " (" + end.ip.text() + ')';
   };
+  if (exchange == Exchange::dhcp) return shown(from) + " DHCP";
+  if (exchange == Exchange::dhcpv6) return shown(from) + " DHCPv6";
+  if (exchange == Exchange::router_solicitation) return shown(from) + " router solicitation";
   std::string line = shown(from) + ' ' + std::string(arrow) + ' ' + shown(to) + ' ' + service.text();
   if (via) line += " via " + via->ip.text();
   if (via && via->port != service.port) line += " port " + std::to_string(via->port);
+  if (!name.empty()) line += (exchange == Exchange::dns_a ? " A " : " AAAA ") + name;
+  if (size != 0) line += " size " + std::to_string(size);
   const char* separator = " with ";
-  for (const auto& [name, value] : header.unusual(service.protocol))
-    line += std::exchange(separator, ", ") + name + ' ' + std::to_string(value);
+  for (const auto& [field, value] : header.unusual(service.protocol))
+    line += std::exchange(separator, ", ") + field + ' ' + std::to_string(value);
   return line;
 }
 

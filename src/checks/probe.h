@@ -9,6 +9,7 @@
 
 #include "base/diag.h"
 #include "base/ip.h"
+#include "base/uuid.h"
 
 /// A probe is one connection whose request and reply are sent as real packets.
 
@@ -21,7 +22,7 @@ struct Service {
   Protocol protocol = Protocol::icmp;
   int port = 0;  ///< 0 for ICMP
 
-  /// "tcp/443", "udp/53" or "icmp".
+  /// "tcp/443", "443/tcp" or "icmp", in any case.
   static std::optional<Service> parse(std::string_view text);
   std::string text() const;
   auto operator<=>(const Service&) const = default;
@@ -31,7 +32,11 @@ struct Service {
 struct End {
   std::string port;  ///< Port::label, or "" if the end is only an address
   Ip ip;
+  /// A host outside OVN. An end that is neither this nor a port is an address of a router or load balancer.
+  bool is_outside = false;
+  std::optional<Uuid> translator = {};  ///< the load balancer or NAT rule that a check names
 
+  static End outside(const Ip& ip) { return {"", ip, true}; }
   std::string name() const { return port.empty() ? ip.text() : port; }
   auto operator<=>(const End&) const = default;
 };
@@ -43,7 +48,7 @@ struct Via {
   auto operator<=>(const Via&) const = default;
 };
 
-inline constexpr int kTcpSyn = 0x02, kTcpAck = 0x10;
+inline constexpr int kTcpSyn = 0x02, kTcpPush = 0x08, kTcpAck = 0x10;
 
 /// The header fields that a sender is free to choose. The reply uses the same values.
 struct Header {
@@ -59,22 +64,33 @@ struct Header {
   auto operator<=>(const Header&) const = default;
 };
 
+/// The conversation of a probe. All but the first are those by which a host configures itself.
+enum class Exchange { connection, dhcp, router_solicitation, dhcpv6, dns_a, dns_aaaa };
+
 struct Probe {
   End from;
   End to;
   Service service;
   std::optional<Via> via = {};  ///< The request is addressed to this instead of `to`.
   Header header = {};
+  int size = 0;  ///< of the IP packets that carry data; 0 for the least
+  Exchange exchange = Exchange::connection;
+  std::string name = {};  ///< in a DNS query
 
+  /// The address and port that the request is sent to.
+  Via destination() const { return via.value_or(Via{to.ip, service.port}); }
+  /// False for the multicast by which a host finds its DHCP server or its routers.
+  bool is_unicast() const { return exchange == Exchange::connection || !name.empty(); }
   /// "web/web1 (10.0.1.11) -> db/db1 (10.0.2.21) tcp/5432".
   std::string text(std::string_view arrow) const;
   auto operator<=>(const Probe&) const = default;
 };
 
 enum class Verdict {
-  allow,    ///< The request arrived and the reply came back.
+  allow,    ///< The request arrived and the reply came back; for TCP, data too.
   deny,     ///< The connection fails.
-  partial,  ///< It works with some backends of a load balancer and fails with others.
+  partial,  ///< It works with some backends, paths or packets, such as those of the handshake, and not
+            ///< others.
   unknown,  ///< kiln cannot decide.
 };
 std::string_view to_string(Verdict verdict);
@@ -103,34 +119,50 @@ struct Path {
 
 /// How far a connection got.
 enum class Reached {
-  nothing,        ///< No packet could be sent.
-  source,         ///< The source could not resolve its next hop.
-  network,        ///< The request was sent and did not arrive.
-  target,         ///< The request arrived, and the target could not send a reply.
-  network_back,   ///< The reply was sent and did not arrive.
-  wrong_address,  ///< The reply arrived from or for another address.
-  source_again,   ///< The reply arrived.
+  nothing,          ///< No packet could be sent.
+  source,           ///< The source could not resolve its next hop.
+  network,          ///< The request was sent and did not arrive.
+  target,           ///< The request arrived, and the target could not send a reply.
+  network_back,     ///< The reply was sent and did not arrive.
+  wrong_address,    ///< The reply arrived from or for another address.
+  data,             ///< The handshake was answered, and the source's data did not arrive.
+  data_back,        ///< The target's data did not arrive.
+  acknowledgement,  ///< Data passed both ways, and a segment without data did not.
+  source_again,     ///< Everything arrived.
 };
 
-/// One attempt of a probe.
+/// A port's use of an address that other ports of its switch may use instead.
+struct Claim {
+  Uuid on;  ///< the switch
+  Ip ip;
+  std::string port;
+  auto operator<=>(const Claim&) const = default;
+};
+
+/// One attempt of a probe. Prober::replay() repeats it.
 struct Sent {
   std::size_t first_hop = 0;
   int source_port = 0;
-  std::string receiver = {};
+  int ttl = 0;
+  std::vector<Claim> claims = {};
+  Reached reached = Reached::nothing;
+  std::string receiver = {};  ///< the port or physical network at which the request arrived
 };
 
-struct Outcome {
+/// The base is the attempt that settled the verdict.
+struct Outcome : Sent {
   Verdict verdict = Verdict::unknown;
   std::string reason = {};  ///< what was seen; "" for a plain `allow`
-  Reached reached = Reached::nothing;
   /// It left for a public address with a private source, so only routes outside OVN can bring the reply.
   bool untranslated = false;
-  std::string receiver = {};  ///< the port or physical network at which the request arrived
-  /// The attempt that settled the verdict. Prober::replay() repeats it.
-  std::size_t first_hop = 0;
-  int source_port = 0;
+  std::string answer = {};          ///< the payload of the reply, unless the probe is a connection
   std::optional<Path> path = {};    ///< set if it was asked for
   std::vector<Sent> attempts = {};  ///< that the verdict depends on, except repeated arrivals at one receiver
+  std::vector<Sent> unexplained = {};  ///< one of each kind of lost attempt that the rows do not explain
 };
+
+inline Outcome without_packets(Verdict verdict, std::string reason) {
+  return {{}, verdict, std::move(reason)};
+}
 
 }  // namespace kiln::checks

@@ -1,0 +1,85 @@
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/ip.h"
+#include "base/uuid.h"
+#include "model/spec.h"
+#include "network/model.h"
+
+/// The simulated host of a switch port has all that the rows tell a real one, or let it do.
+
+namespace kiln::checks {
+
+struct HostRoute {
+  Prefix prefix;
+  std::optional<Ip> gateway = {};  ///< nothing for a network on the link
+  bool operator==(const HostRoute&) const = default;
+};
+
+/// An IP address of a host, with the settings that go with it.
+struct HostAddress {
+  Ip ip;
+  Mac mac = 0;
+  std::optional<Prefix> subnet = {};  ///< from its workload, its DHCP options, a router port or the switch
+  /// From its workload, DHCP or router advertisements. Nothing if the rows do not say, and the host can use
+  /// any router of its subnet.
+  std::optional<std::vector<HostRoute>> routes = {};
+  std::optional<int> mtu = {};
+  bool operator==(const HostAddress&) const = default;
+};
+
+/// Addresses that a host may use besides its own.
+struct AllowedAddresses {
+  Prefix prefix;
+  Mac mac = 0;
+  bool operator==(const AllowedAddresses&) const = default;
+};
+
+/// A switch port that a host can be attached to.
+struct Port {
+  Uuid uuid;
+  std::string name;   ///< in the northbound
+  std::string label;  ///< "web/web1"; for an unmanaged port its alias if that is unique, or else its name
+  Uuid on;            ///< its switch
+  bool managed = false;
+  std::vector<HostAddress> addresses = {};  ///< those that are assigned to it
+  std::set<Mac> macs = {};
+  std::set<std::string> groups = {};
+  std::string workload = {};
+  std::string node = {};              ///< of its workload
+  std::optional<Ip> link_local = {};  ///< unless port security drops it
+  std::vector<AllowedAddresses> allowed = {};
+  std::vector<std::string> parents =
+      {};  ///< of a virtual port: the labels of the ports that use its addresses
+  bool is_secured = false;
+  bool is_enabled = true;
+  bool is_remote = false;   ///< it is in another OVN, whose rules kiln does not see
+  bool is_gateway = false;  ///< an `l2gateway` or `vtep` port
+
+  /// The settings with which the host would use this address. Nothing if it may not.
+  std::optional<HostAddress> address(const Ip& ip) const;
+  bool is_assigned(const Ip& ip) const;
+};
+
+/// The link-local address that Linux derives from a MAC address.
+Ip link_local_of(Mac mac);
+
+/// True for the ports that the sandbox gives a simulated host.
+bool has_simulated_host(const network::Row& port);
+/// The ports that can claim the addresses of a virtual port. Empty for any other port.
+std::vector<const network::Row*> virtual_parents(const network::Model& model, const network::Row& port);
+
+/// Sets the addresses of `port`, and all that goes with them. `workload` may be null.
+void configure_host(const network::Model& model, const network::Row& row, const WorkloadSpec* workload,
+                    Port& port);
+
+/// The addresses in a value of OVN's DHCP options, such as "{10.0.0.0/8,10.0.1.1}".
+std::vector<Prefix> addresses_in_option(const std::string& value);
+/// The resolver that the rows give a host, preferably one of IPv4.
+std::optional<Ip> name_server_of(const network::Model& model, const network::Row& port);
+
+}  // namespace kiln::checks

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/ip.h"
+#include "network/model.h"
+
+namespace kiln::checks {
+
+/// The routes of one logical router.
+class RoutingTable {
+ public:
+  struct Entry {
+    Prefix prefix;
+    const network::Row* port = nullptr;  ///< null for a route that discards
+    std::optional<Ip> next_hop = {};     ///< nothing for a network on the link
+    const network::Row* row = nullptr;   ///< the static route, if there is one
+    bool is_by_source = false;
+    std::string table = {};
+  };
+
+  /// The model must outlive it.
+  RoutingTable(const network::Model& model, const network::Row& router);
+
+  const std::vector<Entry>& entries() const { return entries_; }
+  /// The groups of equal routes that may win for a packet. `table` is the route table of its inport.
+  std::vector<std::vector<const Entry*>> lookup(const Ip& destination, const std::vector<Ip>& sources,
+                                                const std::string& table) const;
+  /// The port whose network has this address, or null.
+  const network::Row* port_for(const Ip& neighbour) const;
+
+ private:
+  std::vector<const Entry*> longest_matches(const Ip& destination, const std::string& table) const;
+
+  std::vector<Entry> entries_;
+};
+
+}  // namespace kiln::checks
