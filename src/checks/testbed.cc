@@ -20,7 +20,9 @@
 #include "base/number.h"
 #include "base/seams.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "checks/first_hop.h"
+#include "checks/flow_edits.h"
 #include "checks/frame.h"
 #include "checks/gateways.h"
 #include "checks/outage.h"
@@ -35,9 +37,11 @@ namespace {
 
 constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
 constexpr std::size_t kMostPluggedPorts = 2000;
+constexpr const char* kLoopInterface = "kiln test loop";
+constexpr int kLargestMtu = 9216;
 constexpr const char* kIntegrationBridge = "br-int";
 
-/// Each plugged port takes one descriptor in kiln and two in ovs-vswitchd, which inherits the limit.
+/// Each plugged port takes one descriptor in kiln and one in ovs-vswitchd, which inherits the limit.
 void allow_many_sockets() {
   constexpr rlim_t kWanted = 16384;
   rlimit limit{};
@@ -120,6 +124,7 @@ Result<> Testbed::connect() {
   KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box, "ovn-northd"));
   KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box, "ovn-controller"));
   KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box, "ovs-vswitchd"));
+  wire_.emplace(*vswitchd_);
   // Otherwise only the first of several bad rows is logged.
   KILN_TRY(northd.call("vlog/disable-rate-limit"));
   KILN_TRY(controller.call("vlog/disable-rate-limit"));
@@ -198,32 +203,35 @@ std::string Testbed::why_unbound(const Port& port) const {
   if (chassis_.is_stopped(port.node)) return port.label + " is on " + port.node + ", which is down";
   const std::string wanted =
       option_in(network_->table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
-  if (wanted.empty() || chassis_.any_is_up(wanted)) return "";
+  if (wanted.empty() || port.is_remote || chassis_.any_is_up(wanted)) return "";
   return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
 }
 
-std::string Testbed::next_socket() {
-  return fmt::format("{}/p{}.sock", running_.sandbox.directory, ++interfaces_);
+std::string Testbed::capture_file(const std::string& device) const {
+  return running_.sandbox.directory + '/' + device + ".pcap";
 }
 
-void Testbed::add_interface(const std::string& bridge, const std::string& iface_id, const std::string& socket,
-                            ovsdb::Transaction& changes) {
-  const std::string name = fmt::format("p{}", interfaces_);
+std::string Testbed::add_interface(const std::string& bridge, const std::string& iface_id,
+                                   ovsdb::Transaction& changes) {
+  std::string name = fmt::format("p{}", ++interfaces_);
   ovsdb::Row interface{{"name", name},
                        {"type", "dummy"},
-                       {"options", ovsdb::Value::string_map({{"pstream", "punix:" + socket}})}};
+                       {"mtu_request", kLargestMtu},
+                       {"options", ovsdb::Value::string_map({{"tx_pcap", capture_file(name)}})}};
   if (!iface_id.empty()) interface["external_ids"] = ovsdb::Value::string_map({{"iface-id", iface_id}});
   changes.emplace_back(ovsdb::Insert{"Interface", std::move(interface), {}, name + "i"});
   changes.emplace_back(
       ovsdb::Insert{"Port", {{"name", name}, {"interfaces", ovsdb::NamedUuid{name + "i"}}}, {}, name});
   changes.emplace_back(
       ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
+  return name;
 }
 
 /// Adds the control port, and a bridge with one outside host for each physical network.
-void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& sockets) {
+void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& devices) {
   bridges_ = {kIntegrationBridge};
-  add_interface(kIntegrationBridge, kControlInterface, sockets[kControlInterface] = next_socket(), changes);
+  devices[kControlInterface] = add_interface(kIntegrationBridge, kControlInterface, changes);
+  devices[kLoopInterface] = loop_name_ = add_interface(kIntegrationBridge, "", changes);
   std::set<std::string> physnets;
   for (const auto& [uuid, each] : network_->switches())
     for (const Localnet& localnet : each.localnets)
@@ -235,7 +243,7 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
     changes.emplace_back(ovsdb::Insert{"Bridge", {{"name", bridge}, {"datapath_type", "dummy"}}, {}, bridge});
     changes.emplace_back(
         ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
-    add_interface(bridge, "", sockets[outside_interface(physnet)] = next_socket(), changes);
+    devices[outside_interface(physnet)] = add_interface(bridge, "", changes);
     mappings.push_back(physnet + ':' + bridge);
   }
   const ovsdb::Value settings = ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}});
@@ -246,12 +254,14 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
 Result<> Testbed::plug(const std::set<std::string>& labels) {
   const bool is_first = bridges_.empty();
   ovsdb::Transaction changes;
-  std::map<std::string, std::string> sockets;
-  if (is_first) add_chassis_ports(changes, sockets);
+  std::map<std::string, std::string> devices;
+  if (is_first) add_chassis_ports(changes, devices);
   std::set<Uuid> covered;
   const auto attach = [&](const Port& port) {
-    if (wire_.has(port.label) || sockets.contains(port.label) || !why_unbound(port).empty()) return;
-    add_interface(kIntegrationBridge, port.name, sockets[port.label] = next_socket(), changes);
+    if (!port.parents.empty() || wire_->has(port.label) || devices.contains(port.label) ||
+        !why_unbound(port).empty())
+      return;
+    devices[port.label] = add_interface(kIntegrationBridge, port.name, changes);
     covered.insert(port.on);
     for (const RouterLink& link : network_->switches().at(port.on).routers)
       if (option_in(network_->table("Logical_Router").at(link.router), "chassis").empty())
@@ -281,21 +291,72 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
   KILN_TRY(wait_for_vswitchd());
 
   KILN_TRY(settle());
-  for (const std::string& bridge : is_first ? bridges_ : std::vector<std::string>())
-    KILN_TRY(reflect_markers(bridge));
-  for (const auto& [interface, socket] : sockets) KILN_TRY(wire_.connect(interface, socket));
+  KILN_TRY(edit_flows(is_first));
+  for (const auto& [interface, device] : devices)
+    KILN_TRY(wire_->connect(interface, device, capture_file(device)));
+  wire_->reflect(kLoopInterface);
   KILN_TRY(forget_connections());
-  return wire_.drain([](const std::string&, const Frame&) {});
+  return wire_->drain([](const std::string&, const Frame&) {});
 }
 
-Result<> Testbed::reflect_markers(const std::string& bridge) const {
-  KILN_TRY_ASSIGN(
-      const transport::Ended ended,
-      transport::run_process({options_.ovn.programs.at("ovs-ofctl"), "add-flow",
-                              "unix:" + running_.sandbox.directory + '/' + bridge + ".mgmt",
-                              fmt::format("priority=65535,dl_type={:#x},actions=in_port", kMarkerType)},
-                             "", kDaemonTimeout));
-  return ended.exit_code == 0 ? Result<>() : fail(ErrorCode::failed, std::string(trim(ended.errors)));
+Result<std::string> Testbed::ofctl(const std::string& command, const std::string& bridge,
+                                   const std::string& argument, const std::string& input) const {
+  std::vector<std::string> words{options_.ovn.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
+                                 "unix:" + running_.sandbox.directory + '/' + bridge + ".mgmt"};
+  if (!argument.empty()) words.push_back(argument);
+  KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
+  if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
+  return std::move(ended.output);
+}
+
+/// The bridges send markers back, and the groups choose by a hash that the attempts control.
+Result<> Testbed::edit_flows(bool is_first) const {
+  for (const std::string& bridge : is_first ? bridges_ : std::vector<std::string>())
+    KILN_TRY(
+        ofctl("add-flow", bridge, fmt::format("priority=65535,dl_type={:#x},actions=in_port", kMarkerType)));
+  KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", kIntegrationBridge, ""));
+  if (const std::string groups = groups_with_own_hash(dumped); !groups.empty())
+    KILN_TRY(ofctl("mod-group", kIntegrationBridge, "-", groups));
+  return {};
+}
+
+Result<> Testbed::split_paths(bool split) {
+  if (std::exchange(is_split_, split) == split) return {};
+  if (split) {
+    KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-flows", kIntegrationBridge, "table=65"));
+    KILN_TRY(ofctl("add-flows", kIntegrationBridge, "-", looped_patch_flows(dumped, loop_name_)));
+  } else {
+    KILN_TRY(ofctl("del-flows", kIntegrationBridge, fmt::format("cookie={}/-1", kLoopCookie)));
+  }
+  return forget_connections();
+}
+
+Result<> Testbed::use_exact_flows(bool exact) {
+  if (std::exchange(has_exact_flows_, exact) != exact)
+    KILN_TRY(vswitchd_->call(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows"));
+  return {};
+}
+
+Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
+  KILN_TRY(settle());  // so that no binding is still on its way into the database
+  ovsdb::Transaction deletions;
+  for (const Ip& ip : addresses)
+    deletions.emplace_back(ovsdb::Delete{"MAC_Binding", {{"ip", "==", ip.text()}}});
+  KILN_TRY(southbound_->transact("OVN_Southbound", deletions, kDaemonTimeout));
+  KILN_TRY(settle());
+  return forget_connections();
+}
+
+bool Testbed::lacks_gateway(const Uuid& router) const {
+  const auto is_lost = [&](const GatewayChange& change) {
+    return change.router_uuid == router && change.to.empty();
+  };
+  const auto is_down = [&](const network::Gateway& gateway) {
+    return !chassis_.any_is_up(join(gateway.chassis(), ","));
+  };
+  const network::Row* const row = network_->model().find(catalog::logical_router(), router);
+  return row != nullptr && (std::ranges::any_of(failover_.gateways, is_lost) ||
+                            std::ranges::any_of(gateways_of(network_->model(), *row), is_down));
 }
 
 Result<> Testbed::wait_for_northd() {
@@ -378,8 +439,10 @@ Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
   return rows;
 }
 
-Result<std::string> Testbed::recirculation_drops() {
-  return vswitchd_->call("coverage/read-counter", {"datapath_drop_recirc_error"});
+Result<bool> Testbed::hit_recirculation_limit() {
+  KILN_TRY_ASSIGN(const std::string count,
+                  vswitchd_->call("coverage/read-counter", {"datapath_drop_recirc_error"}));
+  return std::exchange(recirculation_drops_, count) != count;
 }
 
 Result<> Testbed::forget_connections() {

@@ -40,7 +40,7 @@ struct Content {
   bool apply = true;               ///< `desired` is applied on top
 };
 
-/// A temporary sandbox that holds a set of logical networks, with sockets for the ports under test.
+/// A temporary sandbox that holds a set of logical networks, with interfaces for the ports under test.
 class Testbed {
  public:
   static Result<std::unique_ptr<Testbed>> start(const Content& content, const TestbedOptions& options);
@@ -50,7 +50,7 @@ class Testbed {
   const Progress& progress() const { return options_.progress; }
   const Chassis& chassis() const { return chassis_; }
   const Failover& failover() const { return failover_; }
-  Wire& wire() { return wire_; }
+  Wire& wire() { return *wire_; }
   ovsdb::Client& southbound() { return *southbound_; }
   sandbox::Control& vswitchd() { return *vswitchd_; }
 
@@ -62,8 +62,19 @@ class Testbed {
   Result<std::vector<health::RejectedRow>> rejected_rows() const;
   /// Empties connection tracking and the datapath's flow cache.
   Result<> forget_connections();
-  /// A counter of the packets that the datapath dropped for too many passes through connection tracking.
-  Result<std::string> recirculation_drops();
+  /// Makes the routers resolve these addresses again.
+  Result<> forget_neighbours(const std::set<Ip>& addresses);
+  /// Returns when ovn-controller has nothing left to do.
+  Result<> settle();
+  /// True if the datapath has dropped a packet for too many passes through connection tracking since the
+  /// last call.
+  Result<bool> hit_recirculation_limit();
+  /// Avoids those drops, at the cost of speed: see looped_patch_flows().
+  Result<> split_paths(bool split);
+  /// A flow in the datapath that matches all fields can be traced as one packet.
+  Result<> use_exact_flows(bool exact);
+  /// True if no chassis that is up can be the gateway of this router.
+  bool lacks_gateway(const Uuid& router) const;
   /// Fails if a daemon has died.
   Result<> check() const { return running_.sandbox.check(); }
 
@@ -74,12 +85,14 @@ class Testbed {
   Result<> signal_northd(int signal) const;
   Result<> load(const Content& content);
   Result<> compile(ovsdb::Tables& tables);
-  void add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& sockets);
-  void add_interface(const std::string& bridge, const std::string& iface_id, const std::string& socket,
-                     ovsdb::Transaction& changes);
-  std::string next_socket();
-  Result<> settle();
-  Result<> reflect_markers(const std::string& bridge) const;
+  void add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& devices);
+  /// Returns its name in Open vSwitch.
+  std::string add_interface(const std::string& bridge, const std::string& iface_id,
+                            ovsdb::Transaction& changes);
+  std::string capture_file(const std::string& device) const;
+  Result<std::string> ofctl(const std::string& command, const std::string& bridge,
+                            const std::string& argument, const std::string& input = "") const;
+  Result<> edit_flows(bool is_first) const;
   Result<> wait_for_northd();
   Result<> wait_for_vswitchd();
   Result<> wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const;
@@ -94,10 +107,14 @@ class Testbed {
   std::optional<Network> network_;
   std::vector<health::RejectedRow> not_applied_;
   Failover failover_;
-  Wire wire_;
+  std::optional<Wire> wire_;
   std::vector<std::string> bridges_;  ///< empty until the first plug()
   std::set<std::string> expected_;    ///< the plugged ports that the chassis must bind
   int interfaces_ = 0;
+  std::string loop_name_;  ///< of the loop interface in Open vSwitch
+  std::string recirculation_drops_ = "0\n";
+  bool is_split_ = false;
+  bool has_exact_flows_ = false;
   int sequence_ = 2;  ///< `nb_cfg`; the sandbox starts with 1
 };
 

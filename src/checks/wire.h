@@ -1,64 +1,71 @@
 #pragma once
 
-#include <poll.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/error.h"
 #include "checks/frame.h"
+#include "sandbox/control.h"
 
 namespace kiln::checks {
 
-/// The sockets of the sandbox's dummy interfaces, by name.
+/// Sends and receives frames on the sandbox's dummy interfaces. Frames go in through the control socket of
+/// ovs-vswitchd, and come out in a capture file for each interface. A socket for each interface would make
+/// every pass of its main loop slow.
 ///
-/// The switch sends a marker back on the interface that it came from, and each interface is first in, first
-/// out in both directions. So once a marker has returned, the switch has processed all earlier frames from
-/// that interface, and all frames that it had queued for the interface have arrived. This shows that a frame
-/// was dropped without relying on a timeout.
+/// The switch processes the frames of an interface in order, and sends a marker back on the interface that it
+/// came from. So once a marker has returned, all that earlier frames have caused is in the files. This shows
+/// that a frame was dropped without relying on a timeout.
 class Wire {
  public:
   using Receive = std::function<void(const std::string& interface, const Frame& frame)>;
 
-  Wire() = default;
+  /// `vswitchd` must outlive this object.
+  explicit Wire(sandbox::Control& vswitchd) : vswitchd_(vswitchd) {}
   Wire(const Wire&) = delete;
   Wire& operator=(const Wire&) = delete;
   ~Wire();
 
-  Result<> connect(const std::string& interface, const std::string& socket);
+  /// `device` is the name in Open vSwitch, and `capture` the file in its option `tx_pcap`.
+  Result<> connect(const std::string& interface, const std::string& device, const std::string& capture);
   bool has(const std::string& interface) const { return positions_.contains(interface); }
 
   /// Queues a frame. The next flush() sends it.
-  void send(const std::string& interface, const Frame& frame);
+  void send(const std::string& interface, const Frame& frame) { send(interface, encode(frame)); }
+  void send(const std::string& interface, std::string_view bytes);
+  /// From now on, every frame that arrives at this interface is sent back as it is.
+  void reflect(const std::string& interface) { links_[positions_.at(interface)].reflects = true; }
   bool has_queued() const { return !queued_.empty(); }
-  /// Sends the queued frames, and returns when the switch has processed them. `receive` may queue more.
+  /// Sends the queued frames, and receives all that the switch made of them. `receive` may queue more.
   Result<> flush(const Receive& receive);
-  /// Returns when every frame that the switch has queued for any interface has been received.
+  /// Receives the frames that the switch has sent so far.
   Result<> drain(const Receive& receive);
-  /// Receives the frames that arrive next, or returns after a second without any.
-  Result<> wait(const Receive& receive);
 
  private:
-  struct Socket {
+  struct Link {
     std::string interface;
+    std::string device;
+    int capture = -1;
     std::string input = {};
-    std::string output = {};
+    bool has_header = false;
+    bool reflects = false;
   };
 
-  Result<> round_trip(const std::set<std::size_t>& positions, const Receive& receive);
-  Result<> transfer(std::size_t position, const Receive& receive);
+  Result<> await_markers(const Receive& receive);
+  Result<> read_frames(std::size_t position, const Receive& receive);
 
-  std::vector<Socket> sockets_;
-  std::vector<pollfd> descriptors_;
+  sandbox::Control& vswitchd_;
+  std::vector<Link> links_;
   std::map<std::string, std::size_t> positions_;
-  std::map<std::size_t, std::string> queued_;
+  std::map<std::size_t, std::vector<std::string>> queued_;  ///< in hexadecimal
   std::set<std::size_t> awaited_;
-  std::uint32_t marker_ = 0;
+  std::uint16_t marker_ = 0;
 };
 
 }  // namespace kiln::checks

@@ -1,0 +1,51 @@
+#include "checks/flow_edits.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+
+#include "base/text.h"
+
+namespace kiln::checks {
+
+std::string groups_with_own_hash(std::string_view dumped_groups) {
+  std::string groups;
+  int basis = 0;
+  for (const std::string& line : split(dumped_groups, '\n')) {
+    const std::size_t type = line.find(",type=select");
+    const std::size_t buckets = line.find(",bucket=");
+    if (type == std::string::npos || buckets == std::string::npos) continue;
+    groups += fmt::format(
+        "{},type=select,selection_method=hash,selection_method_param={},fields(ip_src,ip_dst,ipv6_src,ipv6_"
+        "dst,nw_ttl,tcp_src,tcp_dst,udp_src,udp_dst){}\n",
+        trim(line.substr(0, type)), ++basis, line.substr(buckets));
+  }
+  return groups;
+}
+
+std::string looped_patch_flows(std::string_view dumped_flows, const std::string& loop_interface) {
+  constexpr std::string_view kActions = " actions=clone(";
+  constexpr int kMostTags = 4094;
+  std::string flows;
+  int tag = 0;
+  for (const std::string& line : split(dumped_flows, '\n')) {
+    const std::size_t match = line.find("reg15=");
+    const std::size_t actions = line.find(kActions);
+    if (match == std::string::npos || actions == std::string::npos || !line.ends_with(')') ||
+        ++tag > kMostTags)
+      continue;
+    const std::size_t body = actions + kActions.size();
+    flows += fmt::format(
+        "cookie={0},table=65,priority=65000,dl_dst=00:00:00:00:00:00/"
+        "01:00:00:00:00:00,{1},actions=clone(set_field:65535->in_port,push_vlan:0x8100,set_field:{2}->vlan_"
+        "vid,"
+        "set_field:{3}->vlan_pcp,output:{4})\n"
+        "cookie={0},table=0,priority=65000,in_port={4},dl_vlan={5},actions=pop_vlan,set_field:65535->in_port,"
+        "{6}\n",
+        kLoopCookie, line.substr(match, actions - match), 0x1000 + tag, kLoopPriority, loop_interface, tag,
+        line.substr(body, line.size() - body - 1));
+  }
+  return flows;
+}
+
+}  // namespace kiln::checks

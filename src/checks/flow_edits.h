@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+/// Changes to the OpenFlow rules that ovn-controller has installed. Both take and return the text of
+/// ovs-ofctl(8).
+
+namespace kiln::checks {
+
+/// The priority code point of the VLAN tags on frames that pass the loop interface.
+inline constexpr int kLoopPriority = 7;
+/// The cookie of the flows of looped_patch_flows().
+inline constexpr std::string_view kLoopCookie = "0x6b696c6e";
+
+/// Makes each group choose by a hash of the addresses, the ports and the TTL, with a basis of its own. Other
+/// attempts then reach every backend and path, whatever `selection_fields` say.
+std::string groups_with_own_hash(std::string_view dumped_groups);
+
+/// The userspace datapath drops a packet after a few passes through connection tracking. On the hosts, the
+/// count starts again after each tunnel. These flows send a packet out of the loop interface and back in
+/// wherever it crosses from one logical datapath to another, where OVN keeps none of its state.
+std::string looped_patch_flows(std::string_view dumped_flows, const std::string& loop_interface);
+
+}  // namespace kiln::checks
