@@ -3,6 +3,7 @@
 #include <net/ethernet.h>
 #include <netinet/in.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -10,6 +11,7 @@
 #include <string_view>
 
 #include "base/ip.h"
+#include "checks/field_reader.h"
 #include "checks/probe.h"
 
 namespace kiln::checks {
@@ -20,7 +22,9 @@ using Kind = Frame::Kind;
 constexpr unsigned kProtocolIcmp4 = IPPROTO_ICMP, kProtocolIcmp6 = IPPROTO_ICMPV6;
 constexpr unsigned kSyn = kTcpSyn, kReset = 0x04, kAck = kTcpAck;
 constexpr unsigned kEcho4 = 8, kEchoReply4 = 0, kEcho6 = 128, kEchoReply6 = 129;
+constexpr unsigned kRouterSolicitation = 133, kRouterAdvertisement = 134;
 constexpr unsigned kNeighbourSolicitation = 135, kNeighbourAdvertisement = 136;
+constexpr unsigned kWindow = 64240;
 constexpr std::string_view kAsking = "kiln?", kAnswering = "kiln!";
 
 std::string bytes_of(const Ip& ip) {
@@ -62,21 +66,37 @@ std::string ip_packet(const Ip& source, const Ip& destination, unsigned protocol
   return two_bytes(ETHERTYPE_IP) + header + segment;
 }
 
+/// Both ends number their bytes from the attempt's id in the upper half of the sequence number.
+std::string tcp_header(const Frame& frame) {
+  const std::uint32_t start = std::uint32_t{frame.id} << 16U;
+  const bool opens = frame.kind == Kind::request || frame.kind == Kind::reply;
+  const unsigned flags = opens                                 ? static_cast<unsigned>(frame.header.tcp_flags)
+                         : frame.kind == Kind::acknowledgement ? 0
+                                                               : kTcpPush;
+  return to_bytes(start + (opens ? 0 : 1), 4) + to_bytes(frame.kind == Kind::request ? 0 : start + 1, 4) +
+         two_bytes(0x5000 | flags | (frame.kind == Kind::request ? 0 : kAck)) + two_bytes(kWindow) +
+         to_bytes(0, 4);
+}
+
 std::string data_packet(const Frame& frame) {
-  const bool asks = frame.kind == Kind::request;
+  const bool asks = frame.is_from_client();
   const std::string ports = port_bytes(frame.source_port) + port_bytes(frame.destination_port);
-  const std::string payload = std::string(asks ? kAsking : kAnswering) + to_bytes(frame.id, 4);
   const auto packet = [&](unsigned protocol, const std::string& segment, std::size_t checksum_at) {
     return ip_packet(frame.source, frame.destination, protocol, frame.header, segment, checksum_at);
   };
+  const int headers = (frame.source.v6 ? 40 : 20) + (frame.protocol == Protocol::tcp ? 20 : 8);
+  std::string payload = std::string(asks ? kAsking : kAnswering) + two_bytes(frame.id);
+  payload.resize(std::max(payload.size(), static_cast<std::size_t>(std::max(frame.size - headers, 0))));
+  if (!frame.payload.empty()) payload = frame.payload;
   if (frame.protocol == Protocol::tcp)
     return packet(IPPROTO_TCP,
-                  ports + to_bytes(asks ? frame.id : 1, 4) + to_bytes(asks ? 0 : frame.id + 1, 4) +
-                      two_bytes(0x5000 | static_cast<unsigned>(frame.header.tcp_flags) | (asks ? 0 : kAck)) +
-                      two_bytes(64240) + to_bytes(0, 4),
+                  ports + tcp_header(frame) +
+                      (frame.kind == Kind::data || frame.kind == Kind::data_reply ? payload : ""),
                   16);
   if (frame.protocol == Protocol::udp)
     return packet(IPPROTO_UDP, ports + two_bytes(8 + payload.size()) + two_bytes(0) + payload, 6);
+  if (!frame.payload.empty())
+    return packet(kProtocolIcmp6, two_bytes(kRouterSolicitation << 8) + two_bytes(0) + payload, 2);
   const unsigned type = frame.source.v6 ? (asks ? kEcho6 : kEchoReply6) : (asks ? kEcho4 : kEchoReply4);
   return packet(frame.source.v6 ? kProtocolIcmp6 : kProtocolIcmp4,
                 two_bytes(type << 8) + two_bytes(0) + port_bytes(frame.source_port) + two_bytes(1) + payload,
@@ -99,28 +119,6 @@ std::string neighbour_packet(const Frame& frame) {
                    message, 2);
 }
 
-/// Reads big-endian fields. A field beyond the end reads as 0 and makes the frame invalid.
-class FieldReader {
- public:
-  explicit FieldReader(std::string_view bytes) : rest_(bytes) {}
-
-  std::string_view take(std::size_t size) {
-    whole_ = whole_ && size <= rest_.size();
-    const std::string_view field = rest_.substr(0, size);
-    rest_.remove_prefix(field.size());
-    return field;
-  }
-  std::uint32_t number(std::size_t size) { return static_cast<std::uint32_t>(from_bytes(take(size))); }
-  int port() { return static_cast<int>(number(2)); }
-  Mac mac() { return static_cast<Mac>(from_bytes(take(6))); }
-  Ip ip(bool v6) { return {v6, from_bytes(take(v6 ? 16 : 4))}; }
-  bool whole() const { return whole_; }
-
- private:
-  std::string_view rest_;
-  bool whole_ = true;
-};
-
 bool read_arp(FieldReader& in, Frame& frame) {
   in.take(6);
   frame.kind = in.number(2) == 1 ? Kind::solicitation : Kind::advertisement;
@@ -132,26 +130,65 @@ bool read_arp(FieldReader& in, Frame& frame) {
 }
 
 bool read_tcp(FieldReader& in, Frame& frame) {
-  const std::uint32_t sequence = in.number(4);
-  const std::uint32_t acknowledged = in.number(4) - 1;
+  const std::uint16_t id = in.id();
+  const std::uint32_t offset = in.number(2);
+  const std::uint16_t acknowledged = in.id();
+  in.take(2);
   const unsigned flags = in.number(2);
-  frame.kind = (flags & kReset) != 0 ? Kind::reset : (flags & kAck) != 0 ? Kind::reply : Kind::request;
-  frame.id = frame.kind == Kind::request ? sequence : acknowledged;
-  return (flags & (kSyn | kReset)) != 0;
+  const unsigned window = in.number(2);
+  in.take(4);
+  const bool is_reset = (flags & kReset) != 0;
+  frame.id = is_reset && (flags & kAck) != 0 ? acknowledged : id;
+  if (is_reset)
+    frame.kind = Kind::refusal;
+  else if ((flags & kSyn) != 0)
+    frame.kind = (flags & kAck) != 0 ? Kind::reply : Kind::request;
+  else if ((flags & kTcpPush) != 0)
+    frame.kind = in.take(kAsking.size()) == kAsking ? Kind::data : Kind::data_reply;
+  else
+    frame.kind = Kind::acknowledgement;
+  // The health checks of OVN send segments too.
+  return is_reset || (offset <= 1 && window == kWindow);
 }
 
 bool read_udp(FieldReader& in, Frame& frame) {
   in.take(4);
-  const std::string_view word = in.take(kAsking.size());
-  frame.kind = word == kAsking ? Kind::request : Kind::reply;
-  frame.id = in.number(4);
-  return word == kAsking || word == kAnswering;
+  const std::string_view payload = in.rest();
+  if (payload.starts_with(kAsking) || payload.starts_with(kAnswering)) {
+    frame.kind = in.take(kAsking.size()) == kAsking ? Kind::request : Kind::reply;
+    frame.id = in.id();
+    return true;
+  }
+  frame.payload = payload;
+  const bool is_dhcp = frame.destination_port == 68;
+  const bool is_dhcpv6 = frame.destination_port == 546;
+  in.take(is_dhcp ? 6 : is_dhcpv6 ? 2 : 0);
+  frame.id = in.id();
+  frame.kind = is_dhcp || is_dhcpv6 || (in.number(1) & 0x80) != 0 ? Kind::reply : Kind::request;
+  return frame.destination_port != 67 && frame.destination_port != 547;
+}
+
+bool read_ip(FieldReader& in, bool v6, Frame& frame);
+
+/// The quoted packet says which attempt the error is about.
+bool read_icmp_error(FieldReader& in, bool is_too_big, Frame& frame) {
+  const std::uint32_t word = in.number(4);
+  frame.kind = Kind::refusal;
+  frame.mtu = is_too_big ? static_cast<int>(word & 0xffff) : 0;
+  Frame quoted;
+  if (!read_ip(in, frame.source.v6, quoted)) return false;
+  frame.id = quoted.id;
+  frame.refused_destination = quoted.destination;
+  return true;
 }
 
 bool read_icmp(FieldReader& in, Frame& frame) {
   const unsigned type = in.number(1);
-  in.take(3);
+  const unsigned code = in.number(1);
+  in.take(2);
   const bool v6 = frame.source.v6;
+  if (v6 ? type >= 1 && type <= 3 : type == 3 || type == 11)
+    return read_icmp_error(in, v6 ? type == 2 : type == 3 && code == 4, frame);
   if (v6 && (type == kNeighbourSolicitation || type == kNeighbourAdvertisement)) {
     in.take(4);
     frame.kind = type == kNeighbourSolicitation ? Kind::solicitation : Kind::advertisement;
@@ -159,15 +196,21 @@ bool read_icmp(FieldReader& in, Frame& frame) {
     return true;
   }
   frame.kind = type == (v6 ? kEcho6 : kEcho4) ? Kind::request : Kind::reply;
+  if (v6 && type == kRouterAdvertisement) {
+    frame.payload = in.rest();
+    return true;
+  }
   frame.source_port = frame.destination_port = in.port();
   in.take(2 + kAsking.size());  // a router's own reply repeats the request's payload
-  frame.id = in.number(4);
+  frame.id = in.id();
   return frame.kind == Kind::request || type == (v6 ? kEchoReply6 : kEchoReply4);
 }
 
 bool read_ip(FieldReader& in, bool v6, Frame& frame) {
   const std::size_t header_words = in.number(1) & 0xf;
-  in.take(v6 ? 5 : 8);
+  in.take(v6 ? 3 : 1);
+  frame.size = in.port() + (v6 ? 40 : 0);
+  in.take(v6 ? 0 : 5);
   const unsigned protocol = in.number(1);
   in.take(v6 ? 1 : 2);
   frame.source = in.ip(v6);
@@ -181,6 +224,11 @@ bool read_ip(FieldReader& in, bool v6, Frame& frame) {
   return protocol == IPPROTO_TCP ? read_tcp(in, frame) : read_udp(in, frame);
 }
 
+std::string link_header(Mac source, Mac destination, int vlan) {
+  return to_bytes(destination, 6) + to_bytes(source, 6) +
+         (vlan == 0 ? "" : two_bytes(ETHERTYPE_VLAN) + port_bytes(vlan));
+}
+
 }  // namespace
 
 std::string encode(const Frame& frame) {
@@ -188,11 +236,15 @@ std::string encode(const Frame& frame) {
   if (frame.kind == Kind::solicitation)
     destination =
         frame.source.v6 ? 0x3333ff000000 | static_cast<Mac>(frame.destination.value & 0xffffff) : kBroadcast;
-  std::string bytes = to_bytes(destination, 6) + to_bytes(frame.source_mac, 6);
-  if (frame.vlan != 0) bytes += two_bytes(ETHERTYPE_VLAN) + port_bytes(frame.vlan);
-  if (frame.kind == Kind::marker) return bytes + two_bytes(kMarkerType) + to_bytes(frame.id, 4);
-  const bool is_data = frame.kind == Kind::request || frame.kind == Kind::reply;
-  return bytes + (is_data ? data_packet(frame) : neighbour_packet(frame));
+  const std::string bytes = link_header(frame.source_mac, destination, frame.vlan);
+  if (frame.kind == Kind::marker) return bytes + two_bytes(kMarkerType) + two_bytes(frame.id);
+  const bool resolves = frame.kind == Kind::solicitation || frame.kind == Kind::advertisement;
+  return bytes + (resolves ? neighbour_packet(frame) : data_packet(frame));
+}
+
+std::string with_link_header(const Frame& received, Mac source, Mac destination, int vlan) {
+  const bool is_tagged = received.bytes.substr(12, 2) == two_bytes(ETHERTYPE_VLAN);
+  return link_header(source, destination, vlan) + received.bytes.substr(is_tagged ? 16 : 12);
 }
 
 std::optional<Frame> decode(std::string_view bytes) {
@@ -205,7 +257,8 @@ std::optional<Frame> decode(std::string_view bytes) {
     frame.vlan = in.port() & 0xfff;
     type = in.number(2);
   }
-  if (type == kMarkerType) frame.id = in.number(4);
+  if (type == kMarkerType) frame.id = in.id();
+  frame.bytes = bytes;
   const bool known =
       type == kMarkerType || (type == ETHERTYPE_ARP && read_arp(in, frame)) ||
       ((type == ETHERTYPE_IP || type == ETHERTYPE_IPV6) && read_ip(in, type == ETHERTYPE_IPV6, frame));

@@ -18,12 +18,15 @@ inline constexpr Mac kBroadcast = 0xffffffffffff;
 
 struct Frame {
   enum class Kind {
-    marker,         ///< The switch sends it straight back.
-    solicitation,   ///< An ARP request or a neighbour solicitation for `destination`.
-    advertisement,  ///< The answer of `source` to a solicitation.
-    request,        ///< A TCP SYN, a UDP datagram or an echo request.
-    reply,          ///< A TCP SYN-ACK, a UDP datagram or an echo reply.
-    reset,          ///< A TCP RST. It is only received.
+    marker,           ///< The switch sends it straight back.
+    solicitation,     ///< An ARP request or a neighbour solicitation for `destination`.
+    advertisement,    ///< The answer of `source` to a solicitation.
+    request,          ///< A TCP SYN, a UDP datagram, an echo request or a router solicitation.
+    reply,            ///< A TCP SYN-ACK, a UDP datagram, an echo reply or a router advertisement.
+    data,             ///< The client's TCP segment with data, which also completes the handshake.
+    data_reply,       ///< The server's.
+    acknowledgement,  ///< The client's TCP segment without data.
+    refusal,          ///< A TCP RST or an ICMP error. It is only received.
   };
 
   Kind kind = Kind::marker;
@@ -35,13 +38,25 @@ struct Frame {
   Protocol protocol = Protocol::icmp;
   int source_port = 0;  ///< For ICMP, both ports are the identifier.
   int destination_port = 0;
-  std::uint32_t id = 0;  ///< Identifies a request and its reply. NAT does not change it.
+  std::uint16_t id = 0;  ///< Identifies the packets of one attempt. NAT does not change it.
   Header header = {};    ///< It is only sent, and its source port is ignored.
+  int size = 0;          ///< of the IP packet; a smaller number gives the least size
+  /// A message of DHCP or DNS, which holds `id` itself, or the body of a router solicitation or
+  /// advertisement.
+  std::string payload = {};
+  int mtu = 0;                  ///< in an ICMP error for a packet that is too large
+  Ip refused_destination = {};  ///< in an ICMP error: that of the packet it is about
+  std::string bytes = {};       ///< of a frame that was received
 
-  bool operator==(const Frame&) const = default;
+  /// True for the packets that the end which started the conversation sends.
+  bool is_from_client() const {
+    return kind == Kind::request || kind == Kind::data || kind == Kind::acknowledgement;
+  }
 };
 
 std::string encode(const Frame& frame);
+/// A received frame as a router forwards it. Its TTL stays.
+std::string with_link_header(const Frame& received, Mac source, Mac destination, int vlan);
 /// Returns nothing for a frame of any other kind, and for a truncated one.
 std::optional<Frame> decode(std::string_view bytes);
 

@@ -2,8 +2,10 @@
 # udp/PORT or icmp.
 #
 #   listen ADDRESS SERVICE...              answers in the background for two minutes, and prints `pid PID`
-#   send ADDRESS PEER NEXT-HOP SERVICE...  prints `SERVICE yes`, `SERVICE refused`, `SERVICE silent` or an error, and
-#                                          `link yes` if the next hop answers ARP or neighbour discovery
+#   send ADDRESS PEER NEXT-HOP TAKEN SERVICE...
+#                                          prints `SERVICE yes`, `SERVICE refused`, `SERVICE silent`, `SERVICE stalled` or an
+#                                          error, and `link yes` if the next hop answers ARP or neighbour discovery. TAKEN lists
+#                                          the services of other programs, which get no data, with commas.
 use strict;
 use warnings;
 use IO::Select;
@@ -27,11 +29,20 @@ sub listen_on {
   POSIX::setsid();
   my %sockets = map { fileno($_) => 1 } $ready->handles;
   POSIX::close($_) for grep { !$sockets{$_} } 0 .. 255;
+  my %listening = map { fileno($_) => 1 } grep { $_->protocol == 6 } $ready->handles;
+  $SIG{PIPE} = 'IGNORE';
   $0 = 'kiln-check-listener';
   alarm 120;
   while (my @sockets = $ready->can_read) {
     for my $socket (@sockets) {
-      if ($socket->protocol == 6) { $socket->accept; next }
+      if ($listening{fileno $socket}) { $ready->add($socket->accept // ()); next }
+      if ($socket->protocol == 6) {
+        my $data;
+        syswrite $socket, $data if sysread $socket, $data, 64;
+        $ready->remove($socket);
+        close $socket;
+        next;
+      }
       my $peer = recv $socket, my $data, 64, 0;
       send $socket, $data, 0, $peer if $peer;
     }
@@ -39,7 +50,7 @@ sub listen_on {
 }
 
 sub attempt {
-  my ($peer, $service) = @_;
+  my ($peer, $service, $is_taken) = @_;
   if ($service eq 'icmp') {
     open STDOUT, '>', '/dev/null';
     my $status = system 'ping', '-n', '-q', '-c', 1, '-i', 0.5, '-w', 4, '-I', $own, $peer;
@@ -51,7 +62,11 @@ sub attempt {
     return 'refused' if $!{ECONNREFUSED} || $!{EACCES};
     return $!{ETIMEDOUT} || $!{EHOSTUNREACH} || $!{ENETUNREACH} ? 'silent' : "the socket failed: $!";
   }
-  return 'yes' if $protocol eq 'tcp';
+  if ($protocol eq 'tcp') {
+    return 'yes' if $is_taken;
+    syswrite $socket, 'kiln';
+    return IO::Select->new($socket)->can_read(4) && sysread($socket, my $data, 64) ? 'yes' : 'stalled';
+  }
   for (1 .. 8) {
     send $socket, 'kiln', 0;
     next unless IO::Select->new($socket)->can_read(0.5);
@@ -74,12 +89,13 @@ sub resolves {
 }
 
 sub send_to {
-  my ($peer, $hop, @services) = @_;
+  my ($peer, $hop, $taken, @services) = @_;
+  my %taken = map { $_ => 1 } split /,/, $taken;
   print 'link ', resolves($hop) ? "yes\n" : "no\n";
   open my $out, '>&', \*STDOUT or die "cannot copy stdout: $!\n";
   for my $service (@services) {
     next if fork // die "cannot fork: $!\n";
-    syswrite $out, "$service " . attempt($peer, $service) . "\n";
+    syswrite $out, "$service " . attempt($peer, $service, $taken{$service}) . "\n";
     exit;
   }
   1 while wait > 0;

@@ -78,38 +78,47 @@ std::string address_text(const WorkloadSpec& workload) {
 }
 
 Result<Answers> send_from(const WorkloadSpec& from, const WorkloadSpec& to,
-                          const std::vector<Service>& services, transport::Transport& transport) {
+                          const std::vector<Service>& services, const Answers& listener,
+                          transport::Transport& transport) {
+  std::vector<std::string> taken;
+  for (const Service& service : services)
+    if (listener.contains(service.text())) taken.push_back(service.text());
   const bool is_direct =
       from.gateway.empty() || Prefix::parse(from.ip)->contains(Prefix::parse(to.ip)->address);
   return run_in(from,
-                {"send", address_text(from), address_text(to), is_direct ? address_text(to) : from.gateway},
+                {"send", address_text(from), address_text(to), is_direct ? address_text(to) : from.gateway,
+                 join(taken, ",")},
                 services, transport);
 }
 
 Result<> probe_pair(const WorkloadSpec& from, const WorkloadSpec& to, const WorkloadCheck& check,
-                    transport::Transport& transport, WorkloadResult& result) {
+                    const Answers& listener, transport::Transport& transport, WorkloadResult& result) {
   constexpr int kRounds = 3;  // a port that was just bound may need a moment
   std::vector<Service> open = check.services;
   Answers answers;
   for (int round = 0; round < (check.expects_allow ? kRounds : 1) && !open.empty(); ++round) {
-    KILN_TRY_ASSIGN(answers, send_from(from, to, open, transport));
+    KILN_TRY_ASSIGN(answers, send_from(from, to, open, listener, transport));
     std::erase_if(open, [&](const Service& service) {
       const std::string& answer = answers[service.text()];
-      return check.expects_allow ? answer == "yes" : answer == "refused" || answer == "silent";
+      return check.expects_allow ? answer == "yes"
+                                 : answer == "refused" || answer == "silent" || answer == "stalled";
     });
   }
   for (const Service& service : open) {
     const std::string& answer = answers[service.text()];
+    result.is_disproved = result.is_disproved || answer == "yes" || answer == "refused" ||
+                          answer == "silent" || answer == "stalled";
     result.failures.push_back(fmt::format(
         "{} -> {} {}: {}", from.name, to.name, service.text(),
         answer == "yes"       ? "allowed"
         : answer == "refused" ? "denied: the connection was rejected"
         : answer == "silent"  ? "denied: no reply came back"
+        : answer == "stalled" ? "denied: the connection opened, but carried no data"
                               : "undecided: " + (answer.empty() ? "the probe gave no result" : answer)));
   }
   if (check.expects_allow || !open.empty()) return {};
   // Silence is a denial only between two workloads that are both connected.
-  KILN_TRY_ASSIGN(Answers back, send_from(to, from, {}, transport));
+  KILN_TRY_ASSIGN(Answers back, send_from(to, from, {}, {}, transport));
   if (answers["link"] != "yes" || back["link"] != "yes")
     result.undecided = (answers["link"] != "yes" ? from : to).name + " gets no answer from its next hop";
   return {};
@@ -118,6 +127,7 @@ Result<> probe_pair(const WorkloadSpec& from, const WorkloadSpec& to, const Work
 }  // namespace
 
 std::optional<WorkloadCheck> between_workloads(const TrafficSpec& traffic, const Desired& desired) {
+  if (traffic.dhcp || !traffic.resolve.empty() || traffic.size) return std::nullopt;
   auto sources = named_ports(traffic.from, desired);
   auto targets = named_ports(traffic.to, desired);
   if (!sources || !targets) return std::nullopt;
@@ -160,7 +170,7 @@ Result<WorkloadResult> probe_workloads(const WorkloadCheck& check, transport::Tr
     });
     Result<> probed;
     if (taken == check.services.end())
-      probed = probe_pair(*from, *to, check, transport, result);
+      probed = probe_pair(*from, *to, check, listener, transport, result);
     else
       result.undecided = "another program in " + to->name + " uses " + taken->text();
     // The next listener needs the ports, so this waits until the process has closed them.

@@ -27,6 +27,7 @@ std::optional<WorkloadCheck> between_workloads(const TrafficSpec& traffic, const
 
 struct WorkloadResult {
   std::vector<std::string> failures;
+  bool is_disproved = false;  ///< a failure is more than a probe that could not be sent
   /// Why real packets cannot settle the check, or "". For example, another program uses the UDP port.
   std::string undecided;
 };
