@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,6 +15,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "checks/columns.h"
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/parse.h"
@@ -45,6 +47,32 @@ void add_comparison(const match::Leaf& leaf, const std::string& text, Partition&
   partition.add(patterns, leaf.bits ? "" : join(written, ", "));
 }
 
+/// Divides the cubes, so that each lies either inside or outside of the pattern.
+void split_cubes(const Pattern& pattern, std::vector<Pattern>& cubes) {
+  for (std::size_t at = 0, count = cubes.size(); at < count; ++at) {
+    Pattern cube = cubes[at];
+    if (((cube.value ^ pattern.value) & cube.mask & pattern.mask) != 0) continue;
+    for (Number open = pattern.mask & ~cube.mask; open != 0; open &= open - 1) {
+      const Number bit = open & (~open + 1);
+      cube.mask |= bit;
+      cubes.push_back({cube.value | (~pattern.value & bit), cube.mask});
+      cube.value |= pattern.value & bit;
+    }
+    cubes[at] = cube;
+  }
+}
+
+/// The least value of the cube that is not below `least`.
+std::optional<Number> first_in_cube(const Pattern& cube, Number least, int width) {
+  int bit = width - 1;
+  while (bit >= 0 && (((least ^ cube.value) & cube.mask) >> bit & 1) == 0) --bit;
+  if (bit < 0) return least;
+  if ((cube.value >> bit & 1) != 0) return (least & ~low_bits(bit + 1)) | (cube.value & low_bits(bit + 1));
+  const Number filled = least | cube.mask | low_bits(bit + 1);
+  if (filled == low_bits(width)) return std::nullopt;
+  return ((filled + 1) & ~cube.mask) | cube.value;
+}
+
 /// The columns and options of a port that can change what happens to its packets.
 std::string port_traits(const Network& network, const Port& port, const Ip& ip) {
   static const std::set<std::string> kHarmless{"hostname",     "iface-id-ver", "qos_burst",
@@ -52,17 +80,25 @@ std::string port_traits(const Network& network, const Port& port, const Ip& ip) 
   const ovsdb::Row& row = network.table("Logical_Switch_Port").at(port.uuid);
   const std::vector<std::string> addresses = network::address_entries({catalog::logical_switch_port(), row});
   const std::vector<std::string> security = ovsdb::column(row, "port_security").as_strings();
-  const auto address = std::ranges::find(port.addresses, ip, &HostAddress::ip);
-  if (address == port.addresses.end()) return "absent";
-  std::string traits = fmt::format(
-      "{} {} {} {} {} {} {} {} {} {}", port.on.text(), fmt::join(port.groups, ","), text_in(row, "type"),
-      port.node, ovsdb::column(row, "enabled").as_bool().value_or(true),
-      std::ranges::count(addresses, "unknown"),
-      std::ranges::any_of(addresses, [&](const std::string& text) { return text.contains(' '); }),
-      security.empty()        ? "open"
-      : security == addresses ? "secured"
-                              : port.label,
-      address->subnet ? address->subnet->text() : "", address->gateway ? address->gateway->text() : "");
+  const std::optional<HostAddress> address = port.address(ip);
+  if (!address) return "absent";
+  std::string traits =
+      fmt::format("{} {} {} {} {} {} {} {} {} {}", port.on.text(), fmt::join(port.groups, ","),
+                  text_in(row, "type"), port.node, ovsdb::column(row, "enabled").as_bool().value_or(true),
+                  std::ranges::count(addresses, "unknown"),
+                  std::ranges::any_of(addresses, [&](const std::string& text) { return text.contains(' '); }),
+                  security.empty()        ? "open"
+                  : security == addresses ? "secured"
+                                          : port.label,
+                  address->subnet ? address->subnet->text() : "", address->mtu.value_or(0));
+  if (!port.allowed.empty() || address->routes) traits += port.allowed.empty() ? " routes" : ' ' + port.label;
+  for (const HostRoute& route : address->routes.value_or(std::vector<HostRoute>()))
+    traits += ' ' + route.prefix.text() + ' ' + route.gateway.value_or(Ip{}).text();
+  for (const HostAddress& other : port.addresses) traits += ' ' + other.subnet.value_or(Prefix{}).text();
+  for (const char* const name : {"dhcpv4_options", "dhcpv6_options"})
+    for (const Uuid& uuid : ovsdb::column(row, name).as_uuids()) traits += ' ' + uuid.text();
+  for (const Setting& setting : settings_of("Logical_Switch_Port", row))
+    if (setting.of == ColumnClass::unsupported) traits += ' ' + setting.name;
   for (const auto& [key, value] : ovsdb::column(row, "options").as_string_map())
     if (!kHarmless.contains(key)) traits += ' ' + key + '=' + value;
   // Ports of different tenants can share an address.
@@ -116,7 +152,9 @@ std::vector<std::size_t> Partition::signature(Number value) const {
   return ids;
 }
 
-std::vector<Number> Partition::boundaries() const {
+std::optional<std::vector<Number>> Partition::samples() const {
+  constexpr std::size_t kMostCubes = 20'000;
+  constexpr std::size_t kMostSteps = 2'000'000;
   const Number all = low_bits(width_);
   std::vector<Number> found;
   // The first address of a network comes last, because it reads as the network and not as a host.
@@ -126,6 +164,30 @@ std::vector<Number> Partition::boundaries() const {
         found.push_back((value + offset) & all);
         found.push_back(((value | ~mask) + 1 + offset) & all);
       }
+  // Prefixes divide the values into intervals, and masks with gaps divide each interval into cubes.
+  std::set<Number> starts{0};
+  std::vector<Pattern> cubes{{}};
+  for (const auto& [mask, values] : sets_)
+    for (const auto& [value, ids] : values) {
+      if (const Number free = all & ~mask; (free & (free + 1)) == 0)
+        starts.insert({value, ((value | ~mask) + 1) & all});
+      else
+        split_cubes({value, mask & all}, cubes);
+      if (cubes.size() > kMostCubes) return std::nullopt;
+    }
+  if (cubes.size() == 1) return found;
+  if (cubes.size() * starts.size() > kMostSteps) return std::nullopt;
+  for (auto start = starts.begin(); start != starts.end(); ++start)
+    for (const Pattern& cube : cubes) {
+      const Number last = std::next(start) == starts.end() ? all : *std::next(start) - 1;
+      const std::optional<Number> first = first_in_cube(cube, *start, width_);
+      if (!first || *first > last) continue;
+      // The first may be the address of a network.
+      if (const auto second = *first < last ? first_in_cube(cube, *first + 1, width_) : std::nullopt;
+          second && *second <= last)
+        found.push_back(*second);
+      found.push_back(*first);
+    }
   return found;
 }
 
@@ -146,6 +208,7 @@ Distinctions::Distinctions(std::vector<const Network*> networks) : networks_(std
     add_rows(*network);
     add_translations(*network);
   }
+  for (const Network* const network : networks_) add_group_addresses(*network);
 }
 
 void Distinctions::add(const Prefix& prefix) {
@@ -157,6 +220,7 @@ void Distinctions::add_addresses(const std::vector<std::string>& texts, const st
   for (const std::string& text : texts)
     for (const auto parsed = parse_address_pattern(text); Partition* const partition : {&ip4_, &ip6_, &mac_})
       if (parsed && parsed->width == partition->width()) patterns[partition].push_back(parsed->pattern);
+  samples_.clear();
   for (const auto& [partition, set] : patterns) partition->add(set, name);
 }
 
@@ -176,8 +240,10 @@ void Distinctions::add_match(const std::string& text) {
   if (!parsed.expression) return;  // OVN ignores the row too
   for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
     if (Partition* const partition = partition_of(leaf.field)) add_comparison(leaf, text, *partition);
-    for (const match::Constant& constant : leaf.constants)
+    for (const match::Constant& constant : leaf.constants) {
       if (constant.kind == match::Constant::Kind::string) named_ports_.insert(constant.name);
+      if (constant.kind == match::Constant::Kind::address_set) named_sets_.insert(constant.name);
+    }
   }
 }
 
@@ -196,9 +262,31 @@ void Distinctions::add_rows(const Network& network) {
     for (const Prefix& own : networks_of(port)) add(own);
   for (const Route& route : network.routes()) add_addresses({route.next_hop.text()}, route.next_hop.text());
   for (const Prefix& subnet : network.inner_subnets()) add(subnet);
+  std::set<Prefix> told;  // the networks that hosts have routes for
+  for (const auto& [label, port] : network.ports()) {
+    for (const AllowedAddresses& entry : port.allowed) add(entry.prefix);
+    for (const HostAddress& address : port.addresses)
+      for (const HostRoute& route : address.routes.value_or(std::vector<HostRoute>()))
+        told.insert(route.prefix);
+    for (const HostAddress& address : port.addresses)
+      if (address.subnet) told.insert(*address.subnet);
+  }
+  for (const Prefix& prefix : told)
+    if (prefix.length > 0) add(prefix);
   std::vector<std::string> taken;
   for (const Ip& ip : network.own_addresses()) taken.push_back(ip.text());
   add_addresses(taken, "");
+}
+
+/// An outside host can have the address of a group's member that is behind another router.
+void Distinctions::add_group_addresses(const Network& network) {
+  std::map<std::string, std::vector<std::string>> sets;
+  for (const auto& [label, port] : network.ports())
+    for (const std::string& group : port.groups)
+      for (const HostAddress& address : port.addresses)
+        if (const std::string name = group + (address.ip.v6 ? "_ip6" : "_ip4"); named_sets_.contains(name))
+          sets[name].push_back(address.ip.text());
+  for (const auto& [name, members] : sets) add_addresses(members, '$' + name);
 }
 
 void Distinctions::add_translations(const Network& network) {
@@ -214,20 +302,15 @@ void Distinctions::add_translations(const Network& network) {
   }
 }
 
-std::string Distinctions::signature(const End& end) const {
+std::string Distinctions::signature(const End& end, const Network& network) const {
   std::string text =
       fmt::format("{} {}", end.ip.v6, fmt::join(addresses(end.ip.v6).signature(end.ip.value), ","));
-  if (end.port.empty()) return text;
-  for (const Network* const network : networks_) {
-    text += " | ";
-    const auto found = network->ports().find(end.port);
-    if (found == network->ports().end()) continue;
-    const Port& port = found->second;
-    text += port_traits(*network, port, end.ip) + (named_ports_.contains(port.name) ? ' ' + port.name : "");
-    for (const HostAddress& address : port.addresses)
-      if (address.ip == end.ip) text += fmt::format(" {}", fmt::join(mac_.signature(address.mac), ","));
-  }
-  return text;
+  const auto found = network.ports().find(end.port);
+  if (found == network.ports().end()) return text;
+  const Port& port = found->second;
+  return fmt::format("{} {} {} {} {}", text, port_traits(network, port, end.ip),
+                     named_ports_.contains(port.name) ? port.name : "", end.ip.is_link_local(),
+                     fmt::join(mac_.signature(port.address(end.ip).value_or(HostAddress{}).mac), ","));
 }
 
 std::vector<PortClass> Distinctions::port_classes(Protocol protocol,
@@ -257,31 +340,83 @@ std::vector<int> Distinctions::source_ports() const {
   return std::ranges::max_element(classes, {}, [](const auto& each) { return each.second.size(); })->second;
 }
 
-std::vector<Ip> Distinctions::outside_addresses() const {
-  std::set<Ip> unusable;  // the first and last address of an IPv4 subnet
-  for (const Network* const network : networks_)
+const std::optional<std::vector<Number>>& Distinctions::samples(bool v6) const {
+  if (!samples_.contains(v6)) samples_[v6] = addresses(v6).samples();
+  return samples_.at(v6);
+}
+
+std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const Ip&)>& is_wanted) const {
+  std::set<Ip> unusable;  // the first and last address of a subnet
+  for (const Network* const network : networks_) {
+    std::set<Prefix> subnets = network->inner_subnets();
     for (const auto& [uuid, each] : network->switches())
-      for (const RouterLink& link : each.routers)
-        for (const Prefix& subnet : link.networks)
-          if (subnet.length < subnet.address.width() - 1)
-            unusable.insert({subnet.network().address,
-                             {subnet.address.v6,
-                              subnet.address.value | low_bits(subnet.address.width() - subnet.length)}});
+      for (const RouterLink& link : each.routers) subnets.insert(link.networks.begin(), link.networks.end());
+    for (const Prefix& subnet : subnets)
+      if (const Ip first = subnet.network().address; subnet.length < first.width() - 1)
+        unusable.insert({first, {first.v6, first.value | low_bits(first.width() - subnet.length)}});
+  }
   std::vector<Ip> found;
   for (const char* const usual : {"198.51.100.77", "2001:db8:ffff::77"}) {
-    const Ip first = *Ip::parse(usual);
-    std::vector<Number> candidates = addresses(first.v6).boundaries();
+    const Ip first = Ip::parse(usual).value_or(Ip{});
+    std::vector<Number> candidates = samples(first.v6).value_or(std::vector<Number>());
     candidates.insert(candidates.begin(), first.value);
     std::set<std::vector<std::size_t>> seen;
-    for (const Number value : candidates) {
-      const Ip ip{first.v6, value};
-      std::vector<std::size_t> ids = addresses(ip.v6).signature(value);
-      if (seen.contains(ids) || !ip.is_unicast() || unusable.contains(ip) ||
-          !std::ranges::all_of(networks_, [&](const Network* network) { return network->is_outside(ip); }))
-        continue;
-      seen.insert(std::move(ids));
-      found.push_back(ip);
+    for (const Number value : candidates)
+      if (const Ip ip{first.v6, value}; ip.is_unicast() && !unusable.contains(ip) && is_wanted(ip) &&
+                                        seen.insert(addresses(ip.v6).signature(value)).second)
+        found.push_back(ip);
+  }
+  return found;
+}
+
+std::vector<Ip> Distinctions::outside_addresses() const {
+  return one_of_each_class([&](const Ip& ip) {
+    return std::ranges::all_of(networks_, [&](const Network* network) { return network->is_outside(ip); });
+  });
+}
+
+std::vector<Ip> Distinctions::overlapping_addresses() const {
+  std::vector<Ip> found = one_of_each_class([&](const Ip& ip) {
+    return !std::ranges::all_of(networks_, [&](const Network* network) { return network->is_outside(ip); }) &&
+           std::ranges::none_of(networks_, [&](const Network* network) {
+             return network->is_translated(ip) || !network->physical_owners(ip).empty();
+           });
+  });
+  std::ranges::stable_partition(
+      found, [&](const Ip& ip) { return !networks_.front()->own_addresses().contains(ip); });
+  return found;
+}
+
+std::vector<Ip> Distinctions::further_addresses(const Port& port, const Network& network) const {
+  std::vector<Ip> found;
+  if (port.link_local) found.push_back(*port.link_local);
+  const auto is_free = [&](const Ip& ip) {
+    return std::ranges::count(network.owners(ip), port.on, &Port::on) == 0 &&
+           std::ranges::none_of(network.switches().at(port.on).routers, [&](const RouterLink& link) {
+             return network.is_address_of_router(link.router, ip);
+           });
+  };
+  for (const AllowedAddresses& entry : port.allowed) {
+    const Ip& first = entry.prefix.address;
+    if (entry.prefix == Prefix::of(first)) {
+      if ((first.is_unicast() || first.is_link_local()) && is_free(first)) found.push_back(first);
+      continue;
     }
+    // No reply would come back to another address, unless a route leads to it through the port.
+    std::ranges::copy(
+        one_of_each_class([&](const Ip& ip) {
+          const std::optional<HostAddress> address =
+              entry.prefix.contains(ip) ? port.address(ip) : std::nullopt;
+          const auto leads_here = [&](const Route& route) {
+            return route.prefix.length > 0 && route.prefix.contains(ip) && port.is_assigned(route.next_hop);
+          };
+          const auto is_next_hop = [&](const HostRoute& route) { return route.gateway == ip; };
+          return address && is_free(ip) &&
+                 std::ranges::none_of(address->routes.value_or(std::vector<HostRoute>()), is_next_hop) &&
+                 ((address->subnet && address->subnet->contains(ip)) ||
+                  std::ranges::any_of(network.routes(), leads_here));
+        }),
+        std::back_inserter(found));
   }
   return found;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -49,8 +50,8 @@ class Partition {
 
   /// The sets that contain the value. It is equal for the values of one class.
   std::vector<std::size_t> signature(Number value) const;
-  /// Values that include at least one of each class, provided that every mask is a prefix.
-  std::vector<Number> boundaries() const;
+  /// Values that include at least one of each class. Nothing if masks with gaps make too many classes.
+  std::optional<std::vector<Number>> samples() const;
   /// The name of the most specific named set that contains the value, or "".
   std::string describe(Number value) const;
 
@@ -74,13 +75,19 @@ class Distinctions {
   /// Separates the addresses of a prefix from all others.
   void add(const Prefix& prefix);
 
-  /// Equal for two ends that every network treats alike.
-  std::string signature(const End& end) const;
+  /// Equal for two ends that the network treats alike.
+  std::string signature(const End& end, const Network& network) const;
   std::vector<PortClass> port_classes(Protocol protocol, const std::vector<PortRange>& ranges) const;
   /// Ephemeral ports of one class, so that the choice of a source port cannot change a verdict.
   std::vector<int> source_ports() const;
   /// One address of each class of addresses that are outside of every network.
   std::vector<Ip> outside_addresses() const;
+  /// One address of each class that some network uses inside, and that an outside host may still have.
+  std::vector<Ip> overlapping_addresses() const;
+  /// A port's link-local address, and one address of each class that it may use besides its own.
+  std::vector<Ip> further_addresses(const Port& port, const Network& network) const;
+  /// False if there are too many classes of addresses to list them.
+  bool is_complete() const { return samples(false) && samples(true); }
   /// "outside", or for example "outside ($offices)".
   std::string describe_outside(const Ip& ip) const;
 
@@ -90,6 +97,9 @@ class Distinctions {
   void add_rows(const Network& network);
   void add_translations(const Network& network);
   Partition* partition_of(const std::string& field);
+  void add_group_addresses(const Network& network);
+  const std::optional<std::vector<Number>>& samples(bool v6) const;
+  std::vector<Ip> one_of_each_class(const std::function<bool(const Ip&)>& is_wanted) const;
   const Partition& addresses(bool v6) const { return v6 ? ip6_ : ip4_; }
 
   std::vector<const Network*> networks_;
@@ -99,6 +109,8 @@ class Distinctions {
   Partition tcp_{16};
   Partition udp_{16};
   std::set<std::string> named_ports_;  ///< in a match, by their name in the northbound
+  std::set<std::string> named_sets_;   ///< the address sets in a match
+  mutable std::map<bool, std::optional<std::vector<Number>>> samples_;  ///< by Ip::v6
 };
 
 }  // namespace kiln::checks

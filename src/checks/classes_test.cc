@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <random>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,6 +52,23 @@ TEST(Classes, the_outside_has_an_address_for_each_network_and_for_its_holes) {
     described.push_back(distinctions.describe_outside(ip));
   EXPECT_EQ(described, (std::vector<std::string>{"outside (198.51.100.64/26)", "outside",
                                                  "outside (198.51.100.0/24)", "outside"}));
+}
+
+TEST(Classes, the_samples_include_every_class_of_masks_with_gaps) {
+  std::mt19937 random(1);
+  for (int round = 0; round < 200; ++round) {
+    Partition partition(8);
+    for (int set = 0; set < 1 + (round % 5); ++set) {
+      const Number mask = random() & 0xffU;
+      partition.add({{random() & mask, mask}});
+    }
+    std::set<std::vector<std::size_t>> all;
+    std::set<std::vector<std::size_t>> sampled;
+    for (Number value = 0; value < 256; ++value) all.insert(partition.signature(value));
+    for (const Number value : partition.samples().value_or(std::vector<Number>()))
+      sampled.insert(partition.signature(value));
+    EXPECT_EQ(sampled, all) << round;
+  }
 }
 
 TEST(Classes, source_ports_avoid_those_that_a_rule_names) {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
-#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -17,7 +17,10 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "checks/classes.h"
+#include "checks/endpoints.h"
+#include "checks/host_setup.h"
 #include "checks/network.h"
+#include "checks/outside_hosts.h"
 #include "checks/probe.h"
 #include "checks/variants.h"
 #include "engine/proof/checks.h"
@@ -28,113 +31,6 @@ namespace {
 
 /// A check of at most this many connections, without `*`, probes each of them.
 constexpr std::size_t kMostExhaustive = 256;
-
-bool selects(const Selector& selector, const Network& network, const Port& port) {
-  if (network.unmanaged_ports(selector).contains(port.uuid)) return true;
-  switch (selector.kind) {
-    case Selector::Kind::everything:
-      return true;
-    case Selector::Kind::group:
-      return port.groups.contains(selector.name);
-    case Selector::Kind::whole_switch:
-      return network.switches().at(port.on).label == selector.name;
-    case Selector::Kind::port:
-      return port.label == selector.name;
-    case Selector::Kind::workload:
-      return port.workload == selector.name || port.name == selector.name;
-    default:
-      return false;
-  }
-}
-
-/// The ports that a selector may name. A port's label needs no search.
-auto ports_to_search(const Selector& selector, const Network& network) {
-  const std::map<std::string, Port>& ports = network.ports();
-  const auto [first, last] =
-      selector.kind == Selector::Kind::port && network.unmanaged_ports(selector).empty()
-          ? ports.equal_range(selector.name)
-          : std::pair(ports.begin(), ports.end());
-  return std::ranges::subrange(first, last);
-}
-
-std::optional<Prefix> prefix_in(const Selector& selector) {
-  const bool has_one = selector.kind == Selector::Kind::address || selector.kind == Selector::Kind::network;
-  return has_one ? Prefix::parse(selector.name) : std::nullopt;
-}
-
-/// The ends that some selectors name.
-struct Side {
-  std::set<End> ends;
-  std::set<std::string> without_address;  ///< ports
-  std::vector<std::string> problems;
-  bool has_wildcard = false;
-
-  /// Returns false if the selector names none of the ends.
-  bool remove(const Selector& selector, const Network& network) {
-    const std::optional<Prefix> prefix = prefix_in(selector);
-    const auto is_named = [&](const std::string& label) {
-      return !label.empty() && selects(selector, network, network.ports().at(label));
-    };
-    return std::erase_if(ends, [&](const End& end) {
-             return is_named(end.port) || (prefix && prefix->contains(end.ip));
-           }) > 0;
-  }
-};
-
-void add_address(const Ip& ip, bool is_source, const Network& network, Side& side) {
-  const std::vector<const Port*> owners = network.owners(ip);
-  if (owners.size() == 1)
-    side.ends.insert({owners.front()->label, ip});
-  else if (!ip.is_unicast())
-    side.problems.push_back(ip.text() + " is not a routable unicast address");
-  else if (network.is_outside(ip) || (!is_source && network.own_addresses().contains(ip)))
-    side.ends.insert({"", ip});
-  else if (!owners.empty())
-    side.problems.push_back(fmt::format("both `{}` and `{}` have the address {}: name the port instead",
-                                        owners[0]->label, owners[1]->label, ip.text()));
-  else if (network.own_addresses().contains(ip))
-    side.problems.push_back(ip.text() + " belongs to a router or load balancer, so it cannot be a source");
-  else
-    side.problems.push_back(ip.text() + " is in the subnet of a switch, but no port has that address");
-}
-
-Side resolve_side(const std::vector<std::string>& texts, bool is_source, const Network& network,
-                  const std::vector<Ip>& outside) {
-  Side side;
-  for (const std::string& text : texts) {
-    const Selector selector = Selector::parse(text);
-    const std::optional<Prefix> prefix = prefix_in(selector);
-    const bool is_everything = selector.kind == Selector::Kind::everything;
-    side.has_wildcard = side.has_wildcard || is_everything;
-    if (selector.kind == Selector::Kind::address) {
-      add_address(prefix->address, is_source, network, side);
-      continue;
-    }
-    bool found = false;
-    for (const auto& [label, port] : ports_to_search(selector, network)) {
-      const bool is_named = selects(selector, network, port);
-      if (is_named && port.addresses.empty()) side.without_address.insert(label);
-      found = found || is_named;
-      for (const HostAddress& address : port.addresses)
-        if (is_named || (prefix && prefix->contains(address.ip))) {
-          side.ends.insert({label, address.ip});
-          found = true;
-        }
-    }
-    for (const Translation& translation : network.translations())
-      if (!is_source && prefix && prefix->contains(translation.outer.ip)) {
-        side.ends.insert({"", translation.outer.ip});
-        found = true;
-      }
-    for (const Ip& ip : outside)
-      if (prefix ? prefix->contains(ip) : is_everything && network.has_outside()) {
-        side.ends.insert({"", ip});
-        found = true;
-      }
-    if (!found) side.problems.push_back('`' + text + "` names no port that a host can be attached to");
-  }
-  return side;
-}
 
 struct ServiceClass {
   Service sample;
@@ -172,44 +68,72 @@ std::vector<ServiceClass> services_of(const TrafficSpec& traffic, const Distinct
   return services;
 }
 
-/// The floating IP address by which the outside reaches a port.
-std::optional<Via> floating_address(const Probe& probe, const Network& network) {
-  if (!probe.from.port.empty() || probe.to.port.empty()) return std::nullopt;
-  const std::vector<RouterLink>& routers =
-      network.switches().at(network.ports().at(probe.to.port).on).routers;
-  for (const Translation* const translation : network.translations_to(probe.to.ip))
-    if (translation->router &&
-        (network.owners(probe.to.ip).size() == 1 ||
-         std::ranges::find(routers, *translation->router, &RouterLink::router) != routers.end()))
-      return Via{translation->outer.ip, probe.service.port};
-  return std::nullopt;
+/// The outside reaches a port through its floating IP. A port that it cannot reach otherwise may have one on
+/// an address that it shares.
+void use_floating_address(Probe& probe, const Forwarding& forwarding) {
+  if (!probe.from.is_outside || probe.to.port.empty()) return;
+  const Network& network = forwarding.network();
+  const Port& port = network.ports().at(probe.to.port);
+  const std::vector<RouterLink>& routers = network.switches().at(port.on).routers;
+  std::vector<Ip> addresses{probe.to.ip};
+  for (const AllowedAddresses& entry : port.allowed)
+    if (entry.prefix.address.v6 == probe.to.ip.v6 && forwarding.hops_of_physical_router(probe.to.ip).empty())
+      addresses.push_back(entry.prefix.address);
+  for (const Ip& ip : addresses)
+    for (const Translation* const translation : network.translations_to(ip)) {
+      const std::vector<const Port*> users = network.users(ip);
+      const auto applies_it = [&](const RouterLink& link) {
+        return translation->datapaths.contains(link.router);
+      };
+      if (!translation->is_nat() || (std::ranges::count(users, port.on, &Port::on) != std::ssize(users) &&
+                                     std::ranges::none_of(routers, applies_it)))
+        continue;
+      probe.to.ip = ip;
+      probe.via = Via{translation->outer.ip, probe.service.port};
+      return;
+    }
 }
 
-/// Every NAT address and VIP that leads to the probe's target and service.
-std::set<Via> ways_to(const Probe& probe, const Network& network, const std::vector<std::string>& except) {
-  std::set<Via> ways;
-  if (probe.to.port.empty()) return ways;
-  for (const Translation* const translation : network.translations_to(probe.to.ip)) {
-    if (translation->outer.port == 0) ways.insert({translation->outer.ip, probe.service.port});
-    if (translation->outer.port != 0 && translation->protocol == probe.service.protocol &&
-        std::ranges::find(translation->inner, Via{probe.to.ip, probe.service.port}) !=
-            translation->inner.end())
-      ways.insert(translation->outer);
-  }
-  for (const std::string& text : except)
-    if (const auto prefix = Prefix::parse(text))
-      std::erase_if(ways, [&](const Via& via) { return prefix->contains(via.ip); });
+/// Every NAT address and VIP that leads to the probe's target and service, in any number of steps.
+std::vector<Via> ways_to(const Probe& probe, const Network& network, const std::vector<Selector>& except) {
+  const auto is_left_out = [&](const Translation* translation) {
+    return std::ranges::any_of(except, [&](const Selector& selector) {
+      const std::optional<Prefix> prefix = prefix_in(selector);
+      return prefix ? prefix->contains(translation->outer.ip)
+                    : std::ranges::count(translations_named_by(selector, network), translation) > 0;
+    });
+  };
+  std::vector<Via> ways{{probe.to.ip, probe.service.port}};
+  for (std::size_t at = 0; at < ways.size() && !probe.from.ip.is_link_local(); ++at)
+    for (const Translation* const translation : network.translations_to(ways[at].ip)) {
+      const Via outer{translation->outer.ip,
+                      translation->outer.port == 0 ? ways[at].port : translation->outer.port};
+      const bool leads_here =
+          translation->outer.port == 0 || (translation->protocol == probe.service.protocol &&
+                                           std::ranges::count(translation->inner, ways[at]) > 0);
+      if (leads_here && !is_left_out(translation) && std::ranges::count(ways, outer) == 0)
+        ways.push_back(outer);
+    }
+  ways.erase(ways.begin());
+  std::ranges::sort(ways);
   return ways;
 }
 
 std::vector<std::vector<End>> group_ends(const std::set<End>& ends, bool exhaustive,
-                                         const Distinctions& distinctions) {
+                                         const Distinctions& distinctions, const Network& network) {
   std::vector<End> ordered(ends.begin(), ends.end());
   std::ranges::stable_sort(ordered, natural_less, &End::port);
-  if (!exhaustive) return classes_of(ordered, distinctions);
-  std::vector<std::vector<End>> alone;
-  for (const End& end : ordered) alone.push_back({end});
-  return alone;
+  std::vector<std::vector<End>> classes;
+  std::map<std::string, std::size_t> positions;
+  for (const End& end : ordered) {
+    const std::size_t at =
+        exhaustive || end.port.empty()
+            ? classes.size()
+            : positions.try_emplace(distinctions.signature(end, network), classes.size()).first->second;
+    if (at == classes.size()) classes.emplace_back();
+    classes[at].push_back(end);
+  }
+  return classes;
 }
 
 std::uint64_t pairs_between(const std::vector<End>& sources, const std::vector<End>& targets) {
@@ -236,7 +160,8 @@ void leave_out(const TrafficSpec& traffic, const Network& network, Side& from, S
 void report_sides(const Side& from, const Side& to, const Network& network, Expansion& expansion) {
   std::set<std::string> without_address = from.without_address;
   without_address.insert(to.without_address.begin(), to.without_address.end());
-  expansion.problems = from.problems;
+  expansion.problems.insert(expansion.problems.end(), from.problems.begin(), from.problems.end());
+  expansion.is_resolved = from.problems.empty() && to.problems.empty();
   expansion.problems.insert(expansion.problems.end(), to.problems.begin(), to.problems.end());
   std::size_t unmanaged = 0;
   for (const std::string& label : without_address)
@@ -251,17 +176,143 @@ void report_sides(const Side& from, const Side& to, const Network& network, Expa
 }
 
 /// A check that expects `allow` cannot pass for a port that has no address of the other side's IP family.
-void require_common_family(const Side& one, const Side& other, Expansion& expansion) {
+void require_common_family(const Side& one, const Side& other, const Network& network, Expansion& expansion) {
+  const auto name_of = [&](const End& end) {
+    const bool is_balancer = end.translator && network.table("Load_Balancer").contains(*end.translator);
+    return is_balancer ? "load-balancer/" + network.name_of("Load_Balancer", *end.translator).name
+                       : end.name();
+  };
   std::set<bool> families;
   for (const End& end : other.ends) families.insert(end.ip.v6);
   std::map<std::string, bool> fits;
   for (const End& end : one.ends)
-    if (!end.port.empty() || !one.has_wildcard) fits[end.name()] |= families.contains(end.ip.v6);
+    if (!end.port.empty() || !one.has_wildcard) fits[name_of(end)] |= families.contains(end.ip.v6);
   for (const auto& [name, has_family] : fits)
     if (!has_family && !families.empty())
       expansion.problems.push_back(fmt::format("`{}` has no IPv{} address, which the other end needs", name,
                                                *families.begin() ? 6 : 4));
 }
+
+std::optional<Probe> probe_between(const std::vector<End>& sources, const std::vector<End>& targets,
+                                   const Network& network) {
+  if (!can_connect(sources.front(), targets.front(), network)) return std::nullopt;
+  for (const End& source : sources)
+    for (const End& target : targets)
+      if (source.name() != target.name()) return Probe{source, target, {}};
+  return std::nullopt;
+}
+
+/// The probes of a check about connections.
+class ConnectionProbes {
+ public:
+  ConnectionProbes(const TrafficSpec& traffic, const Forwarding& forwarding, const Distinctions& distinctions,
+                   Expansion& expansion)
+      : traffic_(traffic),
+        forwarding_(forwarding),
+        network_(forwarding.network()),
+        distinctions_(distinctions),
+        outside_(forwarding),
+        services_(services_of(traffic, distinctions)),
+        expansion_(expansion) {
+    for (const std::string& text : traffic.except) except_.push_back(Selector::parse(text));
+  }
+
+  void add(const Side& from, const Side& to) {
+    const bool exhaustive = !from.has_wildcard && !to.has_wildcard &&
+                            from.ends.size() * to.ends.size() * services_.size() <= kMostExhaustive;
+    const auto sources = group_ends(from.ends, exhaustive, distinctions_, network_);
+    const auto targets = group_ends(to.ends, exhaustive, distinctions_, network_);
+    if (const std::size_t needed = sources.size() * targets.size() * services_.size(); needed > kMostProbes) {
+      expansion_.problems.push_back(
+          fmt::format("it needs up to {} probes, and the limit is {}: split it into smaller checks", needed,
+                      kMostProbes));
+      return;
+    }
+    for (const std::vector<End>& source : sources) {
+      for (const std::vector<End>& target : targets) add_pair(source, target);
+      for (const End& target : overlapping_hosts(to, source.front())) add_pair(source, {target});
+    }
+    for (const std::vector<End>& target : targets)
+      for (const End& source : overlapping_hosts(from, target.front())) add_pair({source}, target);
+    require_named_services(to);
+    if (expansion_.probes.empty() && expansion_.problems.empty())
+      expansion_.problems.emplace_back(
+          "it covers no traffic: after `except`, `from` and `to` need two different endpoints of one IP "
+          "family, not both outside");
+  }
+
+ private:
+  /// Those of the side's overlapping addresses that are outside for `end`, and unlike its other outside
+  /// hosts.
+  std::vector<End> overlapping_hosts(const Side& side, const End& end) const {
+    std::vector<End> hosts;
+    if (side.overlapping.empty() || end.is_outside || end.ip.is_link_local()) return hosts;
+    std::set<std::string> seen;
+    for (const End& other : side.ends)
+      if (other.is_outside && other.ip.v6 == end.ip.v6 && other.ip.is_unicast())
+        seen.insert(outside_.signature(other.ip, end));
+    for (const Ip& ip : side.overlapping)
+      if (ip.v6 == end.ip.v6 && outside_.may_have(ip, end) && seen.insert(outside_.signature(ip, end)).second)
+        hosts.push_back(End::outside(ip));
+    return hosts;
+  }
+
+  bool serves(const End& target, const Service& service) const {
+    return !target.translator || std::ranges::any_of(network_.translations_of(target.ip, service),
+                                                     [&](const Translation* translation) {
+                                                       return translation->row->uuid == target.translator;
+                                                     });
+  }
+
+  /// A load balancer that a check names must have a VIP for each of its ports.
+  void require_named_services(const Side& to) {
+    for (const std::string& text : traffic_.expects_allow() ? traffic_.to : std::vector<std::string>()) {
+      const std::vector<const Translation*> named = translations_named_by(Selector::parse(text), network_);
+      for (const ServiceClass& service : services_)
+        if (!named.empty() && !to.ends.empty() &&
+            std::ranges::none_of(named, [&](const Translation* one) { return one->covers(service.sample); }))
+          expansion_.problems.push_back('`' + text + "` has no VIP for " + service.sample.text());
+    }
+  }
+
+  void add_pair(const std::vector<End>& sources, const std::vector<End>& targets) {
+    const std::optional<Probe> pair = probe_between(sources, targets, network_);
+    if (!pair ||
+        (pair->from.is_outside && pair->to.is_outside && network_.translations_to(pair->to.ip).empty()))
+      return;
+    for (const auto& [one, other] : {std::pair(&pair->from, &pair->to), std::pair(&pair->to, &pair->from)})
+      if (one->is_outside && !outside_.may_have(one->ip, *other)) {
+        if (std::ranges::count(expansion_.problems, no_port_has(one->ip)) == 0)
+          expansion_.problems.push_back(no_port_has(one->ip));
+        return;
+      }
+    const std::uint64_t pairs = pairs_between(sources, targets);
+    for (const ServiceClass& service : services_) {
+      if (traffic_.expects_allow() && !serves(pair->to, service.sample)) continue;
+      Probe probe{pair->from, pair->to, service.sample};
+      probe.size = traffic_.size.value_or(0);
+      if (traffic_.expects_allow()) use_floating_address(probe, forwarding_);
+      if (!probe.from.is_outside || !probe.to.is_outside) {
+        expansion_.probes.push_back(probe);
+        expansion_.connections += pairs * service.size;
+      }
+      for (const Via& via :
+           traffic_.expects_allow() ? std::vector<Via>() : ways_to(probe, network_, except_)) {
+        expansion_.probes.push_back({probe.from, probe.to, probe.service, via});
+        expansion_.connections += pairs * (via.port == service.sample.port ? service.size : 1);
+      }
+    }
+  }
+
+  const TrafficSpec& traffic_;
+  const Forwarding& forwarding_;
+  const Network& network_;
+  const Distinctions& distinctions_;
+  OutsideHosts outside_;
+  std::vector<ServiceClass> services_;
+  std::vector<Selector> except_;
+  Expansion& expansion_;
+};
 
 }  // namespace
 
@@ -275,101 +326,91 @@ TrafficSpec traffic_of(const CheckSpec& check) {
   return traffic;
 }
 
-std::vector<std::vector<End>> classes_of(const std::vector<End>& ends, const Distinctions& distinctions) {
-  std::vector<std::vector<End>> classes;
-  std::map<std::string, std::size_t> positions;
-  for (const End& end : ends) {
-    const std::string signature = end.port.empty() ? end.ip.text() : distinctions.signature(end);
-    const auto [found, is_new] = positions.try_emplace(signature, classes.size());
-    if (is_new) classes.emplace_back();
-    classes[found->second].push_back(end);
-  }
-  return classes;
+bool can_connect(const End& from, const End& to, const Network& network) {
+  if (from.ip.v6 != to.ip.v6) return false;
+  if (!from.ip.is_link_local() && !to.ip.is_link_local()) return true;
+  const auto one = network.ports().find(from.port);
+  const auto other = network.ports().find(to.port);
+  if (one != network.ports().end() && other != network.ports().end())
+    return network.share_link(one->second.on, other->second.on);
+  const auto port = one != network.ports().end() ? one : other;
+  return port != network.ports().end() && (from.port.empty() ? from : to).ip.is_link_local() &&
+         !network.switches().at(port->second.on).localnets.empty();
 }
 
-std::optional<Probe> probe_between(const std::vector<End>& sources, const std::vector<End>& targets) {
-  if (sources.front().ip.v6 != targets.front().ip.v6) return std::nullopt;
-  for (const End& source : sources)
-    for (const End& target : targets)
-      if (source.name() != target.name()) return Probe{source, target, {}};
-  return std::nullopt;
-}
-
-Expansion expand(const TrafficSpec& traffic, const Network& network, const Distinctions& distinctions) {
+Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const Distinctions& distinctions) {
+  const Network& network = forwarding.network();
+  Expansion expansion;
   std::optional<Distinctions> refined;
-  std::vector<Ip> outside;
-  bool needs_outside = false;
   for (const auto* const texts : {&traffic.from, &traffic.to, &traffic.except})
     for (const std::string& text : *texts) {
       const Selector selector = Selector::parse(text);
-      const bool is_network = selector.kind == Selector::Kind::network;
-      needs_outside = needs_outside || is_network || selector.kind == Selector::Kind::everything;
-      if (is_network || (texts == &traffic.except && prefix_in(selector)))
-        (refined ? *refined : refined.emplace(distinctions)).add(*prefix_in(selector));
+      if (selector.has_host_bits())
+        expansion.problems.push_back('`' + text + "` could mean a host or a network");
+      if (const auto prefix = prefix_in(selector);
+          prefix && (selector.kind == Selector::Kind::network || texts == &traffic.except))
+        (refined ? *refined : refined.emplace(distinctions)).add(*prefix);
     }
-  if (needs_outside) outside = (refined ? *refined : distinctions).outside_addresses();
-  Side from = resolve_side(traffic.from, true, network, outside);
-  Side to = resolve_side(traffic.to, false, network, outside);
+  const Endpoints endpoints(network, refined ? &*refined : &distinctions, !traffic.expects_allow());
+  Side from = endpoints.resolve(traffic.from, true);
+  Side to = endpoints.resolve(traffic.to, false);
   leave_out(traffic, network, from, to);
-
-  Expansion expansion;
   report_sides(from, to, network, expansion);
-  if (traffic.expects_allow()) {
-    require_common_family(from, to, expansion);
-    if (expansion.problems.empty()) require_common_family(to, from, expansion);
+  for (const Side* const side : {&from, &to})
+    for (const End& end : side->ends)
+      if (!end.port.empty()) expansion.ports.insert(end.port);
+  if (traffic.has_connections()) {
+    if (traffic.expects_allow()) require_common_family(from, to, network, expansion);
+    if (traffic.expects_allow() && expansion.problems.empty())
+      require_common_family(to, from, network, expansion);
+    ConnectionProbes(traffic, forwarding, distinctions, expansion).add(from, to);
   }
-  const std::vector<ServiceClass> services = services_of(traffic, distinctions);
-  const bool exhaustive = !from.has_wildcard && !to.has_wildcard &&
-                          from.ends.size() * to.ends.size() * services.size() <= kMostExhaustive;
-  const auto sources = group_ends(from.ends, exhaustive, distinctions);
-  const auto targets = group_ends(to.ends, exhaustive, distinctions);
-  if (const std::size_t needed = sources.size() * targets.size() * services.size(); needed > kMostProbes) {
-    expansion.problems.push_back(fmt::format(
-        "it needs up to {} probes, and the limit is {}: split it into smaller checks", needed, kMostProbes));
-    return expansion;
+  if (traffic.dhcp || !traffic.resolve.empty()) {
+    std::erase_if(from.ends, [&](const End& end) {
+      return end.port.empty() || !network.ports().at(end.port).is_assigned(end.ip);
+    });
+    if (from.ends.empty() && expansion.problems.empty())
+      expansion.problems.emplace_back("`from` names no port that could use DHCP or DNS");
+    std::set<std::string> hosts;
+    for (const std::vector<End>& ends :
+         group_ends(from.ends, from.ends.size() <= kMostExhaustive, distinctions, network))
+      hosts.insert(ends.front().port);
+    for (const std::string& label : hosts)
+      add_setup_probes(traffic, network.ports().at(label), network, expansion);
   }
-  for (const std::vector<End>& source : sources)
-    for (const std::vector<End>& target : targets) {
-      std::optional<Probe> probe = probe_between(source, target);
-      if (!probe || (probe->from.port.empty() && network.is_outside(probe->to.ip))) continue;
-      const std::uint64_t pairs = pairs_between(source, target);
-      for (const ServiceClass& service : services) {
-        probe->service = service.sample;
-        probe->via = traffic.expects_allow() ? floating_address(*probe, network) : std::nullopt;
-        expansion.probes.push_back(*probe);
-        expansion.connections += pairs * service.size;
-        for (const Via& via :
-             traffic.expects_allow() ? std::set<Via>() : ways_to(*probe, network, traffic.except)) {
-          expansion.probes.push_back({probe->from, probe->to, probe->service, via});
-          expansion.connections += pairs * (via.port == service.sample.port ? service.size : 1);
-        }
-      }
-    }
-  if (expansion.probes.empty() && expansion.problems.empty())
-    expansion.problems.emplace_back(
-        "it covers no traffic: after `except`, `from` and `to` need two different endpoints of one IP "
-        "family, not both outside");
   return expansion;
 }
 
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
-                           const Network& network) {
-  const Side source = resolve_side({from}, true, network, {});
-  const Side target = resolve_side({to}, false, network, {});
-  for (const auto& [text, side] : {std::pair(&from, &source), std::pair(&to, &target)}) {
+                           const Forwarding& forwarding) {
+  const Network& network = forwarding.network();
+  const Endpoints endpoints(network, nullptr, false);
+  const Side source = endpoints.resolve({from}, true);
+  Side target = endpoints.resolve({to}, false);
+  const auto serves = [&](const End& end) {
+    return !end.translator || !network.translations_of(end.ip, service).empty();
+  };
+  if (std::ranges::any_of(target.ends, serves)) std::erase_if(target.ends, std::not_fn(serves));
+  for (const auto& [text, side] :
+       {std::pair(&from, &source), std::pair<const std::string*, const Side*>(&to, &target)}) {
     if (!side->problems.empty()) return fail(ErrorCode::not_found, side->problems.front());
     if (side->ends.empty()) return fail(ErrorCode::not_found, '`' + *text + "` has no IP address");
-    if (side->ends.begin()->name() != side->ends.rbegin()->name())
-      return fail(ErrorCode::not_found, fmt::format("`{}` names several ports: choose one, such as `{}`",
-                                                    *text, side->ends.begin()->name()));
+    const End& first = *side->ends.begin();
+    if (const End& last = *side->ends.rbegin(); first.port != last.port && first.ip != last.ip)
+      return fail(ErrorCode::not_found,
+                  fmt::format("`{}` names several ports: choose one, such as `{}`", *text, first.name()));
   }
   for (const End& one : source.ends)
     for (const End& other : target.ends)
-      if (std::optional<Probe> probe = probe_between({one}, {other})) {
-        if (one.port.empty() && network.is_outside(other.ip))
+      if (std::optional<Probe> probe = probe_between({one}, {other}, network)) {
+        if (one.is_outside && other.is_outside)
           return fail(ErrorCode::not_found, "both addresses are outside of the logical networks");
+        if (const End& outside = one.is_outside ? one : other;
+            outside.is_outside &&
+            !OutsideHosts(forwarding).may_have(outside.ip, one.is_outside ? other : one))
+          return fail(ErrorCode::not_found, no_port_has(outside.ip));
         probe->service = service;
-        probe->via = floating_address(*probe, network);
+        use_floating_address(*probe, forwarding);
         return *probe;
       }
   return fail(ErrorCode::not_found, "FROM and TO must be different, and have addresses of one IP family");

@@ -3,11 +3,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "base/error.h"
 #include "checks/classes.h"
+#include "checks/forwarding.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "model/spec.h"
@@ -27,6 +29,8 @@ struct Expansion {
   std::uint64_t connections = 0;
   std::vector<std::string> problems;  ///< why kiln cannot decide the check
   std::vector<std::string> notes;     ///< what was left out
+  std::set<std::string> ports;        ///< the labels of all ports that it is about
+  bool is_resolved = true;            ///< false if an endpoint names nothing
 };
 
 /// The traffic of a check. A `ping` is an ICMP check between two workloads.
@@ -41,16 +45,13 @@ void apply_exception(Side& from, Side& to, bool from_has_wildcard, bool to_has_w
   if (!from_has_wildcard && !to_has_wildcard && !remove(from)) remove(to);
 }
 
-Expansion expand(const TrafficSpec& traffic, const Network& network, const Distinctions& distinctions);
+Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const Distinctions& distinctions);
 
 /// The one probe of `kiln trace`. It uses IPv4 if both ends have such an address.
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
-                           const Network& network);
+                           const Forwarding& forwarding);
 
-/// Ends that are treated alike. Classes and their members keep the order of `ends`.
-std::vector<std::vector<End>> classes_of(const std::vector<End>& ends, const Distinctions& distinctions);
-
-/// The probe between two classes, or nothing if they have no IP family in common or are the same port.
-std::optional<Probe> probe_between(const std::vector<End>& sources, const std::vector<End>& targets);
+/// False if the ends have different IP versions, or if one is link-local and they are not on one link.
+bool can_connect(const End& from, const End& to, const Network& network);
 
 }  // namespace kiln::checks

@@ -21,6 +21,8 @@
 #include "catalog/catalog.h"
 #include "checks/adapt.h"
 #include "checks/first_hop.h"
+#include "checks/flow_edits.h"
+#include "checks/frame.h"
 #include "checks/network.h"
 #include "network/ports.h"
 #include "ovsdb/operation.h"
@@ -62,13 +64,50 @@ bool is_neighbour_flow(const std::string& flow) {
          flow.contains("icmpv6(type=136");
 }
 
-/// True for the flow of a request as it enters the switch. A reply enters with the source port as its target.
-bool is_request_flow(const std::string& flow, const Probe& probe, int source_port) {
-  if (probe.service.protocol == Protocol::icmp)
-    return flow.contains("icmp(type=8") || flow.contains("icmpv6(type=128");
-  // Both ends can use the same port.
-  return flow.contains(fmt::format("{}(src={},", to_string(probe.service.protocol), source_port)) &&
-         flow.contains("(src=" + probe.from.ip.text() + ',');
+/// "vid=3,pcp=7" for the flow of a packet that enters from the loop interface, and otherwise "".
+std::string loop_tag_of(const std::string& flow) {
+  const std::string priority = fmt::format(",pcp={}", kLoopPriority);
+  const std::size_t start = flow.find(",vlan(vid=");
+  const std::size_t end = flow.find(priority, start);
+  if (start > flow.rfind("actions:") || end > flow.find(')', start) || !flow.contains("recirc_id(0),"))
+    return "";
+  return flow.substr(start + 6, end - start - 6) + priority;
+}
+
+/// The flows with which a packet continues after this one: behind connection tracking, or the loop interface.
+std::vector<const std::string*> next_flows(const std::string& flow, const std::vector<std::string>& flows) {
+  const std::string actions = flow.substr(flow.rfind("actions:"));
+  std::vector<const std::string*> next;
+  for (const std::string& other : flows) {
+    const auto is_resumed = [&](std::uint64_t id) {
+      return other.contains(fmt::format("recirc_id({:#x}),", id));
+    };
+    const std::string tag = loop_tag_of(other);
+    if (std::ranges::any_of(numbers_after(actions, "recirc(0x"), is_resumed) ||
+        (!tag.empty() && actions.contains(tag)))
+      next.push_back(&other);
+  }
+  return next;
+}
+
+/// The flows in which a packet enters the switch: from its sender, and then from a physical router.
+std::vector<const std::string*> first_flows(const Frame& sent, bool is_unresolved,
+                                            const std::vector<std::string>& flows) {
+  std::vector<const std::string*> first;
+  const auto is_from_outside = [](const std::string* flow) {
+    return flow->contains("eth(src=" + mac_text(kOutsideMac));
+  };
+  for (const std::string& flow : flows) {
+    if (!flow.contains("recirc_id(0),") || !loop_tag_of(flow).empty() ||
+        is_neighbour_flow(flow) != is_unresolved)
+      continue;
+    const std::string source = sent.source.text() + ',';
+    if (flow.contains("(src=" + source) || flow.contains("(sip=" + source) ||
+        (!is_unresolved && is_from_outside(&flow)))
+      first.push_back(&flow);
+  }
+  std::ranges::stable_sort(first, {}, is_from_outside);
+  return first;
 }
 
 /// What a row does, and whether that ends the packet.
@@ -135,10 +174,13 @@ PortChoice outport_of(const AclHit& hit, bool v6, const Network& network) {
 
 /// The port by which a request or its reply enters OVN. For an outside end, it can be a host that forwards.
 PortChoice inport_of(const Probe& probe, const Outcome& outcome, bool is_request, const Network& network) {
-  const Ip destination = probe.via ? probe.via->ip : probe.to.ip;
   const auto sender = network.ports().find(
-      is_request ? first_hops(probe.from, destination, network).at(outcome.first_hop).interface : outcome.receiver);
+      is_request ? first_hops(probe, network).at(outcome.first_hop).interface : outcome.receiver);
   return sender == network.ports().end() ? PortChoice{{}, true} : PortChoice{{&sender->second}};
+}
+
+bool is_lost_on_way_back(Reached reached) {
+  return (reached >= Reached::target && reached <= Reached::wrong_address) || reached == Reached::data_back;
 }
 
 std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
@@ -165,8 +207,7 @@ std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
     if (!found) found = last(path.request, is("router port"));
   }
   const std::vector<Hop>& failed =
-      reached <= Reached::network || reached == Reached::source_again || path.reply.empty() ? path.request
-                                                                                            : path.reply;
+      !is_lost_on_way_back(reached) || path.reply.empty() ? path.request : path.reply;
   if (const auto drop = std::ranges::find_if(failed, &Hop::drops); !found && drop != failed.end())
     found = *drop;
   if (!found) found = last(failed, any);
@@ -180,8 +221,6 @@ std::optional<Hop> deciding_hop(const Path& path, Reached reached) {
 }  // namespace
 
 Result<> Explainer::prepare() {
-  // A flow that matches all fields can be traced as one packet.
-  KILN_TRY(testbed_.vswitchd().call("upcall/disable-megaflows"));
   KILN_TRY_ASSIGN(
       const auto results,
       testbed_.southbound().transact("OVN_Southbound",
@@ -236,25 +275,26 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
                   : network.name_of(datapath.first, datapath.second);
     hop.detail = by_port ? "is disabled, or its port security drops the packet" : why_dropped_in(flow.stage);
     hop.drops = true;
+  } else if (flow.stage == "lr_in_arp_request" &&
+             (flow.actions.contains("arp {") || flow.actions.contains("nd_ns {"))) {
+    hop = network.name_of(datapath.first, datapath.second);
+    hop.detail = "gets no answer from the next hop";
+    hop.drops = true;
   } else {
     return;
   }
   if (hops.empty() || hops.back() != hop) hops.push_back(std::move(hop));
 }
 
-Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
-                                           const std::vector<std::string>& flows, const End& sender,
-                                           const End& receiver, AclHit seen, std::vector<AclHit>& hits) {
-  std::vector<Hop> hops;
+Result<> Explainer::follow(const std::string& first_flow, const std::vector<std::string>& flows,
+                           const End& sender, const End& receiver, AclHit seen, std::vector<Hop>& hops,
+                           std::vector<AclHit>& hits) {
   std::vector<const std::string*> chain{&first_flow};
   const RowId* datapath = nullptr;
   for (std::size_t at = 0; at < chain.size(); ++at) {
     const std::string& flow = *chain[at];
-    for (const std::uint64_t next : numbers_after(flow.substr(flow.rfind("actions:")), "recirc(0x"))
-      for (const std::string& other : flows)
-        if (other.contains(fmt::format("recirc_id({:#x}),", next)) &&
-            std::ranges::find(chain, &other) == chain.end())
-          chain.push_back(&other);
+    for (const std::string* const next : next_flows(flow, flows))
+      if (std::ranges::find(chain, next) == chain.end()) chain.push_back(next);
     KILN_TRY_ASSIGN(const std::string trace, testbed_.vswitchd().call("ofproto/trace", {key_of_flow(flow)}));
     // After this, the trace guesses the result of connection tracking.
     for (const std::string& line :
@@ -273,7 +313,9 @@ Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
       datapath = &entered->second;
       add_hop(*logical, *datapath, sender, receiver, hops);
       const auto row = rows_.find(logical->hint);
-      if (row == rows_.end() || row->second.first != "ACL" || !acts_in("ACL", logical->stage)) continue;
+      if (row == rows_.end() || !acts_in(row->second.first, logical->stage) ||
+          (row->second.first != "ACL" && logical->stage != "lr_in_policy"))
+        continue;
       seen.acl = row->second.second;
       seen.on = datapath->second;
       seen.packet.outport = logical->stage.starts_with("ls_out")
@@ -282,7 +324,17 @@ Result<std::vector<Hop>> Explainer::follow(const std::string& first_flow,
       hits.push_back(seen);
     }
   }
-  return hops;
+  return {};
+}
+
+Result<std::vector<std::string>> Explainer::dump_flows() {
+  KILN_TRY_ASSIGN(const std::string dump, testbed_.vswitchd().call("dpctl/dump-flows"));
+  std::vector<std::string> flows = split(dump, '\n');
+  std::erase_if(flows, [](const std::string& flow) {
+    return !flow.contains("actions:") || flow.contains("eth_type(0x88b5)") ||
+           flow.contains(mac_text(kControlMac));
+  });
+  return flows;
 }
 
 Result<> Explainer::explain(const Probe& probe, Outcome& outcome) {
@@ -295,33 +347,37 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
   std::vector<AclHit> hits;
   if (outcome.reached == Reached::nothing) return hits;
   if (!prepared_) KILN_TRY(prepare());
-  KILN_TRY(testbed_.forget_connections());
-  KILN_TRY_ASSIGN(const Reached again, prober_.replay(probe, outcome));
+  const auto trace_packet = [&](const Frame& sent) -> Result<> {
+    const bool is_request = sent.is_from_client();
+    if (sent.kind == Frame::Kind::request) path = {};
+    if (sent.kind == Frame::Kind::request) hits.clear();
+    // The later segments of a connection are shown only where they are what failed. So is address resolution.
+    const bool is_later = sent.kind != Frame::Kind::request && sent.kind != Frame::Kind::reply;
+    if (is_later && (outcome.reached == Reached::source_again || outcome.reached < Reached::data)) return {};
+    const bool is_unresolved = outcome.reached == (is_request ? Reached::source : Reached::target);
+    KILN_TRY_ASSIGN(const std::vector<std::string> flows, dump_flows());
+    AclHit seen{{},
+                {},
+                is_request,
+                (is_request ? forwarding_.request_of(probe) : forwarding_.reply_of(probe)).packet};
+    seen.packet.inport = inport_of(probe, outcome, is_request, testbed_.network());
+    if (is_later)
+      seen.packet.values["tcp.flags"] = {
+          sent.kind == Frame::Kind::acknowledgement ? Number{kTcpAck} : Number{kTcpAck | kTcpPush}};
+    std::vector<Hop>& hops = is_request ? path.request : path.reply;
+    hops.clear();
+    std::vector<AclHit> ignored;
+    for (const std::string* const flow : first_flows(sent, is_unresolved, flows))
+      if (std::ranges::none_of(hops, &Hop::drops))
+        KILN_TRY(follow(*flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,
+                        seen, hops, is_unresolved ? ignored : hits));
+    KILN_TRY(testbed_.vswitchd().call("revalidator/purge"));
+    return {};
+  };
+  KILN_TRY_ASSIGN(const Reached again, prober_.replay(probe, outcome, trace_packet));
   if ((again == Reached::source_again) != (outcome.reached == Reached::source_again)) {
     outcome.verdict = Verdict::unknown;
-    outcome.reason = "the same packets gave different results; look for overlapping rules of equal priority";
-  }
-  KILN_TRY_ASSIGN(const std::string dump, testbed_.vswitchd().call("dpctl/dump-flows"));
-  std::vector<std::string> flows = split(dump, '\n');
-  std::erase_if(flows, [](const std::string& flow) {
-    return !flow.contains("actions:") || flow.contains("eth_type(0x88b5)") ||
-           flow.contains(mac_text(kControlMac));
-  });
-  for (const std::string& flow : flows) {
-    if (!flow.contains("recirc_id(0),")) continue;
-    // Address resolution is shown only where it is what failed.
-    const bool resolves = is_neighbour_flow(flow);
-    if (resolves && again != Reached::source && again != Reached::target) continue;
-    const bool is_request =
-        resolves ? again == Reached::source : is_request_flow(flow, probe, outcome.source_port);
-    std::vector<Hop>& hops = is_request ? path.request : path.reply;
-    if (std::ranges::any_of(hops, &Hop::drops)) continue;
-    AclHit sent{{}, {}, is_request, (is_request ? rules_.request_of(probe) : rules_.reply_of(probe)).packet};
-    sent.packet.inport = inport_of(probe, outcome, is_request, testbed_.network());
-    std::vector<AclHit> ignored;
-    KILN_TRY_ASSIGN(
-        hops, follow(flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,
-                     std::move(sent), resolves ? ignored : hits));
+    outcome.reason = "the same packets gave different results";
   }
   path.decided_by = deciding_hop(path, again);
   return hits;

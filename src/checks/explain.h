@@ -23,12 +23,12 @@ namespace kiln::checks {
 /// behind each flow, a rule's cookie identifies a logical flow, and that names its row.
 class Explainer {
  public:
-  Explainer(Testbed& testbed, Prober& prober, const Rules& rules)
-      : testbed_(testbed), prober_(prober), rules_(rules) {}
+  Explainer(Testbed& testbed, Prober& prober, const Forwarding& forwarding)
+      : testbed_(testbed), prober_(prober), forwarding_(forwarding) {}
 
   /// Sets `outcome.path`. If the second attempt ends differently, the verdict becomes `unknown`.
   Result<> explain(const Probe& probe, Outcome& outcome);
-  /// Does the same, and returns the ACLs that OVN applied to the request and the reply.
+  /// Does the same, and returns the ACLs and policies that OVN applied to the request and the reply.
   Result<std::vector<AclHit>> applied_acls(const Probe& probe, Outcome& outcome);
 
  private:
@@ -41,16 +41,16 @@ class Explainer {
 
   Result<> prepare();
   /// `seen` starts as the packet that was sent. A copy is added to `hits` for each ACL.
-  Result<std::vector<Hop>> follow(const std::string& first_flow, const std::vector<std::string>& flows,
-                                  const End& sender, const End& receiver, AclHit seen,
-                                  std::vector<AclHit>& hits);
+  Result<> follow(const std::string& first_flow, const std::vector<std::string>& flows, const End& sender,
+                  const End& receiver, AclHit seen, std::vector<Hop>& hops, std::vector<AclHit>& hits);
+  Result<std::vector<std::string>> dump_flows();
   Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
                std::vector<Hop>& hops) const;
 
   Testbed& testbed_;
   Prober& prober_;
-  const Rules& rules_;
+  const Forwarding& forwarding_;
   bool prepared_ = false;
   std::vector<Uuid> flow_uuids_;  ///< sorted
   std::map<std::uint32_t, LogicalFlow> flows_;

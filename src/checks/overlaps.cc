@@ -25,18 +25,13 @@ const char* leg_name(bool is_request) {
 
 }  // namespace
 
-Overlaps::Overlaps(const Rules& rules) : rules_(rules), resolutions_(rules.network()) {
-  std::vector<const Rule*> acls;
-  for (const auto& [uuid, rule] : rules.all())
-    if (rule.table == "ACL") acls.push_back(&rule);
-  std::ranges::stable_sort(acls, {}, [](const Rule* acl) { return std::pair(acl->tier, -acl->priority); });
-  for (const Rule* const acl : acls) {
-    levels_[{acl->pipeline, acl->tier, acl->priority}].push_back(acl);
-    for (const Uuid& on : acl->switches) pipelines_[on][acl->pipeline].push_back(acl);
-  }
+Overlaps::Overlaps(const Forwarding& forwarding)
+    : forwarding_(forwarding), rules_(forwarding.rules()), resolutions_(forwarding.network()) {
+  for (const auto& [uuid, rule] : rules_.all())
+    if (!rule.pipeline.empty()) levels_[{rule.pipeline, rule.tier, rule.priority}].push_back(&rule);
   std::erase_if(levels_, [](const auto& level) {
-    return std::ranges::all_of(
-        level.second, [&](const Rule* rule) { return rule->effect == level.second.front()->effect; });
+    return std::ranges::all_of(level.second,
+                               [&](const Rule* rule) { return rule->acts_like(*level.second.front()); });
   });
 }
 
@@ -74,10 +69,8 @@ std::string Overlaps::conflict_in(const std::vector<const Rule*>& pipeline,
 }
 
 std::string Overlaps::conflict_in(const Resolution& resolution) const {
-  const auto pipelines = pipelines_.find(resolution.asker->on);
-  if (pipelines == pipelines_.end()) return "";
   for (const ResolutionPacket& sent : resolutions_.packets_of(resolution))
-    for (const auto& [name, pipeline] : pipelines->second) {
+    for (const auto& [name, pipeline] : rules_.pipelines_of(resolution.asker->on)) {
       if (pipeline.front()->is_to_port() != sent.leaves) continue;
       if (std::string conflict = conflict_in(pipeline, sent); !conflict.empty()) return conflict;
     }
@@ -94,18 +87,21 @@ std::string Overlaps::conflict_in_resolution(const Probe& probe, const Outcome& 
 }
 
 std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const {
-  if (levels_.empty() || outcome.reached == Reached::nothing) return "";
+  if (levels_.empty() || outcome.reached == Reached::nothing || !probe.is_unicast()) return "";
   if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) return conflict;
   const Probe sent = as_sent(probe, outcome);
   for (const bool is_request : {true, false}) {
     if (!is_request && outcome.reached < Reached::network_back) break;
-    const Leg leg = is_request ? rules_.request_of(sent) : rules_.reply_of(sent);
+    const Leg leg = is_request ? forwarding_.request_of(sent) : forwarding_.reply_of(sent);
     for (const auto& [level, acls] : levels_) {
-      const Rule* first = nullptr;
+      std::vector<const Rule*> matching;
       for (const Rule* const acl : acls) {
-        if ((first != nullptr && acl->effect == first->effect) || !rules_.may_apply(*acl, leg)) continue;
-        if (first != nullptr) return describe(*first, *acl, "may match", leg_name(is_request));
-        first = acl;
+        if (!rules_.may_apply(*acl, leg)) continue;
+        for (const Rule* const other : matching)
+          if (!acl->acts_like(*other) &&
+              std::ranges::any_of(acl->datapaths, [&](const Uuid& on) { return other->is_on(on); }))
+            return describe(*other, *acl, "may match", leg_name(is_request));
+        matching.push_back(acl);
       }
     }
   }
@@ -119,7 +115,7 @@ std::string Overlaps::conflict_at(const AclHit& hit) const {
   const auto level = levels_.find({applied.pipeline, applied.tier, applied.priority});
   if (level == levels_.end()) return "";
   for (const Rule* const other : level->second)
-    if (other->effect != applied.effect && other->is_on(hit.on) &&
+    if (!other->acts_like(applied) && other->is_on(hit.on) &&
         rules_.matcher().may_match(other->match, hit.packet))
       return describe(applied, *other, "match", leg_name(hit.is_request));
   return "";
@@ -138,9 +134,7 @@ Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explai
   }
   for (const Sent& sent : outcome.attempts) {
     Outcome traced = outcome;
-    traced.first_hop = sent.first_hop;
-    traced.source_port = sent.source_port;
-    traced.receiver = sent.receiver;
+    static_cast<Sent&>(traced) = sent;
     KILN_TRY_ASSIGN(const std::vector<AclHit> hits, explainer.applied_acls(probe, traced));
     for (const AclHit& hit : hits)
       if (std::string conflict = conflict_at(hit); !conflict.empty()) {

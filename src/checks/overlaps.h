@@ -16,12 +16,12 @@
 
 namespace kiln::checks {
 
-/// Finds probes that match two ACLs of one priority with different effects. OVN may apply either of them, so
-/// the result in the sandbox says nothing about the hosts.
+/// Finds probes that match two ACLs or policies of one priority with different effects. OVN may apply either
+/// of them, so the result in the sandbox says nothing about the hosts.
 class Overlaps {
  public:
-  /// The rules must outlive this object.
-  explicit Overlaps(const Rules& rules);
+  /// `forwarding` must outlive this object.
+  explicit Overlaps(const Forwarding& forwarding);
 
   /// Describes two such ACLs that may match the probe or its address resolution, or returns "". It sends no
   /// packets. For the probe itself, it does not consider ACLs of a higher priority.
@@ -37,12 +37,11 @@ class Overlaps {
   std::string conflict_in(const std::vector<const Rule*>& pipeline, const ResolutionPacket& sent) const;
   std::string describe(const Rule& one, const Rule& other, const char* verb, const char* packet) const;
 
+  const Forwarding& forwarding_;
   const Rules& rules_;
   Resolutions resolutions_;
   /// By pipeline, tier and priority; only the levels whose ACLs have different effects.
   std::map<std::tuple<std::string, std::int64_t, std::int64_t>, std::vector<const Rule*>> levels_;
-  /// The ACLs of each switch and pipeline, in the order of evaluation.
-  std::map<Uuid, std::map<std::string, std::vector<const Rule*>>> pipelines_;
   mutable std::map<Resolution, std::string> conflicts_;
 };
 

@@ -6,494 +6,387 @@
 #include <chrono>
 #include <cmath>
 #include <cstddef>
-#include <deque>
 #include <functional>
-#include <iterator>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/error.h"
 #include "base/text.h"
-#include "checks/adapt.h"
 #include "checks/first_hop.h"
-#include "checks/frame.h"
+#include "checks/rounds.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
 namespace {
 
-/// A dummy interface queues at most 100 frames, and an attempt can send it two at once.
-constexpr std::size_t kBatch = 40;
-constexpr std::size_t kMostBackends = 256;
+/// The attempts of so many probes are in memory at a time.
+constexpr std::size_t kProbesAtOnce = 2000;
+constexpr std::size_t kMostChoices = 256;
+constexpr std::size_t kMostAssignments = 16;
+constexpr int kHighestTtl = 255;
 
-Via destination_of(const Probe& probe) {
-  return probe.via.value_or(Via{probe.to.ip, probe.service.port});
+/// OVN picks backends and paths by a hash. After this many attempts, the chance that one of so many equal
+/// choices was never picked is below one in a million.
+std::size_t attempts_to_cover(std::size_t choices) {
+  const auto count = static_cast<double>(choices);
+  return choices == 1 ? 1 : static_cast<std::size_t>(std::ceil(count * (std::log(count) + 14)));
 }
 
-std::vector<const Translation*> translations_for(const Probe& probe, const Network& network) {
-  const Via destination = destination_of(probe);
-  return network.translations_of(destination.ip, {probe.service.protocol, destination.port});
-}
-
-/// A load balancer picks backends by a hash. After this many connections, the chance that one of them was
-/// never picked is below 1 in 1,000.
-std::size_t connections_to_reach(std::size_t backends) {
-  const auto count = static_cast<double>(backends);
-  return backends == 1 ? 1 : static_cast<std::size_t>(std::ceil(count * (std::log(count) + 7)));
+/// The hash includes the source port and the TTL. Where the first cannot vary, the second does.
+bool varies_ttl(const Probe& probe) {
+  return probe.service.protocol == Protocol::icmp || probe.header.source_port != 0;
 }
 
 /// Names a mistake in the backends of the probe's destination, or returns "".
 std::string backend_hint(const Probe& probe, const Network& network) {
-  if (!probe.to.port.empty() || network.is_outside(probe.to.ip)) return "";
-  const std::vector<const Translation*> translations = translations_for(probe, network);
+  if (!probe.to.port.empty() || probe.exchange != Exchange::connection || probe.to.is_outside) return "";
+  const std::vector<const Translation*> translations =
+      network.translations_of(probe.destination().ip, {probe.service.protocol, probe.destination().port});
   if (translations.empty() && probe.service.protocol != Protocol::icmp)
     return "; no VIP or NAT rule translates " + probe.service.text() + " on this address";
   for (const Translation* const translation : translations) {
     if (translation->inner.empty()) return "; the VIP has no backends";
     for (const Via& inner : translation->inner)
-      if (network.owners(inner.ip).empty() && !network.is_outside(inner.ip))
+      if (network.users(inner.ip).empty() && !network.is_outside(inner.ip))
         return "; no port has the backend address " + inner.ip.text();
   }
   return "";
 }
 
-bool has_address(const Port& port, const Ip& ip) {
-  return std::ranges::find(port.addresses, ip, &HostAddress::ip) != port.addresses.end();
+/// Each way to give the shared addresses to their ports. The first holder of an address needs no claim.
+std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std::pair<Uuid, Ip>> shared,
+                                               const Network& network) {
+  std::vector<Claim> fixed;
+  for (const End* const end : {&probe.from, &probe.to}) {
+    const auto port = network.ports().find(end->port);
+    if (port == network.ports().end() || port->second.is_assigned(end->ip) || end->ip.is_link_local())
+      continue;
+    const Uuid& on = port->second.on;
+    shared.erase({on, end->ip});
+    if (const auto holders = network.holders(on, end->ip);
+        holders.empty() || holders.front() != &port->second)
+      fixed.push_back({on, end->ip, end->port});
+  }
+  std::vector<std::vector<Claim>> assignments{fixed};
+  for (const auto& [on, ip] : shared) {
+    const std::vector<const Port*> holders = network.holders(on, ip);
+    const std::size_t before = assignments.size();
+    for (std::size_t at = 1; at < holders.size() && assignments.size() <= kMostAssignments; ++at)
+      for (std::size_t each = 0; each < before; ++each)
+        assignments.emplace_back(std::vector(assignments[each])).push_back({on, ip, holders[at]->label});
+  }
+  for (std::vector<Claim>& claims : assignments) std::ranges::sort(claims);
+  return assignments;
 }
 
-/// False if connection tracking could take one probe for part of the other's connection.
-bool can_share_round(const Probe& one, const Probe& other) {
-  const int port = one.header.source_port;
-  const int other_port = other.header.source_port;
-  if (port == 0 || other_port == 0) return port == other_port;
-  if (port != other_port && port != other.service.port && other_port != one.service.port) return true;
-  const auto is_direct = [](const Probe& probe) {
-    return !probe.via && !probe.from.port.empty() && !probe.to.port.empty();
-  };
-  const auto ends = [](const Probe& probe) {
-    return std::set<Via>{{probe.from.ip, probe.header.source_port}, {probe.to.ip, probe.service.port}};
-  };
-  return is_direct(one) && is_direct(other) && ends(one) != ends(other);
+Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
+  return {attempt, verdict, attempt.reason, attempt.is_untranslated, attempt.answer};
 }
 
 }  // namespace
 
-std::size_t backends_of(const Probe& probe, const Network& network) {
-  std::size_t count = 1;
-  for (const Translation* const translation : translations_for(probe, network))
-    count = std::max(count, translation->inner.size());
-  return count;
-}
-
-Prober::Prober(Testbed& testbed, std::vector<int> source_ports)
-    : testbed_(testbed), network_(testbed.network()), source_ports_(std::move(source_ports)) {}
+Prober::Prober(Testbed& testbed, const Forwarding& forwarding, std::vector<int> source_ports)
+    : testbed_(testbed),
+      forwarding_(forwarding),
+      network_(testbed.network()),
+      hosts_(testbed, forwarding),
+      unsupported_(forwarding),
+      source_ports_(std::move(source_ports)) {}
 
 std::optional<Outcome> Prober::outcome_without_packets(const Probe& probe) const {
   for (const End* const end : {&probe.from, &probe.to}) {
     if (end->port.empty()) continue;
     const auto port = network_.ports().find(end->port);
-    if (port == network_.ports().end() || !has_address(port->second, end->ip))
-      return Outcome{Verdict::deny, "there is no port " + end->port + " with the address " + end->ip.text()};
+    if (port == network_.ports().end() || !port->second.address(end->ip))
+      return without_packets(Verdict::deny,
+                             "there is no port " + end->port + " with the address " + end->ip.text());
     if (std::string why = testbed_.why_unbound(port->second); !why.empty()) {
       // An unmanaged chassis of that name may exist.
       const auto wanted = split(
           option_in(network_.table("Logical_Switch_Port").at(port->second.uuid), "requested-chassis"), ',');
       const bool may_exist = std::ranges::any_of(
           wanted, [&](const std::string& name) { return testbed_.chassis().is_unknown(name); });
-      return Outcome{may_exist ? Verdict::unknown : Verdict::deny, std::move(why)};
+      return without_packets(may_exist ? Verdict::unknown : Verdict::deny, std::move(why));
     }
   }
-  const Ip destination = destination_of(probe).ip;
-  if (probe.from.ip == destination)
-    return Outcome{Verdict::deny, "both ends have the same address, so the request never leaves the source"};
-  if (backends_of(probe, network_) > kMostBackends)
-    return Outcome{Verdict::unknown,
-                   fmt::format("kiln probes a VIP with at most {} backends", kMostBackends)};
-  if (!first_hops(probe.from, destination, network_).empty()) return std::nullopt;
-  if (probe.from.port.empty())
-    return Outcome{Verdict::deny,
-                   "no localnet port or route leads from " + probe.from.ip.text() + " to the target"};
-  return Outcome{Verdict::deny, probe.from.port + " has no route to " + destination.text() +
-                                    ", because no router port is in its subnet"};
+  if (probe.from.ip == probe.destination().ip)
+    return without_packets(Verdict::deny,
+                           "both ends have the same address, so the request never leaves the source");
+  return std::nullopt;
 }
 
-std::set<std::string> Prober::ports_for(const Probe& probe) const {
-  std::set<std::string> labels;
-  std::vector<Ip> addresses{destination_of(probe).ip};
-  for (const Translation* const translation : translations_for(probe, network_))
-    for (const Via& inner : translation->inner) addresses.push_back(inner.ip);
-  for (const End* const end : {&probe.from, &probe.to}) {
-    if (end->port.empty()) continue;
-    labels.insert(end->port);
-    for (const HostAddress& address : network_.ports().at(end->port).addresses)
-      if (address.gateway) addresses.push_back(*address.gateway);
+bool Prober::is_open(const Course& course) const {
+  const auto is_bound = [&](const Arrival& arrival) {
+    return arrival.port == nullptr || testbed_.why_unbound(*arrival.port).empty();
+  };
+  return course.is_cut_short || std::ranges::any_of(course.open, is_bound);
+}
+
+/// Returns the outcome if no packet is needed for it. Otherwise it adds the ports to plug to `labels`.
+std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labels) const {
+  const Probe& probe = *trial.probe;
+  if (std::optional<Outcome> known = outcome_without_packets(probe)) return known;
+  const std::vector<Course> courses = forwarding_.follow(probe);
+  if (courses.empty())
+    return without_packets(
+        Verdict::deny, probe.from.port.empty()
+                           ? "no localnet port or route leads from " + probe.from.ip.text() + " to the target"
+                           : probe.from.port + " has no route to " + probe.destination().ip.text());
+  std::set<std::pair<Uuid, Ip>> shared;
+  bool is_translated = !probe.to.translator;
+  for (const Course& course : courses) {
+    const bool has_one_balancer = !course.has_multipath && course.open.size() == course.choices && !probe.via;
+    Way& way = trial.ways.emplace_back(Way{course.hop, is_open(course), course.choices,
+                                           has_one_balancer ? course.choices : 0,
+                                           course.destinations.size() > 2, unsupported_.on(course, probe)});
+    if (way.is_open && (course.is_cut_short || way.choices > kMostChoices))
+      return without_packets(
+          Verdict::unknown,
+          fmt::format("kiln probes at most {} combinations of backends and paths", kMostChoices));
+    if (way.is_open && varies_ttl(probe) && way.choices > 1 &&
+        (probe.header.ttl != Header().ttl ||
+         std::cmp_greater(attempts_to_cover(way.choices), kHighestTtl - probe.header.ttl)))
+      way.doubt = fmt::format(
+          "without other source ports, kiln cannot reach all {} combinations of backends and paths",
+          way.choices);
+    if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
+    for (const Port* const host : course.hosts) labels.insert(host->label);
+    shared.insert(course.shared.begin(), course.shared.end());
+    if (course.unassigned) trial.unassigned = course.unassigned;
+    is_translated = is_translated ||
+                    std::ranges::count(course.rows, probe.to.translator, &network::Row::uuid) > 0 ||
+                    course.drop != nullptr;
   }
-  for (const Ip& ip : addresses)
-    for (const Port* const owner : network_.owners(ip)) labels.insert(owner->label);
-  return labels;
+  if (!is_translated)
+    return without_packets(
+        Verdict::deny, "it is on no switch or router that the request for " + probe.to.ip.text() + " passes");
+  trial.claims = assignments_of(probe, std::move(shared), network_);
+  if (trial.claims.size() > kMostAssignments)
+    return without_packets(
+        Verdict::unknown,
+        fmt::format("kiln tries at most {} ways to assign shared addresses to ports", kMostAssignments));
+  return std::nullopt;
 }
 
-std::vector<Prober::Attempt> Prober::attempts_for(const Probe& probe) const {
-  const std::vector<FirstHop> hops = first_hops(probe.from, destination_of(probe).ip, network_);
-  std::vector<Attempt> attempts;
-  // With a fixed source port, a load balancer always picks the same backend.
-  const std::size_t count =
-      probe.header.source_port != 0 ? 1 : connections_to_reach(backends_of(probe, network_));
-  for (std::size_t number = 0; number < hops.size(); ++number)
-    attempts.insert(attempts.end(), count, {&probe, number, hops[number]});
-  return attempts;
+/// The first wave is enough where the rows leave no choice, or if it reaches every backend.
+void Prober::add_attempts(Trial& trial, bool is_first_wave) {
+  constexpr std::size_t kFirstWave = 3;
+  const Probe& probe = *trial.probe;
+  for (std::size_t number = 0; number < trial.ways.size(); ++number)
+    for (const std::vector<Claim>& claims : trial.claims) {
+      const Way& way = trial.ways[number];
+      std::size_t sent = 0;
+      std::set<std::string> receivers;
+      bool has_arrived = false;
+      for (const Attempt& attempt : trial.attempts) {
+        if (attempt.first_hop != number || attempt.claims != claims) continue;
+        ++sent;
+        has_arrived = has_arrived || attempt.reached >= Reached::target;
+        if (attempt.reached >= Reached::target) receivers.insert(attempt.receiver);
+      }
+      std::size_t wanted = attempts_to_cover(std::min(way.choices, kMostChoices));
+      if (is_first_wave) wanted = way.is_open ? std::min(wanted, kFirstWave * way.choices) : 1;
+      if (!is_first_wave &&
+          ((!way.is_open && !has_arrived) || (way.backends > 0 && receivers.size() == way.backends)))
+        continue;
+      for (; sent < wanted; ++sent) {
+        const bool has_other_ttl = varies_ttl(probe) && probe.header.ttl == Header().ttl;
+        const int ttl = has_other_ttl ? std::min(probe.header.ttl + static_cast<int>(sent), kHighestTtl)
+                                      : probe.header.ttl;
+        trial.attempts.push_back({{number, 0, ttl, claims}, &probe, way.hop});
+      }
+    }
 }
 
-Outcome Prober::combine(const std::vector<Attempt>& attempts) {
-  const auto succeeded = [](const Attempt& attempt) { return attempt.reached == Reached::source_again; };
-  const auto outcome_of = [](const Attempt& attempt, Verdict verdict) {
-    return Outcome{verdict,          attempt.reason,     attempt.reached,    attempt.untranslated,
-                   attempt.receiver, attempt.hop_number, attempt.source_port};
+Result<> Prober::decide(std::span<Trial> trials) {
+  for (const bool is_first_wave : {true, false}) {
+    std::vector<Attempt*> wave;
+    for (Trial& trial : trials) {
+      const std::size_t before = trial.attempts.size();
+      add_attempts(trial, is_first_wave);
+      for (Attempt& attempt : std::span(trial.attempts).subspan(before)) wave.push_back(&attempt);
+    }
+    KILN_TRY(send(wave));
+  }
+  // A second repeat follows only if the first has met the limit of the datapath.
+  for (int repeat = 0; repeat < 2; ++repeat) {
+    std::vector<Attempt*> lost;
+    for (Trial& trial : trials)
+      for (Attempt& attempt : trial.attempts)
+        if (!attempt.succeeded() && !attempt.is_explained && !attempt.is_undecided &&
+            (trial.ways[attempt.first_hop].is_open || attempt.reached >= Reached::target ||
+             trial.probe->exchange != Exchange::connection))
+          lost.push_back(&attempt);
+    KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
+    if (lost.empty() || (repeat > 0 && !is_too_long)) break;
+    if (is_too_long) KILN_TRY(testbed_.split_paths(true));
+    KILN_TRY(testbed_.settle());
+    KILN_TRY(testbed_.forget_connections());
+    KILN_TRY(send(lost));
+  }
+  return testbed_.split_paths(false);
+}
+
+Outcome Prober::combine(const Trial& trial) {
+  const std::vector<Attempt>& attempts = trial.attempts;
+  const auto with_doubt = [&](const Attempt& attempt, Verdict verdict) {
+    Outcome outcome = outcome_of(attempt, attempt.is_undecided ? Verdict::unknown : verdict);
+    for (std::size_t at = 0; at < trial.ways.size(); ++at)
+      if (const std::string& doubt = trial.ways[at].doubt;
+          !doubt.empty() && (verdict == Verdict::deny || at == attempt.first_hop)) {
+        outcome.verdict = Verdict::unknown;
+        outcome.reason = doubt;
+      }
+    return outcome;
   };
   std::optional<Outcome> partial;
   for (const Attempt& good : attempts) {
-    if (!succeeded(good)) continue;
-    // With `via` only the probe's own target counts. Otherwise every backend must work.
+    // Once the source has its SYN-ACK, its connect() succeeds, so the connection is not denied.
+    if (good.reached < Reached::data) continue;
+    // With `via`, only the probe's own target counts. Otherwise every backend must work.
+    const bool ignores_others = trial.probe->via && trial.ways[good.first_hop].has_backends;
     const auto bad = std::ranges::find_if(attempts, [&](const Attempt& other) {
-      return other.hop_number == good.hop_number && !succeeded(other);
+      return (other.first_hop == good.first_hop || good.hop.is_arbitrary) && !other.succeeded() &&
+             (!other.is_elsewhere || &other == &good) && !(ignores_others && other.reached < Reached::target);
     });
-    if (good.probe->via || bad == attempts.end()) return outcome_of(good, Verdict::allow);
-    partial = outcome_of(*bad, bad->undecided ? Verdict::unknown : Verdict::partial);
-    partial->reason = "it works with " + good.receiver + ", but not with every backend: " + bad->reason;
+    if (bad == attempts.end()) {
+      const auto doubted = std::ranges::find_if(
+          attempts, [&](const Attempt& other) { return other.succeeded() && other.is_undecided; });
+      return with_doubt(doubted == attempts.end() ? good : *doubted, Verdict::allow);
+    }
+    const Attempt& shown = good.succeeded() ? *bad : good;
+    partial = outcome_of(shown, shown.is_undecided ? Verdict::unknown : Verdict::partial);
+    if (!good.succeeded()) continue;
+    const bool is_by_backend = trial.ways[good.first_hop].has_backends || bad->claims != good.claims ||
+                               (!bad->receiver.empty() && bad->receiver != good.receiver);
+    partial->reason = (is_by_backend ? "it works with " + good.receiver + ", but not with every backend: "
+                                     : "it works on some paths, but not on all: ") +
+                      bad->reason;
+    break;
   }
-  if (partial) return *partial;
-  if (const auto open = std::ranges::find_if(attempts, &Attempt::undecided); open != attempts.end())
+  if (partial) {
+    // Another first hop of an outside host may work entirely.
+    for (const Attempt& good : attempts)
+      if (good.succeeded() && !good.hop.is_arbitrary &&
+          std::ranges::all_of(attempts, [&](const Attempt& other) {
+            return other.first_hop != good.first_hop || other.succeeded();
+          }))
+        return with_doubt(good, Verdict::allow);
+    return *partial;
+  }
+  if (const auto open = std::ranges::find_if(attempts, &Attempt::is_undecided); open != attempts.end())
     return outcome_of(*open, Verdict::unknown);
-  return outcome_of(*std::ranges::max_element(attempts, {}, &Attempt::reached), Verdict::deny);
-}
-
-std::vector<Sent> Prober::distinct(const std::vector<Attempt>& attempts, Verdict verdict) {
-  std::vector<Sent> sent;
-  std::set<std::pair<std::size_t, std::string>> arrivals;
-  for (const Attempt& attempt : attempts) {
-    if (verdict == Verdict::allow && attempt.reached != Reached::source_again) continue;
-    if (attempt.receiver.empty() || arrivals.emplace(attempt.hop_number, attempt.receiver).second)
-      sent.push_back({attempt.hop_number, attempt.source_port, attempt.receiver});
+  // The most telling attempt got farthest, on a way that leads to the target.
+  const Attempt& farthest = *std::ranges::max_element(attempts, {}, [&](const Attempt& attempt) {
+    return std::tuple(attempt.reached, !attempt.is_elsewhere, trial.ways[attempt.first_hop].is_open);
+  });
+  Outcome outcome = with_doubt(farthest, Verdict::deny);
+  if (trial.unassigned && outcome.verdict == Verdict::deny) {
+    outcome.verdict = Verdict::unknown;
+    outcome.reason = fmt::format("{} has no port security, so it may answer for {}", trial.unassigned->port,
+                                 trial.unassigned->ip.text());
   }
-  return sent;
+  return outcome;
 }
 
 Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
                                          const std::function<void(std::size_t)>& on_progress) {
   std::vector<Outcome> outcomes(probes.size());
-  std::vector<std::size_t> open;
+  std::vector<Trial> trials;
   std::set<std::string> labels;
   for (std::size_t at = 0; at < probes.size(); ++at) {
-    if (std::optional<Outcome> known = outcome_without_packets(probes[at])) {
+    Trial trial{at, &probes[at]};
+    if (std::optional<Outcome> known = prepare(trial, labels))
       outcomes[at] = std::move(*known);
-      continue;
-    }
-    open.push_back(at);
-    labels.merge(ports_for(probes[at]));
+    else
+      trials.push_back(std::move(trial));
   }
-  for (const Route& route : network_.routes())
-    for (const Port* const owner : network_.owners(route.next_hop)) labels.insert(owner->label);
   KILN_TRY(testbed_.plug(labels));
-
-  for (std::size_t next = 0; next < open.size();) {
-    const std::size_t first = next;
-    std::deque<std::vector<Attempt>> groups;
-    std::vector<Attempt*> all;
-    const auto fits = [&](const Attempt* other) {
-      return can_share_round(probes[open[next]], *other->probe);
-    };
-    while (next < open.size() && all.size() < kBatch && std::ranges::all_of(all, fits))
-      for (Attempt& attempt : groups.emplace_back(attempts_for(probes[open[next++]])))
-        all.push_back(&attempt);
-    while (!all.empty()) {
-      // The attempts of one probe through different first hops would share a fixed source port.
-      const auto is_repeated = [](const Attempt* one, const Attempt* other) {
-        return one->probe == other->probe && one->probe->header.source_port != 0;
-      };
-      const auto size =
-          static_cast<std::size_t>(std::ranges::adjacent_find(all, is_repeated) - all.begin()) + 1;
-      const auto rest = all.begin() + static_cast<std::ptrdiff_t>(std::min({kBatch, size, all.size()}));
-      KILN_TRY(send_round({all.begin(), rest}));
-      all.erase(all.begin(), rest);
+  KILN_TRY(testbed_.use_exact_flows(false));
+  for (std::size_t first = 0; first < trials.size(); first += kProbesAtOnce) {
+    const std::span<Trial> some =
+        std::span(trials).subspan(first, std::min(kProbesAtOnce, trials.size() - first));
+    KILN_TRY(decide(some));
+    for (Trial& trial : some) {
+      Outcome& outcome = outcomes[trial.position] = combine(trial);
+      if (outcome.verdict != Verdict::allow) outcome.reason += backend_hint(*trial.probe, network_);
+      list_attempts(trial, outcome);
+      trial = {};
     }
-    for (std::size_t at = first; at < next; ++at) {
-      Outcome& outcome = outcomes[open[at]] = combine(groups[at - first]);
-      outcome.attempts = distinct(groups[at - first], outcome.verdict);
-      if (outcome.verdict != Verdict::allow) outcome.reason += backend_hint(probes[open[at]], network_);
-    }
-    on_progress(next + probes.size() - open.size());
+    on_progress(probes.size() - trials.size() + first + some.size());
   }
   return outcomes;
 }
 
-Result<Reached> Prober::replay(const Probe& probe, const Outcome& outcome) {
-  Attempt attempt{&probe, outcome.first_hop,
-                  first_hops(probe.from, destination_of(probe).ip, network_).at(outcome.first_hop),
-                  outcome.source_port};
-  KILN_TRY(exchange({&attempt}));
+void Prober::list_attempts(const Trial& trial, Outcome& outcome) {
+  std::set<std::tuple<std::size_t, std::vector<Claim>, Reached, std::string>> seen;
+  for (const Attempt& attempt : trial.attempts) {
+    if (outcome.verdict == Verdict::allow && !attempt.succeeded()) continue;
+    const Way& way = trial.ways[attempt.first_hop];
+    const bool is_new =
+        seen.emplace(attempt.first_hop, attempt.claims, attempt.reached, attempt.receiver).second;
+    const bool needs_witness = !attempt.is_explained && (way.is_open || attempt.reached >= Reached::target);
+    // Only a trace tells the lost requests of several backends or paths apart.
+    if (is_new || (needs_witness && attempt.receiver.empty()) || (way.backends == 0 && way.choices > 1))
+      outcome.attempts.push_back(attempt);
+    if (is_new && needs_witness && outcome.verdict == Verdict::deny) outcome.unexplained.push_back(attempt);
+  }
+}
+
+Result<Reached> Prober::replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet) {
+  Attempt attempt{sent, &probe, first_hops(probe, network_).at(sent.first_hop)};
+  KILN_TRY(testbed_.use_exact_flows(true));
+  for (const bool is_split : {false, true}) {
+    KILN_TRY(testbed_.split_paths(is_split));
+    KILN_TRY(send_round({&attempt}, after_packet));
+    KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
+    if (!is_too_long) break;
+  }
+  KILN_TRY(testbed_.split_paths(false));
   return attempt.reached;
 }
 
-/// The userspace datapath drops a packet after a few recirculations. The sandbox reaches that limit sooner
-/// than hosts do, because one chassis does the work of several. Such a drop is not a denial.
-Result<> Prober::send_round(const std::vector<Attempt*>& attempts) {
-  KILN_TRY_ASSIGN(const std::string before, testbed_.recirculation_drops());
-  KILN_TRY(send_until_conclusive(attempts));
-  KILN_TRY_ASSIGN(const std::string after, testbed_.recirculation_drops());
-  if (after == before) return {};
-  std::vector<Attempt*> failed = attempts;
-  std::erase_if(failed, [](const Attempt* attempt) { return attempt->reached == Reached::source_again; });
-  if (attempts.size() == 1 && !failed.empty()) {
-    failed.front()->undecided = true;
-    failed.front()->reason =
-        "the path has more steps of NAT and connection tracking than the sandbox's datapath can follow on "
-        "one chassis; check it between workloads with `kiln verify`";
-    return {};
-  }
-  const auto middle = failed.begin() + (std::ssize(failed) / 2);
-  if (middle != failed.begin()) KILN_TRY(send_round({failed.begin(), middle}));
-  return middle == failed.end() ? Result<>() : send_round({middle, failed.end()});
+Result<> Prober::send(const std::vector<Attempt*>& attempts) {
+  for (Round& round : rounds_of(attempts)) KILN_TRY(send_round(std::move(round)));
+  return {};
 }
 
 /// A router loses or delays packets while it learns a neighbour. A failure therefore counts only in a round
-/// in which no router was learning.
-Result<> Prober::send_until_conclusive(std::vector<Attempt*> attempts) {
+/// in which no router was learning. An attempt keeps its source port, and so its backend and its path.
+Result<> Prober::send_round(std::vector<Attempt*> attempts, const Hosts::AfterPacket& after_packet) {
   const ovsdb::Deadline deadline(std::chrono::seconds(30));
-  bool retried_hairpins = false;
-  for (Duration pause{2};; pause = std::min(pause * 2, Duration{500})) {
-    const bool has_fixed_ports = attempts.front()->probe->header.source_port != 0;
-    if (std::exchange(had_fixed_ports_, has_fixed_ports) || has_fixed_ports ||
-        used_ports_ + attempts.size() > source_ports_.size()) {
-      KILN_TRY(testbed_.forget_connections());
-      used_ports_ = 0;
-    }
-    for (Attempt* const attempt : attempts)
+  const bool has_fixed_ports = attempts.front()->probe->header.source_port != 0;
+  bool must_forget =
+      std::exchange(had_fixed_ports_, has_fixed_ports) || has_fixed_ports || after_packet != nullptr;
+  if (used_ports_ + attempts.size() > source_ports_.size()) {
+    must_forget = true;
+    used_ports_ = 0;
+  }
+  for (Attempt* const attempt : attempts)
+    if (attempt->source_port == 0)
       attempt->source_port = has_fixed_ports ? attempt->probe->header.source_port
                                              : source_ports_[used_ports_++ % source_ports_.size()];
-    KILN_TRY(exchange(attempts));
-    std::erase_if(attempts, [](const Attempt* attempt) { return attempt->reached == Reached::source_again; });
-    // A backend's first connection to itself adds a flow for the reply, which a cached flow can still hide.
-    const auto is_hairpin = [](const Attempt* attempt) {
-      return !attempt->receiver.empty() && attempt->receiver == attempt->probe->from.port;
-    };
-    if (std::ranges::any_of(attempts, is_hairpin) && !std::exchange(retried_hairpins, true)) {
-      KILN_TRY(testbed_.vswitchd().call("revalidator/purge"));
-      continue;
-    }
-    if (attempts.empty() || !router_is_learning_) return {};
+  for (Duration pause{2};; pause = std::min(pause * 2, Duration{500})) {
+    if (std::exchange(must_forget, true)) KILN_TRY(testbed_.forget_connections());
+    KILN_TRY(hosts_.play(attempts, after_packet));
+    // A packet that ovn-controller has held back leaves no flows to trace.
+    if (after_packet == nullptr)
+      std::erase_if(attempts, [](const Attempt* attempt) { return attempt->succeeded(); });
+    if (attempts.empty() || !hosts_.router_was_learning()) return {};
     if (deadline.left() == Duration{0}) break;
     std::this_thread::sleep_for(pause);
   }
   for (Attempt* const attempt : attempts) {
-    attempt->undecided = true;
+    attempt->is_undecided = true;
     attempt->reason = "a router kept asking for the address of a next hop, and did not use the answer";
   }
   return {};
-}
-
-Result<> Prober::exchange(const std::vector<Attempt*>& attempts) {
-  in_flight_.clear();
-  waiting_.clear();
-  router_is_learning_ = false;
-  for (Attempt* const attempt : attempts) {
-    const Probe& probe = *attempt->probe;
-    const Via destination = destination_of(probe);
-    *attempt = {&probe, attempt->hop_number, attempt->hop, attempt->source_port};
-    attempt->request = {.kind = Frame::Kind::request,
-                        .source = probe.from.ip,
-                        .destination = destination.ip,
-                        .protocol = probe.service.protocol,
-                        .source_port = attempt->source_port,
-                        .destination_port = probe.service.protocol == Protocol::icmp ? attempt->source_port
-                                                                                     : destination.port,
-                        .id = ++last_id_,
-                        .header = probe.header};
-    in_flight_[last_id_] = attempt;
-    transmit(attempt->hop, attempt->request, *attempt);
-  }
-  Wire& wire = testbed_.wire();
-  const Wire::Receive receive = [this](const std::string& interface, const Frame& frame) {
-    on_frame(interface, frame);
-  };
-  const auto must_wait = [&] {
-    return !wire.has_queued() && std::ranges::any_of(attempts, [](const Attempt* each) {
-      return each->reached != Reached::source_again;
-    });
-  };
-  while (wire.has_queued()) {
-    KILN_TRY(wire.flush(receive));
-    if (must_wait()) KILN_TRY(wire.drain(receive));
-    // A packet can pass through ovn-controller twice: for a DNS lookup, and then for ARP.
-    for (int pass = 0; pass < 2 && must_wait(); ++pass) KILN_TRY(await_controller(receive));
-    if (must_wait()) KILN_TRY(wire.drain(receive));
-  }
-  in_flight_.clear();
-  return {};
-}
-
-/// ovn-controller handles packets in order. Once it has rejected this one, it has handled all earlier ones.
-Result<> Prober::await_controller(const Wire::Receive& receive) {
-  const ovsdb::Deadline deadline(std::chrono::minutes(2));
-  const Frame knock{.kind = Frame::Kind::request,
-                    .source_mac = kControlMac,
-                    .destination_mac = kOutsideMac,
-                    .source = {false, 0xc0000201},
-                    .destination = {false, 0xc0000202},
-                    .protocol = Protocol::tcp,
-                    .source_port = 1,
-                    .destination_port = 1,
-                    .id = ++last_id_};
-  controller_answered_ = false;
-  testbed_.wire().send(kControlInterface, knock);
-  KILN_TRY(testbed_.wire().flush(receive));
-  while (!controller_answered_) {
-    if (deadline.left() == Duration{0})
-      return fail(ErrorCode::timed_out, "the sandbox's ovn-controller does not handle packets");
-    KILN_TRY(testbed_.check());
-    KILN_TRY(testbed_.wire().wait(receive));
-  }
-  return {};
-}
-
-void Prober::transmit(const FirstHop& hop, Frame frame, Attempt& attempt) {
-  const bool is_request = frame.kind == Frame::Kind::request;
-  if (!testbed_.wire().has(hop.interface)) {
-    attempt.reason = hop.interface + " is not connected to any chassis that is up";
-    return;
-  }
-  frame.source_mac = hop.source_mac;
-  frame.vlan = hop.vlan;
-  const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};
-  if (hop.mac || neighbours_.contains(neighbour)) {
-    frame.destination_mac = hop.mac ? *hop.mac : neighbours_.at(neighbour);
-    attempt.reached = is_request ? Reached::network : Reached::network_back;
-    attempt.reason = is_request
-                         ? "the request did not arrive"
-                         : "the request arrived at " + attempt.receiver + ", but the reply did not come back";
-    return testbed_.wire().send(hop.interface, frame);
-  }
-  attempt.reached = is_request ? Reached::source : Reached::target;
-  attempt.reason = fmt::format(
-      "{}{} got no answer to its {} for {}", is_request ? "" : "the request arrived, but ", hop.interface,
-      frame.source.v6 ? "neighbour solicitation" : "ARP request", hop.neighbour.text());
-  std::vector<Waiting>& queue = waiting_[neighbour];
-  queue.push_back({frame, &attempt});
-  if (queue.size() == 1)
-    testbed_.wire().send(
-        hop.interface, {Frame::Kind::solicitation, hop.source_mac, 0, hop.vlan, frame.source, hop.neighbour});
-}
-
-void Prober::on_frame(const std::string& interface, const Frame& frame) {
-  if (interface == kControlInterface) {
-    controller_answered_ = controller_answered_ || frame.kind == Frame::Kind::reset;
-    return;
-  }
-  if (frame.kind == Frame::Kind::solicitation) return on_solicitation(interface, frame);
-  const bool is_for_host = is_outside_interface(interface)
-                               ? frame.destination_mac == kOutsideMac
-                               : network_.ports().at(interface).macs.contains(frame.destination_mac);
-  if (!is_for_host) return;
-  if (frame.kind == Frame::Kind::advertisement) return on_advertisement(interface, frame);
-  const auto attempt = in_flight_.find(frame.id);
-  if (attempt == in_flight_.end() || attempt->second->reached == Reached::source_again) return;
-  if (frame.kind == Frame::Kind::request) on_request(interface, frame, *attempt->second);
-  if (frame.kind == Frame::Kind::reply) on_reply(interface, frame, *attempt->second);
-}
-
-void Prober::on_solicitation(const std::string& interface, const Frame& frame) {
-  if (frame.source == frame.destination) return;  // an announcement
-  Mac own = kOutsideMac;
-  if (is_outside_interface(interface)) {
-    if (!network_.is_outside(frame.destination)) return;
-  } else {
-    const std::vector<HostAddress>& addresses = network_.ports().at(interface).addresses;
-    const auto address = std::ranges::find(addresses, frame.destination, &HostAddress::ip);
-    if (address == addresses.end()) return;
-    own = address->mac;
-  }
-  router_is_learning_ = router_is_learning_ || network_.is_router_mac(frame.source_mac);
-  testbed_.wire().send(interface, {Frame::Kind::advertisement, own, frame.source_mac, frame.vlan,
-                                   frame.destination, frame.source});
-}
-
-void Prober::on_advertisement(const std::string& interface, const Frame& frame) {
-  const Neighbour neighbour{interface, frame.vlan, frame.source};
-  auto waiting = waiting_.extract(neighbour);
-  if (waiting.empty()) return;
-  neighbours_[neighbour] = frame.source_mac;
-  for (const auto& [held, attempt] : waiting.mapped())
-    transmit({interface, held.vlan, held.source_mac, frame.source_mac}, held, *attempt);
-}
-
-void Prober::on_request(const std::string& interface, const Frame& frame, Attempt& attempt) {
-  const Port* const port = is_outside_interface(interface) ? nullptr : &network_.ports().at(interface);
-  const bool is_own = port != nullptr && has_address(*port, frame.destination);
-  const std::string& target = attempt.probe->to.port;
-  if (!is_own && !network_.is_outside(frame.destination)) {
-    if (port == nullptr) return;
-    attempt.undecided = true;
-    attempt.reason =
-        "the request was routed to " + interface + ", and kiln cannot know whether that host forwards it";
-    return;
-  }
-  if (!target.empty() && target != interface) return;
-  const Service& service = attempt.probe->service;
-  if (attempt.probe->via && service.protocol != Protocol::icmp && frame.destination_port != service.port)
-    return;
-  attempt.receiver = interface;
-  attempt.reached = Reached::target;
-  const Frame reply{Frame::Kind::reply,
-                    0,
-                    0,
-                    0,
-                    frame.destination,
-                    frame.source,
-                    frame.protocol,
-                    frame.destination_port,
-                    frame.source_port,
-                    frame.id,
-                    attempt.probe->header};
-  const FirstHop back{interface, frame.vlan, frame.destination_mac, frame.source_mac};
-  if (!is_own) {
-    attempt.untranslated = port == nullptr && frame.source.is_private() && !frame.destination.is_private() &&
-                           network_.needs_route_back(frame.source_mac, frame.destination);
-    return transmit(back, reply, attempt);
-  }
-  const std::vector<FirstHop> hops = first_hops({interface, frame.destination}, frame.source, network_);
-  if (hops.empty())
-    attempt.reason = "the request arrived, but " + interface + " has no route back to " + frame.source.text();
-  else  // Of several possible gateways, the host uses the one that the request came from.
-    transmit(hops.size() == 1 ? hops.front() : back, reply, attempt);
-}
-
-void Prober::on_reply(const std::string& interface, const Frame& frame, Attempt& attempt) {
-  const Frame& request = attempt.request;
-  if (interface != attempt.hop.interface &&
-      !(is_outside_interface(interface) && is_outside_interface(attempt.hop.interface))) {
-    if (is_outside_interface(interface) || has_address(network_.ports().at(interface), frame.destination))
-      return;
-    attempt.undecided = true;
-    attempt.reason =
-        "the reply was routed to " + interface + ", and kiln cannot know whether that host forwards it";
-    return;
-  }
-  if (attempt.receiver.empty() && !attempt.probe->to.port.empty())
-    return;  // a router answered, not the target
-  if (frame.source == request.destination && frame.destination == request.source &&
-      frame.source_port == request.destination_port && frame.destination_port == request.source_port) {
-    attempt.reached = Reached::source_again;
-    attempt.reason.clear();
-    attempt.undecided = false;
-    return;
-  }
-  attempt.reached = Reached::wrong_address;
-  attempt.reason = fmt::format(
-      "the request was sent to {} port {}, but the reply came from {} port {}, so the source ignores it",
-      request.destination.text(), request.destination_port, frame.source.text(), frame.source_port);
 }
 
 }  // namespace kiln::checks

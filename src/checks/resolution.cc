@@ -10,23 +10,18 @@
 
 #include "base/ip.h"
 #include "base/uuid.h"
-#include "catalog/catalog.h"
 #include "checks/first_hop.h"
 #include "checks/matcher.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "match/fields.h"
-#include "network/ports.h"
-#include "ovsdb/value.h"
 
 namespace kiln::checks {
 namespace {
 
-using ovsdb::column;
-
 std::optional<Mac> mac_of(const Port& port, const Ip& ip) {
-  const auto address = std::ranges::find(port.addresses, ip, &HostAddress::ip);
-  return address == port.addresses.end() ? std::nullopt : std::optional(address->mac);
+  const std::optional<HostAddress> address = port.address(ip);
+  return address ? std::optional(address->mac) : std::nullopt;
 }
 
 bool is_on_link(const HostAddress& address, const Ip& ip) {
@@ -60,21 +55,10 @@ Packet packet_between(const Resolution& resolution, const Port& answerer, bool i
 }  // namespace
 
 Resolutions::Resolutions(const Network& network) : network_(network) {
-  const network::Model& model = network.model();
-  std::map<Uuid, std::set<std::string>> groups;
-  for (const auto& [uuid, row] : network.table("Port_Group"))
-    for (const Uuid& member : column(row, "ports").as_uuids()) groups[member].insert(text_in(row, "name"));
-  for (const network::Row& on : model.all(catalog::logical_switch())) links_[on.uuid];
-  for (const network::Row* port : model.special_ports()) {
-    if (is_host_port(*port)) continue;
-    Port& link = links_[port->parent->uuid].emplace_back(Port{.uuid = port->uuid,
-                                                              .name = port->name(),
-                                                              .label = {},
-                                                              .on = port->parent->uuid,
-                                                              .groups = groups[port->uuid]});
-    if (const network::Row* peer = model.named(catalog::logical_router_port(), peer_of(*port)))
-      for (const Prefix& own : networks_of(*peer))
-        link.addresses.push_back({own.address, parse_mac(peer->text("mac")).value_or(0), own});
+  for (const auto& [uuid, each] : network.switches()) {
+    std::vector<Port>& links = links_[uuid];
+    for (const RouterLink& link : each.routers) links.push_back(link.port);
+    for (const Localnet& localnet : each.localnets) links.push_back(localnet.port);
   }
 }
 
@@ -110,12 +94,12 @@ void Resolutions::add_of_routers(const Ip& outside, std::set<Resolution>& found)
 std::set<Resolution> Resolutions::of(const Probe& probe, const Outcome& outcome) const {
   std::set<Resolution> found;
   if (probe.from.ip.v6) return found;
-  const Ip destination = probe.via ? probe.via->ip : probe.to.ip;
+  const Ip destination = probe.destination().ip;
   if (probe.from.port.empty())
     add_of_outside(probe.from.ip, destination, found);
   else
     add_of_host(probe.from, destination, found);
-  if (network_.is_outside(destination)) add_of_routers(destination, found);
+  if (probe.to.is_outside && !probe.via) add_of_routers(destination, found);
   if (probe.from.port.empty() && outcome.reached >= Reached::network_back)
     add_of_routers(probe.from.ip, found);
 
@@ -141,7 +125,7 @@ std::set<Resolution> Resolutions::of(const Probe& probe, const Outcome& outcome)
 /// The ports that have the address. Any link can lead to an address that none has.
 std::vector<const Port*> Resolutions::answerers(const Resolution& resolution) const {
   const std::vector<Port>& links = links_.at(resolution.asker->on);
-  std::vector<const Port*> ports = network_.owners(resolution.target);
+  std::vector<const Port*> ports = network_.users(resolution.target);
   std::erase_if(ports, [&](const Port* port) { return port->on != resolution.asker->on; });
   for (const Port& link : links)
     if (mac_of(link, resolution.target)) ports.push_back(&link);

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/ip.h"
 #include "base/uuid.h"
+#include "catalog/catalog.h"
 #include "checks/matcher.h"
 #include "checks/network.h"
 #include "checks/probe.h"
@@ -25,14 +27,8 @@ Rule::Effect effect_of_action(const std::string& action) {
   return action.starts_with("allow") ? Rule::Effect::allows : Rule::Effect::other;
 }
 
-/// The possible addresses and ports of one end of a connection.
-struct Peer {
-  std::vector<Number> addresses;
-  std::vector<Number> ports;
-  PortChoice logical = {{}, true};
-};
+}  // namespace
 
-/// The headers that do not depend on the ends.
 Packet plain_packet(const Probe& probe, bool is_request) {
   using namespace match::protocols;
   const bool v6 = probe.from.ip.v6;
@@ -55,15 +51,13 @@ Packet plain_packet(const Probe& probe, bool is_request) {
   return packet;
 }
 
-}  // namespace
-
 Probe as_sent(Probe probe, const Outcome& outcome) {
   probe.header.source_port = outcome.source_port;
   return probe;
 }
 
-bool Rule::is_on(const Uuid& logical_switch) const {
-  return std::ranges::binary_search(switches, logical_switch);
+bool Rule::is_on(const Uuid& datapath) const {
+  return std::ranges::binary_search(datapaths, datapath);
 }
 
 Rules::Rules(const Network& network) : network_(network), matcher_(network) {
@@ -71,82 +65,69 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
     for (const auto& [uuid, row] : network.table(table)) {
       match::Parsed parsed = match::parse(text_in(row, "match"));
       if (!parsed.expression) continue;
-      Rule& rule = rules_[uuid] = {table, uuid, std::move(*parsed.expression),
+      Rule& rule = rules_[uuid] = {table,
+                                   uuid,
+                                   std::move(*parsed.expression),
                                    effect_of_action(text_in(row, "action")),
-                                   column(row, "priority").as_integer().value_or(0)};
-      if (rule.table != "ACL") continue;
-      rule.tier = column(row, "tier").as_integer().value_or(0);
-      rule.pipeline = text_in(row, "direction");
-      if (!rule.is_to_port() && option_in(row, "apply-after-lb") == "true") rule.pipeline += " after-lb";
+                                   column(row, "priority").as_integer().value_or(0),
+                                   column(row, "tier").as_integer().value_or(0)};
+      if (rule.table == "ACL") rule.pipeline = text_in(row, "direction");
+      if (rule.pipeline == "from-lport" && option_in(row, "apply-after-lb") == "true")
+        rule.pipeline += " after-lb";
+      if (rule.table == "Logical_Router_Policy") rule.pipeline = kPolicyPipeline + text_in(row, "chain");
+      for (const char* const name : {"nexthop", "nexthops"})
+        for (const std::string& text : column(row, name).as_strings())
+          if (const auto hop = Ip::parse(text); hop && text_in(row, "action") == "reroute")
+            rule.next_hops.push_back(*hop);
+      if (rule.next_hops.empty()) continue;
+      const RowSpec* const spec = network.model().find(catalog::router_policy(), uuid)->spec();
+      rule.is_exit_of_node =
+          spec != nullptr && spec->generated && spec->text("match") == text_in(row, "match");
     }
+  const auto place = [&](const Uuid& datapath, const Uuid& uuid) {
+    const auto rule = rules_.find(uuid);
+    if (rule == rules_.end()) return;
+    rule->second.datapaths.push_back(datapath);
+    if (!rule->second.pipeline.empty()) pipelines_[datapath][rule->second.pipeline].push_back(&rule->second);
+  };
   for (const auto& [on, acls] : acls_by_switch(network.model()))
-    for (const network::Row* acl : acls)
-      if (const auto rule = rules_.find(acl->uuid); rule != rules_.end())
-        rule->second.switches.push_back(on->uuid);
-  for (auto& [uuid, rule] : rules_) std::ranges::sort(rule.switches);
-  for (const auto& [uuid, each] : network.switches())
-    if (!each.localnets.empty() || each.routers.size() > 1) transit_switches_.insert(uuid);
-  if (network.table("NAT").empty() && network.translations().empty()) return;
-  for (const Ip& ip : network.own_addresses())
-    if (network.owners(ip).empty()) translated_sources_.push_back(ip);
+    for (const network::Row* acl : acls) place(on->uuid, acl->uuid);
+  for (const RowKind* kind : {&catalog::router_policy(), &catalog::qos(), &catalog::nat()})
+    for (const network::Row& row : network.model().all(*kind)) place(row.parent->uuid, row.uuid);
+  for (auto& [uuid, rule] : rules_) std::ranges::sort(rule.datapaths);
+  // Within one priority the drops come last, because OVN may apply any rule that matches.
+  for (auto& [datapath, pipelines] : pipelines_)
+    for (auto& [name, rules] : pipelines)
+      std::ranges::stable_sort(rules, {}, [](const Rule* rule) {
+        return std::tuple(rule->tier, -rule->priority, rule->effect == Rule::Effect::drops);
+      });
 }
 
-Leg Rules::leg_of(const Probe& probe, bool is_request) const {
-  Leg leg{plain_packet(probe, is_request), {}};
-  const bool v6 = probe.from.ip.v6;
-  const auto add_host = [&](const Port& port, Peer& peer) {
-    peer.logical.hosts.push_back(&port);
-    leg.switches.insert(port.on);
-  };
-  Peer client{{probe.from.ip.value}, {static_cast<Number>(probe.header.source_port)}};
-  Peer server;
-  for (const Ip& ip : translated_sources_)
-    if (ip.v6 == v6) client.addresses.push_back(ip.value);
-  std::vector<Via> targets{{probe.to.ip, probe.service.port}};
-  if (probe.via) targets.push_back(*probe.via);
-  for (const Translation* const translation : network_.translations_of(probe.to.ip, probe.service))
-    for (const Via& inner : translation->inner) {
-      targets.push_back({inner.ip, inner.port == 0 ? probe.service.port : inner.port});
-      for (const Port* const port : network_.owners(inner.ip)) add_host(*port, server);
-    }
-  for (const Via& target : targets) {
-    server.addresses.push_back(target.ip.value);
-    server.ports.push_back(static_cast<Number>(target.port));
-  }
-  if (!probe.from.port.empty()) add_host(network_.ports().at(probe.from.port), client);
-  if (!probe.to.port.empty()) add_host(network_.ports().at(probe.to.port), server);
-  // An outside address can lie behind a host that forwards packets. A route or a policy can also divert the
-  // packets for a port to such a host, and so can the gateway of the sender.
-  const auto add_owners = [&](const Ip& ip, Peer& peer) {
-    for (const Port* const port : network_.owners(ip)) add_host(*port, peer);
-  };
-  Peer& receiver = is_request ? server : client;
-  for (const Port* const sender : (is_request ? client : server).logical.hosts)
-    for (const HostAddress& address : sender->addresses)
-      if (address.gateway) add_owners(*address.gateway, receiver);
-  for (const Route& route : network_.routes()) {
-    if ((!is_request || probe.from.port.empty()) && route.prefix.contains(probe.from.ip))
-      add_owners(route.next_hop, client);
-    if ((is_request || probe.to.port.empty()) &&
-        std::ranges::any_of(targets, [&](const Via& target) { return route.prefix.contains(target.ip); }))
-      add_owners(route.next_hop, server);
-  }
+const Rules::Pipelines& Rules::pipelines_of(const Uuid& datapath) const {
+  static const Pipelines kNone;
+  const auto found = pipelines_.find(datapath);
+  return found == pipelines_.end() ? kNone : found->second;
+}
 
-  Packet& packet = leg.packet;
-  for (const auto& [peer, is_source] : {std::pair(&client, is_request), std::pair(&server, !is_request)}) {
-    const std::string end = is_source ? ".src" : ".dst";
-    packet.values[(v6 ? "ip6" : "ip4") + end] = peer->addresses;
-    if (peer->ports.front() != 0)
-      packet.values[std::string(to_string(probe.service.protocol)) + end] = peer->ports;
-    (is_source ? packet.inport : packet.outport) = peer->logical;
+const Rule* Rules::certain_drop(const Uuid& datapath, const std::string& pipeline,
+                                const Packet& packet) const {
+  const Pipelines& pipelines = pipelines_of(datapath);
+  const auto rules = pipelines.find(pipeline);
+  if (rules == pipelines.end()) return nullptr;
+  std::int64_t passed_tier = -1;
+  for (const Rule* const rule : rules->second) {
+    if (rule->tier == passed_tier || !matcher_.may_match(rule->match, packet)) continue;
+    const bool is_certain = matcher_.must_match(rule->match, packet);
+    if (rule->effect == Rule::Effect::drops && is_certain) return rule;
+    if (rule->effect == Rule::Effect::drops) continue;
+    if (rule->effect == Rule::Effect::allows || rule->table != "ACL" || !is_certain) return nullptr;
+    passed_tier = rule->tier;
   }
-  return leg;
+  return nullptr;
 }
 
 bool Rules::may_apply(const Rule& rule, const Leg& leg) const {
-  const auto is_on = [&](const Uuid& uuid) { return rule.is_on(uuid); };
-  return (rule.table != "ACL" || std::ranges::any_of(leg.switches, is_on) ||
-          std::ranges::any_of(transit_switches_, is_on)) &&
+  return std::ranges::any_of(leg.datapaths, [&](const Uuid& uuid) { return rule.is_on(uuid); }) &&
          matcher_.may_match(rule.match, leg.packet);
 }
 

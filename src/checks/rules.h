@@ -14,6 +14,8 @@
 
 namespace kiln::checks {
 
+inline constexpr const char* kPolicyPipeline = "policy ";  ///< followed by the name of the chain
+
 /// A row with a match: an ACL, a router policy, a QoS rule or a NAT rule.
 struct Rule {
   enum class Effect { allows, drops, other };
@@ -24,18 +26,28 @@ struct Rule {
   Effect effect = Effect::other;
   std::int64_t priority = 0;
   std::int64_t tier = 0;
-  std::string pipeline = {};        ///< Equal for the ACLs that OVN evaluates by tier, and then by priority.
-  std::vector<Uuid> switches = {};  ///< that an ACL is applied on; sorted
+  std::string pipeline = {};  ///< Equal for the rules that OVN evaluates by tier, and then by priority.
+  std::vector<Uuid> datapaths = {};  ///< the switches or the router that it is applied on; sorted
+  std::vector<Ip> next_hops = {};    ///< of a policy that reroutes
+  /// One of the policies by which an uplink gives each gateway node its own exit. In the sandbox all match.
+  bool is_exit_of_node = false;
 
-  bool is_on(const Uuid& logical_switch) const;
+  bool is_on(const Uuid& datapath) const;
+  bool acts_like(const Rule& other) const {
+    return effect == other.effect &&
+           (next_hops == other.next_hops || (is_exit_of_node && other.is_exit_of_node));
+  }
   bool is_to_port() const { return pipeline == "to-lport"; }
 };
 
 /// Every form that a probe's request or reply can take on its way, before and after NAT.
 struct Leg {
   Packet packet;
-  std::set<Uuid> switches;  ///< of its ends, and of the hosts that may forward it
+  std::set<Uuid> datapaths;
 };
+
+/// The headers of a probe's request or reply that do not depend on its ends.
+Packet plain_packet(const Probe& probe, bool is_request);
 
 /// The probe with the source port that it was sent from.
 Probe as_sent(Probe probe, const Outcome& outcome);
@@ -50,9 +62,11 @@ class Rules {
   const Matcher& matcher() const { return matcher_; }
   const std::map<Uuid, Rule>& all() const { return rules_; }
 
-  /// Unless the probe sets a source port, that can have any value.
-  Leg request_of(const Probe& probe) const { return leg_of(probe, true); }
-  Leg reply_of(const Probe& probe) const { return leg_of(probe, false); }
+  /// The ACLs or policies of a datapath by pipeline, in the order of evaluation.
+  using Pipelines = std::map<std::string, std::vector<const Rule*>>;
+  const Pipelines& pipelines_of(const Uuid& datapath) const;
+  /// The rule of this pipeline that drops the packet whatever its unknown fields are, or null.
+  const Rule* certain_drop(const Uuid& datapath, const std::string& pipeline, const Packet& packet) const;
   /// False only if the rule cannot match at any point of the leg.
   bool may_apply(const Rule& rule, const Leg& leg) const;
   /// False only if the rule cannot match `one` without also matching `other`, a form of the same leg.
@@ -61,13 +75,10 @@ class Rules {
   std::string text(const Rule& rule) const;
 
  private:
-  Leg leg_of(const Probe& probe, bool is_request) const;
-
   const Network& network_;
   Matcher matcher_;
   std::map<Uuid, Rule> rules_;
-  std::set<Uuid> transit_switches_;
-  std::vector<Ip> translated_sources_;  ///< what NAT or a load balancer can replace a source address with
+  std::map<Uuid, Pipelines> pipelines_;
 };
 
 }  // namespace kiln::checks

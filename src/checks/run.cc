@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <numeric>
+#include <iterator>
 #include <span>
 #include <string>
 #include <utility>
@@ -15,9 +15,7 @@
 #include "checks/adapt.h"
 #include "checks/classes.h"
 #include "checks/expand.h"
-#include "checks/explain.h"
-#include "checks/overlaps.h"
-#include "checks/prober.h"
+#include "checks/host_setup.h"
 #include "checks/rules.h"
 #include "checks/variants.h"
 #include "model/trouble.h"
@@ -58,78 +56,40 @@ void note_other_traffic(CheckResult& check, const Variants& variants, const Rule
   if (traffic.expects_allow() || traffic.tcp != all || traffic.udp != all || !traffic.icmp) return;
   for (const ProbeResult& result : check.probes) {
     if (result.probe.service.protocol != Protocol::icmp) continue;
-    if (const Rule* const rule = variants.allows_other_traffic(result.probe))
-      add_once(check.notes,
-               rules.text(*rule) + " may allow another protocol or ICMP type, which checks do not cover");
+    for (const Rule* const rule : variants.on_other_traffic(result.probe))
+      if (rule->table == "ACL" && rule->effect == Rule::Effect::allows)
+        add_once(check.notes,
+                 rules.text(*rule) + " may allow another protocol or ICMP type, which checks do not cover");
   }
 }
 
-/// Sends the probes of all checks that have no outcome yet. `done` has the number of the others in each
-/// check.
-Result<> send_probes(std::vector<CheckResult>& checks, const std::vector<std::size_t>& done, Prober& prober,
-                     const Testbed& testbed) {
-  std::vector<Probe> probes;
-  for (std::size_t at = 0; at < checks.size(); ++at)
-    for (const ProbeResult& result : std::span(checks[at].probes).subspan(done[at]))
-      probes.push_back(result.probe);
-  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober.run(probes, [&](std::size_t sent) {
-    testbed.progress()(fmt::format("sent {} of {} probes", sent, probes.size()));
-  }));
-  std::size_t next = 0;
-  for (std::size_t at = 0; at < checks.size(); ++at)
-    for (ProbeResult& result : std::span(checks[at].probes).subspan(done[at])) {
-      result.outcome = std::move(outcomes[next++]);
-      judge_untranslated(checks[at].traffic, result.outcome);
-    }
-  return {};
+/// An address that was meant to be a VIP or a floating IP is an outside address once that is gone.
+void note_outside_answers(CheckResult& check) {
+  std::vector<std::string> addresses;
+  for (const auto& [probe, outcome] : check.probes)
+    if (probe.to.is_outside && probe.exchange == Exchange::connection && outcome.verdict == Verdict::allow &&
+        std::ranges::any_of(check.traffic.to,
+                            [&](const std::string& text) { return Ip::parse(text) == probe.to.ip; }))
+      add_once(addresses, probe.to.ip.text());
+  if (!addresses.empty())
+    check.notes.push_back("the simulated outside answered for " + join(addresses, ", "));
 }
 
-/// Adds the variants of the probes that went as expected.
-void add_variants(CheckResult& check, Variants& variants, const Rules& rules) {
-  const bool expects_allow = check.traffic.expects_allow();
-  std::vector<ProbeResult> added;
-  for (const ProbeResult& result : check.probes) {
-    if (!check.is_expected(result)) continue;
-    const auto& [probe, outcome] = result;
-    const Variation variation =
-        expects_allow ? variants.of_allowed(probe, outcome) : variants.of_denied(probe, outcome);
-    add_once(check.problems, variation.problem);
-    for (const Probe& variant : variation.probes) {
-      added.push_back({variant, {}});
-      if (variant.header.source_port != 0 && backends_of(variant, rules.network()) > 1)
-        add_once(check.problems,
-                 fmt::format("{} depends on the source port, and from one source port kiln cannot reach "
-                             "every backend of {}",
-                             rules.text(*variation.cause), (probe.via ? probe.via->ip : probe.to.ip).text()));
-    }
-    if (check.probes.size() + added.size() <= kMostProbes) continue;
-    check.problems.push_back(
-        fmt::format("with other source ports and header fields it needs more than {} probes: split it into "
-                    "smaller checks",
-                    kMostProbes));
-    return;
+/// The variants of a probe count if the probe itself went as expected.
+void add_results(std::span<Examination> results, const Examiner& examiner, CheckResult& check) {
+  for (Examination& result : results) check.probes.push_back({result.probe, std::move(result.outcome)});
+  judge_setup(check.probes, examiner.forwarding(), check.notes);
+  for (std::size_t at = 0; at < results.size(); ++at) {
+    judge_untranslated(check.traffic, check.probes[at].outcome);
+    if (!check.is_expected(check.probes[at])) continue;
+    add_once(check.problems, std::move(results[at].problem));
+    std::ranges::move(results[at].variants, std::back_inserter(check.probes));
   }
-  check.probes.insert(check.probes.end(), added.begin(), added.end());
-}
-
-/// Once a check has failed for many overlaps, further suspects are undecided without being traced.
-Result<> judge_overlaps(CheckResult& check, const Overlaps& overlaps, Explainer& explainer,
-                        const Progress& progress) {
-  std::size_t found = 0;
-  for (auto& [probe, outcome] : check.probes) {
-    std::string suspicion = overlaps.suspect(probe, outcome);
-    if (suspicion.empty()) continue;
-    if (found < kExplainedFailures) {
-      progress("looking for overlapping ACLs: " + probe.text("->"));
-      KILN_TRY(overlaps.judge(probe, outcome, explainer));
-      if (outcome.path) ++found;
-    } else {
-      outcome.verdict = Verdict::unknown;
-      outcome.reason = std::move(suspicion);
-      outcome.path.emplace();
-    }
-  }
-  return {};
+  for (const auto& [probe, outcome] : check.probes)
+    for (const Sent& sent : outcome.attempts) check.ports.insert(sent.receiver);
+  note_one_way_traffic(check);
+  note_outside_answers(check);
+  note_other_traffic(check, examiner.variants(), examiner.forwarding().rules());
 }
 
 }  // namespace
@@ -139,70 +99,80 @@ std::size_t CheckResult::failures() const {
       std::ranges::count_if(probes, [&](const ProbeResult& result) { return !is_expected(result); }));
 }
 
+bool CheckResult::is_undecided() const {
+  return !passed() && std::ranges::all_of(probes, [&](const ProbeResult& result) {
+    return is_expected(result) || result.outcome.verdict == Verdict::unknown;
+  });
+}
+
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
                                             Explain explain) {
   const Distinctions distinctions({&testbed.network()});
+  Examiner examiner(testbed, distinctions.source_ports());
   const std::string unknown_gateway = unknown_gateway_chassis(testbed.network().model(), testbed.chassis());
   std::vector<CheckResult> results;
+  std::vector<Probe> probes;
+  std::vector<std::size_t> counts;
   for (const CheckSpec& check : checks) {
-    CheckResult& result = results.emplace_back(CheckResult{traffic_of(check), check.places.self});
-    Expansion expansion = expand(result.traffic, testbed.network(), distinctions);
-    result.connections = expansion.connections;
-    result.problems = std::move(expansion.problems);
-    result.notes = std::move(expansion.notes);
-    if (!unknown_gateway.empty() && !result.traffic.expects_allow())
-      result.problems.push_back("the gateway chassis `" + unknown_gateway +
-                                "` is not a node, so kiln cannot know what it forwards");
-    for (const Probe& probe : expansion.probes) result.probes.push_back({probe, {}});
+    const TrafficSpec traffic = traffic_of(check);
+    Expansion expansion = expand(traffic, examiner.forwarding(), distinctions);
+    if (!unknown_gateway.empty() && !traffic.expects_allow())
+      expansion.problems.push_back("the gateway chassis `" + unknown_gateway +
+                                   "` is not a node, so kiln cannot know what it forwards");
+    results.push_back({traffic,
+                       check.places.self,
+                       {},
+                       expansion.connections,
+                       std::move(expansion.problems),
+                       std::move(expansion.notes),
+                       std::move(expansion.ports),
+                       expansion.is_resolved});
+    counts.push_back(expansion.probes.size());
+    std::ranges::move(expansion.probes, std::back_inserter(probes));
   }
-  Prober prober(testbed, distinctions.source_ports());
-  std::vector<std::size_t> done(results.size());
-  KILN_TRY(send_probes(results, done, prober, testbed));
-  const Rules rules(testbed.network());
-  Variants variants(rules);
+  KILN_TRY_ASSIGN(std::vector<Examination> examined, examiner.decide_with_variants(probes));
+  std::size_t first = 0;
   std::size_t total = 0;
-  for (std::size_t at = 0; at < results.size(); ++at) {
-    done[at] = results[at].probes.size();
-    add_variants(results[at], variants, rules);
+  for (std::size_t at = 0; at < results.size(); first += counts[at++]) {
+    add_results(std::span(examined).subspan(first, counts[at]), examiner, results[at]);
     total += results[at].probes.size();
   }
-  if (total > std::reduce(done.begin(), done.end())) KILN_TRY(send_probes(results, done, prober, testbed));
-
   const bool explains_all =
       explain == Explain::all || (explain == Explain::all_if_few && total <= kFewProbes);
-  const Overlaps overlaps(rules);
-  Explainer explainer(testbed, prober, rules);
   std::size_t next = 0;
   for (CheckResult& check : results) {
-    KILN_TRY(judge_overlaps(check, overlaps, explainer, testbed.progress()));
     std::size_t failures = 0;
     for (ProbeResult& result : check.probes) {
       ++next;
-      if (!explains_all && (check.is_expected(result) || ++failures > kExplainedFailures)) continue;
+      if (explain == Explain::nothing ||
+          (!explains_all && (check.is_expected(result) || ++failures > kExplainedFailures)))
+        continue;
       testbed.progress()(fmt::format("tracing probe {} of {}", next, total));
-      if (!result.outcome.path) KILN_TRY(explainer.explain(result.probe, result.outcome));
-      name_lost_gateways(testbed.failover(), testbed.network(), result.probe, result.outcome);
+      KILN_TRY(examiner.explain(result.probe, result.outcome));
     }
-    note_one_way_traffic(check);
-    note_other_traffic(check, variants, rules);
   }
   KILN_TRY(testbed.check());
   return results;
 }
 
+std::vector<std::string> changed_results(const std::vector<CheckResult>& before,
+                                         const std::vector<CheckResult>& after) {
+  std::vector<std::string> lines;
+  for (std::size_t at = 0; at < after.size(); ++at)
+    if (before[at].is_resolved && before[at].passed() != after[at].passed())
+      lines.push_back((after[at].passed() ? "now passes: " : "no longer passes: ") +
+                      after[at].traffic.title());
+  return lines;
+}
+
 Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,
                           Testbed& testbed) {
-  KILN_TRY_ASSIGN(const Probe probe, single_probe(from, to, service, testbed.network()));
-  Prober prober(testbed, Distinctions({&testbed.network()}).source_ports());
-  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober.run({probe}, [](std::size_t) {}));
+  Examiner examiner(testbed, Distinctions({&testbed.network()}).source_ports());
+  KILN_TRY_ASSIGN(const Probe probe, single_probe(from, to, service, examiner.forwarding()));
+  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, examiner.decide({probe}));
   Outcome& outcome = outcomes.front();
   judge_untranslated({}, outcome);
-  const Rules rules(testbed.network());
-  Explainer explainer(testbed, prober, rules);
-  if (const Overlaps overlaps(rules); !overlaps.suspect(probe, outcome).empty())
-    KILN_TRY(overlaps.judge(probe, outcome, explainer));
-  if (!outcome.path) KILN_TRY(explainer.explain(probe, outcome));
-  name_lost_gateways(testbed.failover(), testbed.network(), probe, outcome);
+  KILN_TRY(examiner.explain(probe, outcome));
   return ProbeResult{probe, std::move(outcome)};
 }
 

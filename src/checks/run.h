@@ -2,11 +2,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "base/diag.h"
 #include "base/error.h"
+#include "checks/examiner.h"
 #include "checks/probe.h"
 #include "checks/testbed.h"
 #include "model/spec.h"
@@ -16,11 +18,6 @@
 
 namespace kiln::checks {
 
-struct ProbeResult {
-  Probe probe;
-  Outcome outcome;
-};
-
 struct CheckResult {
   TrafficSpec traffic;
   Span place;
@@ -28,12 +25,17 @@ struct CheckResult {
   std::uint64_t connections = 0;           ///< that the probes stand for
   std::vector<std::string> problems = {};  ///< why kiln cannot decide it
   std::vector<std::string> notes = {};
+  std::set<std::string> ports =
+      {};                   ///< the labels of the ports that it needs, with the backends that answered
+  bool is_resolved = true;  ///< false if an endpoint names nothing
 
   bool is_expected(const ProbeResult& result) const {
     return result.outcome.verdict == (traffic.expects_allow() ? Verdict::allow : Verdict::deny);
   }
   std::size_t failures() const;
   bool passed() const { return problems.empty() && failures() == 0; }
+  /// True if it fails, although no probe contradicts it.
+  bool is_undecided() const;
 };
 
 /// Of the probes of one check that fail, this many get a path unless all are asked for.
@@ -42,10 +44,14 @@ inline constexpr std::size_t kExplainedFailures = 20;
 /// A path takes much longer to find than a verdict.
 inline constexpr std::size_t kFewProbes = 32;
 
-enum class Explain { failures, all_if_few, all };
+enum class Explain { nothing, failures, all_if_few, all };
 
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
                                             Explain explain);
+
+/// A line for each check that passes on only one of two networks, unless its endpoints are new.
+std::vector<std::string> changed_results(const std::vector<CheckResult>& before,
+                                         const std::vector<CheckResult>& after);
 
 /// Sends one probe and finds its path. The error is `not_found` if an endpoint is not usable.
 Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,

@@ -9,10 +9,10 @@
 
 namespace kiln::checks {
 
-/// An ACL that OVN applied to a probe, with the packet as it was at that point.
+/// An ACL or policy that OVN applied to a probe, with the packet as it was at that point.
 struct AclHit {
   Uuid acl;
-  Uuid on;  ///< the switch
+  Uuid on;  ///< the switch or router
   bool is_request = true;
   Packet packet = {};
 };

@@ -107,7 +107,8 @@ int dhcp_ports(const Service& service) {
   return 0;
 }
 
-Variants::Variants(const Rules& rules) : rules_(rules) {
+Variants::Variants(const Forwarding& forwarding) : forwarding_(forwarding), rules_(forwarding.rules()) {
+  const Rules& rules = rules_;
   for (const auto& [uuid, rule] : rules.all()) {
     const std::vector<match::Leaf> leaves = match::leaves(rule.match);
     for (const bool is_request : {true, false}) {
@@ -127,8 +128,7 @@ Variants::Variants(const Rules& rules) : rules_(rules) {
     }
     if (std::ranges::any_of(leaves, [](const match::Leaf& leaf) { return leaf.field.ends_with("frag"); }))
       on_fragments_.push_back(&rule);
-    if (rule.table == "ACL" && rule.effect == Rule::Effect::allows &&
-        std::ranges::any_of(leaves, names_other_protocol))
+    if (rule.table != "QoS" && std::ranges::any_of(leaves, names_other_protocol))
       on_other_protocols_.push_back(&rule);
   }
 }
@@ -189,7 +189,7 @@ void Variants::multiply(const Probe& probe, const Outcome& outcome, const Tests&
 
 std::string Variants::fragment_problem(const Probe& probe, bool is_request) const {
   if (on_fragments_.empty()) return "";
-  const Leg whole = is_request ? rules_.request_of(probe) : rules_.reply_of(probe);
+  const Leg whole = is_request ? forwarding_.request_of(probe) : forwarding_.reply_of(probe);
   Leg first = whole;
   for (const char* const field : {"ip.frag", "ip.is_frag", "ip.first_frag"}) first.packet.values[field] = {1};
   for (const Rule* const rule : on_fragments_)
@@ -208,10 +208,11 @@ Variation Variants::of_denied(const Probe& probe, const Outcome& outcome) {
   if (on_request_.empty() && !arrived) return variation;
   const Probe sent = as_sent(probe, outcome);
   Tests tests;
-  variation.cause = collect(on_request_, rules_.request_of(sent), rules_.request_of(probe), true, tests);
+  variation.cause =
+      collect(on_request_, forwarding_.request_of(sent), forwarding_.request_of(probe), true, tests);
   if (variation.cause == nullptr && !arrived) return variation;
   const Rule* const on_reply =
-      collect(on_reply_, rules_.reply_of(sent), rules_.reply_of(probe), false, tests);
+      collect(on_reply_, forwarding_.reply_of(sent), forwarding_.reply_of(probe), false, tests);
   if (variation.cause == nullptr) variation.cause = on_reply;
   if (variation.cause != nullptr) multiply(probe, outcome, tests, variation);
   return variation;
@@ -220,8 +221,8 @@ Variation Variants::of_denied(const Probe& probe, const Outcome& outcome) {
 Variation Variants::of_allowed(const Probe& probe, const Outcome& outcome) {
   Variation variation;
   if (on_ephemeral_request_.empty() && on_ephemeral_reply_.empty()) return variation;
-  const Leg request = rules_.request_of(probe);
-  const Leg reply = rules_.reply_of(probe);
+  const Leg request = forwarding_.request_of(probe);
+  const Leg reply = forwarding_.reply_of(probe);
   Tests tests;
   const Rule* const on_request = collect(on_ephemeral_request_, request, request, true, tests);
   const Rule* const on_reply = collect(on_ephemeral_reply_, reply, reply, false, tests);
@@ -230,19 +231,20 @@ Variation Variants::of_allowed(const Probe& probe, const Outcome& outcome) {
   return variation;
 }
 
-const Rule* Variants::allows_other_traffic(const Probe& probe) const {
+std::vector<const Rule*> Variants::on_other_traffic(const Probe& probe) const {
   using namespace match::protocols;
-  if (on_other_protocols_.empty()) return nullptr;
-  const Leg echo = rules_.request_of({probe.from, probe.to, {}});
+  if (on_other_protocols_.empty()) return {};
+  const Leg echo = forwarding_.request_of(
+      {probe.from, probe.to, {}, probe.via ? std::optional(Via{probe.via->ip}) : std::nullopt});
   Leg other = echo;
   other.packet.protocols = (probe.from.ip.v6 ? kIp6 : kIp4) & ~(kTcp | kUdp);
   for (const char* const field : {"icmp4.type", "icmp4.code", "icmp6.type", "icmp6.code"})
     other.packet.values.erase(field);
   for (Number number = 0; number <= 255; ++number)
     if (number != 6 && number != 17) other.packet.values["ip.proto"].push_back(number);
-  const auto found = std::ranges::find_if(
-      on_other_protocols_, [&](const Rule* rule) { return rules_.may_apply_only(*rule, other, echo); });
-  return found == on_other_protocols_.end() ? nullptr : *found;
+  std::vector<const Rule*> found = on_other_protocols_;
+  std::erase_if(found, [&](const Rule* rule) { return !rules_.may_apply_only(*rule, other, echo); });
+  return found;
 }
 
 }  // namespace kiln::checks

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+#include "checks/forwarding.h"
 #include "checks/probe.h"
 #include "checks/rules.h"
 #include "match/expression.h"
@@ -26,15 +27,15 @@ struct Variation {
 /// Finds the rules that depend on more than the ends and the service of a probe.
 class Variants {
  public:
-  /// The rules must outlive this object.
-  explicit Variants(const Rules& rules);
+  /// `forwarding` must outlive this object.
+  explicit Variants(const Forwarding& forwarding);
 
   /// For a probe that was denied: each class of source port, DSCP, ECN, TTL, flow label and TCP flags.
   Variation of_denied(const Probe& probe, const Outcome& outcome);
   /// For a probe that was allowed: each class of ephemeral source ports.
   Variation of_allowed(const Probe& probe, const Outcome& outcome);
-  /// An ACL that may allow only other protocols or ICMP types between the ends of a probe, or null.
-  const Rule* allows_other_traffic(const Probe& probe) const;
+  /// The rules that may treat other protocols or ICMP types between the ends of a probe apart from its echo.
+  std::vector<const Rule*> on_other_traffic(const Probe& probe) const;
 
  private:
   /// A rule with its comparisons of some fields.
@@ -51,6 +52,7 @@ class Variants {
   std::string fragment_problem(const Probe& probe, bool is_request) const;
   void multiply(const Probe& probe, const Outcome& outcome, const Tests& tests, Variation& variation);
 
+  const Forwarding& forwarding_;
   const Rules& rules_;
   std::vector<Dependency> on_request_;
   std::vector<Dependency> on_reply_;

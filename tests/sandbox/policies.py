@@ -60,7 +60,7 @@ class Policy:
 
     def passes(self, port, inbound, peer, protocol, number):
         for acl in self.acls:
-            if acl["inbound"] == inbound and port in self.groups[acl["group"]] and acl["peer"](self.ports[peer]) and acl["service"](protocol, number):
+            if acl["inbound"] == inbound and port in self.groups[acl["group"]] and acl["peer"](peer) and acl["service"](protocol, number):
                 return acl["action"].startswith("allow")
         return True
 
@@ -68,15 +68,22 @@ class Policy:
         switch = port.split("/")[0]
         return any(acl["action"] == "allow-related" and any(p.split("/")[0] == switch for p in self.groups[acl["group"]]) for acl in self.acls)
 
-    def allows(self, source, target, protocol, number, source_port=EPHEMERAL):
-        return (self.passes(source, False, target, protocol, number) and self.passes(target, True, source, protocol, number)
-                and (self.is_stateful(target) or self.passes(target, False, source, protocol, source_port))
-                and (self.is_stateful(source) or self.passes(source, True, target, protocol, source_port)))
+    def allows(self, source, target, protocol, number, source_port=EPHEMERAL, addresses=None):
+        client, server = addresses or (self.ports[source], self.ports[target])
+        return (self.passes(source, False, server, protocol, number) and self.passes(target, True, client, protocol, number)
+                and (self.is_stateful(target) or self.passes(target, False, client, protocol, source_port))
+                and (self.is_stateful(source) or self.passes(source, True, server, protocol, source_port)))
+
+    def denies(self, source, target, protocol, number):
+        """From any source port, and with link-local addresses too."""
+        further = ["fe80::1"] * (self.v6 and source.split("/")[0] == target.split("/")[0])
+        return not any(self.allows(source, target, protocol, number, port, addresses) for port in (EPHEMERAL, *SOURCE_PORTS)
+                       for addresses in itertools.product([self.ports[source], *further], [self.ports[target], *further]))
 
     def toml(self):
         text = ""
         for n, (port, address) in enumerate(self.ports.items()):
-            text += f'[switches.{port.replace("/", ".ports.")}]\naddresses = ["02:00:00:00:00:{n + 1:02x} {address}"]\n'
+            text += f'[switches.{port.replace("/", ".ports.")}]\naddresses = ["02:00:00:00:00:{n + 1:02x} {address}"]\nport-security = true\n'
         for s, subnet in self.subnet.items():
             text += f'[routers.{self.name}.ports.s{s}]\nswitch = "{self.name}s{s}"\nnetworks = ["{subnet}1/{64 if self.v6 else 24}"]\n'
         for group, members in self.groups.items():
@@ -96,7 +103,7 @@ def kiln_test(text, release, *options):
 
 
 def verdicts(release, seeds):
-    seen = {"allow": 0, "deny": 0, "wrong": 0, "open from another source port": 0}
+    seen = {"allow": 0, "deny": 0, "wrong": 0, "open from another port or address": 0}
     for start in range(0, len(seeds), PER_SANDBOX):
         text, passes = "", []
         for policy in (Policy(seed, seed, 5) for seed in seeds[start:start + PER_SANDBOX]):
@@ -104,14 +111,14 @@ def verdicts(release, seeds):
             for source, target in policy.rng.sample(list(itertools.permutations(policy.ports, 2)), 6):
                 for protocol, number in SERVICES:
                     expect = "allow" if policy.allows(source, target, protocol, number) else "deny"
-                    passes.append(expect == "allow" or not any(policy.allows(source, target, protocol, number, port) for port in SOURCE_PORTS))
+                    passes.append(expect == "allow" or policy.denies(source, target, protocol, number))
                     text += f'[[checks]]\nfrom = "{source}"\nto = "{target}"\n{protocol} = {number or "true"}\nexpect = "{expect}"\n'
         for check, must_pass in zip(kiln_test(text, release)["checks"], passes, strict=True):
             ordinary, *variants = check["probes"]
             is_right = (ordinary["verdict"] == check["expect"] and check["passed"] == must_pass
                         and all(variant["verdict"] != "unknown" for variant in variants))
             seen[check["expect"] if is_right else "wrong"] += 1
-            seen["open from another source port"] += not must_pass
+            seen["open from another port or address"] += not must_pass
             if not is_right:
                 print(check)
     print(seen)
@@ -131,7 +138,7 @@ def changes(release, seeds):
         for key, gains, loses in (("newly_allowed", new, old), ("newly_denied", old, new)):
             expected = {case for case in cases if gains.allows(*case) and not loses.allows(*case)}
             listed = {(a, b, p, n) for a, b, p, n in cases for flow in result[key]
-                      if a in flow["sources"] and b in flow["targets"] and p == flow["protocol"]
+                      if not flow["condition"] and a in flow["sources"] and b in flow["targets"] and p == flow["protocol"]
                       and (n is None or any(r["first"] <= n <= r["last"] for r in flow["ports"]))}
             assert listed == expected, (seed, key, listed ^ expected)
             total += len(expected)

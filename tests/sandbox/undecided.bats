@@ -80,7 +80,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
     shows "tcp/2 allowed by $(named db ecn)"
     shows "tcp/3 with ip.ttl 10 allowed by $(named db ttl)"
     shows "tcp/4 with ip6.label 77 allowed by $(named db label)"
-    shows "tcp/5 with tcp.flags 194 allowed by $(named db flags)"
+    shows "tcp/5 with tcp.flags 194 partly allowed: db/db1 answered the SYN"
     shows "1 check passed, 6 failed"
     grep -q '"udp.src": *53' result.json
   done
@@ -100,7 +100,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "tcp/5432 with tcp.src 60000*dropped by $(named db high)"
 }
 
-@test "a denial is undecided beside an allow for fragments, or for a source port behind a VIP" {
+@test "a denial is undecided beside an allow for fragments, and fails for a source port behind a VIP" {
   acl db fragments to-lport 1001 'outport == @db && ip.is_frag' allow
   acl web closed to-lport 10 'outport == @web && ip' drop
   acl web port to-lport 11 'outport == @web && tcp.src == 20' allow-related
@@ -109,7 +109,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   check db/backup web/web3 'udp = 53' deny
   run -1 kiln test
   shows "cannot decide: $(named db fragments) may let a fragmented request pass"
-  shows "cannot decide: $(named web port) depends on the source port*1 check passed, 2 failed"
+  shows "tcp/443 with tcp.src 20 allowed by $(named web port)*1 check passed, 2 failed"
 }
 
 @test "ordinary rules about other fields do not fail a check" {
@@ -154,7 +154,7 @@ TOML
   shows "$to*$from*$to*$from*$to*0 checks passed, 5 failed"
 }
 
-@test "an allowed VIP is undecided if a backend tells ephemeral ports apart" {
+@test "an allowed VIP fails if a backend tells ephemeral ports apart" {
   check 198.51.100.7 203.0.113.80 'tcp = 443'
   acl web low to-lport 11 'outport == @web && tcp.src < 1024' drop
   run -0 kiln test
@@ -162,7 +162,7 @@ TOML
   for backend in web1 web2; do
     sed -i "s/web-web1/web-$backend/" "$file"
     run -1 kiln test
-    shows "cannot decide: $(named web high) depends on the source port"
+    shows "with tcp.src 60000 partly allowed*dropped by $(named web high)"
   done
 }
 

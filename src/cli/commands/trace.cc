@@ -23,7 +23,7 @@ Result<std::unique_ptr<checks::Testbed>> testbed_for_trace(const Desired& desire
   std::optional<checks::LiveRows> live;
   if (arguments.live) {
     Session session(desired, world, arguments, screen);
-    KILN_TRY_ASSIGN(live, checks::read_live_rows(desired, session.seams(), session.limits()));
+    KILN_TRY_ASSIGN(live, engine::read_live_rows(desired, session.seams(), session.limits()));
   }
   KILN_TRY_ASSIGN(const checks::TestbedOptions options,
                   testbed_options(live ? live->release : desired.packages.ovn, arguments, world, screen));

@@ -1,0 +1,154 @@
+#include "checks/columns.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "checks/columns_txt_page.h"
+#include "model/trouble.h"
+#include "network/ports.h"
+
+namespace kiln::checks {
+namespace {
+
+using ColumnClasses = std::map<std::string, std::vector<std::pair<std::string, ColumnClass>>>;
+
+const ColumnClasses& column_classes() {
+  static const ColumnClasses kClasses = [] {
+    constexpr std::array<std::string_view, 4> kWords{"probed", "unprobed", "ignored", "unsupported"};
+    ColumnClasses classes;
+    for (const std::string& line : split(page::columns_txt, '\n')) {
+      std::vector<std::string> words = split(line, ' ');
+      std::erase(words, "");
+      for (std::size_t at = 2; at < words.size() && words[0] != "#"; ++at)
+        classes[words[0]].emplace_back(
+            words[at], static_cast<ColumnClass>(std::ranges::find(kWords, words[1]) - kWords.begin()));
+    }
+    return classes;
+  }();
+  return kClasses;
+}
+
+std::optional<ColumnClass> class_of_column(const std::string& place, const std::string& name) {
+  for (const std::string& listed : {place, std::string(place.contains('.') ? "" : "*")})
+    if (const auto names = column_classes().find(listed); names != column_classes().end())
+      for (const auto& [pattern, of] : names->second)
+        if (pattern == name ||
+            (pattern.ends_with('*') && name.starts_with(pattern.substr(0, pattern.size() - 1))))
+          return of;
+  return std::nullopt;
+}
+
+bool has_condition_of_chassis(const match::Expression& expression) {
+  return expression.kind == match::Expression::Kind::chassis_resident ||
+         expression.kind == match::Expression::Kind::variable ||
+         std::ranges::any_of(expression.operands, has_condition_of_chassis);
+}
+
+std::string cannot_simulate(const std::string& what, const Hop& row) {
+  return "kiln cannot simulate " + what + " of " + row.title() + place_suffix(row.place);
+}
+
+}  // namespace
+
+std::vector<Setting> settings_of(const std::string& table, const ovsdb::Row& row) {
+  std::vector<Setting> settings;
+  const auto add = [&](std::string name, std::optional<ColumnClass> of, ovsdb::Value value) {
+    settings.push_back(
+        {std::move(name), of.value_or(ColumnClass::unsupported), std::move(value), of.has_value()});
+  };
+  for (const auto& [name, value] : row) {
+    if (value.empty() || value == ovsdb::Value("") || value == ovsdb::Value(0)) continue;
+    if (!column_classes().contains(table + '.' + name)) {
+      add(name, class_of_column(table, name), value);
+      continue;
+    }
+    for (const auto& [key, text] : value.as_string_map())
+      add(name + ':' + key, class_of_column(table + '.' + name, key), text);
+  }
+  return settings;
+}
+
+UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding) : forwarding_(forwarding) {
+  const Network& network = forwarding.network();
+  for (const auto& [uuid, row] : network.table("NB_Global")) global_ = in_row("NB_Global", uuid);
+  for (const auto& [uuid, rule] : forwarding.rules().all()) {
+    std::string text = in_row(rule.table, uuid);
+    if (text.empty()) text = in_match(rule);
+    if (!text.empty()) rules_.emplace_back(&rule, std::move(text));
+  }
+  const network::Model& model = network.model();
+  for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
+    for (const network::Row& holder : model.all(*kind))
+      for (const network::Row* balancer : model.load_balancers_of(holder))
+        if (balancer->option("template") == "true")
+          datapaths_[holder.uuid] = in_row(balancer->kind->table, balancer->uuid);
+  // The walk does not cross a port of a type that it does not know.
+  for (const network::Row* port : model.special_ports())
+    if (!has_simulated_host(*port) && port->text("type") != "router" && port->text("type") != "localnet")
+      datapaths_[port->parent->uuid] = cannot_simulate("the type `" + port->text("type") + '`',
+                                                       network.name_of(port->kind->table, port->uuid));
+}
+
+std::string UnsupportedSettings::in_row(const std::string& table, const Uuid& uuid) const {
+  const auto [known, is_new] = rows_.try_emplace(uuid);
+  const Network& network = forwarding_.network();
+  for (const Setting& setting :
+       is_new ? settings_of(table, network.table(table).at(uuid)) : std::vector<Setting>()) {
+    const bool is_switched_off = setting.value == ovsdb::Value("false") && setting.is_listed;
+    if (setting.of == ColumnClass::unsupported && !is_switched_off && known->second.empty())
+      known->second = table == "NB_Global"
+                          ? "kiln cannot simulate `" + setting.name + "` of NB_Global"
+                          : cannot_simulate('`' + setting.name + '`', network.name_of(table, uuid));
+  }
+  return known->second;
+}
+
+/// These depend on the chassis that a packet passes, or on the hosts of a physical network.
+std::string UnsupportedSettings::in_match(const Rule& rule) const {
+  const Network& network = forwarding_.network();
+  const bool has_outside = std::ranges::any_of(rule.datapaths, [&](const Uuid& on) {
+    return network.switches().contains(on) && !network.switches().at(on).localnets.empty();
+  });
+  std::string what = has_condition_of_chassis(rule.match) && !rule.is_exit_of_node
+                         ? "a condition that depends on the chassis"
+                         : "";
+  for (const match::Leaf& leaf : match::leaves(rule.match))
+    for (const match::Constant& constant : leaf.constants) {
+      if (leaf.field == "pkt.mark") what = "`pkt.mark`";
+      if (constant.kind == match::Constant::Kind::variable) what = "`^" + constant.name + '`';
+      if (!has_outside || (leaf.field != "eth.src" && leaf.field != "eth.dst") || leaf.bits ||
+          (constant.number() >> 40U & 1U) != 0)
+        continue;
+      const auto is_its = [&](const auto& port) { return port.second.macs.contains(constant.number()); };
+      if (!constant.numeric() || constant.mask ||
+          (!network.is_router_mac(constant.number()) && std::ranges::none_of(network.ports(), is_its)))
+        what = "the MAC addresses of physical hosts for `" + leaf.field + '`';
+    }
+  return what.empty() ? "" : cannot_simulate(what + " in the match", network.name_of(rule.table, rule.uuid));
+}
+
+std::string UnsupportedSettings::on(const Course& course, const Probe& probe) const {
+  if (!global_.empty()) return global_;
+  const Network& network = forwarding_.network();
+  for (const End* const end : {&probe.from, &probe.to})
+    if (const auto port = network.ports().find(end->port); port != network.ports().end())
+      if (std::string text = in_row("Logical_Switch_Port", port->second.uuid); !text.empty()) return text;
+  std::set<Uuid> passed;
+  for (const network::Row* row : course.rows) {
+    if (std::string text = in_row(row->kind->table, row->uuid); !text.empty()) return text;
+    if (const auto found = datapaths_.find(row->uuid); found != datapaths_.end()) return found->second;
+    passed.insert(row->uuid);
+  }
+  for (const auto& [rule, text] : rules_)
+    if (std::ranges::any_of(rule->datapaths, [&](const Uuid& uuid) { return passed.contains(uuid); }) &&
+        (forwarding_.rules().may_apply(*rule, forwarding_.request_of(probe)) ||
+         (!course.open.empty() && forwarding_.rules().may_apply(*rule, forwarding_.reply_of(probe)))))
+      return text;
+  return "";
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,128 @@
+#include "checks/examiner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "checks/expand.h"
+#include "checks/failover.h"
+
+namespace kiln::checks {
+namespace {
+
+/// Once so many probes have met one overlap, further suspects are undecided without a trace.
+constexpr std::size_t kMostTracedOverlaps = 200;
+
+bool is_witness(const Outcome& traced) {
+  if (!traced.path || !traced.path->decided_by) return false;
+  const Hop& hop = *traced.path->decided_by;
+  return hop.drops || (traced.reached == Reached::wrong_address &&
+                       (hop.kind.ends_with("NAT rule") || hop.kind.ends_with("load balancer")));
+}
+
+}  // namespace
+
+Examiner::Examiner(Testbed& testbed, std::vector<int> source_ports, std::string network_name)
+    : testbed_(testbed),
+      network_name_(std::move(network_name)),
+      rules_(testbed.network()),
+      forwarding_(rules_),
+      prober_(testbed, forwarding_, std::move(source_ports)),
+      explainer_(testbed, prober_, forwarding_),
+      variants_(forwarding_),
+      overlaps_(forwarding_) {}
+
+bool Examiner::passes_lost_gateway(const Probe& probe) const {
+  return std::ranges::any_of(forwarding_.request_of(probe).datapaths,
+                             [&](const Uuid& uuid) { return testbed_.lacks_gateway(uuid); });
+}
+
+Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
+  for (const Sent& sent : std::exchange(outcome.unexplained, {})) {
+    const auto pair = std::tuple(probe.from, probe.to, probe.destination().ip, sent.first_hop, sent.reached);
+    if (dead_ends_.contains(pair) || probe.exchange != Exchange::connection || passes_lost_gateway(probe))
+      continue;
+    testbed_.progress()("tracing " + probe.text("->"));
+    Outcome traced = outcome;
+    static_cast<Sent&>(traced) = sent;
+    KILN_TRY(explainer_.explain(probe, traced));
+    if (!is_witness(traced) && traced.verdict == Verdict::deny) {
+      traced.verdict = Verdict::unknown;
+      traced.reason += ", also when it was repeated, and no rule, route or port security explains that";
+    }
+    if (traced.verdict != Verdict::deny) {
+      outcome = std::move(traced);
+      return {};
+    }
+    const Hop cause = traced.path.value_or(Path{}).decided_by.value_or(Hop{});
+    if (cause.kind.ends_with("router") || cause.kind.ends_with("port")) dead_ends_.insert(pair);
+    if (sent.source_port == outcome.source_port && sent.ttl == outcome.ttl &&
+        sent.first_hop == outcome.first_hop)
+      outcome.path = std::move(traced.path);
+  }
+  return {};
+}
+
+Result<std::vector<Outcome>> Examiner::decide(const std::vector<Probe>& probes) {
+  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober_.run(probes, [&](std::size_t sent) {
+    testbed_.progress()(
+        fmt::format("sent {} of {} probes{}", sent, probes.size(),
+                    network_name_.empty() ? "" : " through the " + network_name_ + " network"));
+  }));
+  for (std::size_t at = 0; at < probes.size(); ++at) {
+    Outcome& outcome = outcomes[at];
+    KILN_TRY(find_witness(probes[at], outcome));
+    const std::string suspicion = overlaps_.suspect(probes[at], outcome);
+    if (suspicion.empty()) continue;
+    if (std::size_t& found = overlaps_found_[suspicion]; found < kMostTracedOverlaps) {
+      testbed_.progress()("looking for overlapping rules: " + probes[at].text("->"));
+      KILN_TRY(overlaps_.judge(probes[at], outcome, explainer_));
+      found += outcome.verdict == Verdict::unknown ? 1 : 0;
+    } else {
+      outcome.verdict = Verdict::unknown;
+      outcome.reason = suspicion;
+      outcome.path.emplace();
+    }
+  }
+  for (Outcome& outcome : outcomes)
+    if (outcome.verdict == Verdict::deny) outcome.attempts = std::vector<Sent>();
+  return outcomes;
+}
+
+Result<std::vector<Examination>> Examiner::decide_with_variants(const std::vector<Probe>& probes) {
+  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, decide(probes));
+  std::vector<Examination> results;
+  results.reserve(probes.size());
+  std::vector<Probe> varied;
+  for (std::size_t at = 0; at < probes.size(); ++at) {
+    Examination& result = results.emplace_back(Examination{{probes[at], std::move(outcomes[at])}});
+    const Verdict verdict = result.outcome.verdict;
+    if (probes[at].exchange != Exchange::connection ||
+        (verdict != Verdict::allow && verdict != Verdict::deny))
+      continue;
+    Variation variation = verdict == Verdict::allow ? variants_.of_allowed(probes[at], result.outcome)
+                                                    : variants_.of_denied(probes[at], result.outcome);
+    result.problem = std::move(variation.problem);
+    if (!variation.probes.empty() && varied.size() > kMostProbes) {
+      result.problem =
+          fmt::format("other source ports and header fields need more than {} probes", kMostProbes);
+      continue;
+    }
+    for (const Probe& probe : variation.probes) result.variants.push_back({varied.emplace_back(probe), {}});
+  }
+  if (varied.empty()) return results;
+  KILN_TRY_ASSIGN(outcomes, decide(varied));
+  auto next = outcomes.begin();
+  for (Examination& result : results)
+    for (ProbeResult& variant : result.variants) variant.outcome = std::move(*next++);
+  return results;
+}
+
+Result<> Examiner::explain(const Probe& probe, Outcome& outcome) {
+  if (!outcome.path) KILN_TRY(explainer_.explain(probe, outcome));
+  name_lost_gateways(testbed_.failover(), testbed_.network(), probe, outcome);
+  return {};
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,89 @@
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "checks/first_hop.h"
+#include "checks/network.h"
+#include "checks/probe.h"
+#include "checks/routing_table.h"
+#include "checks/rules.h"
+
+/// Follows a probe through the rows, without packets. Wherever OVN may go more than one way, it takes them
+/// all. It never gives a verdict: it tells which ports and rules matter for a probe, how many attempts cover
+/// all its paths, and why a packet that was lost could not have arrived.
+
+namespace kiln::checks {
+
+/// A host at which a request may arrive.
+struct Arrival {
+  const Port* port = nullptr;  ///< null for the outside
+  Via destination;             ///< after all translations
+  auto operator<=>(const Arrival&) const = default;
+};
+
+/// All that may happen to a request that is sent through one first hop, and to its reply.
+struct Course {
+  FirstHop hop;
+  /// The ways on which no rule is certain to drop the request, and that end at its target or at a host which
+  /// may forward it.
+  std::set<Arrival> open = {};
+  const Rule* drop = nullptr;        ///< a rule that is certain to drop it on one of its ways
+  std::set<const Port*> hosts = {};  ///< that may receive the request or the reply
+  std::set<Uuid> datapaths = {};
+  std::set<const network::Row*> rows = {};  ///< that it passes before a certain drop
+  std::set<Ip> sources = {};                ///< the request's source before and after NAT
+  std::set<Via> destinations = {};
+  std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
+  /// An address that the request is sent to on a switch, and that only a port without port security can take.
+  std::optional<Claim> unassigned = {};
+  std::size_t choices = 1;     ///< no combination of backends and paths is rarer than one in so many
+  bool has_multipath = false;  ///< a choice is one between routes
+  bool leaves = false;         ///< it may reach the outside
+  bool stays_inside = false;   ///< it may end on a switch that has no way to the outside
+  bool is_cut_short = false;   ///< there were too many ways to follow
+};
+
+class Forwarding {
+ public:
+  /// The rules must outlive this object.
+  explicit Forwarding(const Rules& rules);
+
+  const Rules& rules() const { return rules_; }
+  const Network& network() const { return rules_.network(); }
+
+  /// One for each of first_hops(). With `other_protocol`, the rules see a protocol that is not probed.
+  std::vector<Course> follow(const Probe& probe, bool other_protocol = false) const;
+  /// Unless the probe sets a source port, that can have any value.
+  Leg request_of(const Probe& probe) const { return leg_of(probe, true); }
+  Leg reply_of(const Probe& probe) const { return leg_of(probe, false); }
+
+  /// True if a request that arrives like this has reached the probe's target.
+  bool is_target(const Probe& probe, const Arrival& arrival) const;
+  /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,
+  /// of a NAT rule or a VIP, or in a network that a router neither translates nor filters.
+  const std::vector<FirstHop>& hops_of_physical_router(const Ip& destination) const;
+  /// True if something on the switch, or outside of it, answers ARP or neighbour discovery for the address.
+  bool is_answered(const Uuid& on, const Ip& neighbour) const;
+  /// True if the host's packets for this address stay within OVN, so that no outside host can have it.
+  bool is_inside_for(const End& host, const Ip& ip) const;
+
+ private:
+  class Walk;
+
+  Leg leg_of(const Probe& probe, bool is_request) const;
+  const RoutingTable& routing_table(const network::Row& router) const;
+  bool exposes(const Localnet& localnet, const RouterLink& link, const Ip& destination) const;
+
+  const Rules& rules_;
+  std::map<const network::Row*, const RouterLink*> links_;  ///< by router port
+  mutable std::map<const network::Row*, RoutingTable> routing_tables_;
+  mutable std::map<Ip, std::vector<FirstHop>> physical_routes_;
+  mutable std::optional<std::pair<Probe, std::vector<Course>>> last_;  ///< for leg_of()
+};
+
+}  // namespace kiln::checks
