@@ -27,6 +27,8 @@ struct Flow {
   Protocol protocol = Protocol::icmp;
   std::vector<PortRange> ports = {};  ///< empty for ICMP
   std::vector<int> families = {};     ///< 4, 6 or both
+  /// Which connections it is about if not all ordinary ones, or why they are undecided.
+  std::string condition = {};
 
   /// "tcp/80,443", "all udp", or "tcp except 22".
   std::string service() const;
@@ -48,9 +50,11 @@ struct Matrix {
 struct Reachability {
   std::vector<Flow> newly_allowed;
   std::vector<Flow> newly_denied;
-  std::vector<Flow> undecided;  ///< kiln cannot tell whether these have changed
-  std::size_t probes = 0;       ///< on each network
-  Matrix matrix = {};           ///< empty unless asked for
+  std::vector<Flow> undecided;                   ///< kiln cannot tell whether these have changed
+  std::vector<std::string> not_compared = {};    ///< changes whose effect the probes do not show
+  std::vector<std::string> changed_checks = {};  ///< those whose result differs
+  std::size_t probes = 0;                        ///< on each network
+  Matrix matrix = {};                            ///< empty unless asked for
 };
 
 /// Compares two testbeds. Without `before`, there is only the matrix of `after`.

@@ -75,8 +75,8 @@ std::vector<std::string> service_texts(const std::map<Protocol, Ranges>& service
 /// The rows and columns of the matrix that a class belongs to.
 Names matrix_groups(const EndClass& each, const Network& network) {
   if (each.via) return {};
-  const End& end = each.ends.front();
-  if (end.port.empty()) return network.is_outside(end.ip) ? Names{"outside"} : Names{each.names.front()};
+  const End end = each.sample();
+  if (end.port.empty()) return end.is_outside ? Names{"outside"} : Names{each.names.front()};
   const auto port = network.ports().find(end.port);
   if (port == network.ports().end()) return {};
   Names groups;
@@ -92,9 +92,11 @@ MatrixCell summarise(const std::vector<const Cell*>& cells) {
   std::map<Protocol, Ranges> newly_denied;
   for (const Cell* const cell : cells) {
     auto& [some_allowed, some_denied] = seen[{cell->protocol, cell->ports ? *cell->ports : Ranges()}];
-    (cell->is_allowed ? some_allowed : some_denied) = true;
-    if (cell->is_allowed != cell->was_allowed)
-      append((cell->is_allowed ? newly_allowed : newly_denied)[cell->protocol], *cell);
+    const auto [before, after] = cell->access;
+    some_allowed = some_allowed || after == Access::some || after == Access::all;
+    some_denied = some_denied || after != Access::all;
+    if (before != after && before != Access::unknown && after != Access::unknown)
+      append((after > before ? newly_allowed : newly_denied)[cell->protocol], *cell);
   }
   std::map<Protocol, Ranges> for_all;
   std::map<Protocol, Ranges> for_some;
@@ -141,8 +143,8 @@ std::vector<Flow> group_cells(const std::vector<const Cell*>& cells, const std::
   for (const auto& [key, sources] : by_target) {
     const auto& [to, protocol, ports] = key;
     const EndClass& target = classes[to];
-    by_sources[{sources, protocol, ports, target.ends.front().ip.v6 ? 6 : 4}].insert(target.names.begin(),
-                                                                                     target.names.end());
+    by_sources[{sources, protocol, ports, target.sample().ip.v6 ? 6 : 4}].insert(target.names.begin(),
+                                                                                 target.names.end());
   }
   std::map<std::tuple<Names, Names, Protocol, Ranges>, std::vector<int>> by_flow;
   for (const auto& [key, targets] : by_sources) {
@@ -168,8 +170,13 @@ Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& 
     all.insert(groups.back().begin(), groups.back().end());
   }
   std::map<std::pair<std::string, std::string>, std::vector<const Cell*>> between;
+  // A port's further addresses count only where they are open.
+  const auto is_shown = [&](const Cell& cell) {
+    return cell.access.after != Access::none ||
+           (!classes[cell.from].is_further && !classes[cell.to].is_further);
+  };
   for (const Cell& cell : cells)
-    for (const std::string& from : groups[cell.from])
+    for (const std::string& from : is_shown(cell) ? groups[cell.from] : Names())
       for (const std::string& to : groups[cell.to]) between[{from, to}].push_back(&cell);
   Matrix matrix{{all.begin(), all.end()}, {}};
   std::ranges::stable_partition(matrix.names, [](const std::string& name) { return name.starts_with('@'); });

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checks/classes.h"
+#include "checks/correspondence.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 #include "checks/reachability.h"
@@ -17,12 +18,19 @@ namespace kiln::checks {
 
 /// Endpoints that are treated alike.
 struct EndClass {
-  std::vector<End> ends;
+  std::vector<EndVersions> members;
   std::vector<std::string> names;     ///< for people, without duplicates
   std::optional<Via> via = {};        ///< set for a backend, as it is reached through one translation
   Protocol protocol = Protocol::tcp;  ///< of a `via` with a port
   std::vector<PortRange> ports = {};  ///< the backend's port, for a `via` with a port
+  bool is_further = false;            ///< they are addresses of ports, but not assigned ones
+
+  /// The first member, preferably in the later version.
+  End sample() const { return members.front().after.value_or(members.front().before.value_or(End{})); }
 };
+
+/// How many of the connections that a probe stands for work.
+enum class Access { none, some, all, unknown };
 
 /// The traffic that one probe stands for.
 struct Cell {
@@ -30,8 +38,7 @@ struct Cell {
   std::size_t to = 0;
   Protocol protocol = Protocol::icmp;
   const std::vector<PortRange>* ports = nullptr;
-  bool was_allowed = false;
-  bool is_allowed = false;
+  Versions<Access> access = {Access::none, Access::none};
 };
 
 /// Merges cells that differ only in their ports, their sources, their targets or their IP family.

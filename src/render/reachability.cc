@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/text.h"
@@ -31,8 +32,16 @@ std::array<FlowList, 3> flow_lists(const checks::Reachability& reachability) {
            {"Traffic whose change kiln cannot decide", "?", Tone::bad, "bad", reachability.undecided}}};
 }
 
-std::string no_change_text(const std::string& when) {
-  return "No traffic is newly allowed or denied " + when + '.';
+/// The lists that follow the flows.
+std::array<std::pair<const char*, const std::vector<std::string>*>, 2> text_lists(
+    const checks::Reachability& reachability) {
+  return {{{"Checks whose result has changed", &reachability.changed_checks},
+           {"Changes that are not compared", &reachability.not_compared}}};
+}
+
+std::string no_change_text(const checks::Reachability& reachability, const std::string& when) {
+  const bool is_all = reachability.changed_checks.empty() && reachability.not_compared.empty();
+  return (is_all ? "No traffic" : "No compared connection") + (" is newly allowed or denied " + when + '.');
 }
 
 std::string cell_html(const checks::MatrixCell& cell) {
@@ -69,11 +78,12 @@ std::string endpoints_text(const checks::EndpointSet& endpoints, bool whole) {
 }
 
 std::string flow_text(const checks::Flow& flow, std::string_view arrow, bool whole) {
-  return fmt::format("{} {} {}: {}{}", endpoints_text(flow.from, whole), arrow,
+  return fmt::format("{} {} {}: {}{}{}", endpoints_text(flow.from, whole), arrow,
                      endpoints_text(flow.to, whole), flow.service(),
                      flow.families == std::vector{6} ? " (IPv6)"
                      : flow.families.size() > 1      ? " (IPv4 and IPv6)"
-                                                     : "");
+                                                     : "",
+                     flow.condition.empty() ? "" : ", " + flow.condition);
 }
 
 std::string reachability_text(const checks::Reachability& reachability, const std::string& when,
@@ -89,7 +99,13 @@ std::string reachability_text(const checks::Reachability& reachability, const st
     if (!verbose && list.flows.size() > kShownFlows)
       text += fmt::format("  and {} more; -v lists all\n", list.flows.size() - kShownFlows);
   }
-  return sections.empty() ? one_line(no_change_text(when)) + '\n' : join(sections, "\n");
+  if (sections.empty()) sections.push_back(one_line(no_change_text(reachability, when)) + '\n');
+  for (const auto& [heading, lines] : text_lists(reachability)) {
+    if (!lines->empty()) sections.push_back(std::string(heading) + ":\n");
+    for (const std::string& line : *lines)
+      sections.back() += hanging("  ! ", one_line(line), style, Tone::warn);
+  }
+  return join(sections, "\n");
 }
 
 void add_reachability(const checks::Reachability& reachability, const std::string& when, Comment& comment) {
@@ -101,7 +117,12 @@ void add_reachability(const checks::Reachability& reachability, const std::strin
     for (const checks::Flow& flow : list.flows) comment.add("- " + plain(flow_text(flow, "→")) + '\n');
     comment.add("\n");
   }
-  if (is_empty) comment.add(plain(no_change_text(when)) + "\n\n");
+  if (is_empty) comment.add(plain(no_change_text(reachability, when)) + "\n\n");
+  for (const auto& [heading, lines] : text_lists(reachability)) {
+    if (!lines->empty()) comment.add(fmt::format("**{}**\n\n", heading));
+    for (const std::string& line : *lines) comment.add("- " + plain(line) + '\n');
+    if (!lines->empty()) comment.add("\n");
+  }
 }
 
 std::string reachability_html(const checks::Reachability& reachability, const std::string& when) {
@@ -113,7 +134,13 @@ std::string reachability_html(const checks::Reachability& reachability, const st
       lists += "<li>" + markup_text(flow_text(flow, "→", true)) + "</li>\n";
     lists += "</ul>\n";
   }
-  if (lists.empty() && !when.empty()) lists = "<p>" + markup_text(no_change_text(when)) + "</p>\n";
+  if (lists.empty() && !when.empty())
+    lists = "<p>" + markup_text(no_change_text(reachability, when)) + "</p>\n";
+  for (const auto& [heading, lines] : text_lists(reachability)) {
+    if (!lines->empty()) lists += fmt::format("<h3 class=\"warn\">{}</h3>\n<ul>\n", heading);
+    for (const std::string& line : *lines) lists += "<li>" + markup_text(line) + "</li>\n";
+    if (!lines->empty()) lists += "</ul>\n";
+  }
   return matrix_html(reachability.matrix) + lists;
 }
 

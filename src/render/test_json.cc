@@ -41,6 +41,7 @@ json probe_json(const checks::ProbeResult& result) {
           {"fields", std::move(fields)},
           {"verdict", to_string(outcome.verdict)},
           {"reason", outcome.reason},
+          {"receiver", outcome.receiver.empty() ? json() : json(outcome.receiver)},
           {"decided_by",
            outcome.path && outcome.path->decided_by ? hop_json(*outcome.path->decided_by) : json()}};
 }
@@ -54,6 +55,9 @@ json check_result_json(const checks::CheckResult& check) {
                   {"except", check.traffic.except},
                   {"expect", check.traffic.expect},
                   {"passed", check.passed()},
+                  {"result", check.passed()         ? "passed"
+                             : check.is_undecided() ? "undecided"
+                                                    : "failed"},
                   {"connections", check.connections},
                   {"undecided", check.problems},
                   {"notes", check.notes},
@@ -75,7 +79,8 @@ json flows_json(const std::vector<checks::Flow>& flows) {
                     {"protocol", to_string(flow.protocol)},
                     {"port", is_one_port ? json(flow.ports.front().first) : json()},
                     {"ports", std::move(ranges)},
-                    {"ip_versions", flow.families}});
+                    {"ip_versions", flow.families},
+                    {"condition", flow.condition.empty() ? json() : json(flow.condition)}});
   }
   return list;
 }
@@ -97,7 +102,9 @@ json failover_json(const checks::Failover& failover) {
 json reachability_json(const checks::Reachability& reachability) {
   return {{"newly_allowed", flows_json(reachability.newly_allowed)},
           {"newly_denied", flows_json(reachability.newly_denied)},
-          {"undecided", flows_json(reachability.undecided)}};
+          {"undecided", flows_json(reachability.undecided)},
+          {"not_compared", reachability.not_compared},
+          {"changed_checks", reachability.changed_checks}};
 }
 
 json test_json(const checks::TestRun& run) {

@@ -57,6 +57,11 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::optio
   if (const bool with_matrix = arguments.format == "html"; before || with_matrix) {
     KILN_TRY_ASSIGN(run.reachability, checks::compare(before.get(), *testbed, with_matrix));
   }
+  if (before && run.reachability && !run.checks.empty()) {
+    KILN_TRY_ASSIGN(const auto results,
+                    checks::run_checks(desired.checks, *before, checks::Explain::nothing));
+    run.reachability->changed_checks = checks::changed_results(results, run.checks);
+  }
   run.took = world.clock.monotonic() - start;
   return run;
 }

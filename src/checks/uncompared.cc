@@ -1,0 +1,237 @@
+#include "checks/uncompared.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "checks/columns.h"
+#include "network/ports.h"
+
+namespace kiln::checks {
+namespace {
+
+constexpr const char* kOtherProtocols = "traffic other than TCP, UDP and ICMP echo, which depends on ";
+constexpr const char* kOtherPackets =
+    "packets that are no unicast connection, such as multicast or DHCP, which depend on ";
+
+std::string content_of(const Rule& rule, const Network& network) {
+  const ovsdb::Row& row = network.table(rule.table).at(rule.uuid);
+  return fmt::format("{} {} {} {} {}", rule.pipeline, rule.tier, rule.priority, text_in(row, "action"),
+                     text_in(row, "match"));
+}
+
+bool tests_other_packets(const Rule& rule) {
+  return std::ranges::any_of(match::leaves(rule.match), [](const match::Leaf& leaf) {
+    return leaf.field.contains("cast") || leaf.field.contains("arp") || leaf.field.starts_with("nd") ||
+           leaf.field.starts_with("mld") || leaf.field.starts_with("vlan") || leaf.field == "ct.rel";
+  });
+}
+
+/// The rules that the user wrote, and that the other version lacks.
+std::set<const Rule*> rules_only_in(const Rules& one, const Rules& other) {
+  std::set<std::string> others;
+  for (const auto& [uuid, rule] : other.all()) others.insert(content_of(rule, other.network()));
+  std::set<const Rule*> found;
+  for (const auto& [uuid, rule] : one.all())
+    if (!rule.pipeline.empty() && !rule.datapaths.empty() &&
+        !others.contains(content_of(rule, one.network())) &&
+        one.network().name_of(rule.table, uuid).origin.empty())
+      found.insert(&rule);
+  return found;
+}
+
+/// A reference stands for the content of its row. Each sandbox derives the DHCP server's MAC address anew.
+std::string text_of_setting(const ovsdb::Value& value, const Network& network) {
+  std::multiset<std::string> parts;
+  for (const auto& [key, text] : value.as_string_map())
+    if (key != "server_mac" && (key != "server_id" || !parse_mac(text))) parts.insert(key + '=' + text);
+  for (const std::string& text : value.as_strings()) parts.insert(text);
+  if (const auto number = value.as_integer()) parts.insert(std::to_string(*number));
+  if (const auto truth = value.as_bool()) parts.insert(*truth ? "true" : "");
+  for (const auto& [key, number] : value.pairs())
+    if (const auto* const integer = std::get_if<std::int64_t>(&number))
+      parts.insert(std::to_string(*integer));
+  for (const Uuid& uuid : value.as_uuids())
+    for (const auto& [table, rows] : network.tables()) {
+      if (!rows.contains(uuid)) continue;
+      std::string row;
+      for (const Setting& setting : settings_of(table, rows.at(uuid)))
+        if (setting.of != ColumnClass::ignored)
+          row += setting.name + '{' + text_of_setting(setting.value, network) + '}';
+      parts.insert(std::move(row));
+    }
+  return join({parts.begin(), parts.end()}, ",");
+}
+
+/// The names that hosts on a switch can resolve, except those of the given addresses.
+TextMap names_on(const Uuid& on, const Network& network, const std::set<Ip>& left_out) {
+  const network::Model& model = network.model();
+  TextMap names;
+  for (const network::Row* dns : model.references(*model.find(catalog::logical_switch(), on), "dns-records"))
+    for (const auto& [name, text] : dns->map("records")) {
+      const std::vector<Prefix> addresses = addresses_in_option(text);
+      if (!addresses.empty() &&
+          std::ranges::none_of(addresses, [&](const Prefix& one) { return left_out.contains(one.address); }))
+        names[name] = text + dns->option("ovn-owned");
+    }
+  return names;
+}
+
+std::vector<Ip> assigned_to(const Port* port) {
+  std::vector<Ip> ips;
+  for (const HostAddress& address : port == nullptr ? std::vector<HostAddress>() : port->addresses)
+    ips.push_back(address.ip);
+  return ips;
+}
+
+}  // namespace
+
+Uncompared::Uncompared(Versions<const Examiner*> examiners)
+    : examiners_(examiners),
+      networks_{&examiners.before->forwarding().network(), &examiners.after->forwarding().network()} {
+  const Rules& before = examiners.before->forwarding().rules();
+  const Rules& after = examiners.after->forwarding().rules();
+  unmet_ = {rules_only_in(before, after), rules_only_in(after, before)};
+  for (const auto& [rules, unmet] : {std::pair(&before, &unmet_.before), std::pair(&after, &unmet_.after)})
+    for (const Rule* const rule : *unmet)
+      if (tests_other_packets(*rule))
+        differences_[kOtherPackets].insert(rules->network().name_of(rule->table, rule->uuid).title());
+}
+
+void Uncompared::add_rows(const std::string& table, const Versions<Uuid>& row) {
+  const auto unprobed = [&](const Network& network, const Uuid& uuid) {
+    std::set<std::pair<std::string, std::string>> settings;
+    for (const Setting& setting : settings_of(table, network.table(table).at(uuid)))
+      if (setting.of == ColumnClass::unprobed || setting.of == ColumnClass::unsupported)
+        settings.emplace(setting.name, text_of_setting(setting.value, network));
+    return settings;
+  };
+  std::vector<std::pair<std::string, std::string>> differing;
+  std::ranges::set_symmetric_difference(unprobed(*networks_.before, row.before),
+                                        unprobed(*networks_.after, row.after), std::back_inserter(differing));
+  for (const auto& [name, text] : differing) {
+    const Hop named = networks_.after->name_of(table, row.after);
+    differences_['`' + name + "` of "].insert(table == "NB_Global" ? table : named.kind + ' ' + named.name);
+  }
+}
+
+/// The records of ports that were added, removed or renamed are no news.
+void Uncompared::add_names(const std::vector<PortVersions>& ports) {
+  Versions<std::set<Ip>> changed;
+  std::set<Versions<Uuid>> switches;
+  for (const auto& [before, after] : ports) {
+    const bool is_in_both = before != nullptr && after != nullptr;
+    if (is_in_both) switches.insert({before->on, after->on});
+    if (is_in_both && before->label == after->label && assigned_to(before) == assigned_to(after)) continue;
+    std::ranges::copy(assigned_to(before), std::inserter(changed.before, changed.before.end()));
+    std::ranges::copy(assigned_to(after), std::inserter(changed.after, changed.after.end()));
+    // Each sandbox allocates addresses anew, whereas a deployment keeps them.
+    const RowSpec* const spec =
+        is_in_both ? networks_.after->desired().find(catalog::logical_switch_port(), after->label) : nullptr;
+    if (is_in_both && assigned_to(before) != assigned_to(after) &&
+        (spec == nullptr || network::allocation_of(*spec).ips.empty()))
+      differences_["connections to the earlier addresses of "].insert("port " + after->label);
+  }
+  for (const auto& [before, after] : switches)
+    if (names_on(before, *networks_.before, changed.before) !=
+        names_on(after, *networks_.after, changed.after))
+      differences_["the DNS records of "].insert("switch " + networks_.after->switches().at(after).label);
+}
+
+void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
+  std::set<Uuid> hosts;
+  for (const auto& [before, after] : ports)
+    if (before != nullptr && after != nullptr) {
+      add_rows("Logical_Switch_Port", {before->uuid, after->uuid});
+      hosts.insert(after->uuid);
+    }
+  add_names(ports);
+  for (const std::string table :
+       {"NB_Global", "Logical_Switch", "Logical_Switch_Port", "ACL", "Load_Balancer", "Logical_Router",
+        "Logical_Router_Port", "Logical_Router_Static_Route", "Logical_Router_Policy", "NAT", "Meter",
+        "Chassis_Template_Var"}) {
+    const auto identity = [&](const Network& network, const Uuid& uuid) {
+      return table == "NB_Global" ? table : network.name_of(table, uuid).resource;
+    };
+    std::map<std::string, Uuid> earlier;
+    for (const auto& [uuid, row] : networks_.before->table(table))
+      earlier[identity(*networks_.before, uuid)] = uuid;
+    for (const auto& [uuid, row] : networks_.after->table(table)) {
+      if (hosts.contains(uuid)) continue;
+      if (networks_.before->table(table).contains(uuid))
+        add_rows(table, {uuid, uuid});
+      else if (const auto same = earlier.find(identity(*networks_.after, uuid)); same != earlier.end())
+        add_rows(table, {same->second, uuid});
+    }
+  }
+}
+
+void Uncompared::cover(const Versions<const Probe*>& probe) {
+  const auto erase_met = [](const Examiner& examiner, const Probe* sent, std::set<const Rule*>& unmet) {
+    if (sent == nullptr || unmet.empty()) return;
+    const Forwarding& forwarding = examiner.forwarding();
+    // Only a variant could be DHCP, and none is.
+    Probe ordinary = *sent;
+    if (dhcp_ports(ordinary.service) != 0) ordinary.header.source_port = kEphemeralPorts.first;
+    for (const Leg& leg : {forwarding.request_of(ordinary), forwarding.reply_of(ordinary)})
+      std::erase_if(unmet, [&](const Rule* rule) { return forwarding.rules().may_apply(*rule, leg); });
+  };
+  erase_met(*examiners_.before, probe.before, unmet_.before);
+  erase_met(*examiners_.after, probe.after, unmet_.after);
+}
+
+void Uncompared::add_other_protocols(const Versions<const Probe*>& echo, bool opened, bool closed) {
+  struct Treatment {
+    std::map<std::string, std::string> rules;  ///< their titles by their content
+    bool is_open = false;
+    std::string drop;
+  };
+  const auto treatment_in = [](const Examiner& examiner, const Probe* probe, std::set<const Rule*>& unmet) {
+    Treatment treatment;
+    if (probe == nullptr) return treatment;
+    const Network& network = examiner.forwarding().network();
+    const auto title = [&](const Rule& rule) { return network.name_of(rule.table, rule.uuid).title(); };
+    const std::vector<Course> courses = examiner.forwarding().follow(*probe, true);
+    for (const Course& course : courses) {
+      treatment.is_open = treatment.is_open || !course.open.empty();
+      if (course.drop != nullptr) treatment.drop = title(*course.drop);
+    }
+    for (const Rule* const rule : examiner.variants().on_other_traffic(*probe)) {
+      treatment.rules[content_of(*rule, network)] = title(*rule);
+      unmet.erase(rule);
+    }
+    return treatment;
+  };
+  const Treatment before = treatment_in(*examiners_.before, echo.before, unmet_.before);
+  const Treatment after = treatment_in(*examiners_.after, echo.after, unmet_.after);
+  for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)})
+    for (const auto& [content, title] : one->rules)
+      if (!other->rules.contains(content)) differences_[kOtherProtocols].insert(title);
+  const std::string& drop = after.is_open ? before.drop : after.drop;
+  if (before.is_open != after.is_open && !(after.is_open ? opened : closed) && !drop.empty())
+    differences_[kOtherProtocols].insert(drop);
+}
+
+std::vector<std::string> Uncompared::lines() const {
+  constexpr std::size_t kShownRows = 8;
+  std::map<std::string, std::set<std::string>> differences = differences_;
+  for (const auto& [network, unmet] :
+       {std::pair(networks_.before, &unmet_.before), std::pair(networks_.after, &unmet_.after)})
+    for (const Rule* const rule : *unmet)
+      differences[kOtherPackets].insert(network->name_of(rule->table, rule->uuid).title());
+  std::vector<std::string> lines;
+  for (const auto& [kind, rows] : differences) {
+    std::vector<std::string> shown(rows.begin(), rows.end());
+    shown.resize(std::min(shown.size(), kShownRows));
+    lines.push_back(
+        kind + join(shown, ", ") +
+        (rows.size() > shown.size() ? fmt::format(" and {} more", rows.size() - shown.size()) : ""));
+  }
+  return lines;
+}
+
+}  // namespace kiln::checks

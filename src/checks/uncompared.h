@@ -1,0 +1,40 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checks/correspondence.h"
+#include "checks/examiner.h"
+
+namespace kiln::checks {
+
+/// Collects the differences between two versions of a network whose effect the probes do not show.
+class Uncompared {
+ public:
+  /// The examiners must outlive it.
+  explicit Uncompared(Versions<const Examiner*> examiners);
+
+  /// Adds the settings that do not decide a connection, such as those of DHCP.
+  void add_settings(const std::vector<PortVersions>& ports);
+  /// Takes note of the changed rules that this probe can meet.
+  void cover(const Versions<const Probe*>& probe);
+  /// Adds the rules that treat other protocols between the ends of this echo probe differently now. `opened`
+  /// and `closed` tell whether the comparison lists traffic of this pair.
+  void add_other_protocols(const Versions<const Probe*>& echo, bool opened, bool closed);
+
+  /// One line for each kind of difference.
+  std::vector<std::string> lines() const;
+
+ private:
+  void add_rows(const std::string& table, const Versions<Uuid>& row);
+  void add_names(const std::vector<PortVersions>& ports);
+
+  Versions<const Examiner*> examiners_;
+  Versions<const Network*> networks_;
+  Versions<std::set<const Rule*>> unmet_;                     ///< the changed rules that no probe has met
+  std::map<std::string, std::set<std::string>> differences_;  ///< the rows for each kind
+};
+
+}  // namespace kiln::checks

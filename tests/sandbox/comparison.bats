@@ -1,0 +1,71 @@
+#!/usr/bin/env bats
+# `kiln test --since` lists each change that it sees, and each that it did not compare.
+# shellcheck disable=SC2016,SC2154 # matches contain `$`; sandbox.bash sets $file
+
+load sandbox
+load two_subnets
+
+setup() {
+  own_directory
+  two_subnets > "$file"
+  add "$uplink" 'switches.b.ports.b1.security-groups = "g"' 'security-groups.g.ingress = [{ from = "a/*", tcp = 22 }]'
+}
+
+commit() { git init -q && git add "$file" && git -c user.name=test -c user.email=test@example.org commit -qm "Before"; }
+
+@test "a network that loses its SNAT loses the internet" {
+  add 'checks = [{ from = "b/b1", to = "198.51.100.7", tcp = 443 }]'
+  commit
+  sed -i 's|snat = "auto"|&, inbound = ["10.0.2.0/24"]|' "$file"
+  run -1 kiln test --since HEAD
+  shows "no longer passes: b/b1 reaches 198.51.100.7"
+  [[ $output != *"No traffic is newly"* ]]
+}
+
+@test "a change that no probe shows is listed as not compared, also in Markdown" {
+  commit
+  while IFS='|' read -r edit shown; do
+    git checkout -q "$file"
+    sed -i "$edit" "$file"
+    for format in text markdown; do
+      run -0 kiln test --since HEAD --format "$format"
+      shows "$shown"
+      [[ $output != *"No traffic is newly allowed or denied."* ]]
+    done
+  done << 'EDITS'
+s/tcp = 22 }/&, { sctp = "1-65535" }/|ot compared*sctp
+s/tcp = 22 }/&, { protocol = 47 }/|ot compared*47
+$ a switches.a.dhcp = false|ot compared*dhcpv4
+$ a switches.b.acls.ftp = { direction = "to-lport", priority = 2000, match = "tcp.src == 20", action = "allow-related" }|depending on tcp.src
+EDITS
+}
+
+@test "a datagram that no longer arrives is listed, although it never had a reply" {
+  acl a silent from-lport 9 'udp.src == 514' drop
+  acl a stateless to-lport 9 'udp.dst == 514' allow-stateless
+  commit
+  acl a lost to-lport 10 'udp.dst == 514' drop
+  run -0 kiln test --since HEAD
+  shows "udp/514"
+}
+
+@test "a port or a switch that is renamed has the same traffic" {
+  commit
+  sed -i 's/ports\.a1\./ports.first./' "$file"
+  add 'switches.a.ports.first.moved = "a/a1"'
+  run -0 kiln test --since HEAD
+  shows "No traffic is newly allowed or denied"
+  git checkout -q "$file"
+  sed -i 's/switches\.a\./switches.front./; s|"a/\*"|"front/*"|' "$file"
+  add 'switches.front.moved = "a"'
+  run -0 kiln test --since HEAD
+  shows "No compared connection is newly allowed or denied*dhcpv4_options" # its domain name has changed
+}
+
+@test "an outside network is compared, although an unconnected switch has its addresses" {
+  add 'switches.t = { subnet = "192.168.5.0/24", ports.t1 = {} }' 'routers.r.floating-ips = { "203.0.113.11" = "b/b1" }'
+  commit
+  sed -i 's|tcp = 22 }|&, { from = "192.168.5.0/24", tcp = 23 }|' "$file"
+  run -0 kiln test --since HEAD
+  shows "192.168.5.0/24*tcp/23"
+}
