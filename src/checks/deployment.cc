@@ -14,12 +14,14 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "checks/expand.h"
 #include "checks/load_rows.h"
 #include "checks/run.h"
 #include "checks/testbed.h"
 #include "checks/workloads.h"
 #include "engine/proof/checks.h"
 #include "model/silence.h"
+#include "network/ports.h"
 
 namespace kiln::checks {
 namespace {
@@ -42,14 +44,19 @@ void conclude(StepReport& report, const CheckResult& check) {
     failures.push_back(result_line(result));
   }
   conclude(report, std::move(failures), check.problems.size() + check.failures());
+  report.evidence = Evidence::sandbox;
+  report.undecided = check.is_undecided();
 }
 
-Result<std::vector<CheckResult>> run_on_copy(const std::vector<CheckSpec>& checks, const Desired& desired,
-                                             engine::Seams& seams, const engine::Limits& limits,
+Result<std::vector<CheckResult>> run_on_copy(const Desired& desired,
+                                             const std::vector<std::size_t>& positions, const LiveRows& rows,
                                              const sandbox::Environment& environment) {
-  KILN_TRY_ASSIGN(const LiveRows live, read_live_rows(desired, seams, limits));
-  KILN_TRY_ASSIGN(const sandbox::Installation ovn, closest_installation(live.release, environment));
-  KILN_TRY_ASSIGN(const auto testbed, Testbed::start({desired, &live, false}, {ovn, environment}));
+  KILN_TRY_ASSIGN(
+      const sandbox::Installation ovn,
+      closest_installation(rows.release.empty() ? desired.packages.ovn : rows.release, environment));
+  KILN_TRY_ASSIGN(const auto testbed, Testbed::start({desired, &rows, false}, {ovn, environment}));
+  std::vector<CheckSpec> checks;
+  for (const std::size_t at : positions) checks.push_back(desired.checks[at]);
   return run_checks(checks, *testbed, Explain::failures);
 }
 
@@ -75,7 +82,68 @@ bool run_on_workloads(const WorkloadCheck& check, const std::map<HostName, std::
   }
   const std::vector<std::string> failures = result ? result->failures : std::vector{result.error().text()};
   conclude(report, failures, failures.size());
+  if (result) report.evidence = Evidence::hosts;
+  report.undecided = result && !failures.empty() && !result->is_disproved;
   return true;
+}
+
+/// A check that runs on the copy.
+struct Copied {
+  enum class Purpose {
+    verdict,
+    confirmation,  ///< real sockets try only one address of each workload
+    explanation,   ///< of a failure on the hosts
+  };
+  std::size_t position = 0;
+  std::size_t report = 0;
+  Purpose purpose = Purpose::verdict;
+};
+
+/// In a sandbox copy every guest runs. A failure there is one of the rules, so it stands.
+void judge_guests(const CheckResult& check, const Desired& desired, const engine::Unavailable& unavailable,
+                  StepReport& report) {
+  if (report.status != StepStatus::done || !check.traffic.expects_allow()) return;
+  std::vector<std::string> assumed;
+  for (const auto& [name, workload] : desired.workloads) {
+    if (!check.ports.contains(workload.port) || workload.has_namespace()) continue;
+    if (unavailable.guests.contains(name))
+      return engine::skip_for_guest(desired, name, unavailable.guests.at(name), report);
+    const RowSpec* const port = desired.find(catalog::logical_switch_port(), workload.port);
+    if (port != nullptr && !network::mac_of(*port).empty() && assumed.size() < kShownFailures)
+      assumed.push_back(name + " needs the MAC address " + network::mac_of(*port));
+  }
+  if (!assumed.empty())
+    report.text +=
+        (report.text.empty() ? "" : "\n") + std::string("the guests were simulated: ") + join(assumed, ", ");
+}
+
+void add_cause(const CheckResult& check, StepReport& report) {
+  const auto failed = std::ranges::find_if(
+      check.probes, [&](const ProbeResult& result) { return !check.is_expected(result); });
+  if (failed != check.probes.end())
+    report.text += "\non a sandbox copy: " + result_line(*failed);
+  else if (check.passed())
+    report.text +=
+        "\nit passes on a sandbox copy of the rows, so the cause is on the hosts: run `kiln doctor`";
+}
+
+void take_result(const Copied& copied, const Result<const CheckResult*>& result, const Desired& desired,
+                 const engine::Unavailable& unavailable, StepReport& report) {
+  if (copied.purpose == Copied::Purpose::explanation) {
+    if (result) add_cause(**result, report);
+    return;
+  }
+  if (copied.purpose == Copied::Purpose::confirmation &&
+      (!result || (*result)->passed() || (*result)->is_undecided()))
+    return;
+  report.host = kController;
+  report.title += " (on a sandbox copy of the northbound database)";
+  if (!result) {
+    report.evidence = Evidence::none;
+    return conclude(report, {"undecided: " + result.error().text()}, 1);
+  }
+  conclude(report, **result);
+  judge_guests(**result, desired, unavailable, report);
 }
 
 }  // namespace
@@ -86,10 +154,9 @@ Result<sandbox::Installation> closest_installation(const std::string& release,
   return exact || release.empty() ? exact : sandbox::find_installation("", environment);
 }
 
-std::vector<StepReport> check_deployment(const RunInput& desired,
-                                         const std::map<HostName, std::string>& silent, engine::Seams& seams,
-                                         const engine::Limits& limits,
-                                         const sandbox::Environment& environment) {
+void check_deployment(const RunInput& desired, const engine::Unavailable& unavailable, engine::Seams& seams,
+                      const engine::Limits& limits, const sandbox::Environment& environment,
+                      std::vector<StepReport>& reports) {
   const auto is_left_out = [&](const HostName& name) {
     const auto node = desired.nodes.find(name);
     return !desired.options.scope.has(name) || (node != desired.nodes.end() && node->second.drained());
@@ -102,9 +169,12 @@ std::vector<StepReport> check_deployment(const RunInput& desired,
                                 std::ranges::any_of(desired.rows_of(catalog::nat()), [](const auto& rule) {
                                   return rule.second.text("type") != "snat";
                                 });
-  std::vector<StepReport> reports;
-  std::vector<CheckSpec> for_copy;
-  std::vector<std::size_t> their_reports;
+  std::vector<Copied> for_copy;
+  for (std::size_t at = 0; at < reports.size(); ++at)
+    if (reports[at].is_disproved())
+      for_copy.push_back(
+          {static_cast<std::size_t>(engine::check_of(desired, reports[at].step) - desired.checks.data()), at,
+           Copied::Purpose::explanation});
   for (std::size_t at = 0; at < desired.checks.size(); ++at) {
     const CheckSpec& check = desired.checks[at];
     if (check.is_ping()) continue;
@@ -114,29 +184,45 @@ std::vector<StepReport> check_deployment(const RunInput& desired,
     StepReport& report = reports.emplace_back(
         StepReport{engine::id_of_check(at + 1), "", check.traffic.title(), StepStatus::failed, ""});
     const Duration start = seams.clock.monotonic();
-    const bool is_settled = real && run_on_workloads(*real, silent, seams.transport, report);
+    const bool is_settled = real && run_on_workloads(*real, unavailable.nodes, seams.transport, report);
     report.took = seams.clock.monotonic() - start;
     if (left_out > 0)
       report.title += " (without " + count_of(left_out, "pair", "pairs") + " on drained or excluded nodes)";
-    const bool needs_copy =
-        report.status == StepStatus::done && !check.traffic.expects_allow() && has_translations;
-    if (is_settled && !needs_copy) continue;
-    report.host = kController;
-    report.title += " (on a sandbox copy of the northbound database)";
-    for_copy.push_back(check);
-    their_reports.push_back(reports.size() - 1);
+    const bool has_passed = report.status == StepStatus::done;
+    if (!is_settled || (has_passed && !check.traffic.expects_allow() && has_translations))
+      for_copy.push_back({at, reports.size() - 1, Copied::Purpose::verdict});
+    else if (report.is_disproved() || (has_passed && left_out == 0))
+      for_copy.push_back({at, reports.size() - 1,
+                          has_passed ? Copied::Purpose::confirmation : Copied::Purpose::explanation});
   }
-  if (for_copy.empty()) return reports;
+  if (for_copy.empty()) return;
+  std::vector<std::size_t> positions;
+  for (const Copied& copied : for_copy) positions.push_back(copied.position);
   const Duration start = seams.clock.monotonic();
-  const Result<std::vector<CheckResult>> results = run_on_copy(for_copy, desired, seams, limits, environment);
+  const auto run = [&]() -> Result<std::vector<CheckResult>> {
+    KILN_TRY(closest_installation("", environment));
+    KILN_TRY_ASSIGN(const LiveRows live, engine::read_live_rows(desired, seams, limits));
+    return run_on_copy(desired, positions, live, environment);
+  };
+  const Result<std::vector<CheckResult>> results = run();
   for (std::size_t at = 0; at < for_copy.size(); ++at) {
-    StepReport& report = reports[their_reports[at]];
-    report.took += seams.clock.monotonic() - start;
-    if (results)
-      conclude(report, (*results)[at]);
-    else
-      conclude(report, {"undecided: " + results.error().text()}, 1);
+    StepReport& report = reports[for_copy[at].report];
+    if (for_copy[at].purpose == Copied::Purpose::verdict) report.took += seams.clock.monotonic() - start;
+    take_result(for_copy[at],
+                results ? Result<const CheckResult*>(&(*results)[at]) : std::unexpected(results.error()),
+                desired, unavailable, report);
   }
+}
+
+Result<std::vector<StepReport>> check_copy(const Desired& desired, const std::vector<std::size_t>& positions,
+                                           const engine::LiveRows& rows,
+                                           const sandbox::Environment& environment) {
+  KILN_TRY_ASSIGN(const std::vector<CheckResult> results, run_on_copy(desired, positions, rows, environment));
+  std::vector<StepReport> reports;
+  for (std::size_t at = 0; at < positions.size(); ++at)
+    conclude(reports.emplace_back(StepReport{engine::id_of_check(positions[at] + 1), kController,
+                                             results[at].traffic.title(), StepStatus::failed, ""}),
+             results[at]);
   return reports;
 }
 

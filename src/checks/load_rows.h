@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "engine/checking/live_rows.h"
 #include "engine/engine.h"
 #include "health/rejected_rows.h"
 #include "model/spec.h"
@@ -19,12 +20,7 @@ namespace kiln::checks {
 /// not be written.
 Result<std::vector<health::RejectedRow>> apply_rows(const Desired& desired, const sandbox::Sandbox& sandbox);
 
-/// The logical networks of a deployment at one moment.
-struct LiveRows {
-  ovsdb::Tables tables;
-  std::string release;  ///< of its ovn-northd, such as "25.03"; "" if unknown
-};
-Result<LiveRows> read_live_rows(const Desired& desired, engine::Seams& seams, const engine::Limits& limits);
+using engine::LiveRows;
 
 /// Copies the rows with their UUIDs. Fails if they use a table or column that the sandbox's OVN lacks.
 Result<> copy_rows(const LiveRows& live, ovsdb::Client& northbound, const std::string& version);

@@ -2,6 +2,8 @@ kiln_layer(engine RANK 8
   SOURCES
     carry_out.cc converge.cc plan.cc session.cc tools.cc watch.cc
     backup/backup.cc backup/drill.cc backup/last_backup.cc backup/restore.cc
+    checking/broken_checks.cc checking/change_guard.cc checking/check_record.cc checking/live_rows.cc
+    checking/rollback.cc
     credentials/authority_store.cc credentials/git_ignore.cc credentials/pending_rotation.cc
     credentials/secret_source.cc
     execution/announcer.cc execution/execute.cc execution/gate.cc execution/gate_wait.cc execution/perform.cc
@@ -14,11 +16,12 @@ kiln_layer(engine RANK 8
     proof/checks.cc proof/propagate.cc proof/prove.cc
     safety/address_guard.cc safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
     safety/turn.cc safety/unattended.cc
-  DEPENDS base ovsdb pki model catalog network resources health transport config planner
+  DEPENDS base ovsdb pki model catalog rows network resources health transport config planner
   LINK nlohmann_json::nlohmann_json
   TESTS
     ../pki/workbench_for_test.cc
     backup/backup_test.cc backup/last_backup_test.cc
+    checking/check_record_test.cc
     credentials/authority_store_test.cc
     execution/execute_test.cc execution/gate_test.cc execution/gate_wait_test.cc execution/quorum_test.cc
     execution/schedule_test.cc

@@ -20,27 +20,38 @@ Report joined(Report rounds, Report last) {
 
 }  // namespace
 
-Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
-                 Observer& observer, transport::Transport* guard) {
-  const Result<std::unique_ptr<Journal>> journal = session.open_journal(desired);
+std::unique_ptr<Journal> open_journal(const Desired& desired, Session& session, Observer& observer) {
+  Result<std::unique_ptr<Journal>> journal = session.open_journal(desired);
   if (!journal) observer.tell("warning: cannot open the journal: " + journal.error().text());
-  Journal* const record = journal ? journal->get() : nullptr;
+  return journal ? std::move(*journal) : nullptr;
+}
+
+Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
+                 Observer& observer) {
+  return run_steps(plan, desired, command, session, observer, open_journal(desired, session, observer).get());
+}
+
+Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
+                 Observer& observer, Journal* journal, transport::Transport* guard) {
   observer.begins(plan);
   const std::unique_ptr<Stop> stop = session.listen();
   Seams acting = session.under_lease(guard);
-  Report report = execute(plan, desired, acting, session.limits(), record, stop->asked(), command);
-  if (const std::string trouble = record ? record->trouble() : ""; !trouble.empty())
+  Report report = execute(plan, desired, acting, session.limits(), journal, stop->asked(), command);
+  if (const std::string trouble = journal ? journal->trouble() : ""; !trouble.empty())
     observer.tell("warning: part of this run is missing from the journal, which later runs read: " + trouble);
   return report;
 }
 
 Report carry_out(const Plan& plan, const RunInput& desired, const std::string& command, Proof proof,
                  transport::Transport& guard, Session& session, Observer& observer, Report rounds) {
-  Report report = joined(std::move(rounds), run_steps(plan, desired, command, session, observer, &guard));
+  const std::unique_ptr<Journal> journal = open_journal(desired, session, observer);
+  Report report =
+      joined(std::move(rounds), run_steps(plan, desired, command, session, observer, journal.get(), &guard));
   // What is not complete needs no proof, and waiting for its checks would only take time.
   if (all_done(report.steps) && !report.interrupted && !proof.later) {
     Seams under_lease = session.under_lease();
     prove(desired, under_lease, session.limits(), report, proof.saved);
+    if (journal) journal->verified(report);
   }
   // A step that only waited when it happened does not say so.
   if (HeldLease* const lease = session.lease()) {

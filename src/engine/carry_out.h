@@ -14,10 +14,16 @@ struct Proof {
   const Plan* saved = nullptr;  ///< for prove()
 };
 
-/// The steps alone, with a journal, which says that `command` was run. Actions go through `guard` if it is
-/// set.
+/// The steps alone, with a journal, which says that `command` was run.
 Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
-                 Observer& observer, transport::Transport* guard = nullptr);
+                 Observer& observer);
+
+/// Null, after a warning, if the journal cannot be opened.
+std::unique_ptr<Journal> open_journal(const Desired& desired, Session& session, Observer& observer);
+/// The same with a journal that the caller has opened, and that may be null. Actions go through `guard` if it
+/// is set.
+Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
+                 Observer& observer, Journal* journal, transport::Transport* guard = nullptr);
 
 /// The steps, then the proof. The report is one of `rounds` too, those that this one follows.
 Report carry_out(const Plan& plan, const RunInput& desired, const std::string& command, Proof proof,

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "engine/backup/last_backup.h"
 #include "engine/carry_out.h"
+#include "engine/checking/change_guard.h"
 #include "engine/proof/prove.h"
 #include "engine/safety/address_guard.h"
 #include "engine/safety/recheck.h"
@@ -22,8 +23,8 @@ namespace {
 
 /// No step: the observation that says so is the proof of the `rounds` before. Where nothing was put off only
 /// the checks are left.
-Report only_checks(const Planned& planned, const RunInput& desired, Session& session, Report rounds,
-                   const Plan* saved) {
+Report only_checks(const Planned& planned, const RunInput& desired, const std::string& command,
+                   Session& session, Observer& observer, Report rounds, const Plan* saved) {
   const Plan& plan = planned.plan;
   const Clock& clock = session.seams().clock;
   Report report = std::move(rounds);
@@ -38,6 +39,14 @@ Report only_checks(const Planned& planned, const RunInput& desired, Session& ses
     report.checks = verify(desired, session.seams(), session.limits());
   }
   report.took += clock.monotonic() - started;
+  if (std::ranges::count(report.checks, StepStatus::failed, &StepReport::status) == 0) return report;
+  if (const std::unique_ptr<Journal> journal = open_journal(planned.desired, session, observer)) {
+    journal->begin_run(plan, command);
+    Report without_steps;
+    without_steps.plan_id = plan.id;
+    journal->end_run(without_steps);
+    journal->verified(report);
+  }
   return report;
 }
 
@@ -91,7 +100,8 @@ std::optional<Refusal> back_up_destroyed_rows(const Plan& plan, const Desired& d
 
 /// A failure is told by the report; what was put off makes it no better, and no step that failed waits.
 Ending ending_of_round(const Plan& plan, const Report& report) {
-  if (plan.deferred() == 0 || report.taken_back() != TakenBack::no) return ending_of(report);
+  if (plan.deferred() == 0 || report.taken_back() != TakenBack::no || report.rollback)
+    return ending_of(report);
   if (refused_change(plan)) return Ending::refused;
   const bool all_went = all_done(report.steps) && !report.interrupted;
   return all_went && waits_for_members(plan) ? Ending::waits : Ending::partly;
@@ -186,6 +196,7 @@ std::expected<Planned, Refusal> plan_for(const RunInput& desired, Session& sessi
 }
 
 Ending ending_of(const Report& report) {
+  if (report.rollback) return report.rollback->error.empty() ? Ending::rows_restored : Ending::restore_failed;
   if (report.taken_back() == TakenBack::yes) return Ending::rolled_back;
   if (report.taken_back() == TakenBack::failed) return Ending::roll_back_failed;
   const bool complete = all_done(report.steps) && report.remaining.empty();
@@ -198,6 +209,7 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
   const Plan* const limit = saved ? &saved->plan : nullptr;
   Converged run;
   std::set<ResourceId> shown;  // what the rounds before this one have put off
+  ChangeGuard checks(session, policy, observer);
   for (int round = 1;; ++round) {
     auto planned = plan_for(desired, session, observer, saved);
     const auto stop = [&](Refusal why) {
@@ -211,6 +223,7 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     observer.show(*planned);
     if (round == 1)
       if (auto refusal = check_replacement(plan, desired, observer)) return stop(std::move(*refusal));
+    if (auto refusal = checks.examine(*planned)) return stop(std::move(*refusal));
     // From here whoever watches has seen everything that this round will do.
     Consent consent;
     if (!plan.steps.empty()) {
@@ -224,7 +237,8 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     }
     planner::Recheck now;
     const bool moved = session.lease() && round == 1 && session.lease()->moved_since(planned->facts);
-    if (moved || consent.asked) now = recheck(plan, planned->desired, session.seams(), session.limits());
+    if (moved || consent.asked || (checks.took_time() && !plan.steps.empty()))
+      now = recheck(plan, planned->desired, session.seams(), session.limits());
     if (!now.stale.empty()) return stop({.ending = Ending::stale, .stale = std::move(now.stale)});
     const Plan fewer = now.satisfied.empty() ? Plan() : planner::without(plan, now.satisfied);
     const Plan& left = now.satisfied.empty() ? plan : fewer;  // of many rows a copy is large
@@ -232,6 +246,7 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
       observer.tell("all planned changes were already made in the meantime; planning again");
       continue;
     }
+    if (auto refusal = checks.prepare(left, planned->desired)) return stop(std::move(*refusal));
     if (session.interrupted())
       return stop({.ending = Ending::partly,
                    .text = "stopped",
@@ -246,10 +261,11 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     // The verification updates the rows that were read, and must copy them if these facts still share them.
     if (!leads && !plan.steps.empty()) planned->facts = {};
     Report before = std::move(run.report).value_or(Report{});
-    run.report = plan.steps.empty()
-                     ? only_checks(*planned, desired, session, std::move(before), limit)
-                     : carry_out(left, planned->desired, policy.command, {.later = leads, .saved = limit},
-                                 guard, session, observer, std::move(before));
+    run.report =
+        plan.steps.empty()
+            ? only_checks(*planned, desired, policy.command, session, observer, std::move(before), limit)
+            : carry_out(left, planned->desired, policy.command, {.later = leads, .saved = limit}, guard,
+                        session, observer, std::move(before));
     if (leads && all_done(run.report->steps) && !run.report->interrupted) {
       shown = planned->awaiting_schema;
       for (const Change& change : plan.changes)
@@ -266,6 +282,7 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     }
     if (const Change* refused = refused_change(plan); refused && refused->reason == Reason::cannot_sign)
       session.audit(authority_event("issue_certificate", refused->id.text(), "refused"));
+    checks.conclude(*run.report, planned->desired);
     run.ending = ending_of_round(plan, *run.report);
     run.plan = std::move(planned->plan);
     return run;

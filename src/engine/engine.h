@@ -21,6 +21,17 @@
 
 namespace kiln::engine {
 
+/// The parts of a deployment that checks cannot use, each with the reason.
+struct Unavailable {
+  std::map<HostName, std::string> nodes;
+  std::map<std::string, std::string> guests;  ///< by workload
+};
+
+class IgnoredEvents : public Events {
+ public:
+  void announce(const Event& /*event*/) override {}
+};
+
 /// What a run has to do with. All outlive it.
 struct Seams {
   transport::Transport& transport;
@@ -28,9 +39,8 @@ struct Seams {
   Random& random;
   Events& events;
   HistorySource history{};
-  /// Runs the [[checks]] that are not pings. The `silent` nodes are not contacted.
-  std::function<std::vector<StepReport>(const RunInput&, const std::map<HostName, std::string>& silent)>
-      traffic{};
+  /// Runs the [[checks]] that are not pings, and adds them to the reports of the pings.
+  std::function<void(const RunInput&, const Unavailable&, std::vector<StepReport>& reports)> traffic{};
   /// Takes large data that is no longer needed. A program that is about to exit need not free it.
   std::function<void(std::shared_ptr<const void>)> discard{};
 };
@@ -74,7 +84,11 @@ Report execute(const Plan& plan, const Desired& desired, Seams& seams, const Lim
 void prove(const RunInput& desired, Seams& seams, const Limits& limits, Report& report,
            const Plan* saved = nullptr);
 
+/// How long a [[checks]] entry may take to come true.
+inline constexpr Duration kCheckDeadline{30000};
+
 /// Only the checks: `kiln verify`.
-std::vector<StepReport> verify(const RunInput& desired, Seams& seams, const Limits& limits);
+std::vector<StepReport> verify(const RunInput& desired, Seams& seams, const Limits& limits,
+                               Duration deadline = kCheckDeadline);
 
 }  // namespace kiln::engine

@@ -35,8 +35,10 @@ enum class Ending {
   held,     ///< another run holds the lease
   waits,    ///< an upgrade goes on later: every member reports first, or some run the new release for a while
   partly,   ///< partly applied, put off or interrupted; a run after it continues
-  rolled_back,      ///< a step failed, and its host has taken it back
-  roll_back_failed  ///< or has not, or does not say
+  rolled_back,       ///< a step failed, and its host has taken it back
+  roll_back_failed,  ///< or has not, or does not say
+  rows_restored,     ///< a check broke, the rows were restored, and it passes again
+  restore_failed     ///< the rows could not be restored, or the check still fails
 };
 
 /// Why nothing of a plan is done.
@@ -47,6 +49,7 @@ struct Refusal {
   bool stopped = false;                    ///< somebody wanted it so: no error
   std::size_t deletions = 0;               ///< Policy::allow_delete that would let it pass, or 0
   std::vector<planner::Stale> stale = {};  ///< what changed
+  bool breaks_checks = false;
 };
 
 /// Watches a run. Every call comes from the thread that runs it, between looks and steps; those are announced

@@ -28,8 +28,9 @@ Session::Session(const Desired& desired, Machine machine, Events& events, const 
       limits_(limits),
       seams_{*transport_, machine_.clock, machine_.random, events, machine_.history} {
   if (machine_.traffic)
-    seams_.traffic = [this](const RunInput& input, const std::map<HostName, std::string>& silent) {
-      return machine_.traffic(input, silent, seams_, limits_);
+    seams_.traffic = [this](const RunInput& input, const Unavailable& unavailable,
+                            std::vector<StepReport>& reports) {
+      machine_.traffic(input, unavailable, seams_, limits_, reports);
     };
   // A node that the user has allowed is reached with the settings of [ssh].
   seams_.history.way_to_former = [this](const std::string& node, const std::string& address) {

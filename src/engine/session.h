@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/checking/live_rows.h"
 #include "engine/credentials/authority_store.h"
 #include "engine/engine.h"
 #include "engine/execution/runner.h"
@@ -29,9 +30,12 @@ struct Machine {
   std::string version;                            ///< of this kiln
   HistorySource history{};
   /// Seams::traffic, with the seams of the session.
-  std::function<std::vector<StepReport>(const RunInput&, const std::map<HostName, std::string>& silent,
-                                        Seams&, const Limits&)>
+  std::function<void(const RunInput&, const Unavailable&, Seams&, const Limits&, std::vector<StepReport>&)>
       traffic{};
+  /// Session::simulate().
+  std::function<Result<std::vector<StepReport>>(const Desired&, const std::vector<std::size_t>&,
+                                                const LiveRows&)>
+      simulate{};
 };
 
 /// Everything that it takes to work on the hosts of one file. `desired` and `events` outlive it.
@@ -44,6 +48,13 @@ class Session {
   AuthorityStore& authority() { return authority_; }
   FileIo& files() { return machine_.files; }
   std::unique_ptr<Stop> listen() const { return machine_.listen(); }
+
+  /// Runs the checks at these positions on a sandbox copy of the rows, and returns one report for each.
+  Result<std::vector<StepReport>> simulate(const Desired& desired, const std::vector<std::size_t>& positions,
+                                           const LiveRows& rows) const {
+    return machine_.simulate ? machine_.simulate(desired, positions, rows)
+                             : fail(ErrorCode::not_found, "there is no sandbox");
+  }
 
   /// The lease of this run, once it is taken; null before. It is renewed while the session lives, and given
   /// back when it ends.

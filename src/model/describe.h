@@ -249,6 +249,16 @@ void describe(Visitor& visit, SafetySpec& safety) {
              "a configuration above the size limits. Otherwise it warns and applies them. Recommended.",
          .example = "true"},
         safety.strict);
+  visit({.name = "on-failed-check",
+         .doc = "What an apply does about a change that breaks one of the [[checks]]. `report`: apply it, "
+                "and exit "
+                "with 1; `refuse`: run the checks on a sandbox copy first, and change nothing if one breaks; "
+                "`rollback`: also restore the rows if a check breaks only on the deployment. The last two "
+                "need OVN "
+                "on the machine that runs kiln.",
+         .choices = {"report", "refuse", "rollback"},
+         .example = "\"rollback\""},
+        safety.on_failed_check);
 }
 
 template <typename Visitor>

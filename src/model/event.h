@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -75,6 +76,9 @@ std::string_view to_string(StepStatus status);
 /// What the guard of a step that failed has made of it; worst last.
 enum class TakenBack { no, yes, failed };
 
+/// Where the packets of a check were sent. `none` means that it could not be run.
+enum class Evidence { none, hosts, sandbox };
+
 struct StepReport {
   std::string step;
   HostName host;
@@ -83,6 +87,13 @@ struct StepReport {
   std::string text;  ///< the error, or why it was skipped
   Duration took{};
   TakenBack taken_back = TakenBack::no;
+  Evidence evidence = Evidence::none;  ///< only of a check
+  bool undecided = false;              ///< a check that failed without being disproved
+
+  /// True for a check that was run and has shown its claim to be false.
+  bool is_disproved() const {
+    return status == StepStatus::failed && evidence != Evidence::none && !undecided;
+  }
 };
 
 bool all_done(const std::vector<StepReport>& steps);
@@ -94,6 +105,14 @@ struct ReportedRound {
   std::size_t done = 0;
   std::size_t mutations = 0;
   Duration took{};  ///< from the first step to the last, without the verification
+};
+
+/// The attempt to restore the rows of a run that broke a check.
+struct Rollback {
+  bool restored = false;                ///< the rows are restored
+  std::string error = {};               ///< why they are not, or why the checks do not pass again
+  std::vector<std::string> kept = {};   ///< the changes of other writers that took precedence
+  std::vector<StepReport> checks = {};  ///< the broken checks, run again
 };
 
 /// The end of an apply.
@@ -115,6 +134,8 @@ struct Report {
   Duration took{};
   Duration waited_for_hosts{};             ///< of `took`: time in looks, actions and gates
   std::vector<ReportedRound> rounds = {};  ///< `mutations` is their sum; `took` adds the verification
+  std::optional<Rollback> rollback = {};
+  std::vector<std::string> advice = {};  ///< what to do about the failed checks
 
   bool succeeded() const;
   TakenBack taken_back() const;  ///< the worst of its steps

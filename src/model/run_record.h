@@ -10,6 +10,12 @@ namespace kiln {
 inline constexpr const char* kAppliedPath = "/var/lib/kiln/applied";
 /// external_ids of NB_Global: those of the last runs, a line each, newest first.
 inline constexpr const char* kRunsKey = "kiln-runs";
+/// The latest result of each check: engine/checking/check_record.h.
+inline constexpr const char* kChecksKey = "kiln-checks";
+/// How to restore the rows of a run that is not verified yet: engine/checking/rollback.h.
+inline constexpr const char* kUndoKey = "kiln-undo";
+/// The commit whose rows were restored last.
+inline constexpr const char* kRolledBackKey = "kiln-rolled-back";
 inline constexpr std::size_t kRecordedRuns = 50;
 
 /// What the deployment itself knows of one plan that was carried out.
@@ -20,9 +26,12 @@ struct RunRecord {
   std::string kiln;  ///< the version
   std::string plan;
   std::string commit;  ///< as Plan::revision
-  std::string result;  ///< "complete"; "partial": changes were left out or put off; "failed", "interrupted"
+  /// "complete"; "partial": changes were left out or put off; "check-failed": all is applied, but a check
+  /// fails; "rolled-back"; "failed"; "interrupted"
+  std::string result;
   std::string defaults = {};  ///< Desired::defaults_version; empty for kFirstDefaults
 
+  bool applied_everything() const { return result == "complete" || result == "check-failed"; }
   /// One line of words, without its end.
   std::string text() const;
   bool operator==(const RunRecord&) const = default;

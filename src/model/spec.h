@@ -114,10 +114,14 @@ struct SafetySpec {
   std::string left_databases =
       "keep";           ///< "keep" on their node, or "pull" a backup to kiln's machine as well
   bool strict = false;  ///< settings that OVN would ignore are errors instead of warnings
+  std::string on_failed_check = "report";  ///< or "refuse", or "rollback"
   Places places;
 
   /// The severity of a finding about a setting that an earlier release accepted.
   Severity severity_of_doubts() const { return strict ? Severity::error : Severity::warning; }
+  /// True if the checks run on the planned rows before any is written.
+  bool guards_changes() const { return on_failed_check != "report"; }
+  bool rolls_back() const { return on_failed_check == "rollback"; }
 };
 
 /// How the nodes come to another release of OVN.

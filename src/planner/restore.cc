@@ -39,7 +39,8 @@ const std::map<std::string, std::map<std::string, std::set<std::string>>>& keys_
       {"NB_Global",
        {{"external_ids",
          {kLeaseKey, kFenceKey, kRunsKey, resources::kCommitKey, kWatcherKey, kAwaitedKey,
-          resources::kDeploymentKey, resources::kCommitPatchesKey, kRolledOutKey}}}},
+          resources::kDeploymentKey, resources::kCommitPatchesKey, kRolledOutKey, kChecksKey,
+          kRolledBackKey}}}},
       {"SB_Global", {{"external_ids", {kLeaseKey, kFenceKey}}}}};
   return kKeys;
 }
@@ -63,6 +64,7 @@ void keep_keys_of_now(const std::string& table, const ovsdb::Row& now, ovsdb::Ro
   for (const auto& [column, keys] : found->second) {
     if (!then.contains(column) && !now.contains(column)) continue;
     std::map<std::string, std::string> map = ovsdb::column(then, column).as_string_map();
+    map.erase(kUndoKey);  // it describes other rows than those that are restored
     for (const std::string& key : keys) {
       map.erase(key);
       if (const auto value = ovsdb::column(now, column).at(key)) map[key] = *value;

@@ -64,7 +64,7 @@ bool restores_applied_values(const Change& change, const Plan& plan, const resou
   if (has_settings_of(change, record, desired)) return true;
   // Earlier releases recorded only their runs.
   const std::vector<RunRecord> runs = read_run_records(deployment_key(context, kRunsKey));
-  const auto complete = std::ranges::find(runs, "complete", &RunRecord::result);
+  const auto complete = std::ranges::find_if(runs, &RunRecord::applied_everything);
   if (complete == runs.end()) return false;
   if (!desired.revision.empty() && !desired.revision.ends_with("-dirty") &&
       complete->commit == desired.revision)

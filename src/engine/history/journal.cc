@@ -93,6 +93,14 @@ class FileJournal : public Journal {
             {"mutations", report.mutations},
             {"took-ms", report.took.count()}});
   }
+  void verified(const Report& report) override {
+    OrderedJson failed = OrderedJson::array();
+    for (const StepReport& check : report.checks)
+      if (check.status == StepStatus::failed)
+        failed.push_back({{"check", check.step}, {"title", check.title}, {"why", check.text}});
+    if (!failed.empty() || report.rollback)
+      append({{"event", "checks"}, {"failed", std::move(failed)}, {"rollback", report.rollback.has_value()}});
+  }
   std::string trouble() const override {
     const std::lock_guard lock(mutex_);
     return trouble_;

@@ -130,6 +130,7 @@ class Reader {
     if (found == open_.end()) return unread("its run has no `begin` line");
     if (!found->second.at) return unread("its format is unknown to this version of kiln");
     PastRun& run = past_.runs[*found->second.at];
+    if (run.end && head.event == "checks") return checks(members, run);
     if (run.end) return unread("it follows the `end` line of its run");
     if (head.event == "intent") {
       intent(head, members, run, found->second);
@@ -219,6 +220,19 @@ class Reader {
     run.end = std::move(end);
   }
 
+  static void checks(LineMembers& members, PastRun& run) {
+    std::vector<PastCheck> failed;
+    for (const Json& entry : members.list("failed")) {
+      LineMembers told(entry);
+      failed.push_back({told.text("check"), told.text("title"), told.text("why")});
+      if (!told.problem().empty()) members.wrong("failed", "list of checks");
+    }
+    const bool is_rollback = members.truth("rollback");
+    if (!members.problem().empty()) return;
+    run.failed_checks = std::move(failed);
+    run.is_rollback = is_rollback;
+  }
+
   static std::vector<PastStep> unfinished_of(LineMembers& members) {
     std::vector<PastStep> steps;
     for (const Json& entry : members.list("unfinished")) {
@@ -259,12 +273,18 @@ std::string_view to_string(PastResult result) {
       return "interrupted";
     case PastResult::killed:
       return "killed";
+    case PastResult::check_failed:
+      return "check-failed";
+    case PastResult::rolled_back:
+      return "rolled-back";
   }
   return "unknown";
 }
 
 PastResult PastRun::result() const {
   if (!end) return PastResult::killed;
+  if (is_rollback) return PastResult::rolled_back;
+  if (!failed_checks.empty()) return PastResult::check_failed;
   if (end->interrupted) return PastResult::interrupted;
   return end->failed + end->skipped + end->not_started == 0 ? PastResult::complete : PastResult::partly;
 }

@@ -53,11 +53,20 @@ struct PastEnd {
   bool operator==(const PastEnd&) const = default;
 };
 
+struct PastCheck {
+  std::string check;  ///< "check/2"
+  std::string title;
+  std::string why;
+  bool operator==(const PastCheck&) const = default;
+};
+
 enum class PastResult {
-  complete,     ///< every step is done
-  partly,       ///< it ended with a step that is not
-  interrupted,  ///< it was asked to end early
-  killed,       ///< it has no end; it may be running still
+  complete,      ///< every step is done
+  partly,        ///< it ended with a step that is not
+  interrupted,   ///< it was asked to end early
+  killed,        ///< it has no end; it may be running still
+  check_failed,  ///< every step is done, but a check failed
+  rolled_back,   ///< it restored the rows of the run before it
 };
 std::string_view to_string(PastResult result);
 
@@ -76,6 +85,8 @@ struct PastRun {
   std::vector<PastStep>
       steps;  ///< with an action, in the order of the first; then the unfinished without one
   std::optional<PastEnd> end;
+  std::vector<PastCheck> failed_checks = {};
+  bool is_rollback = false;
 
   PastResult result() const;
   /// Steps with an action.

@@ -17,9 +17,12 @@ namespace {
 constexpr Duration kRecordTimeout{5000};
 
 std::string result_of(const Plan& plan, const Report& report, const Desired& desired) {
+  if (report.rollback) return "rolled-back";
   if (report.interrupted) return "interrupted";
   if (!all_done(report.steps)) return "failed";
-  return plan.left_out + plan.deferred() > 0 || !desired.network_errors.empty() ? "partial" : "complete";
+  if (plan.left_out + plan.deferred() > 0 || !desired.network_errors.empty()) return "partial";
+  return std::ranges::count(report.checks, StepStatus::failed, &StepReport::status) > 0 ? "check-failed"
+                                                                                        : "complete";
 }
 
 /// Not those on which a step has failed: they may answer no more.
@@ -39,14 +42,15 @@ std::vector<HostName> changed_hosts(const Plan& plan, const Report& report, cons
 
 Result<> record_in_northbound(RunRecord record, const Plan& plan, const Desired& desired, GlobalKeys& keys) {
   KILN_TRY_ASSIGN(TextMap now, keys.read());
-  if (now[resources::kCommitKey] == record.commit) {
+  if (const std::string& commit = now[resources::kCommitKey];
+      commit == record.commit || (record.result == "rolled-back" && !commit.empty())) {
     const std::string& stored = now[resources::kCommitPatchesKey];
-    const std::string patches = config::make_patch_record(desired.files, record.commit);
+    const std::string patches = config::make_patch_record(desired.files, commit);
     if (!patches.empty() && patches != stored)
       KILN_TRY(keys.swap(resources::kCommitPatchesKey, stored, patches));
   }
   if (const std::string rolled_out = planner::rolled_out_record(desired);
-      (record.result == "complete" || record.result == "partial") &&
+      (record.applied_everything() || record.result == "partial") &&
       planner::completes_rollout(plan, desired) && !rolled_out.empty() &&
       rolled_out != now[planner::kRolledOutKey])
     KILN_TRY(keys.swap(planner::kRolledOutKey, now[planner::kRolledOutKey], rolled_out));
@@ -87,7 +91,7 @@ void record_run(const Plan& plan, const Report& report, const Desired& desired, 
   });
   GlobalKeys keys(desired, seams.transport, kRecordTimeout);
   const Result<> noted = record_in_northbound(record, plan, desired, keys);
-  if (record.result != "complete") return;
+  if (!record.applied_everything()) return;
   for (std::size_t at = 0; at < hosts.size(); ++at)
     if (!written[at])
       observer.tell("warning: this run is not recorded on " + hosts[at] + ": " + written[at].error().text());

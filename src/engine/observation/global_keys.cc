@@ -4,6 +4,11 @@
 
 namespace kiln::engine {
 
+std::string global_key_in(const Facts& facts, const Desired& desired, const std::string& key) {
+  const ovsdb::Value* ids = resources::global_ids(facts);
+  return ids == nullptr ? "" : ids->at(desired.key_scope().stored(key)).value_or("");
+}
+
 Result<TextMap> GlobalKeys::read() {
   const RowsLook look = resources::roster_look();
   const Facts facts = cluster_.look(Database::northbound, {look});
@@ -21,11 +26,12 @@ Result<> GlobalKeys::swap(const std::string& key, const std::string& expected, c
     member = members.usable.front();
   }
   // RFC 7047, 5.1: "insert" leaves a key that is there as it is.
-  const ovsdb::Mutate mutate{
+  ovsdb::Mutate mutate{
       "NB_Global",
       {},
       {{"external_ids", "delete", ovsdb::Value::string_map({{scope_.stored(key), expected}})},
        {"external_ids", "insert", ovsdb::Value::string_map({{scope_.stored(key), wanted}})}}};
+  if (wanted.empty()) mutate.mutations.pop_back();
   KILN_TRY(transport_.act(*member, Transact{Database::northbound, {mutate}}, timeout_));
   return {};
 }

@@ -19,6 +19,7 @@ class GlobalKeys {
   /// The keys of this configuration, under their plain names. not_found: the deployment has no northbound.
   Result<TextMap> read();
   /// Compares and swaps: nothing changes where the key is there with another value than `expected`.
+  /// An empty `wanted` deletes the key.
   Result<> swap(const std::string& key, const std::string& expected, const std::string& wanted);
 
  private:
@@ -27,5 +28,8 @@ class GlobalKeys {
   KeyScope scope_;
   Cluster cluster_;
 };
+
+/// The same key in facts that were read for a plan, or "".
+std::string global_key_in(const Facts& facts, const Desired& desired, const std::string& key);
 
 }  // namespace kiln::engine

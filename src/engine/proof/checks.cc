@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "catalog/catalog.h"
 #include "engine/execution/gate_wait.h"
 #include "model/silence.h"
+#include "network/ports.h"
 
 namespace kiln::engine {
 namespace {
@@ -53,15 +55,6 @@ bool can_pass(const RunInput& desired, const CheckSpec& check) {
   return true;
 }
 
-bool expects_traffic_of(const CheckSpec& check, const WorkloadSpec& workload) {
-  if (check.is_ping()) return check.from == workload.name || check.to == workload.name;
-  const auto is_in = [&](const std::vector<std::string>& ends) {
-    return std::ranges::count(ends, workload.name) + std::ranges::count(ends, workload.port) > 0;
-  };
-  const TrafficSpec& traffic = check.traffic;
-  return traffic.expects_allow() && (is_in(traffic.from) || is_in(traffic.to)) && !is_in(traffic.except);
-}
-
 StepReport prove_one(const Check& check, const Desired& desired, const resources::StoppedGuests& stopped,
                      const Means& means) {
   StepReport report{check.id, check.gate.host, check.title, StepStatus::failed, check.problem, {}};
@@ -72,6 +65,7 @@ StepReport prove_one(const Check& check, const Desired& desired, const resources
   means.announcer.say(check.gate.host, StepStarted{check.id});
   const Result<std::string> seen = wait_for(check.gate, check.id, means);
   report.took = means.clock.monotonic() - start;
+  report.evidence = Evidence::hosts;
   report.status = seen ? StepStatus::done : StepStatus::failed;
   report.text = seen ? *seen : seen.error().text();
   if (seen)
@@ -109,11 +103,17 @@ void skip_if_guest_stopped(const Desired& desired, const resources::StoppedGuest
   const CheckSpec* check = stopped.empty() ? nullptr : check_of(desired, report.step);
   if (check == nullptr) return;
   for (const auto& [name, why] : stopped)
-    if (expects_traffic_of(*check, desired.workloads.at(name))) {
-      report.status = StepStatus::skipped;
-      report.text = "workload " + name + " is down: " + why;
-      return;
-    }
+    if (check->from == name || check->to == name) return skip_for_guest(desired, name, why, report);
+}
+
+void skip_for_guest(const Desired& desired, const std::string& workload, const std::string& why,
+                    StepReport& report) {
+  report.status = StepStatus::skipped;
+  report.evidence = Evidence::none;
+  report.text = "workload " + workload + " is down: " + why;
+  if (const RowSpec* port = desired.find(catalog::logical_switch_port(), desired.workloads.at(workload).port))
+    if (const std::string mac = network::mac_of(*port); !mac.empty())
+      report.text += "; its guest needs the MAC address " + mac;
 }
 
 std::vector<Probe> probes_of_checks(const Desired& desired) {

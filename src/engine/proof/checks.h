@@ -10,10 +10,8 @@
 
 namespace kiln::engine {
 
-/// How long a [[checks]] entry may take to come true.
-inline constexpr Duration kCheckDeadline{30000};
-
-/// The same where the hosts are known to differ from the file: what does not work is not waited for long.
+/// kCheckDeadline where the hosts are known to differ from the file: what does not work is not waited for
+/// long.
 inline constexpr Duration kUnfinishedCheckDeadline{3000};
 
 /// "check/1" for the first entry.
@@ -28,10 +26,13 @@ std::vector<StepReport> run_checks(const RunInput& desired, const Means& means, 
                                    Duration deadline, const std::map<HostName, std::string>& silent,
                                    const resources::StoppedGuests& stopped);
 
-/// Marks the report as skipped if its check expects traffic from or to a stopped guest, which it names by its
-/// workload or its port.
+/// Marks the report of a ping as skipped if one of its guests is stopped.
 void skip_if_guest_stopped(const Desired& desired, const resources::StoppedGuests& stopped,
                            StepReport& report);
+
+/// Marks a report as skipped because the guest of this workload is stopped.
+void skip_for_guest(const Desired& desired, const std::string& workload, const std::string& why,
+                    StepReport& report);
 
 /// What tells which nodes of the entries are silent, and which guests are stopped.
 std::vector<Probe> probes_of_checks(const Desired& desired);

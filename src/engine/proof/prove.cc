@@ -210,25 +210,21 @@ std::vector<StepReport> verify_with(const RunInput& desired, Seams& seams, const
   const Means means{seams.transport, seams.clock, limits, nullptr, announcer, cluster, waiter, interrupted};
   std::vector<StepReport> reports = run_checks(desired, means, runner, deadline, silent, stopped);
   explain_failures(desired, seams, limits, runner, reports);
-  if (std::ranges::all_of(desired.checks, &CheckSpec::is_ping)) return reports;
-  KILN_ASSERT(seams.traffic != nullptr);
-  for (StepReport& report : seams.traffic(desired, silent)) {
-    // In a sandbox copy every guest runs. A failure there is one of the rules, so it stands.
-    if (report.status == StepStatus::done) skip_if_guest_stopped(desired, stopped, report);
-    reports.push_back(std::move(report));
-  }
+  KILN_ASSERT(seams.traffic != nullptr || std::ranges::all_of(desired.checks, &CheckSpec::is_ping));
+  if (seams.traffic) seams.traffic(desired, {silent, stopped}, reports);
   std::ranges::sort(reports, natural_less, &StepReport::step);
   return reports;
 }
 
-std::vector<StepReport> verify(const RunInput& configured, Seams& seams, const Limits& limits) {
+std::vector<StepReport> verify(const RunInput& configured, Seams& seams, const Limits& limits,
+                               Duration deadline) {
   const RunInput desired =
       configured.checks.empty() ? configured : with_kept_addresses(configured, seams, limits);
   ThreadRunner runner;
   ThreadWaiter waiter;
   // Whoever is off now is off for as long as a check would wait for him.
   const Facts facts = observe_with(desired, probes_of_checks(desired), seams, limits, runner);
-  return verify_with(desired, seams, limits, runner, waiter, kCheckDeadline, silent_nodes(desired, facts),
+  return verify_with(desired, seams, limits, runner, waiter, deadline, silent_nodes(desired, facts),
                      resources::stopped_guests(desired, facts));
 }
 

@@ -28,7 +28,12 @@ std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const
   // What is done on this machine alone keeps nobody out.
   const bool of_hosts =
       std::ranges::any_of(plan.steps, [](const Step& step) { return step.host != kController; });
-  if (session.lease() || !of_hosts) return std::nullopt;
+  return of_hosts ? take_lease(plan, desired, policy, session, observer) : std::nullopt;
+}
+
+std::optional<Refusal> take_lease(const Plan& plan, const Desired& desired, const Policy& policy,
+                                  Session& session, Observer& observer) {
+  if (session.lease()) return std::nullopt;
   LeaseSelf self = session.self(policy.command);
   self.lease.plan = plan.id;
   self.lease.commit = plan.revision;

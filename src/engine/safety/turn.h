@@ -16,6 +16,10 @@ namespace kiln::engine {
 std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const Policy& policy,
                                  Session& session, Observer& observer);
 
+/// The same for any plan, also one without steps.
+std::optional<Refusal> take_lease(const Plan& plan, const Desired& desired, const Policy& policy,
+                                  Session& session, Observer& observer);
+
 /// What a run of this machine that was killed between its last step and its end has left: a plan without a
 /// step gives it back. Nothing where there is none.
 void give_back_for_the_dead(const Planned& planned, const std::string& command, Session& session);

@@ -98,7 +98,7 @@ std::vector<Judged> judge_unattended(const Plan& plan, const Desired& desired,
                 [&](const auto& field) { return now - field.second >= std::chrono::hours(1); });
   if (plan.changes.empty()) memory.settled = true;
   for (auto run = runs.begin(); run != runs.end() && run->commit == memory.commit; ++run)
-    if (run->result == "complete") memory.settled = true;
+    if (run->applied_everything()) memory.settled = true;
   const std::string halted = why_halted(runs, memory.commit);
   const std::set<std::string> versions = updates_in(plan, desired.packages);
   const bool is_well = plan.troubles.empty() && plan.deferred() == 0;
@@ -171,6 +171,7 @@ std::string WatchMemory::text() const {
   const auto add = [&](const std::string& word, const std::string& field) {
     if (!field.contains('\n')) lines += word + ' ' + field + '\n';
   };
+  if (!refused.empty()) add("refused", refused);
   for (const auto& [field, time] : mended) add(format_utc(time), field);
   for (const std::string& field : contested) add("contested", field);
   return lines;
@@ -184,6 +185,7 @@ WatchMemory WatchMemory::read(const std::string& text) {
     if (word == "commit") memory.commit = rest;
     if (word == "told") memory.told = rest;
     if (word == "planned") memory.planned_at = rest;
+    if (word == "refused") memory.refused = rest;
     if (word == "settled") memory.settled = true;
 
     if (word == "contested") memory.contested.insert(rest);

@@ -21,6 +21,7 @@ struct WatchMemory {
   std::set<std::string> contested;               ///< fields that are left alone for as long as they differ
   std::string told;                              ///< digest of the state that the webhook has got
   std::string planned_at;                        ///< of the last plan: RFC 3339, or ""
+  std::string refused;                           ///< the last commit that would have broken a check
 
   /// Forgets what is of another commit.
   void turn_to(const std::string& revision);

@@ -61,7 +61,7 @@ State state_of_options(const TextMap& options, const std::string& list) {
 class GlobalOptions : public Resource {
  public:
   explicit GlobalOptions(const Context& context)
-      : Resource({.kind = "global-options", .name = context.desired.cluster.name}, kCluster,
+      : Resource({.kind = kGlobalOptionsKind, .name = context.desired.cluster.name}, kCluster,
                  context.desired.global.places.self),
         spec_(context.desired.global) {}
 

@@ -13,6 +13,8 @@
 
 namespace kiln::resources {
 
+inline constexpr const char* kGlobalOptionsKind = "global-options";
+
 struct Context;
 
 /// With the name of a deployment, the key in NB_Global.external_ids that lists its options.

@@ -1,0 +1,66 @@
+#include "engine/checking/broken_checks.h"
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "catalog/catalog.h"
+#include "engine/checking/check_record.h"
+#include "engine/checking/live_rows.h"
+#include "planner/undo.h"
+#include "resources/nb/global_options.h"
+#include "resources/nb/roster.h"
+
+namespace kiln::engine {
+
+bool changes_networks(const Plan& plan) {
+  return std::ranges::any_of(plan.steps, [](const Step& step) {
+    return !step.actions.empty() && std::ranges::any_of(step.resources, [](const ResourceId& id) {
+      return catalog::find_row_kind(id.kind) != nullptr || id.kind == resources::kGlobalOptionsKind;
+    });
+  });
+}
+
+bool needs_simulation(const Planned& planned) {
+  const RunInput& desired = planned.desired;
+  if (!desired.safety.guards_changes() || desired.checks.empty() || desired.options.destroys ||
+      desired.options.scope.renewals || desired.mode() == Mode::chassis)
+    return false;
+  if (changes_networks(planned.plan)) return true;
+  const CheckRecord record = CheckRecord::in(planned.facts, desired);
+  // While the northbound database cannot be read, the hosts must remain repairable.
+  return desired.options.scope.whole() && resources::global_ids(planned.facts) != nullptr &&
+         std::ranges::any_of(desired.checks, [&](const CheckSpec& check) {
+           return !record.checks.contains(digest_of_check(check));
+         });
+}
+
+Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& session) {
+  const RunInput& desired = planned.desired;
+  KILN_TRY_ASSIGN(LiveRows live, read_live_rows(desired, session.seams(), session.limits()));
+  // A database that the plan creates starts with this row.
+  if (ovsdb::Table& global = live.tables["NB_Global"]; global.empty()) global[{}] = {};
+  const LiveRows after{planner::tables_after(live.tables, planned.plan), live.release};
+  std::vector<std::size_t> all(desired.checks.size());
+  std::iota(all.begin(), all.end(), 0);
+  KILN_TRY_ASSIGN(std::vector<StepReport> reports, session.simulate(desired, all, after));
+
+  const CheckRecord record = CheckRecord::in(planned.facts, desired);
+  std::vector<std::size_t> known;
+  for (const std::size_t at : all)
+    if (reports[at].status != StepStatus::done && record.checks.contains(digest_of_check(desired.checks[at])))
+      known.push_back(at);
+  std::set<std::string> failed_before;
+  if (!known.empty()) {
+    KILN_TRY_ASSIGN(const std::vector<StepReport> before, session.simulate(desired, known, live));
+    for (const StepReport& report : before)
+      if (report.status != StepStatus::done) failed_before.insert(report.step);
+  }
+  std::erase_if(reports, [&](const StepReport& report) {
+    return report.status == StepStatus::done || failed_before.contains(report.step);
+  });
+  return reports;
+}
+
+}  // namespace kiln::engine

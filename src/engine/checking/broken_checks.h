@@ -1,0 +1,22 @@
+#pragma once
+
+#include <vector>
+
+#include "base/error.h"
+#include "engine/engine.h"
+#include "engine/session.h"
+
+namespace kiln::engine {
+
+/// True if the plan writes rows of the logical networks.
+bool changes_networks(const Plan& plan);
+
+/// True if `on-failed-check` asks for broken_checks(): the plan changes the networks, or brings new checks.
+bool needs_simulation(const Planned& planned);
+
+/// Runs the checks on a sandbox copy of the live rows with the plan applied. Returns those that do not pass
+/// there, unless they were applied before and do not pass on the live rows either. The error is `not_found`
+/// if this machine lacks a suitable OVN.
+Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& session);
+
+}  // namespace kiln::engine
