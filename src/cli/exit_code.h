@@ -16,7 +16,9 @@ enum class ExitCode {
   rolled_back = 8,   ///< a step failed and was rolled back, verified
   roll_back_failed = 9,
   unseen = 10,  ///< nothing to do on the hosts that answer, and not all did; only with --detailed-exitcode
-  usage = 64,   ///< sysexits(3) EX_USAGE
+  rows_restored = 11,   ///< a check broke; the rows were restored, and it passes again
+  restore_failed = 12,  ///< the rows could not be restored, or the check still fails
+  usage = 64,           ///< sysexits(3) EX_USAGE
 };
 
 }  // namespace kiln::cli

@@ -91,7 +91,10 @@ std::string node_text(const InitNode& node, const std::vector<InitBridge>& bridg
 std::string init_text(const InitAnswers& answers) {
   std::string text =
       head_text(answers) + ca_text(answers) + provider_text(answers) +
-      "# Refuse settings that OVN would ignore, such as an invalid match.\n[safety]\nstrict = true\n\n"
+      "# Refuse settings that OVN would ignore, such as an invalid match.\n[safety]\nstrict = true\n"
+      "# Refuse a change that breaks one of the [[checks]], or undo it. With checks, run `kiln sandbox "
+      "fetch` once.\n"
+      "on-failed-check = \"rollback\"\n\n"
       "# The nodes. With services = \"auto\", a node runs Open vSwitch and ovn-controller, and kiln picks\n"
       "# the central nodes from among them. The tunnel endpoint is `encap.ip`, or `address` by default.\n";
   for (const InitNode& node : answers.nodes) text += node_text(node, answers.bridges);

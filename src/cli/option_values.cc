@@ -80,6 +80,11 @@ std::string take_most_bytes(Arguments& arguments, const std::string& value) {
   return wrong.empty() && arguments.most_bytes < kLeast ? "the minimum is 1000 bytes" : wrong;
 }
 
+std::string take_on_failed_check(Arguments& arguments, const std::string& value) {
+  arguments.on_failed_check = value;
+  return one_of(value, {"report", "refuse", "rollback"});
+}
+
 std::string take_part(Arguments& arguments, const std::string& value) {
   arguments.renewals = true;
   return value == "renew" ? "" : "`" + value + "` is not supported; the only value is `renew`";

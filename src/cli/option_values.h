@@ -25,6 +25,7 @@ std::string take_format(Arguments& arguments, const std::string& value);
 std::string take_most_bytes(Arguments& arguments, const std::string& value);
 /// An OVN release.
 std::string take_release(Arguments& arguments, const std::string& value);
+std::string take_on_failed_check(Arguments& arguments, const std::string& value);
 /// "renew".
 std::string take_part(Arguments& arguments, const std::string& value);
 
@@ -87,6 +88,9 @@ inline constexpr OptionSpec kAllowedSigners{"--allowed-signers", "FILE",
 inline constexpr OptionSpec kAllowOlder{"--allow-older", "",
                                         "allow a commit that is older than the last applied commit",
                                         &Arguments::allow_older};
+inline constexpr OptionSpec kOnFailedCheck{"--on-failed-check", "ACTION",
+                                           "report, refuse or rollback, overriding the key in [safety]",
+                                           nullptr, take_on_failed_check};
 inline constexpr OptionSpec kOnly{
     "--only", "WHAT", "with the value `renew`: only renew certificates that are due", nullptr, take_part};
 inline constexpr OptionSpec kEmptyInclude{"--allow-empty-include",

@@ -50,9 +50,14 @@ engine::Machine machine_of(const Desired& desired, World& world, Screen& screen)
           .version = kiln_version(),
           .history = history_of(desired, world, screen),
           .traffic =
-              [&world](const RunInput& input, const std::map<HostName, std::string>& silent,
-                       engine::Seams& seams, const engine::Limits& limits) {
-                return checks::check_deployment(input, silent, seams, limits, world.environment);
+              [&world](const RunInput& input, const engine::Unavailable& unavailable, engine::Seams& seams,
+                       const engine::Limits& limits, std::vector<StepReport>& reports) {
+                checks::check_deployment(input, unavailable, seams, limits, world.environment, reports);
+              },
+          .simulate =
+              [&world](const Desired& of, const std::vector<std::size_t>& positions,
+                       const engine::LiveRows& rows) {
+                return checks::check_copy(of, positions, rows, world.environment);
               }};
 }
 
@@ -322,6 +327,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     desired.heed_pauses(world.clock.now());
   else
     desired.pauses.clear();
+  if (!arguments.on_failed_check.empty()) desired.safety.on_failed_check = arguments.on_failed_check;
   desired.options.purge = arguments.purge;
   desired.options.new_authority = arguments.new_authority;
   desired.options.new_database = arguments.new_database;

@@ -53,6 +53,10 @@ ExitCode exit_code_of(engine::Ending ending) {
       return ExitCode::rolled_back;
     case engine::Ending::roll_back_failed:
       return ExitCode::roll_back_failed;
+    case engine::Ending::rows_restored:
+      return ExitCode::rows_restored;
+    case engine::Ending::restore_failed:
+      return ExitCode::restore_failed;
   }
   return ExitCode::failed;
 }

@@ -51,7 +51,7 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
                                                   const Arguments& arguments, const World& world,
                                                   Screen& screen) {
   KILN_TRY_ASSIGN(const checks::LiveRows live,
-                  checks::read_live_rows(desired, session.seams(), session.limits()));
+                  engine::read_live_rows(desired, session.seams(), session.limits()));
   KILN_TRY_ASSIGN(
       const checks::TestbedOptions options,
       testbed_options(live.release.empty() ? desired.packages.ovn : live.release, arguments, world, screen));

@@ -92,8 +92,8 @@ class Clone {
 
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
                                    const std::string& patches, int applied_defaults,
-                                   const Arguments& arguments, World& world, Screen& screen,
-                                   engine::Watched& watched) {
+                                   const BarredCommits& barred, const Arguments& arguments, World& world,
+                                   Screen& screen, engine::Watched& watched) {
   const Clone clone(checkout, arguments, world, screen);
   const std::string& file = arguments.file;
   const std::string& branch = checkout.watch.branch;
@@ -121,7 +121,10 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   const bool branch_is_newer =
       of_branch == Descent::newer ||
       config::descent_from_applied(checkout.files, tip->id, live + ' ' + patches) == Descent::newer;
-  if (branch_is_newer && checkout.watch.applies("everything")) {
+  if (const auto bar = barred.find(tip->id.substr(0, 12)); branch_is_newer && bar != barred.end()) {
+    watched.errors.push_back("commit " + bar->first + " is not applied again: " + bar->second +
+                             "; push a correction, or run `kiln apply`");
+  } else if (branch_is_newer && checkout.watch.applies("everything")) {
     if (auto wanted = load(tip->id, kCurrentDefaults)) return wanted;
   } else if (branch_is_newer) {
     watched.notes.push_back("commit " + tip->id.substr(0, 12) + " is waiting to be applied");

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -8,13 +9,16 @@
 
 namespace kiln::cli {
 
+/// Commits that a watcher does not apply again, each with what happened to it.
+using BarredCommits = std::map<std::string, std::string>;
+
 /// Fetches, and reads the files that a watcher is to hold the hosts to: those of `live`, the commit that was
 /// applied last; with `everything` those of the branch. The clone is brought forward to that commit, once the
 /// signers of what was checked out before allow it. Nothing: `watched` has an error. `patches` is the patch
 /// record of `live`.
 std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
                                    const std::string& patches, int applied_defaults,
-                                   const Arguments& arguments, World& world, Screen& screen,
-                                   engine::Watched& watched);
+                                   const BarredCommits& barred, const Arguments& arguments, World& world,
+                                   Screen& screen, engine::Watched& watched);
 
 }  // namespace kiln::cli

@@ -64,6 +64,8 @@ json run_json(const PastRun& run, bool detailed) {
              {"steps_begun", run.steps_begun()},
              {"result", to_string(run.result())},
              {"end", end_json(run)}};
+  for (const engine::PastCheck& check : run.failed_checks)
+    shown["failed_checks"].push_back({{"check", check.check}, {"title", check.title}, {"why", check.why}});
   if (!detailed) return shown;
   json steps = json::array();
   for (const PastStep& step : run.steps) steps.push_back(step_json(step));

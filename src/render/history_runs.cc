@@ -92,7 +92,12 @@ std::string run_text(const PastRun& run, const Style& style) {
   text += hanging("  ", one_line(origin), style) + hanging("  ", counts_text(run), style);
   if (!run.steps.empty()) text += '\n';
   for (const PastStep& step : run.steps) text += step_text(step, style);
-  return text + unlisted_steps_text(run, style);
+  text += unlisted_steps_text(run, style);
+  for (const engine::PastCheck& check : run.failed_checks) {
+    text += hanging("  failed check: ", one_line(check.title), style, Tone::bad);
+    for (const std::string& line : split(check.why, '\n')) text += hanging("      ", one_line(line), style);
+  }
+  return text;
 }
 
 }  // namespace kiln::render

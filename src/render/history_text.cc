@@ -124,8 +124,10 @@ Tone tone_of(PastResult result) {
       return Tone::good;
     case PastResult::partly:
     case PastResult::interrupted:
+    case PastResult::rolled_back:
       return Tone::warn;
     case PastResult::killed:
+    case PastResult::check_failed:
       return Tone::bad;
   }
   return Tone::plain;

@@ -339,8 +339,9 @@ void add_status(const survey::Status& status, Page& page) {
 
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
                       const survey::Status* status, const std::string& made_at,
-                      const std::string& reachability) {
+                      const std::string& reachability, const std::string& broken_checks) {
   Page page;
+  page.add("Checks", broken_checks);
   page.add("Problems", plan_problems_html(plan));
   page.add("Changes", changes_html(plan));
   page.add("Reachability", reachability);

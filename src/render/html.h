@@ -16,7 +16,7 @@ namespace kiln::render {
 /// state. `reachability` is the HTML of that section, or "".
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
                       const survey::Status* status, const std::string& made_at,
-                      const std::string& reachability = "");
+                      const std::string& reachability = "", const std::string& broken_checks = "");
 
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
                         const std::string& reachability = "");

@@ -91,7 +91,7 @@ std::vector<HostName> hosts_of(const Plan& plan) {
 }  // namespace
 
 std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most,
-                          const checks::Reachability* reachability) {
+                          const checks::Reachability* reachability, const std::string& broken_checks) {
   Comment comment(most);
   std::string head = "<!-- kiln plan " + plain(plan.cluster) + " -->\n### kiln plan for " +
                      plain(plan.cluster) + ": " + verdict_text(plan) + "\n\n";
@@ -106,6 +106,7 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
           ", " + plain(answers_text(answers)) +
           (plan.part.empty() ? "" : ", **PARTIAL**: " + plain(plan.part)) + ".\n\n";
   comment.add(head);
+  if (!broken_checks.empty()) comment.add(broken_checks);
   for (const Trouble& trouble : plan.troubles)
     comment.add("- **health problem:** " + plain(to_text(trouble)) + ". Fix: " + plain(trouble.mend) + '\n');
   for (const std::string& warning : plan.warnings) comment.add("- **warning:** " + plain(warning) + '\n');

@@ -19,6 +19,7 @@ inline constexpr std::size_t kMarkdownBytes = 60000;
 /// the cluster's name, by which the comment of the run before is found and edited. Of more than `most` bytes
 /// whole steps are left out at the end, and it says how many.
 std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t most = kMarkdownBytes,
-                          const checks::Reachability* reachability = nullptr);
+                          const checks::Reachability* reachability = nullptr,
+                          const std::string& broken_checks = "");
 
 }  // namespace kiln::render

@@ -24,6 +24,10 @@ std::string_view to_string(RunResult result) {
       return "unchanged";
     case RunResult::check_failed:
       return "check-failed";
+    case RunResult::rolled_back:
+      return "rolled-back";
+    case RunResult::rollback_failed:
+      return "rollback-failed";
   }
   return "unknown";
 }
@@ -40,9 +44,30 @@ json steps_json(const std::vector<StepReport>& steps) {
   return list;
 }
 
+json check_list_json(const std::vector<StepReport>& checks) {
+  json list = steps_json(checks);
+  for (std::size_t at = 0; at < checks.size(); ++at) {
+    const Evidence evidence = checks[at].evidence;
+    list[at]["ran_on"] =
+        evidence == Evidence::none ? json() : json(evidence == Evidence::hosts ? "hosts" : "sandbox");
+    list[at]["undecided"] = checks[at].status == StepStatus::failed && !checks[at].is_disproved();
+  }
+  return list;
+}
+
+json rollback_json(const std::optional<Rollback>& rollback) {
+  if (!rollback) return nullptr;
+  return {{"restored", rollback->restored},
+          {"error", rollback->error},
+          {"kept", rollback->kept},
+          {"checks", check_list_json(rollback->checks)}};
+}
+
 }  // namespace
 
 RunResult result_of(const Report& report) {
+  if (report.rollback)
+    return report.rollback->error.empty() ? RunResult::rolled_back : RunResult::rollback_failed;
   const bool done = all_done(report.steps) && report.remaining.empty();
   if (!done) return report.mutations == 0 ? RunResult::unchanged : RunResult::partly;
   if (report.interrupted) return RunResult::partly;
@@ -66,7 +91,9 @@ json report_json(const Report& report, Duration own_cpu) {
           {"mutations", report.mutations},
           {"steps", steps_json(report.steps)},
           {"remaining", report.remaining},
-          {"checks", steps_json(report.checks)},
+          {"checks", check_list_json(report.checks)},
+          {"rollback", rollback_json(report.rollback)},
+          {"advice", report.advice},
           {"took_ms", report.took.count()},
           {"waited_for_hosts_ms", report.waited_for_hosts.count()},
           {"own_cpu_ms", own_cpu.count()},
@@ -78,7 +105,12 @@ json checks_json(const std::vector<StepReport>& checks) {
           {"result", checks.empty()     ? "no-checks"
                      : all_done(checks) ? "passed"
                                         : "failed"},
-          {"checks", steps_json(checks)}};
+          {"checks", check_list_json(checks)}};
+}
+
+json broken_checks_json(const BrokenChecks& broken) {
+  return {{"broken_checks", broken ? check_list_json(*broken) : json()},
+          {"broken_checks_error", broken ? json() : json(broken.error().text())}};
 }
 
 }  // namespace kiln::render

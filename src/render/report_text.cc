@@ -122,12 +122,43 @@ std::string remains(const Report& report) {
   return join(parts, ", ");
 }
 
+/// Where the checks passed, if some did so only in a sandbox.
+std::string evidence_text(const std::vector<StepReport>& checks) {
+  const auto passed_on = [&](Evidence evidence) {
+    return std::ranges::count_if(checks, [&](const StepReport& check) {
+      return check.status == StepStatus::done && check.evidence == evidence;
+    });
+  };
+  if (passed_on(Evidence::sandbox) == 0) return "";
+  return fmt::format(" ({} passed on the hosts, {} on a sandbox copy)", passed_on(Evidence::hosts),
+                     passed_on(Evidence::sandbox));
+}
+
 std::string checks_sentence(const std::vector<StepReport>& checks) {
   const std::size_t failed = count(checks, StepStatus::failed);
   const std::size_t skipped = count(checks, StepStatus::skipped);
   return (failed == 0 ? count_of(checks.size() - skipped, "check", "checks") + " passed"
                       : fmt::format("{} of {} failed", failed, count_of(checks.size(), "check", "checks"))) +
-         (skipped == 0 ? "" : fmt::format(", {} skipped", skipped));
+         (skipped == 0 ? "" : fmt::format(", {} skipped", skipped)) + evidence_text(checks);
+}
+
+std::string rollback_text(const Rollback& rollback, const Style& style) {
+  std::string text;
+  for (const std::string& line : rollback.kept)
+    text += hanging("not restored: ", one_line(line), style, Tone::warn);
+  return rollback.checks.empty()
+             ? text
+             : text + "Checks after the rollback:\n" + list_of_checks(rollback.checks, style);
+}
+
+std::string rollback_sentence(const Rollback& rollback) {
+  if (!rollback.restored)
+    return "a check broke, and the rollback failed: " + one_line(rollback.error) +
+           "; run the same command again to retry";
+  if (!rollback.error.empty())
+    return "a check broke, and the rows were rolled back, but " + one_line(rollback.error) +
+           "; hosts are not rolled back";
+  return "a check broke, so the rows were rolled back, and it passes again; changes to hosts remain";
 }
 
 }  // namespace
@@ -159,6 +190,7 @@ std::string mark_of(StepStatus status, const Style& style) {
 }
 
 std::string last_sentence(const Report& report) {
+  if (report.rollback) return rollback_sentence(*report.rollback);
   const std::string again = "run the same command again to resume";
   const std::size_t done = count(report.steps, StepStatus::done);
   if (done < report.steps.size()) {
@@ -206,6 +238,9 @@ std::string report_text(const Report& report, const Style& style, bool verbose,
   }
   sections.push_back(readiness_text(report.readiness, style));
   if (!report.checks.empty()) sections.push_back("Checks:\n" + list_of_checks(report.checks, style));
+  if (report.rollback) sections.push_back(rollback_text(*report.rollback, style));
+  sections.emplace_back();
+  for (const std::string& line : report.advice) sections.back() += one_line(line) + '\n';
   if (report.interrupted)
     sections.emplace_back("interrupted: kiln waited for the running steps and started no new ones\n");
   sections.push_back(hanging("", last_sentence(report), style, report.succeeded() ? Tone::good : Tone::bad));

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "engine/checking/check_record.h"
 #include "health/live_vips.h"
 #include "health/service_warnings.h"
 #include "model/look.h"
@@ -41,6 +42,15 @@ Examination judge_load_balancers(const Patient& patient, const std::vector<healt
   return found;
 }
 
+Examination judge_checks(const engine::CheckRecord& record) {
+  using State = engine::CheckRecord::Entry::State;
+  Examination found{"checks", "no check failed when it was last run; `kiln verify` runs them now", {}};
+  for (const Trouble& trouble : troubles_of_checks(record, State::failed))
+    found.fail(trouble.resource.text(), trouble.seen, trouble.mend);
+  warn_of_each(troubles_of_checks(record, State::undecided), found);
+  return found;
+}
+
 }  // namespace
 
 std::vector<Examination> examine_services(const Patient& patient) {
@@ -51,6 +61,8 @@ std::vector<Examination> examine_services(const Patient& patient) {
   if (const std::vector<health::LiveVip> vips = health::live_vips(patient.context, patient.now);
       !vips.empty())
     checks.push_back(judge_load_balancers(patient, vips));
+  if (const auto record = engine::CheckRecord::in(patient.facts(), patient.desired()); !record.checks.empty())
+    checks.push_back(judge_checks(record));
   return checks;
 }
 

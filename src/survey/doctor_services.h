@@ -7,7 +7,7 @@
 
 namespace kiln::survey {
 
-/// The checks `guests` and `load-balancers`, each only if the configuration has something for it to judge.
+/// The checks `guests`, `load-balancers` and `checks`, each only if there is something for it to judge.
 std::vector<Examination> examine_services(const Patient& patient);
 
 }  // namespace kiln::survey

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "catalog/catalog.h"
+#include "engine/checking/check_record.h"
 #include "engine/observation/addresses.h"
 #include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
@@ -143,6 +144,11 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
     if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
   for (Trouble& trouble : provider_row_troubles(desired, facts))
     status.troubles.push_back(std::move(trouble));
+  using State = engine::CheckRecord::Entry::State;
+  const engine::CheckRecord checks = engine::CheckRecord::in(facts, desired);
+  std::ranges::move(troubles_of_checks(checks, State::failed), std::back_inserter(status.troubles));
+  std::ranges::move(troubles_of_checks(checks, State::undecided),
+                    std::back_inserter(status.networks.warnings));
   status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former, of_addresses);
   status.facts = std::make_shared<const Facts>(std::move(facts));
   return status;

@@ -89,6 +89,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   }
   if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
     return ExitCode::failed;
+  if (!arguments.on_failed_check.empty()) wanted->desired.safety.on_failed_check = arguments.on_failed_check;
   Session session(wanted->desired, world, arguments, screen);
   SavedPlanTerminal terminal(*wanted, arguments, world, screen);
   if (!saved->sandbox)

@@ -11,14 +11,17 @@
 #include "config/checks/remotes.h"
 #include "config/git/git_files.h"
 #include "config/load.h"
+#include "engine/checking/broken_checks.h"
 #include "model/silence.h"
 #include "planner/since.h"
+#include "render/broken_checks.h"
 #include "render/html.h"
 #include "render/json_text.h"
 #include "render/plan_graph.h"
 #include "render/plan_json.h"
 #include "render/plan_text.h"
 #include "render/reachability.h"
+#include "render/report_json.h"
 #include "render/test_json.h"
 #include "resources/nb/deployment.h"
 
@@ -94,6 +97,8 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     }
     reachability = std::move(*compared);
   }
+  std::optional<render::BrokenChecks> broken;
+  if (engine::needs_simulation(*planned)) broken = engine::broken_checks(*planned, session);
   const Plan& plan = planned->plan;
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
@@ -111,14 +116,17 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
       const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
       return render::plan_html(
           plan, answers, planned->desired, &status, format_utc(world.clock.now()),
-          reachability ? render::reachability_html(*reachability, render::kAfterApply) : "");
+          reachability ? render::reachability_html(*reachability, render::kAfterApply) : "",
+          broken ? render::broken_checks_html(*broken) : "");
     }
     if (arguments.format == "markdown")
       return render::plan_markdown(plan, answers, arguments.most_bytes,
-                                   reachability ? &*reachability : nullptr);
+                                   reachability ? &*reachability : nullptr,
+                                   broken ? render::broken_checks_markdown(*broken) : "");
     if (!arguments.graph.empty()) return render::plan_graph(plan, arguments.graph == "dot" ? dot : mermaid);
     std::string changes =
         render::plan_text(plan, answers, screen.out_style(), arguments.verbose, arguments.full);
+    if (broken) changes += '\n' + render::broken_checks_text(*broken, screen.out_style());
     if (!reachability) return changes;
     return changes + '\n' +
            render::reachability_text(*reachability, render::kAfterApply, screen.out_style(),
@@ -127,6 +135,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   screen.result(text, [&] {
     nlohmann::json document = render::plan_json(plan, answers);
     if (reachability) document.update(render::reachability_json(*reachability));
+    if (broken) document.update(render::broken_checks_json(*broken));
     return render::json_text(document);
   });
   if (reachability && !reachability->undecided.empty()) return ExitCode::failed;
@@ -169,6 +178,7 @@ CommandSpec plan_command() {
            kRequireClean,
            kAllowedSigners,
            kAllowOlder,
+           kOnFailedCheck,
            kDiagnostics,
            kFormat,
            kMostBytes,

@@ -3,6 +3,7 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
+#include "engine/checking/check_record.h"
 #include "render/json_text.h"
 #include "render/report_json.h"
 #include "render/report_text.h"
@@ -16,6 +17,9 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   std::vector<StepReport> checks = engine::verify(desired, session.seams(), session.limits());
+  // The user may have no right to write, and the result is the same without the record.
+  if (!checks.empty())
+    static_cast<void>(engine::record_checks(desired, checks, false, session.seams(), session.limits()));
   // An apply skips the checks of a stopped guest. Here they are the question, and the answer is no.
   for (StepReport& check : checks)
     if (check.status == StepStatus::skipped) check.status = StepStatus::failed;
@@ -27,17 +31,18 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec verify_command() {
-  return {.name = "verify",
-          .group = CommandGroup::inspect,
-          .summary = "run the [[checks]] on the deployment",
-          .detail =
-              "Checks between workloads send real packets on the hosts. All other checks run on a sandbox "
-              "copy of the live northbound database, which needs OVN on this machine. Exits with 1 if a "
-              "check fails.",
-          .example = "kiln verify",
-          .takes_file = true,
-          .options = {kJson, kJsonInto},
-          .run = run_verify};
+  return {
+      .name = "verify",
+      .group = CommandGroup::inspect,
+      .summary = "run the [[checks]] on the deployment",
+      .detail =
+          "Checks between workloads send real packets on the hosts. All other checks run on a sandbox "
+          "copy of the live northbound database, which needs OVN on this machine. Exits with 1 if a "
+          "check fails. `kiln status` and `kiln doctor` then show the failure, until the check passes again.",
+      .example = "kiln verify",
+      .takes_file = true,
+      .options = {kJson, kJsonInto},
+      .run = run_verify};
 }
 
 }  // namespace kiln::cli

@@ -1,7 +1,9 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "base/time_span.h"
+#include "catalog/catalog.h"
 #include "cli/commands/commands.h"
 #include "cli/interrupt.h"
 #include "cli/option_values.h"
@@ -10,8 +12,11 @@
 #include "cli/terminal.h"
 #include "cli/watch_commit.h"
 #include "config/paths.h"
+#include "engine/checking/check_record.h"
+#include "engine/checking/rollback.h"
 #include "engine/safety/lease_self.h"
 #include "model/run_record.h"
+#include "render/report_text.h"
 #include "render/watch.h"
 #include "resources/nb/deployment.h"
 #include "survey/support.h"
@@ -88,13 +93,17 @@ class Pass {
           "nothing was done, because the last applied commit cannot be read from the northbound database");
     if (*in_charge != self_) watched_.in_charge = *in_charge;
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
+    const BarredCommits barred{
+        {engine::rolled_back_commit(keys[kRolledBackKey]), "it broke a check and was rolled back"},
+        {memory_.refused, "it would break a check"}};
     wanted_ = load_watched(checkout_, keys[resources::kCommitKey], keys[resources::kCommitPatchesKey],
-                           applied_defaults(read_run_records(keys[kRunsKey])), arguments_, world_, screen_,
-                           watched_);
+                           applied_defaults(read_run_records(keys[kRunsKey])), barred, arguments_, world_,
+                           screen_, watched_);
     if (!wanted_) return {};
     // From here the files are of a commit that somebody has approved.
     watched_.commit = wanted_->desired.revision;
     memory_.turn_to(watched_.commit);
+    is_new_commit_ = watched_.commit != keys[resources::kCommitKey];
     if (const Result<> planned = plan(); !planned) {
       if (planned.error().code() == ErrorCode::precondition) renew_only();
       return planned;
@@ -102,8 +111,22 @@ class Pass {
     const std::vector<engine::Judged> before = *watched_.left;
     if (!watched_.stands_by() && std::ranges::count(before, "", &engine::Judged::why_not) > 0)
       KILN_TRY(apply(before));
+    if (!watched_.stands_by() && !keys[kUndoKey].empty() && !has_run_) KILN_TRY(finish_verification());
     explain_what_is_left();
     return {};
+  }
+
+  /// A run was killed after it had written rows, so they may still need a rollback.
+  Result<> finish_verification() {
+    RunInput desired = wanted_->desired;
+    desired.options.scope.unattended = {{kDeploymentKind, desired.cluster.name}};
+    note_rollback(carry_out({std::move(desired), wanted_->sources}));
+    return plan();
+  }
+
+  void note_rollback(const engine::Converged& run) {
+    if (run.report && run.report->rollback)
+      watched_.errors.push_back("commit " + watched_.commit + ": " + render::last_sentence(*run.report));
   }
 
   /// An error that a plan finds in the logical networks must not let the certificates expire.
@@ -134,10 +157,25 @@ class Pass {
     watched_.left = engine::judge_unattended(planned->plan, wanted_->desired,
                                              read_run_records(keys[kRunsKey]), memory_, world_.clock.now());
     warnings_ = planned->plan.warnings;
+    if (engine::rolled_back_commit(keys[kRolledBackKey]) == watched_.commit)
+      for (engine::Judged& one : *watched_.left)
+        if (is_new_commit_ || catalog::find_row_kind(one.change.id.kind) != nullptr)
+          one.why_not =
+              "the rows of this commit broke a check and were rolled back; run `kiln apply` by hand";
     if (!planned->plan.well()) return {};
-    for (const StepReport& check : engine::verify(wanted_->desired, session.seams(), session.limits()))
+    const std::vector<StepReport> checks =
+        engine::verify(wanted_->desired, session.seams(), session.limits());
+    for (const StepReport& check : checks)
       if (check.status == StepStatus::failed)
-        watched_.troubles.push_back({{"check", check.title}, check.host, check.text, "run `kiln doctor`"});
+        watched_.troubles.push_back({{"check", check.title},
+                                     check.host,
+                                     join(split(check.text, '\n'), "; "),
+                                     "correct the cause, and confirm with `kiln verify`"});
+    if (!watched_.stands_by() && !checks.empty())
+      if (const Result<> recorded =
+              engine::record_checks(wanted_->desired, checks, true, session.seams(), session.limits());
+          !recorded)
+        warnings_.push_back("the results of the checks are not recorded: " + recorded.error().text());
     return {};
   }
 
@@ -151,8 +189,14 @@ class Pass {
     else if (run.refusal)
       watched_.errors.push_back("not applied: " + (run.refusal->text.empty()
                                                        ? "the plan needs manual approval"
-                                                       : run.refusal->text));
+                                                       : join(split(run.refusal->text, '\n'), " ")));
+    if (run.refusal && run.ending == engine::Ending::refused) {
+      if (run.refusal->breaks_checks && is_new_commit_) memory_.refused = watched_.commit;
+      if (!is_new_commit_) renew_only();
+    }
     if (!run.report) return {};
+    has_run_ = true;
+    note_rollback(run);
     std::set<std::string> tried;
     for (const StepReport& step : run.report->steps) {
       if (step.status == StepStatus::failed) watched_.errors.push_back(step.step + ": " + step.text);
@@ -248,6 +292,8 @@ class Pass {
   const Duration term_;
   TimePoint elected_at_;
   std::optional<Wanted> wanted_;
+  bool is_new_commit_ = false;  ///< `wanted_` is not the commit that was applied last
+  bool has_run_ = false;
   std::map<ResourceId, std::string> put_off_;  ///< what might have been done, and why it was not
   std::vector<std::string> warnings_;          ///< of the last plan
   engine::Watched watched_;
@@ -288,7 +334,7 @@ CommandSpec watch_command() {
               "changes or problems remain that need an operator.",
           .example = "kiln watch /srv/ovn/kiln.toml",
           .takes_file = true,
-          .options = {kAllowedSigners, kJson, kJsonInto},
+          .options = {kAllowedSigners, kOnFailedCheck, kJson, kJsonInto},
           .run = run_watch};
 }
 
