@@ -6,6 +6,7 @@
 
 #include "catalog/catalog.h"
 #include "match/fields.h"
+#include "network/gateways.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
@@ -354,7 +355,6 @@ class Forwarding::Walk {
                              policy->match, packet_of(state, inport == nullptr ? nullptr : &named, nullptr)))
           reroutes.push_back(policy);
       }
-    add_translated_sources(router, state);
     for (const std::vector<const RoutingTable::Entry*>& group : groups)
       for (const RoutingTable::Entry* const entry : group) {
         note(entry->row, state);
@@ -372,10 +372,13 @@ class Forwarding::Walk {
 
   /// `ways` is the number of equal routes.
   void send(const network::Row* port, const Ip& neighbour, const State& before, std::size_t ways) {
-    const State state = before.one_of(ways);
+    State state = before.one_of(ways);
     course_.has_multipath = course_.has_multipath || (ways > 1 && !state.is_dropped);
     if (!may_continue(state) || port == nullptr) return;
     note(port, state);
+    // A distributed router translates sources only on its gateway ports.
+    if (!port->parent->option("chassis").empty() || network::is_gateway_port(model_, *port))
+      add_translated_sources(*port->parent, state);
     if (const network::Row* peer = model_.named(catalog::logical_router_port(), peer_of(*port)))
       return enter_router(*peer->parent, peer, state);
     const auto link = forwarding_.links_.find(port);
@@ -493,7 +496,7 @@ bool Forwarding::is_target(const Probe& probe, const Arrival& arrival) const {
 
 bool Forwarding::exposes(const Localnet& localnet, const RouterLink& link, const Ip& destination) const {
   const network::Row& router = *link.row->parent;
-  if (!network().is_address_of_router(link.router, destination)) {
+  if (!network().is_address_of_router(link.router, destination) || destination.is_private()) {
     const auto hides = [&](const auto& entry) {
       const std::optional<Prefix> inner = Prefix::parse(entry.second->text("logical-ip"));
       return entry.second->text("type") == "snat" && inner && inner->contains(destination);

@@ -65,7 +65,7 @@ class Forwarding {
   /// True if a request that arrives like this has reached the probe's target.
   bool is_target(const Probe& probe, const Arrival& arrival) const;
   /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,
-  /// of a NAT rule or a VIP, or in a network that a router neither translates nor filters.
+  /// a public one of a NAT rule or a VIP, or one in a network that a router neither translates nor filters.
   const std::vector<FirstHop>& hops_of_physical_router(const Ip& destination) const;
   /// True if something on the switch, or outside of it, answers ARP or neighbour discovery for the address.
   bool is_answered(const Uuid& on, const Ip& neighbour) const;
