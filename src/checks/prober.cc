@@ -227,7 +227,7 @@ Result<> Prober::decide(std::span<Trial> trials) {
     if (lost.empty() || (repeat > 0 && !is_too_long)) break;
     if (is_too_long) KILN_TRY(testbed_.split_paths(true));
     KILN_TRY(testbed_.settle());
-    KILN_TRY(testbed_.forget_connections());
+    KILN_TRY(testbed_.forget_flows());
     KILN_TRY(send(lost));
   }
   return testbed_.split_paths(false);
@@ -373,7 +373,8 @@ Result<> Prober::send_round(std::vector<Attempt*> attempts, const Hosts::AfterPa
       attempt->source_port = has_fixed_ports ? attempt->probe->header.source_port
                                              : source_ports_[used_ports_++ % source_ports_.size()];
   for (Duration pause{2};; pause = std::min(pause * 2, Duration{500})) {
-    if (std::exchange(must_forget, true)) KILN_TRY(testbed_.forget_connections());
+    if (must_forget)
+      KILN_TRY(after_packet == nullptr ? testbed_.forget_connections() : testbed_.forget_flows());
     KILN_TRY(hosts_.play(attempts, after_packet));
     // A packet that ovn-controller has held back leaves no flows to trace.
     if (after_packet == nullptr)
@@ -381,6 +382,8 @@ Result<> Prober::send_round(std::vector<Attempt*> attempts, const Hosts::AfterPa
     if (attempts.empty() || !hosts_.router_was_learning()) return {};
     if (deadline.left() == Duration{0}) break;
     std::this_thread::sleep_for(pause);
+    KILN_TRY(testbed_.forget_flows());
+    must_forget = false;
   }
   for (Attempt* const attempt : attempts) {
     attempt->is_undecided = true;

@@ -295,7 +295,7 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
   for (const auto& [interface, device] : devices)
     KILN_TRY(wire_->connect(interface, device, capture_file(device)));
   wire_->reflect(kLoopInterface);
-  KILN_TRY(forget_connections());
+  KILN_TRY(forget_flows());
   return wire_->drain([](const std::string&, const Frame&) {});
 }
 
@@ -328,7 +328,7 @@ Result<> Testbed::split_paths(bool split) {
   } else {
     KILN_TRY(ofctl("del-flows", kIntegrationBridge, fmt::format("cookie={}/-1", kLoopCookie)));
   }
-  return forget_connections();
+  return forget_flows();
 }
 
 Result<> Testbed::use_exact_flows(bool exact) {
@@ -344,7 +344,7 @@ Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
     deletions.emplace_back(ovsdb::Delete{"MAC_Binding", {{"ip", "==", ip.text()}}});
   KILN_TRY(southbound_->transact("OVN_Southbound", deletions, kDaemonTimeout));
   KILN_TRY(settle());
-  return forget_connections();
+  return forget_flows();
 }
 
 bool Testbed::lacks_gateway(const Uuid& router) const {
@@ -445,8 +445,12 @@ Result<bool> Testbed::hit_recirculation_limit() {
   return std::exchange(recirculation_drops_, count) != count;
 }
 
-Result<> Testbed::forget_connections() {
+Result<> Testbed::forget_flows() {
   KILN_TRY(vswitchd_->call("revalidator/purge"));
+  return forget_connections();
+}
+
+Result<> Testbed::forget_connections() {
   KILN_TRY(vswitchd_->call("dpctl/flush-conntrack"));
   return {};
 }

@@ -60,8 +60,10 @@ class Testbed {
   Result<> plug(const std::set<std::string>& labels);
   /// The rows that could not be applied, and those that the daemons complained about. Call plug() first.
   Result<std::vector<health::RejectedRow>> rejected_rows() const;
-  /// Empties connection tracking and the datapath's flow cache.
+  /// Empties connection tracking.
   Result<> forget_connections();
+  /// Empties that and the datapath's flow cache.
+  Result<> forget_flows();
   /// Makes the routers resolve these addresses again.
   Result<> forget_neighbours(const std::set<Ip>& addresses);
   /// Returns when ovn-controller has nothing left to do.
