@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include <algorithm>
 #include "engine/history/record.h"
 
 namespace kiln::engine {
@@ -51,7 +52,8 @@ Report carry_out(const Plan& plan, const RunInput& desired, const std::string& c
   if (all_done(report.steps) && !report.interrupted && !proof.later) {
     Seams under_lease = session.under_lease();
     prove(desired, under_lease, session.limits(), report, proof.saved);
-    if (journal) journal->verified(report);
+    if (journal && std::ranges::count(report.checks, StepStatus::failed, &StepReport::status) > 0)
+      journal->checks_failed(report);
   }
   // A step that only waited when it happened does not say so.
   if (HeldLease* const lease = session.lease()) {

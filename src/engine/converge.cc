@@ -45,7 +45,7 @@ Report only_checks(const Planned& planned, const RunInput& desired, const std::s
     Report without_steps;
     without_steps.plan_id = plan.id;
     journal->end_run(without_steps);
-    journal->verified(report);
+    journal->checks_failed(report);
   }
   return report;
 }

@@ -9,6 +9,7 @@
 #include "engine/carry_out.h"
 #include "engine/checking/check_record.h"
 #include "engine/checking/live_rows.h"
+#include "engine/history/journal_read.h"
 #include "engine/history/record.h"
 #include "engine/observation/global_keys.h"
 #include "engine/proof/checks.h"
@@ -111,15 +112,14 @@ Rollback restore(const planner::UndoRecord& record, const std::vector<StepReport
     rollback.kept = reversal.kept;
     Plan plan = rollback_plan(std::move(reversal), desired);
     plan.id = pki::sha256(record.text()).substr(0, 12);
-    const std::unique_ptr<Journal> journal = open_journal(desired, session, observer);
-    Report report = run_steps(plan, desired, command + " (rollback)", session, observer, journal.get());
+    Report report = run_steps(plan, desired, command + std::string(kRollbackSuffix), session, observer);
     rollback.restored = all_done(report.steps);
     rollback.error = rollback.restored || !report.steps.front().text.empty() ? report.steps.front().text
                                                                              : "it was interrupted";
     if (report.interrupted && !rollback.restored) break;
     if (!rollback.restored) continue;
     report.rollback = rollback;
-    if (journal) journal->verified(report);
+
     desired.defaults_version = record.defaults_version;
     record_run(plan, report, desired, command, session, observer);
     verify_restored(broken, desired, session, rollback);

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "base/write_all.h"
+#include "pki/digest.h"
 
 namespace kiln::engine {
 namespace {
@@ -58,6 +59,7 @@ class FileJournal : public Journal {
                      {"steps", plan.steps.size()}};
     if (!by_.empty()) line["by"] = by_;
     if (!nodes_.empty()) line["nodes"] = nodes_;
+    begun_ = line;
     append(std::move(line));
   }
   void intent(const Step& step, const Action& action) override {
@@ -78,11 +80,33 @@ class FileJournal : public Journal {
     }
     append(std::move(line));
   }
-  void end_run(const Report& report) override {
+  void end_run(const Report& report) override { append(end_line(report)); }
+  /// The format allows no line after the end of a run, so this is a run of its own.
+  void checks_failed(const Report& report) override {
+    const std::string id = pki::sha256(run_).substr(0, run_.size());
+    OrderedJson begin = begun_;
+    begin.update({{"run", id}, {"command", "verify"}, {"steps", 0}, {"verifies", run_}});
+    append(std::move(begin));
+    Report without_steps;
+    without_steps.plan_id = report.plan_id;
+    OrderedJson end = end_line(without_steps);
+    end["run"] = id;
+    for (const StepReport& check : report.checks)
+      if (check.status == StepStatus::failed)
+        end["failed-checks"].push_back({{"check", check.step}, {"title", check.title}, {"why", check.text}});
+    append(std::move(end));
+  }
+  std::string trouble() const override {
+    const std::lock_guard lock(mutex_);
+    return trouble_;
+  }
+
+ private:
+  static OrderedJson end_line(const Report& report) {
     const auto count = [&](StepStatus status) {
       return std::ranges::count(report.steps, status, &StepReport::status);
     };
-    append({{"event", "end"},
+    return {{"event", "end"},
             {"plan", report.plan_id},
             {"done", count(StepStatus::done)},
             {"failed", count(StepStatus::failed)},
@@ -91,22 +115,9 @@ class FileJournal : public Journal {
             {"unfinished", unfinished(report)},
             {"interrupted", report.interrupted},
             {"mutations", report.mutations},
-            {"took-ms", report.took.count()}});
-  }
-  void verified(const Report& report) override {
-    OrderedJson failed = OrderedJson::array();
-    for (const StepReport& check : report.checks)
-      if (check.status == StepStatus::failed)
-        failed.push_back({{"check", check.step}, {"title", check.title}, {"why", check.text}});
-    if (!failed.empty() || report.rollback)
-      append({{"event", "checks"}, {"failed", std::move(failed)}, {"rollback", report.rollback.has_value()}});
-  }
-  std::string trouble() const override {
-    const std::lock_guard lock(mutex_);
-    return trouble_;
+            {"took-ms", report.took.count()}};
   }
 
- private:
   /// On disk before the action is sent: a journal that lags behind explains nothing. What cannot be written
   /// stops no run, and is told at its end.
   void append(OrderedJson line) {
@@ -127,6 +138,7 @@ class FileJournal : public Journal {
   AuditLog* const audit_;
   std::string by_;
   std::map<std::string, std::string> nodes_;
+  OrderedJson begun_;
   mutable std::mutex mutex_;
   bool torn_ = false;  ///< the last line may have no end
   std::string trouble_;

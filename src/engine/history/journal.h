@@ -38,8 +38,8 @@ class Journal {
   virtual void intent(const Step& step, const Action& action) = 0;
   virtual void result(const Step& step, const Action& action, bool changed, const std::string& error) = 0;
   virtual void end_run(const Report& report) = 0;
-  /// After end_run(). It records the checks that failed, or that the run was a rollback.
-  virtual void verified(const Report& /*report*/) {}
+  /// After end_run(). It records the checks that failed in the verification of the run.
+  virtual void checks_failed(const Report& /*report*/) {}
   /// The first error of writing, which stopped nothing: the record lacks something. "" if it is whole.
   virtual std::string trouble() const { return {}; }
 };

@@ -122,6 +122,7 @@ class Reader {
   struct Open {
     std::optional<std::size_t> at;  ///< in past_.runs; nothing if its format is not known
     std::map<std::string, std::size_t> steps;
+    bool is_verification = false;  ///< of the run `at`
   };
 
   void take(const Head& head, LineMembers& members) {
@@ -130,7 +131,7 @@ class Reader {
     if (found == open_.end()) return unread("its run has no `begin` line");
     if (!found->second.at) return unread("its format is unknown to this version of kiln");
     PastRun& run = past_.runs[*found->second.at];
-    if (run.end && head.event == "checks") return checks(members, run);
+    if (found->second.is_verification && head.event == "end") return checks(members, run);
     if (run.end) return unread("it follows the `end` line of its run");
     if (head.event == "intent") {
       intent(head, members, run, found->second);
@@ -160,7 +161,12 @@ class Reader {
     run.steps_in_plan = members.number("steps");
     if (members.has("by")) run.by = members.text("by");
     if (members.has("nodes")) run.nodes = members.texts("nodes");
+    const auto verified = members.has("verifies") ? open_.find(members.text("verifies")) : open_.end();
     if (!members.problem().empty()) return;
+    if (verified != open_.end()) {
+      open_[head.run] = {verified->second.at, {}, true};
+      return;
+    }
     open_[head.run] = {past_.runs.size(), {}};
     past_.runs.push_back(std::move(run));
   }
@@ -222,15 +228,12 @@ class Reader {
 
   static void checks(LineMembers& members, PastRun& run) {
     std::vector<PastCheck> failed;
-    for (const Json& entry : members.list("failed")) {
+    for (const Json& entry : members.list("failed-checks")) {
       LineMembers told(entry);
       failed.push_back({told.text("check"), told.text("title"), told.text("why")});
-      if (!told.problem().empty()) members.wrong("failed", "list of checks");
+      if (!told.problem().empty()) members.wrong("failed-checks", "list of checks");
     }
-    const bool is_rollback = members.truth("rollback");
-    if (!members.problem().empty()) return;
-    run.failed_checks = std::move(failed);
-    run.is_rollback = is_rollback;
+    if (members.problem().empty()) run.failed_checks = std::move(failed);
   }
 
   static std::vector<PastStep> unfinished_of(LineMembers& members) {
@@ -283,7 +286,7 @@ std::string_view to_string(PastResult result) {
 
 PastResult PastRun::result() const {
   if (!end) return PastResult::killed;
-  if (is_rollback) return PastResult::rolled_back;
+  if (command.ends_with(kRollbackSuffix) && end->done == steps_in_plan) return PastResult::rolled_back;
   if (!failed_checks.empty()) return PastResult::check_failed;
   if (end->interrupted) return PastResult::interrupted;
   return end->failed + end->skipped + end->not_started == 0 ? PastResult::complete : PastResult::partly;

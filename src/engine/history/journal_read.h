@@ -53,6 +53,9 @@ struct PastEnd {
   bool operator==(const PastEnd&) const = default;
 };
 
+/// Ends the command of a run that restores rows.
+inline constexpr std::string_view kRollbackSuffix = " (rollback)";
+
 struct PastCheck {
   std::string check;  ///< "check/2"
   std::string title;
@@ -86,7 +89,6 @@ struct PastRun {
       steps;  ///< with an action, in the order of the first; then the unfinished without one
   std::optional<PastEnd> end;
   std::vector<PastCheck> failed_checks = {};
-  bool is_rollback = false;
 
   PastResult result() const;
   /// Steps with an action.
