@@ -28,8 +28,9 @@ TEST(Format, port_addresses_have_one_form) {
   expect_refused(
       Format::port_address,
       {"", " ", "10.0.0.1", "02:00:00:00:00:01 10.0.0.1/24", "unknown 10.0.0.1", "router dynamic",
-       "02:00:00:00:00:01 10.0.0.1 10.0.0.1", "01:00:00:00:00:01", "00:00:00:00:00:00", "02-00-00-00-00-01"},
+       "02:00:00:00:00:01 10.0.0.1 10.0.0.1", "01:00:00:00:00:01", "00:00:00:00:00:00", "02-00-00-00-01"},
       "bad-address");
+  EXPECT_EQ(normal(Format::port_address, "02-00-00-00-00-0A 10.0.0.1"), "02:00:00:00:00:0a 10.0.0.1");
 }
 
 TEST(Format, addresses_are_of_hosts) {

@@ -114,6 +114,17 @@ std::optional<std::string> map_value_text(const Field& map, std::string_view key
   return value.text;
 }
 
+std::string unquoted_key(const Entry& entry) {
+  std::string key = entry.key;
+  const Value* value = &entry.value;
+  for (; value->is(Value::Type::table) && !value->entries.empty(); value = &value->entries.front().value)
+    key += '.' + value->entries.front().key;
+  return key.contains('.') && value != &entry.value && value->is(Value::Type::string) &&
+                 (IpAddress::parse(key) || !entry.value.in_braces)
+             ? key
+             : "";
+}
+
 void quote_host_name(RowSpec& port) {
   if (port.text("dhcpv4-options").empty() || !std::get<TextMap>(port.at("options")).contains("hostname"))
     return;

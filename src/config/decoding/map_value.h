@@ -20,6 +20,9 @@ bool has_typed_values(const Field& map);
 /// type. A string that is already in OVN's syntax is returned unchanged. The content is not validated.
 std::optional<std::string> map_value_text(const Field& map, std::string_view key, const Value& value);
 
+/// The whole key of `203.0.113.11 = "x"`, or "" if the entry is not written with dots.
+std::string unquoted_key(const Entry& entry);
+
 /// Quotes `options.hostname` of a switch port that has `dhcpv4-options`. OVN reads that key only for DHCP, so
 /// other ports keep it as written.
 void quote_host_name(RowSpec& port);

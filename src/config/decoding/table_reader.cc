@@ -6,7 +6,6 @@
 #include <array>
 #include <cctype>
 
-#include "base/address.h"
 #include "base/date_time.h"
 #include "base/secret.h"
 #include "base/text.h"
@@ -76,18 +75,6 @@ std::string help_for_similar(const std::string& unknown, const std::string& simi
 void add_reason(Diag& diag, const TextProblem& problem) {
   if (!problem.why.empty()) diag.notes.push_back({.text = problem.why, .span = {}});
   diag.help = problem.help;
-}
-
-/// The whole key of `203.0.113.11 = "x"`, or "" if the entry is not written with dots.
-std::string unquoted_key(const Entry& entry) {
-  std::string key = entry.key;
-  const Value* value = &entry.value;
-  for (; value->is(Value::Type::table) && !value->entries.empty(); value = &value->entries.front().value)
-    key += '.' + value->entries.front().key;
-  return key.contains('.') && value != &entry.value && value->is(Value::Type::string) &&
-                 (IpAddress::parse(key) || !entry.value.in_braces)
-             ? key
-             : "";
 }
 
 /// Sets the places of all keys of a table of strings in one step. Places are a sorted vector, so inserting
@@ -230,11 +217,9 @@ void TableReader::read_text_map_entry(const Field& field, const std::vector<std:
     run_.refused.insert(entry.value.span);
   } else if (const std::string whole = unquoted_key(entry); !whole.empty()) {
     run_.refused.insert(entry.value.span);
-    run_.diags
-        .error("wrong-type", entry.key_span,
-               fmt::format("the key `{}` in {} has no quotes, so TOML reads its dots as nested tables", whole,
-                           where()))
-        .help = fmt::format("write \"{}\" = …", whole);
+    const std::string problem =
+        "the key `" + whole + "` in " + where() + " has no quotes, so its dots nest tables";
+    run_.diags.error("wrong-type", entry.key_span, problem).help = fmt::format("write \"{}\" = …", whole);
   } else if (auto converted = map_value_text(field, entry.key, entry.value)) {
     Value value;
     value.span = entry.value.span;
