@@ -76,7 +76,8 @@ const std::vector<ExitMeaning>& exit_meanings() {
        "and `watch`). Also used when `doctor` reports FAIL, and when `audit` finds an error."},
       {3, "The configuration is invalid, or `fmt --check` found a file that needs formatting."},
       {4,
-       "A safety check stopped the command. For example: the plan was not approved, it exceeds the deletion "
+       "A safety check stopped the command. For example: the plan was not approved, it would break a check, "
+       "it exceeds the deletion "
        "limit, lost members may still return, the hosts' CA or database is missing, an include pattern no "
        "longer matches any file, the deployment is not healthy enough to reboot, or an upgrade is waiting "
        "for members or for `soak`."},
@@ -91,6 +92,8 @@ const std::vector<ExitMeaning>& exit_meanings() {
       {10,
        "The reachable hosts need no changes, but some hosts are unreachable (only `plan "
        "--detailed-exitcode`)."},
+      {11, "A check broke, and `on-failed-check = \"rollback\"` restored the rows. The check passes again."},
+      {12, "A check broke, and the rows could not be restored, or the check still fails."},
       {64, "The command line is invalid."},
   };
   return meanings;
