@@ -50,6 +50,11 @@ class Guest(Host):
         chassis.vsctl("add-port", "br-int", self.tap)
         self.set_iface_id(port["name"])
 
+    @property
+    def link_local(self):
+        mac = bytes.fromhex(self.mac.replace(":", ""))
+        return str(ipaddress.ip_address(b"\xfe\x80" + bytes(6) + bytes([mac[0] ^ 2]) + mac[1:3] + b"\xff\xfe" + mac[3:]))
+
     def set_iface_id(self, iface_id):
         self.iface_id = iface_id
         self.chassis.vsctl("set", "Interface", self.tap, f'external_ids:iface-id="{iface_id}"')

@@ -9,6 +9,7 @@ OUTER_NAME = "www.example.org"
 OUTER_ADDRESSES = ("198.51.100.7", "2001:db8:aaaa::7")
 # The router's addresses on each link to a host behind it.
 LINK_GATEWAYS = {4: "169.254.0.1", 6: "fe80::1"}
+HOSTS_TABLE = 100
 
 
 class Outside:
@@ -38,8 +39,15 @@ class Outside:
         self.router.ip(f"address replace {address} dev {self.interfaces[segment]}")
         self.gateways[address] = segment
 
-    def add_route(self, prefix, next_hop):
-        self.router.ip(f"route replace {prefix} via {next_hop}")
+    def add_route(self, prefix, next_hop, for_hosts_only=False):
+        """With `for_hosts_only`, the route is only for packets from the hosts behind the router."""
+        self.router.ip(f"route replace {prefix} via {next_hop} proto static table {HOSTS_TABLE if for_hosts_only else 'main'}")
+
+    def forget_routes(self):
+        """Removes the routes of add_route(), and the neighbours that the router has learned."""
+        for family in ("-4", "-6"):
+            self.router.run("ip", family, "route", "flush", "table", "all", "proto", "static")
+        self.router.ip("neighbour flush all")
 
     def host(self, *addresses):
         """Returns the host with these addresses, and creates it if the first address is new.
@@ -62,6 +70,8 @@ class Outside:
         self.links += 1
         link = f"host{self.links}"
         host.cable("eth0", self.router, link)
+        for family in ("-4", "-6"):
+            self.router.run("ip", family, "rule", "add", "iif", link, "table", HOSTS_TABLE)
         self.router.ip(f"address add {LINK_GATEWAYS[4]}/32 dev {link}", f"address add {LINK_GATEWAYS[6]}/64 dev {link}",
                        *(f"route add {address} dev {link}" for address in addresses))
         for address in addresses:

@@ -15,7 +15,7 @@ class Servers:
     """All methods run in the event loop."""
 
     def __init__(self):
-        self.arrivals = {}  # (host, source address) by token
+        self.arrivals = {}  # (host, source address, local port) by token
         self.sockets = {}  # by (host, protocol, port)
         self.tasks = set()
 
@@ -28,6 +28,7 @@ class Servers:
         else:
             server = host.socket(socket.AF_INET6, socket.SOCK_STREAM if protocol == "tcp" else socket.SOCK_DGRAM)
             server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)  # a client may send from this port
             server.bind(("::", port))
             if protocol == "tcp":
                 server.listen(1024)
@@ -53,12 +54,13 @@ class Servers:
         packet, source = server.recvfrom(65535)
         message, request = (packet[(packet[0] & 15) * 4:], 8) if server.family == socket.AF_INET else (packet, 128)
         if message[0] == request:
-            self.arrivals[message[8:8 + TOKEN_SIZE]] = host, unmapped(source[0])
+            self.arrivals[message[8:8 + TOKEN_SIZE]] = host, unmapped(source[0]), None
 
     def echo_datagram(self, host, server):
         data, destination, _, source = server.recvmsg(65535, 256)
-        self.arrivals[data[:TOKEN_SIZE]] = host, unmapped(source[0])
-        server.sendmsg([data], destination, 0, source)  # from the address that the client used
+        self.arrivals[data[:TOKEN_SIZE]] = host, unmapped(source[0]), server.getsockname()[1]
+        # From the address that the client used. With the interface too, Linux would send it even without a route.
+        server.sendmsg([data], [(level, kind, info[:16] + bytes(4)) for level, kind, info in destination], 0, source)
 
     def accept(self, host, server):
         connection, source = server.accept()
@@ -74,5 +76,5 @@ class Servers:
         with connection, suppress(OSError):
             while data := await loop.sock_recv(connection, 1 << 18):
                 token += data[:TOKEN_SIZE - len(token)]
-                self.arrivals[token] = host, unmapped(source[0])
+                self.arrivals[token] = host, unmapped(source[0]), connection.getsockname()[1]
                 await loop.sock_sendall(connection, data)

@@ -32,7 +32,7 @@ class Testbed:
 
     def __init__(self, configuration, *, release=None, chassis=("n1", "n2"), physnets=(), northbound=None):
         isolate()
-        self.release = release or os.environ.get("KILN_OVN_RELEASE", "25.03")
+        self.release = release or self.default_release()
         self.directory = Path(tempfile.mkdtemp(prefix="testbed.", dir=SCRATCH))
         self.file = self.directory / "kiln.toml"
         self.guests = {}  # by the name that boot() was given
@@ -51,6 +51,10 @@ class Testbed:
             wait_for(lambda one=one: len(one.tunnel_states()) == len(chassis) - 1, f"the tunnels of {one}")
             for other in self.chassis.values():
                 one.learn(other)
+
+    @staticmethod
+    def default_release():
+        return os.environ.get("KILN_OVN_RELEASE", "25.03")
 
     def __enter__(self):
         return self
@@ -149,12 +153,16 @@ class Testbed:
     # Guests
 
     def boot(self, *ports, chassis=None, dhcp=True):
-        """Returns a guest for each port, once all have their addresses. Without `chassis`, the chassis take turns."""
+        """Returns a guest for each port, once all have their addresses.
+
+        `chassis` names one chassis, or one for each port. Without it, the chassis take turns.
+        """
         guests = []
-        for name in ports:
+        for number, name in enumerate(ports):
             if name in self.guests:
                 raise ValueError(f"{name} already has a guest")
-            place = chassis or list(self.chassis)[len(self.guests) % len(self.chassis)]
+            place = chassis[number] if isinstance(chassis, list) else chassis
+            place = place or list(self.chassis)[len(self.guests) % len(self.chassis)]
             self.guests[name] = Guest(name, self.directory, self.chassis[place], self.port(name), dhcp)
             guests.append(self.guests[name])
         self.wait_until_bound(guests)
@@ -168,6 +176,7 @@ class Testbed:
 
     def remove(self, guest):
         """Powers a guest off and unplugs it, so that its port can be booted again, also on another chassis."""
+        self.traffic.set_listening(False, [(guest, *service) for service in self.services])
         guest.power_off()
         guest.chassis.vsctl("del-port", guest.tap)
         del self.guests[guest.name]

@@ -3,6 +3,7 @@ import asyncio
 import errno
 import os
 import socket
+import sys
 import threading
 from dataclasses import dataclass
 from typing import Literal
@@ -14,6 +15,7 @@ STREAM_SIZE = 16384
 RESEND_SECONDS = 0.5
 # Hundreds of first packets at once would overflow the queues of Open vSwitch.
 START_INTERVAL = 0.003
+SO_BINDTOIFINDEX = 62
 
 
 @dataclass(frozen=True)
@@ -44,6 +46,9 @@ class Outcome:
     error: str | None
     reached: Host | None  # the host that received data, even if its reply was lost
     seen_source: str | None  # the client's address as that host saw it
+    reached_port: int | None
+    connected: bool  # connect() succeeded for TCP
+    retransmissions: int  # of the TCP client
 
     def __bool__(self):
         return self.error is None
@@ -67,11 +72,13 @@ class Client:
         self.socket = connection.source.socket(family, *kind[connection.protocol])
         self.socket.setblocking(False)
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        if connection.address.startswith("fe80:"):
+        if "fe80:" in connection.address + (connection.source_address or ""):
             self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b"eth0")
         if connection.source_address or connection.source_port:
             self.socket.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
-            self.socket.bind((connection.source_address or "", connection.source_port))
+            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
+            scope = (0, self.socket.getsockopt(socket.SOL_SOCKET, SO_BINDTOIFINDEX)) if family == socket.AF_INET6 else ()
+            self.socket.bind((connection.source_address or "", connection.source_port, *scope))
 
     async def attempt(self, timeout, mtu, size):
         size = size or self.connection.size
@@ -80,7 +87,13 @@ class Client:
                 await (self.stream(timeout, size) if self.connection.protocol == "tcp" else self.datagrams(timeout, size, mtu))
             except OSError as error:
                 self.error = os.strerror(error.errno) if error.errno else str(error)
-        return Outcome(self.connection, self.error, *self.servers.arrivals.get(self.token, (None, None)))
+        return Outcome(self.connection, self.error, *self.servers.arrivals.get(self.token, (None, None, None)), self.connected,
+                       self.retransmissions())
+
+    def retransmissions(self):
+        """tcpi_total_retrans of struct tcp_info."""
+        info = self.socket.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104) if self.connected else bytes(104)
+        return int.from_bytes(info[100:], sys.byteorder)
 
     async def stream(self, timeout, size):
         loop = asyncio.get_running_loop()
