@@ -1,0 +1,90 @@
+"""The verdicts of checks are true for real guests, and a check protects them from a change."""
+import threading
+import time
+import tomllib
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+from generated.claims import start_test
+from generated.judge import judge_seeds
+from testbed import ROOT, Connection, Testbed
+
+# Between them, these have multipath routes, shared addresses, chains of translations and both IP versions.
+QUICK_SEEDS = {"25.03": [1, 2, 3, 4], "23.03": [5, 6], "26.03": [7, 8]}
+
+NETWORK = """
+cluster.name = "guarded"
+safety.on-failed-check = "refuse"
+switches.a = { subnet = "10.0.1.0/24", router = "r", dns-servers = "198.51.100.53", ports.a1.ip = "10.0.1.11" }
+switches.b = { subnet = "10.0.2.0/24", router = "r", ports.b1 = { ip = "10.0.2.11", security-groups = "db" } }
+security-groups.db.ingress = [{ from = "a/*", udp = 5432 }, { from = "198.51.100.7", udp = 443 }]
+routers.r.floating-ips = { "203.0.113.11" = "b/b1" }
+routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]
+checks = [{ from = "a/a1", to = "b/b1", udp = 5432 }]
+"""
+
+
+class GeneratedNetworks(unittest.TestCase):
+    def test_no_check_passes_or_fails_falsely(self):
+        release = Testbed.default_release()
+        tally = judge_seeds(QUICK_SEEDS[release], release, ROOT / "build/guests")
+        self.assertTrue(tally.is_good(), tally)
+
+
+class Guard(unittest.TestCase):
+    releases = ("25.03",)
+
+    @classmethod
+    def setUpClass(cls):
+        cls.bed = cls.enterClassContext(Testbed(NETWORK))
+        cls.bed.apply()
+        cls.client, cls.server = cls.bed.boot("a/a1", "b/b1")
+
+    def setUp(self):
+        self.addCleanup(self.bed.apply, NETWORK)
+
+    def losses_during(self, *options):
+        """Applies a typo while a guest sends datagrams, each on a new connection. Returns the exit code and the losses."""
+        def send():
+            outcomes = []
+            while not done.wait(0.01):
+                outcomes += self.bed.attempt([connection], timeout=0.5)  # too short for a second datagram
+            return outcomes
+
+        connection, done = Connection(self.client, self.server.ip4, "udp", 5432), threading.Event()
+        self.assertEqual(self.bed.failures([connection]), [])
+        self.bed.write(NETWORK.replace('"a/*", udp = 5432', '"a/*", udp = 5423'))
+        with ThreadPoolExecutor(1) as pool:
+            sending = pool.submit(send)
+            code = self.bed.kiln("apply", "--auto-approve", *options, check=False).returncode
+            self.bed.settle()
+            time.sleep(0.2)
+            done.set()
+            outcomes = sending.result()
+        self.assertGreater(len(outcomes), 3)
+        return code, sum(not outcome for outcome in outcomes)
+
+    def test_a_typo_costs_no_packet_unless_the_guard_is_off(self):
+        self.assertEqual(self.losses_during(), (4, 0))
+        code, losses = self.losses_during("--on-failed-check", "report")
+        self.assertEqual(code, 1)
+        self.assertGreater(losses, 0)
+
+    def passes(self, configuration, check):
+        return start_test(configuration, [check], self.bed.release, self.bed.directory)()["checks"][0]["passed"]
+
+    def test_size_passes_if_the_sender_learns_the_mtu(self):
+        outside = self.bed.outside.host("198.51.100.7")
+        configuration = tomllib.loads(NETWORK.split("checks = ")[0])
+        check = {"from": "198.51.100.7", "to": "b/b1", "udp": 443, "size": 1500}
+        self.assertTrue(self.passes(configuration, check))
+        self.bed.apply(configuration)
+        self.assertEqual(self.bed.failures([Connection(outside, "203.0.113.11", "udp", 443)]), [])
+        self.bed.attempt([Connection(outside, "203.0.113.11", "udp", 443, size=1472)], timeout=1)
+        self.assertEqual(outside.mtu_to("203.0.113.11"), self.server.mtu)
+
+    def test_resolve_passes_if_glibc_gets_its_answer_at_once(self):
+        configuration = tomllib.loads(NETWORK)
+        for name in ("b1.b.internal", "nobody.b.internal"):
+            lookup = self.client.lookup(name)
+            self.assertEqual(self.passes(configuration, {"from": "a/a1", "resolve": name}), bool(lookup.addresses) and lookup.seconds < 4)

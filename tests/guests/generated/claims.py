@@ -1,0 +1,114 @@
+"""Reads the hosts and addresses of a generated configuration, and makes claims about them."""
+import json
+import os
+import random
+import subprocess
+from pathlib import Path
+
+import tomli_w
+
+from .networks import OUTSIDE, SERVICES
+
+
+def ports(configuration):
+    return {f"{name}/{key}": port for name, switch in configuration.get("switches", {}).items()
+            for key, port in switch.get("ports", {}).items()}
+
+
+def further_addresses(port):
+    return port.get("shared-addresses", []) + port.get("allowed-addresses", [])
+
+
+def endpoint(text):
+    address, port = text.rsplit(":", 1)
+    return address.strip("[]"), int(port)
+
+
+def translations(configuration):
+    """Returns (address, protocol, port, backends) for each. Protocol and ports are None for a floating IP."""
+    found = []
+    for router in configuration.get("routers", {}).values():
+        found += [(outer, None, None, [(inner, None)]) for outer, inner in router.get("floating-ips", {}).items()]
+        found += [(endpoint(outer)[0], "tcp", endpoint(outer)[1], [endpoint(inner)]) for outer, inner in router.get("forwards", {}).items()]
+    for balancer in configuration.get("load-balancers", {}).values():
+        found += [(endpoint(vip)[0], balancer.get("protocol", "tcp"), endpoint(vip)[1], [endpoint(each) for each in backends.split(",")])
+                  for vip, backends in balancer["vips"].items()]
+    return found
+
+
+def private_vips(configuration):
+    """Returns (VIP, next hop) for the VIPs that the outside can reach only with a route."""
+    return [(endpoint(vip)[0], address.split("/")[0]) for balancer in configuration.get("load-balancers", {}).values()
+            for uplink in configuration["routers"][balancer["router"]].get("uplink", []) for address in uplink["address"]
+            for vip in balancer["vips"] if vip.startswith("[fd" if ":" in address else "10.")]
+
+
+def has_multipath(configuration):
+    return any("routes" in router for router in configuration.get("routers", {}).values())
+
+
+def named_ports(selector, configuration):
+    return [name for name, port in ports(configuration).items()
+            if selector in ("*", name, name.split("/")[0] + "/*") or selector[1:] in port.get("security-groups", [])]
+
+
+def service_of(claim):
+    return next(((kind, claim[kind]) for kind in ("tcp", "udp") if kind in claim), ("icmp", None))
+
+
+def families(selector, configuration):
+    """The IP versions that all the hosts of a selector have."""
+    names = named_ports(selector, configuration)
+    addresses = [ports(configuration)[name]["ip"] for name in names] or [[selector]]
+    return set.intersection(*({6 if ":" in each else 4 for each in own} for own in addresses))
+
+
+def make_claims(configuration, seed, count):
+    """Returns checks without `expect`. Each names different hosts that have an IP version in common."""
+    rng = random.Random(seed)
+    names = list(ports(configuration))
+    sets = [f"@{name}" for name in configuration.get("security-groups", {})] + [f"{name}/*" for name in configuration["switches"]]
+    has_outside = "physnet" in json.dumps(configuration)
+    # An outside address that a host reaches within OVN is a mistake in a check.
+    lone = [name for name in names if ports(configuration)[name]["ip"][0].startswith("192.168.5.")]
+    outside = [address for host in OUTSIDE for address in host] * has_outside
+    services = [*SERVICES, ("icmp", None)]
+    claims = []
+    for _ in range(20 * count):
+        source = rng.choice(names * 3 + sets + outside + ["*"])
+        target, (protocol, port) = rng.choice(names * 3 + sets + outside), rng.choice(services)
+        if translations(configuration) and rng.random() < 0.4:
+            target, kind, number, _ = rng.choice(translations(configuration))
+            protocol, port = (kind, number) if kind else (protocol, port)
+        ends = [named_ports(each, configuration) for each in (source, target)]
+        claim = {"from": source, "to": target, protocol: port or True}
+        is_void = (source in outside and target in outside) or (len(ends[0]) == 1 and ends[0] == ends[1])
+        is_inside = "192.168.5.9" in (source, target) and set(lone) & set(ends[0] + ends[1])
+        if families(source, configuration) & families(target, configuration) and not is_void and not is_inside and claim not in claims:
+            claims.append(claim)
+        if len(claims) == count:
+            break
+    return claims
+
+
+def both_ways(claims):
+    return [claim | {"expect": expect} for claim in claims for expect in ("allow", "deny")]
+
+
+def start_test(configuration, checks, release, directory, *options):
+    """Starts `kiln test`, and returns a function that waits for its JSON."""
+    Path(directory, "kiln.toml").write_text(tomli_w.dumps(configuration | {"checks": checks}))
+    process = subprocess.Popen([os.environ["KILN"], "test", "--json", "--ovn", release, *options], cwd=directory, text=True,
+                               stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+
+    def wait():
+        output, errors = process.communicate()
+        result = json.loads(output or "{}")
+        if result.get("rejected") != []:
+            raise InvalidNetwork(errors + json.dumps(result.get("rejected")))
+        return result
+    return wait
+
+
+class InvalidNetwork(Exception):
+    pass

@@ -1,0 +1,248 @@
+"""Generates a configuration from a seed. Every address is written, so the configuration says all about its hosts."""
+import random
+
+# Hosts behind the physical router. The second is in a subnet that some networks also use inside.
+OUTSIDE = [("198.51.100.7", "2001:db8:aaaa::7"), ("192.168.5.9",), ("198.51.100.5",)]
+SERVICES = [("tcp", 22), ("tcp", 443), ("tcp", 8443), ("udp", 5000)]
+MOST_GUESTS = 7
+GATEWAY_NODE = "n1"
+
+
+class Generator:
+    def __init__(self, seed, release):
+        self.random = random.Random(seed)
+        self.name = f"g{seed}"
+        self.has_tiers = release >= "23.06"
+        self.dual = self.chance(0.4)
+        self.routers, self.switches, self.groups, self.balancers = {}, {}, {}, {}
+        self.priorities = iter(self.random.sample([*range(10, 900), *range(1100, 2000)], 60))
+        self.numbers = {}  # of each switch's subnet
+        self.targets = {}  # by router: what a translation can lead to, as (address, port or None)
+
+    def chance(self, probability):
+        return self.random.random() < probability
+
+    def ports(self, router=None):
+        return [f"{name}/{port}" for name, switch in self.switches.items() for port in switch["ports"]
+                if router in (None, switch.get("router"))]
+
+    def port(self, name):
+        switch, port = name.split("/")
+        return self.switches[switch]["ports"][port]
+
+    def generate(self):
+        for number in range(self.random.choice([1, 2, 2, 2, 3])):
+            self.add_router(number)
+        self.add_lone_switch()
+        self.connect_routers()
+        for number, router in enumerate(list(self.routers)):
+            if self.ports(router):
+                self.add_uplink(router, number)
+                self.add_shared_address(router)
+                self.add_translations(router, number)
+                self.add_policies(router)
+        self.add_security_groups()
+        for switch in self.switches:
+            self.add_acls(switch)
+        tables = {"routers": self.routers, "switches": self.switches, "security-groups": self.groups,
+                  "load-balancers": self.balancers}
+        return {"cluster": {"name": "generated"}} | {key: table for key, table in tables.items() if table}
+
+    # Topology
+
+    def add_switch(self, name, network, number, count, **keys):
+        dual = self.dual and self.chance(0.8) and "router" in keys
+        subnets = [f"{network}.0/24"] + [f"2001:db8:{number}::/64"] * dual
+        ports = {f"p{n}": {"ip": [f"{network}.{10 + n}"] + [f"2001:db8:{number}::{10 + n}"] * dual}
+                 for n in range(1, 1 + min(count, MOST_GUESTS - len(self.ports())))}
+        for port in ports.values():
+            if self.chance(0.12):
+                port["port-security"] = False
+        if ports:
+            self.switches[name] = {"subnet": subnets, "ports": ports, **keys}
+            self.numbers[name] = network
+
+    def add_router(self, number):
+        router = f"{self.name}r{number}"
+        self.routers[router] = {}
+        overlaps = number > 0 and self.chance(0.25)
+        for index in range(self.random.choice([1, 2]) if number < 2 else 1):
+            routed = self.chance(0.2)  # a public network, without SNAT
+            network = f"198.19.{10 * number + index}" if routed else f"10.{0 if overlaps else number}.{index}"
+            self.add_switch(f"{router}s{index}", network, 10 * number + index + 1, self.random.choice([1, 2, 2]), router=router)
+
+    def add_lone_switch(self):
+        if self.chance(0.25):
+            self.add_switch(f"{self.name}lone", "192.168.5", 90, 1)
+        elif self.chance(0.2):
+            self.add_switch(f"{self.name}vlan", "198.18.20", 91, 2, physnet="public", vlan=20, gateway="198.18.20.254", mtu=1400)
+
+    def subnets(self, router):
+        return [subnet for switch in self.switches.values() if switch.get("router") == router for subnet in switch["subnet"]]
+
+    def connect_routers(self):
+        first, *others = self.routers
+        reached = set(self.subnets(first))
+        for number, other in enumerate(others, 1):
+            if not self.subnets(other) or reached & set(self.subnets(other)):
+                continue
+            how = self.random.choice(["peers", "peers", "multipath", "multipath", "host routes", "not"])
+            if how == "peers":
+                self.routers[other]["peers"] = [first]
+            elif how == "multipath":
+                self.add_links(first, other, number)
+            elif how == "host routes":
+                self.add_host_routes(first, other, number)
+            reached |= set(self.subnets(other))
+
+    def add_links(self, one, other, number):
+        """Two equal routes each way, and sometimes a policy that treats one of them differently."""
+        for side, (router, peer) in enumerate([(one, other), (other, one)], 1):
+            for link in (1, 2):
+                table, prefix = self.routers[router], f"10.9.{10 * number + link}"
+                table.setdefault("ports", {})[f"l{number}{link}"] = {
+                    "networks": [f"{prefix}.{side}/30"], "peer": f"{peer}-l{number}{link}"}
+                for index, subnet in enumerate(each for each in self.subnets(peer) if "." in each):
+                    table.setdefault("routes", {})[f"l{number}{link}{index}"] = {
+                        "ip-prefix": subnet, "nexthop": f"{prefix}.{3 - side}"}
+            if self.chance(0.6):
+                match = f'inport == "{router}-l{number}{self.random.choice([1, 2])}" && {self.service_match("dst", "src")}'
+                self.add_policy(router, match, action="drop")
+            if self.chance(0.2):
+                self.add_policy(router, f"ip4.dst == {self.subnets(peer)[0]} && tcp.dst == 443", action="reroute",
+                                nexthops=[f"10.9.{10 * number + 2}.{3 - side}"])
+
+    def add_host_routes(self, one, other, number):
+        """The second router also has a port on a switch of the first, and DHCP tells the hosts about it."""
+        name = next(name for name, switch in self.switches.items() if switch.get("router") == one)
+        switch, network = self.switches[name], self.numbers[name]
+        if "dhcp-options" in switch:
+            return
+        self.routers[other].setdefault("ports", {})["second"] = {"switch": name, "networks": [f"{network}.{number + 1}/24"]}
+        routes = [self.subnets(other)[0], f"{network}.{number + 1}"] + ["0.0.0.0/0", f"{network}.1"] * self.chance(0.7)
+        switch["dhcp-options"] = {"classless_static_route": routes}
+
+    def add_uplink(self, router, number):
+        if not self.chance(0.8) or "second" in self.routers[router].get("ports", {}):
+            return
+        network, vlan = ("198.18.30", {"vlan": 30}) if number == 1 and self.chance(0.4) else ("203.0.113", {})
+        uplink = {"physnet": "public", "address": [f"{network}.{2 + number}/24"], "gateway": [f"{network}.1"],
+                  "nodes": [GATEWAY_NODE], "snat": "auto", **vlan}
+        if routed := [subnet for subnet in self.subnets(router) if subnet.startswith("198.19") or (":" in subnet and not vlan)]:
+            uplink["inbound"] = routed
+        if any(":" in subnet for subnet in routed):
+            uplink["address"].append(f"2001:db8:ffff::{2 + number}/64")
+            uplink["gateway"].append("2001:db8:ffff::1")
+        self.routers[router]["uplink"] = [uplink]
+
+    # Translations
+
+    def add_shared_address(self, router):
+        self.targets[router] = [(self.port(name)["ip"][0], None) for name in self.ports(router)]
+        if not self.chance(0.3):
+            return
+        name = self.random.choice(self.ports(router)).split("/")[0]
+        address = f"{self.numbers[name]}.100"
+        for port in self.switches[name]["ports"].values():
+            port["shared-addresses" if self.chance(0.7) or "port-security" in port else "allowed-addresses"] = [address]
+        self.targets[router] += [(address, None)] * 2
+
+    def add_translations(self, router, number):
+        table, targets = self.routers[router], self.targets[router]
+        public = table["uplink"][0]["gateway"][0].rsplit(".", 1)[0] if "uplink" in table else None
+        inner = sorted({address for address, _ in targets if not address.startswith("198.19")})
+        floating = self.random.sample(inner, min(len(inner), self.random.choice([0, 1, 1, 2]))) if public else []
+        if floating:
+            table["floating-ips"] = {f"{public}.{10 * (number + 1) + at}": address for at, address in enumerate(floating)}
+        if public and inner and self.chance(0.35):
+            table["forwards"] = {f"{public}.{2 + number}:8443": f"{self.random.choice(inner)}:{self.random.choice([22, 443])}"}
+        for index in range(self.random.choice([0, 1, 1, 2])):
+            self.add_balancer(router, f"{public}.{80 + 10 * number + index}" if public and self.chance(0.5)
+                              else f"10.8.{number}.{80 + index}")
+
+    def add_balancer(self, router, vip):
+        protocol, port = self.random.choice(SERVICES)
+        inner_port = self.random.choice([number for kind, number in SERVICES if kind == protocol])
+        addresses = sorted({address for address, translated in self.targets[router] if not translated})
+        backends = [f"{address}:{inner_port}" for address in self.random.sample(addresses, min(len(addresses), self.random.randint(1, 3)))]
+        further = [f"{address}:{number[1]}" for address, number in self.targets[router] if number and number[0] == protocol]
+        further += [f"{address}:{inner_port}" for address in self.routers[router].get("floating-ips", {})]
+        if "uplink" in self.routers[router]:
+            further.append(f"{OUTSIDE[0][0]}:{inner_port}")
+        if further and vip.startswith("10.") and self.chance(0.3):
+            backends = [self.random.choice(further)]
+        balancer = {"router": router, "protocol": protocol, "vips": {f"{vip}:{port}": ",".join(backends)}}
+        dual = [self.port(name)["ip"][1] for name in self.ports(router) if len(self.port(name)["ip"]) > 1]
+        if dual and self.chance(0.4):
+            balancer["vips"][f"[fd00:8::{len(self.balancers) + 1}]:{port}"] = ",".join(f"[{each}]:{inner_port}" for each in dual[:2])
+        balancer |= self.random.choice([{}, {}, {"options": {"affinity_timeout": "60"}}, {"selection-fields": ["ip_src"]},
+                                        {"options": {"reject": "true"}}, {"options": {"hairpin_snat_ip": "192.0.0.8"}}])
+        self.balancers[f"{router}lb{len(self.balancers)}"] = balancer
+        self.targets[router].append((vip, (protocol, port)))
+
+    # Filters
+
+    def address(self):
+        """A host or a network that some host is in."""
+        address = self.random.choice([each for name in self.ports() for each in self.port(name)["ip"]] + [host[0] for host in OUTSIDE])
+        if ":" in address:
+            return self.random.choice([address, address.split("::")[0] + "::/64"])
+        return self.random.choice([address, address.rsplit(".", 1)[0] + ".0/24"])
+
+    def address_match(self, end):
+        if self.chance(0.15):
+            return f"ip4.{end} == 0.0.0.{self.random.choice([5, 11, 12, 100])}/0.0.0.255"
+        address = self.address()
+        return f"ip{6 if ':' in address else 4}.{end} {self.random.choice(['==', '==', '!='])} {address}"
+
+    def service_match(self, *ends):
+        protocol, port = self.random.choice(SERVICES)
+        return self.random.choice([f"{protocol}.{self.random.choice(ends)} == {port}"] * 3 + ["tcp", "icmp4"])
+
+    def add_policy(self, router, match, **keys):
+        policies = self.routers[router].setdefault("policies", {})
+        policies[f"y{len(policies)}"] = {"priority": next(self.priorities), "match": match, **keys}
+
+    def add_policies(self, router):
+        for _ in range(self.random.choice([0, 0, 1, 2])):
+            match = f"{self.address_match(self.random.choice(['src', 'dst']))} && {self.service_match('dst')}"
+            self.add_policy(router, match, action=self.random.choice(["drop", "drop", "allow"]))
+
+    def security_rule(self, key, names):
+        protocol, port = self.random.choice(SERVICES)
+        rule = self.random.choice([{protocol: port}] * 3 + [{"tcp": "1-1024"}, {"icmp": True}, {}])
+        return rule | self.random.choice([{}, {key: "@" + self.random.choice(names)}, {key: self.address()}])
+
+    def add_security_groups(self):
+        names = [f"{self.name}f{number}" for number in range(self.random.choice([0, 1, 2, 2]))]
+        for name in names:
+            self.groups[name] = {}
+            for side, key in [("ingress", "from")] + [("egress", "to")] * self.chance(0.3):
+                rules = [self.security_rule(key, names) for _ in range(self.random.randint(1, 3))]
+                self.groups[name][side] = [rule for at, rule in enumerate(rules) if rule not in rules[:at]]
+            for port in self.random.sample(self.ports(), self.random.randint(1, (len(self.ports()) + 1) // 2)):
+                self.port(port).setdefault("security-groups", []).append(name)
+
+    def add_acls(self, name):
+        """No ACL matches DHCP, so that the guests can boot."""
+        for number in range(self.random.choice([0, 0, 1, 2, 3])):
+            inbound = self.chance(0.65)
+            terms = [self.service_match("dst", "dst", "src")] * self.chance(0.8)
+            if not terms or self.chance(0.5):
+                terms = [self.address_match("src" if inbound else "dst"), *(terms or ["(tcp || icmp4 || udp.dst == 5000)"])]
+            if self.chance(0.08):
+                terms = [f"tcp.flags == {self.random.choice(['0x002/0x012', '0x008/0x008', '0x010/0x012'])}"]
+            if self.chance(0.4):
+                terms.append(f'{"out" if inbound else "in"}port == "{name}-{self.random.choice(list(self.switches[name]["ports"]))}"')
+            actions = ["drop", "drop", "drop", "reject", "allow", "allow-related", "allow-stateless"] + ["pass"] * self.has_tiers
+            acl = {"direction": "to-lport" if inbound else "from-lport", "priority": next(self.priorities),
+                   "match": " && ".join(terms), "action": self.random.choice(actions)}
+            if self.has_tiers and self.chance(0.3):
+                acl["tier"] = 1
+            if not inbound and self.chance(0.3):
+                acl["options"] = {"apply-after-lb": "true"}
+            self.switches[name].setdefault("acls", {})[f"a{number}"] = acl
+
+
+def generate(seed, release):
+    return Generator(seed, release).generate()

@@ -1,0 +1,210 @@
+"""Finds out with real guests whether a claim is true. It knows what a check means, and nothing of how kiln decides one."""
+import ipaddress
+import json
+import socket
+from typing import NamedTuple
+
+from testbed import Connection
+
+from . import claims as read
+from .networks import GATEWAY_NODE, OUTSIDE
+
+CHASSIS = (GATEWAY_NODE, "n2", "n3")
+SIZE = 64
+
+
+class Attempt(NamedTuple):
+    connection: Connection
+    target: object  # the host that it must reach, or None for any
+    port: int | None  # at which it must arrive there
+    holder: int | None = None  # the only turn of the shared addresses in which it counts
+    denied: bool = False
+    is_direct: bool = False  # no other host has the address
+
+    def hits(self, outcome):
+        """A handshake alone disproves a denial, if its address shows who answered."""
+        if self.denied and outcome.connected and (self.target is None or self.is_direct):
+            return True
+        return bool(outcome) and (self.target is None or (outcome.reached is self.target and outcome.reached_port == self.port))
+
+
+def version(address):
+    return ipaddress.ip_address(address).version
+
+
+class World:
+    """A testbed with the guests of one configuration at a time. They are not on the gateway, as in production."""
+
+    def __init__(self, bed):
+        self.bed = bed
+        self.configuration = {}
+        self.connections = 0
+        self.turn = None
+        for host in OUTSIDE:
+            bed.outside.host(*host)
+        for protocol, port in read.SERVICES:
+            bed.listen(protocol, port)
+
+    def load(self, configuration):
+        bed = self.bed
+        for guest in list(bed.guests.values()):
+            bed.remove(guest)
+        bed.outside.forget_routes()
+        bed.apply({"cluster": configuration["cluster"]}, "--allow-delete=100000")
+        self.change(configuration)
+        for vip, next_hop in read.private_vips(configuration):
+            bed.outside.add_route(vip, next_hop, for_hosts_only=True)
+        self.turn = None
+        ports = list(read.ports(configuration))
+        bed.boot(*ports, chassis=[CHASSIS[1 + number % 2] for number in range(len(ports))])
+
+    def change(self, configuration):
+        self.configuration = configuration
+        self.bed.apply(configuration, "--allow-delete=100000")
+        for chassis in self.bed.chassis.values():
+            chassis.run("ovs-appctl", "dpctl/flush-conntrack")
+
+    # Shared addresses
+
+    def holders(self):
+        """Returns the ports that can have each shared address of each switch."""
+        found = {}
+        for name, port in read.ports(self.configuration).items():
+            for address in read.further_addresses(port):
+                found.setdefault((name.split("/")[0], address), []).append(name)
+        return found
+
+    def take_turn(self, turn):
+        """Moves each shared address, and announces it as keepalived does."""
+        if turn == self.turn:
+            return
+        self.turn = turn
+        for (_, address), names in self.holders().items():
+            for name in names:
+                self.bed.guests[name].run("ip", "address", "del", f"{address}/32", "dev", "eth0", check=False)
+            guest = self.bed.guests[names[turn % len(names)]]
+            guest.ip(f"address add {address}/32 dev eth0")
+            mac, packed = bytes.fromhex(guest.mac.replace(":", "")), socket.inet_aton(address)
+            with guest.socket(socket.AF_PACKET, socket.SOCK_RAW) as link:
+                link.sendto(b"\xff" * 6 + mac + bytes.fromhex("08060001080006040001") + mac + packed + bytes(6) + packed, ("eth0", 0))
+        if self.holders():
+            self.bed.settle()
+
+    # The connections of a claim
+
+    def ends(self, selector, with_further):
+        """Returns (host, address, turn or None, port's name or None). The host is None for a translated address."""
+        found = []
+        for name in read.named_ports(selector, self.configuration):
+            guest, port = self.bed.guests[name], read.ports(self.configuration)[name]
+            found += [(guest, address, None, name) for address in port["ip"] + [guest.link_local] * with_further]
+            found += [(guest, address, self.holders()[name.split("/")[0], address].index(name), name)
+                      for address in read.further_addresses(port) if with_further]
+        if selector == "*" and "physnet" in json.dumps(self.configuration):
+            found += [(self.bed.outside.hosts[address], address, None, None) for host in OUTSIDE for address in host]
+        if not found:
+            host = self.bed.outside.hosts.get(selector)
+            found.append((host, selector, None, None))
+        return found
+
+    def floating_ip(self, name, address):
+        """Returns the address by which the outside reaches a port, and the turn in which it does."""
+        switch = self.configuration["switches"][name.split("/")[0]]
+        router = self.configuration.get("routers", {}).get(switch.get("router"), {})
+        outer = {inner: each for each, inner in router.get("floating-ips", {}).items()}
+        if address in outer or version(address) == 6 or address.startswith("198."):
+            return outer.get(address, address), None
+        shared = [each for each in read.further_addresses(read.ports(self.configuration)[name]) if each in outer]
+        return (outer[shared[0]], self.holders()[name.split("/")[0], shared[0]].index(name)) if shared else (address, None)
+
+    def attempts(self, check):
+        """For `allow` all must hit, and for `deny` none. A denial tries every address that the network translates."""
+        denies = check["expect"] == "deny"
+        protocol, port = read.service_of(check)
+        found = set()
+        for host, source, source_turn, source_name in self.ends(check["from"], denies):
+            for target, address, turn, name in self.ends(check["to"], denies):
+                on_link = source_name and name and source_name.split("/")[0] == name.split("/")[0]
+                if host is target or version(source) != version(address) or ("fe80:" in source + address and not on_link):
+                    continue
+                if not denies and name and not source_name:
+                    address, turn = self.floating_ip(name, address)
+                ways = [(address, port)] if source_name or name or not target else []
+                if denies and "fe80:" not in source + address:
+                    ways += self.ways_to(address, protocol, port) if target is None else [
+                        (outer, number or port) for outer, kind, number, _ in read.translations(self.configuration)
+                        if kind in (None, protocol) and version(outer) == version(source)]
+                if None in (turn, source_turn) or turn == source_turn:
+                    found |= {Attempt(Connection(host, way, protocol, number, SIZE, source), target, port,
+                                      source_turn if turn is None or way != address else turn, denies, way == address and self.is_unique(way))
+                              for way, number in ways if way != source or not denies}
+        return found
+
+    def is_unique(self, address):
+        hosts = [port["ip"] + read.further_addresses(port) for port in read.ports(self.configuration).values()] + OUTSIDE
+        return sum(address in own for own in hosts) <= 1
+
+    def ways_to(self, address, protocol, port):
+        return [way for outer, kind, number, backends in read.translations(self.configuration) if kind == protocol and (address, port) in backends
+                for way in [(outer, number), *self.ways_to(outer, protocol, number)]]
+
+    def repeats(self, connection, most):
+        several = any(len(backends) > 1 and outer == connection.address or outer.startswith("10.") and outer == connection.address
+                      for outer, _, _, backends in read.translations(self.configuration))
+        return most if several or read.has_multipath(self.configuration) else 1
+
+    def measure(self, attempts, timeout, most):
+        """Returns, for each attempt, whether each of its connections hit. The first ones only let the routers learn."""
+        hits = {attempt: [] for attempt in attempts}
+        turns = range(max(map(len, self.holders().values()), default=1))
+        for turn in sorted(turns, key=lambda each: each != self.turn):
+            self.take_turn(turn)
+            due = [attempt for attempt in attempts if attempt.holder in (None, turn)]
+            connections = list({attempt.connection for attempt in due})
+            self.bed.attempt({(each.source, each.source_address, each.address): each for each in connections}.values(), 0.4)
+            repeated = [each for each in connections for _ in range(self.repeats(each, most))]
+            outcomes = {}
+            for outcome in self.bed.attempt(repeated, timeout):
+                outcomes.setdefault(outcome.connection, []).append(outcome)
+            self.connections += len(repeated)
+            for attempt in due:
+                hits[attempt] += [attempt.hits(outcome) for outcome in outcomes[attempt.connection]]
+        return hits
+
+    def truths(self, checks, timeout=0.7, most=4):
+        attempts = [self.attempts(check) for check in checks]
+        hits = self.measure(set().union(*attempts), timeout, most)
+        return [all(hit == (check["expect"] == "allow") for attempt in own for hit in hits[attempt])
+                for check, own in zip(checks, attempts, strict=True)]
+
+    def confirms(self, check, result):
+        """Tries the probes by which kiln disproves a check, where attempts() does not show what they saw.
+
+        They may have another source port or outside address, or lose packets of a connection that has begun.
+        """
+        denies = check["expect"] == "deny"
+        guests, outside = self.bed.guests, self.bed.outside
+        for probe in result["probes"]:
+            is_new = probe["from"] not in guests and probe["from_address"] not in outside.hosts
+            is_partial = probe["verdict"] == "partial" and probe["protocol"] == "tcp"
+            if not is_partial and not (denies and probe["verdict"] in ("allow", "partial") and (is_new or probe["fields"])):
+                continue
+            if "fe80:" in probe["from_address"] and is_new:
+                continue
+            source = guests.get(probe["from"]) or outside.host(probe["from_address"])
+            via = probe["via"] or {"address": probe["to_address"], "port": probe["port"]}
+            connection = Connection(source, via["address"], probe["protocol"], via["port"], None if is_partial else SIZE,
+                                    probe["from_address"], probe["fields"].get(probe["protocol"] + ".src", 0))
+            attempt = Attempt(connection, guests.get(probe["to"]), probe["port"])
+            for turn in range(2):
+                self.take_turn(turn)
+                outcomes = self.bed.attempt([connection] * (1 if connection.source_port else 20), 2.5)
+                if denies and any(attempt.hits(each) or (is_partial and each.connected and not each) for each in outcomes):
+                    return True
+                if not denies and all(each.connected and (each.retransmissions or not each) for each in outcomes):
+                    return True
+        return False
+
+    def recirculation_drops(self):
+        return [chassis.run("ovs-appctl", "coverage/read-counter", "datapath_drop_recirc_error").stdout
+                for chassis in self.bed.chassis.values()]
