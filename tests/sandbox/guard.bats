@@ -21,7 +21,8 @@ teardown() {
 
 # before_writing COMMAND: all runs pass a relay, which runs this just before the next run stores its record for a rollback.
 before_writing() {
-  [ -z "${relay:-}" ] || { kill "$relay" && rm "$TMPDIR/relay.sock"; }
+  [ -z "${relay:-}" ] || kill "$relay"
+  rm -f "$TMPDIR/relay.sock"
   "$BATS_TEST_DIRNAME/overtake.py" "$TMPDIR/relay.sock" kiln.lab.undo bash -c "$1" > relay.log 2>&1 3>&- &
   relay=$!
   eventually 60 test -S "$TMPDIR/relay.sock"

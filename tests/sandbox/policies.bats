@@ -19,3 +19,7 @@ setup() { own_directory; }
 @test "equivalence classes find exactly the changes that the model finds" {
   KILN=$KILN "$BATS_TEST_DIRNAME/policies.py" changes 25.03 0 3
 }
+
+@test "on generated networks, opposite claims, wildcards and comparisons agree with each other" {
+  KILN=$KILN "$BATS_TEST_DIRNAME/properties.py" 25.03 1 4
+}

@@ -74,6 +74,10 @@ class Policy:
                 and (self.is_stateful(target) or self.passes(target, False, client, protocol, source_port))
                 and (self.is_stateful(source) or self.passes(source, True, server, protocol, source_port)))
 
+    def access(self, *connection):
+        """2 if it works from an ordinary source port, and 1 if only from another."""
+        return 2 if self.allows(*connection) else any(self.allows(*connection, port) for port in SOURCE_PORTS)
+
     def denies(self, source, target, protocol, number):
         """From any source port, and with link-local addresses too."""
         further = ["fe80::1"] * (self.v6 and source.split("/")[0] == target.split("/")[0])
@@ -136,9 +140,9 @@ def changes(release, seeds):
         result = kiln_test(new.toml(), release, "--since", "HEAD")
         cases = [(a, b, p, n) for a, b in itertools.permutations(old.ports, 2) for p, n in samples]
         for key, gains, loses in (("newly_allowed", new, old), ("newly_denied", old, new)):
-            expected = {case for case in cases if gains.allows(*case) and not loses.allows(*case)}
+            expected = {case for case in cases if gains.access(*case) > loses.access(*case)}
             listed = {(a, b, p, n) for a, b, p, n in cases for flow in result[key]
-                      if not flow["condition"] and a in flow["sources"] and b in flow["targets"] and p == flow["protocol"]
+                      if "link-local" not in (flow["condition"] or "") and a in flow["sources"] and b in flow["targets"] and p == flow["protocol"]
                       and (n is None or any(r["first"] <= n <= r["last"] for r in flow["ports"]))}
             assert listed == expected, (seed, key, listed ^ expected)
             total += len(expected)

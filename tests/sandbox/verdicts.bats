@@ -145,7 +145,8 @@ verdict_is() {
 
 @test "a trace says that a packet leaves through a remote port, and a host behind an l2gateway can be named" {
   existing_ovn
-  { two_subnets && northbound "$OVN_NB_DB"; } > "$file"
+  two_subnets > "$file"
+  northbound "$OVN_NB_DB" >> "$file"
   apply
   ovn-nbctl ls-add transit -- lrp-add r r-transit 02:00:00:00:09:01 100.88.0.1/16 \
     -- lsp-add transit transit-r -- lsp-set-type transit-r router -- lsp-set-addresses transit-r router -- lsp-set-options transit-r router-port=r-transit \
