@@ -67,3 +67,18 @@ PYTHON
   shows "vm2 -> vm1 tcp/22: denied: the connection was rejected"
   shows "on a sandbox copy of the northbound database*checks failed"
 }
+
+@test "a check that fails only on the hosts rolls the rows back, and a failure names its rule" {
+  cp networks.toml "$file"
+  printf '[[checks]]\nfrom = "vm2"\nto = "vm1"\ntcp = 443\n' >> "$file"
+  apply
+  on n2 ip netns exec vm2 sysctl -qw net.ipv4.ip_local_port_range='10000 20000' # the sandbox tries Linux's default
+  acl web low to-lport 30 'outport == @web && tcp.src < 32768' drop
+  run -11 apply --on-failed-check rollback
+  shows "vm2 -> vm1 tcp/443: denied*rolled back"
+  [ -z "$(on n1 ovn-nbctl --no-leader-only --bare find ACL priority=30)" ]
+  sed -i 's/tcp.src < 32768/tcp/' "$file"
+  run -4 apply --on-failed-check rollback
+  run -1 apply
+  shows "on a sandbox copy: *dropped by ACL web/low"
+}

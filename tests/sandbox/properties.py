@@ -1,5 +1,8 @@
 #!/usr/bin/python3
-"""properties.py RELEASE FIRST COUNT: compares kiln's answers about generated networks with each other."""
+"""properties.py RELEASE FIRST COUNT: compares kiln's answers about generated networks with each other.
+
+PYTHONPATH must have tests/guests.
+"""
 import ipaddress
 import itertools
 import random
@@ -7,10 +10,6 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
-from pathlib import Path
-
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1] / "guests"))
 
 from generated.claims import InvalidNetwork, both_ways, families, make_claims, ports, start_test
 from generated.networks import SERVICES, generate
