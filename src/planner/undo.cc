@@ -1,10 +1,13 @@
 #include "planner/undo.h"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 #include <iterator>
 #include <map>
 #include <ranges>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <variant>
 
@@ -126,6 +129,32 @@ RowEdit update_between(const std::string& table, const Uuid& uuid, const ovsdb::
   return {table, uuid, std::move(removed), std::move(added)};
 }
 
+/// The lists and VIPs of a row that no other row holds, to which another writer may add.
+ovsdb::Row shared_columns(const std::string& table, const ovsdb::Row& row) {
+  ovsdb::Row shared;
+  if (is_held_table(table)) return shared;
+  for (const auto& [name, value] : row)
+    if (!value.empty() &&
+        (name == "vips" || name == "records" || (is_list_column(table, name) && !holds_rows(table, name))))
+      shared[name] = value;
+  return shared;
+}
+
+/// True if a match names the address set or port group.
+bool names_set(const std::string& match, const std::string& name) {
+  for (const std::string& word : {'$' + name, '@' + name, '$' + name + "_ip4", '$' + name + "_ip6"})
+    for (std::size_t at = match.find(word); at != std::string::npos; at = match.find(word, at + 1))
+      if (const char next = match.c_str()[at + word.size()];
+          std::isalnum(static_cast<unsigned char>(next)) == 0 && next != '_' && next != '.')
+        return true;
+  return false;
+}
+
+/// The tables in which the database refuses two rows of one name.
+constexpr std::array<std::string_view, 8> kUniqueNameTables{
+    "Address_Set", "HA_Chassis_Group", "Load_Balancer_Group", "Logical_Router_Port", "Logical_Switch_Port",
+    "Meter",       "Mirror",           "Port_Group"};
+
 /// ovn-northd assigns other addresses when a port or the subnet of its switch changes.
 void add_assigned_addresses(const ovsdb::Tables& before, RowEdits& edits) {
   const std::string table = catalog::logical_switch_port().table;
@@ -163,7 +192,9 @@ class Reverter {
           revert_column(edit, name, value, column(*edit.after, name), row->second);
       }
     }
-    remove_inserted(std::move(inserted));
+    const std::set<Uuid> taken_over = inserted_rows_of_others(edits, inserted);
+    remove_inserted(std::move(inserted), taken_over);
+    yield_names(edits);
     collect_garbage(tables_);
   }
 
@@ -202,8 +233,46 @@ class Reverter {
       kept_.insert(row_text(edit.table, edit.uuid, row) + " keeps another writer's value in " + name);
   }
 
+  /// Returns the inserted rows that another writer has added to, or names in a match. The first kind keeps
+  /// only that writer's elements.
+  std::set<Uuid> inserted_rows_of_others(const RowEdits& edits, const std::map<Uuid, std::string>& inserted) {
+    std::string matches;
+    for (const auto& [table, rows] : tables_)
+      for (const auto& [uuid, row] : rows)
+        if (row.contains("match") && !inserted.contains(uuid)) matches += text_in(row, "match") + ' ';
+    std::set<Uuid> found;
+    for (const RowEdit& edit : edits) {
+      if (edit.before || !edit.after || !inserted.contains(edit.uuid)) continue;
+      ovsdb::Row& row = tables_[edit.table][edit.uuid];
+      ovsdb::Row theirs = shared_columns(edit.table, row);
+      for (auto& [name, value] : theirs) value = difference_of(value, column(*edit.after, name));
+      if ((edit.table == "Address_Set" || edit.table == "Port_Group") &&
+          names_set(matches, text_in(row, "name"))) {
+        found.insert(edit.uuid);
+      } else if (std::ranges::any_of(theirs, [](const auto& each) { return !each.second.empty(); })) {
+        found.insert(edit.uuid);
+        for (auto& [name, value] : theirs) row[name] = std::move(value);
+      }
+    }
+    return found;
+  }
+
+  /// A deleted row cannot come back if another writer has taken its name.
+  void yield_names(const RowEdits& edits) {
+    std::map<std::pair<std::string, std::string>, int> uses;
+    for (const auto& [table, rows] : tables_)
+      if (std::ranges::count(kUniqueNameTables, table) > 0)
+        for (const auto& [uuid, row] : rows) ++uses[{table, text_in(row, "name")}];
+    for (const RowEdit& edit : edits)
+      if (edit.before && !edit.after && uses[{edit.table, text_in(*edit.before, "name")}] > 1) {
+        kept_.insert(row_text(edit.table, edit.uuid, *edit.before) +
+                     " stays deleted, because another writer has taken its name");
+        tables_[edit.table].erase(edit.uuid);
+      }
+  }
+
   /// A row stays if another writer refers to it, or has put a row of its own into it.
-  void remove_inserted(std::map<Uuid, std::string> inserted) {
+  void remove_inserted(std::map<Uuid, std::string> inserted, const std::set<Uuid>& taken_over) {
     std::set<Uuid> held_by_others;
     std::set<Uuid> used;
     for_each_reference(tables_, [&](const std::string& table, const Uuid& from, const std::string& name,
@@ -215,6 +284,7 @@ class Reverter {
         used.insert(to);
     });
     std::set<Uuid> staying = used;
+    staying.insert(taken_over.begin(), taken_over.end());
     std::vector<std::pair<ovsdb::Value*, Uuid>> moved_back;
     for_each_reference(
         tables_, [&](const std::string& table, const Uuid& from, const std::string& name, const Uuid& to) {
@@ -305,7 +375,7 @@ RowEdits edits_between(const ovsdb::Tables& before, const ovsdb::Tables& after) 
       }
     }
     for (const auto& [uuid, row] : later)
-      if (!rows.contains(uuid)) edits.push_back({table, uuid, std::nullopt, ovsdb::Row()});
+      if (!rows.contains(uuid)) edits.push_back({table, uuid, std::nullopt, shared_columns(table, row)});
   }
   add_assigned_addresses(before, edits);
   return edits;

@@ -24,7 +24,8 @@ struct RowEdit {
   std::string table;
   Uuid uuid;
   std::optional<ovsdb::Row> before;  ///< nothing for an inserted row
-  std::optional<ovsdb::Row> after;   ///< nothing for a deleted row; empty for an inserted one
+  std::optional<ovsdb::Row>
+      after;  ///< nothing for a deleted row; of an inserted one, only the lists that others may add to
   bool operator==(const RowEdit&) const = default;
 };
 using RowEdits = std::vector<RowEdit>;

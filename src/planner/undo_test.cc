@@ -96,6 +96,41 @@ TEST(Undo, the_changes_of_other_writers_stay) {
                                       "Logical_Switch_Port theirs keeps another writer's value in name"}));
 }
 
+TEST(Undo, a_new_set_stays_if_another_writer_adds_to_it_or_names_it) {
+  Tables before = one_switch();
+  before["Address_Set"];
+  before["ACL"];
+  Tables after = before;
+  for (std::uint8_t number = 31; number <= 33; ++number)
+    after["Address_Set"][numbered(number)] = {{"name", 's' + std::to_string(number)},
+                                              {"addresses", "10.0.0.1"}};
+  Tables now = after;
+  now["Address_Set"][numbered(31)]["addresses"].toggle("10.0.0.2");
+  now["ACL"][numbered(41)] = {{"match", "ip4.src == $s32 || ip4.src == $s333"}};
+  now["Logical_Switch"][numbered(1)]["acls"] = numbered(41);
+
+  Tables expected = now;
+  expected["Address_Set"][numbered(31)]["addresses"] = "10.0.0.2";
+  expected["Address_Set"].erase(numbered(33));
+  const Reversal reversal = reverse_edits({edits_between(before, after)}, now);
+  EXPECT_TRUE(after_reversal(reversal, now) == expected);
+  EXPECT_EQ(reversal.kept.size(), 2U);
+}
+
+TEST(Undo, a_name_that_another_writer_has_taken_keeps_only_that_row_deleted) {
+  Tables now = changed_switch();
+  Tables expected = one_switch();
+  expected["Logical_Switch_Port"].erase(numbered(12));
+  expected["Logical_Switch"][numbered(1)]["ports"].toggle(numbered(12));
+  for (Tables* tables : {&now, &expected}) {
+    add_port(*tables, 1, 14);
+    (*tables)["Logical_Switch_Port"][numbered(14)]["name"] = "p12";
+  }
+  const Reversal reversal = reverse_edits({edits_between(one_switch(), changed_switch())}, now);
+  EXPECT_TRUE(after_reversal(reversal, now) == expected);
+  EXPECT_EQ(reversal.kept.size(), 1U);
+}
+
 TEST(UndoRecord, it_reads_what_it_wrote_and_refuses_the_rest) {
   const UndoRecord record{
       "2026-01-02T03:04:05Z", 2, {"0123456789ab"}, {edits_between(one_switch(), changed_switch())}};
