@@ -13,7 +13,9 @@ namespace kiln::render {
 namespace {
 
 std::string broken_checks_sentence(const BrokenChecks& broken) {
-  if (!broken) return "The checks could not be run on the planned rows: " + broken.error().text();
+  if (!broken)
+    return "The checks cannot run on the planned rows, so `kiln apply` will not change existing networks: " +
+           broken.error().text();
   if (broken->empty()) return "This plan breaks no check.";
   return "This plan would break " + count_of(broken->size(), "check", "checks") +
          ", so `kiln apply` will refuse it:";

@@ -158,7 +158,7 @@ std::string rollback_sentence(const Rollback& rollback) {
   if (!rollback.error.empty())
     return "a check broke, and the rows were rolled back, but " + one_line(rollback.error) +
            "; hosts are not rolled back";
-  return "a check broke, so the rows were rolled back, and it passes again; changes to hosts remain";
+  return "a check broke, so the rows were rolled back, and it passes again";
 }
 
 }  // namespace

@@ -97,6 +97,31 @@ rows_are() {
   shows "would break 1 check*a/a2 reaches b/b1 on tcp/22"
 }
 
+@test "the live rows are not judged by what the new configuration expects" {
+  sed -i 's/^checks = \[/&{ from = "a\/a1", dhcp = true }, /' "$file"
+  apply
+  add 'switches.a.dhcp-options.router = "10.0.1.254"' 'switches.a.mtu = 1442'
+  run -4 apply
+  shows "offered gateway 10.0.1.254"
+}
+
+@test "a check that already failed under an earlier release blocks nothing" {
+  typo
+  run -1 apply --on-failed-check report
+  ovn-nbctl remove NB_Global . external_ids kiln.lab.checks
+  set_record runs "$(record runs | sed -E 's/ 2(\\n|$)/\1/g')"
+  add 'switches.a.ports.a2 = {}'
+  run -1 apply
+  ovn-nbctl get Logical_Switch_Port a-a2 name
+}
+
+@test "the guard also works with --sandbox" {
+  typo
+  sed -i /^safety/d "$file"
+  run -4 apply --sandbox --on-failed-check refuse
+  shows "would break 1 check"
+}
+
 @test "an undecided check is refused, and so is a run without OVN" {
   add 'switches.b.other-config.from-the-future = "true"'
   run -4 apply

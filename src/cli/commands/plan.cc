@@ -12,6 +12,9 @@
 #include "config/git/git_files.h"
 #include "config/load.h"
 #include "engine/checking/broken_checks.h"
+#include "engine/checking/rollback.h"
+#include "engine/observation/global_keys.h"
+#include "model/run_record.h"
 #include "model/silence.h"
 #include "planner/since.h"
 #include "render/broken_checks.h"
@@ -97,6 +100,8 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     }
     reachability = std::move(*compared);
   }
+  if (!engine::global_key_in(planned->facts, planned->desired, kUndoKey).empty())
+    screen.talk(std::string(engine::kUnverifiedRows) + '\n');
   std::optional<render::BrokenChecks> broken;
   if (engine::needs_simulation(*planned)) broken = engine::broken_checks(*planned, session);
   const Plan& plan = planned->plan;

@@ -248,7 +248,8 @@ class Pass {
             watched_.stands_by()
                 ? "another watcher is active; this watcher takes over when the other has been inactive for " +
                       checkout_.watch.take_over_after
-                : "the next pass tries again";
+            : memory_.refused == watched_.commit ? "the commit would break a check"
+                                                 : "the next pass tries again";
       if (!one.is_contested || ++asked > 5) continue;
       const std::string writer = engine::last_writer(one.change, checkout_, session_.seams().transport,
                                                      session_.limits().look_timeout);

@@ -8,6 +8,8 @@
 #include "catalog/catalog.h"
 #include "engine/checking/check_record.h"
 #include "engine/checking/live_rows.h"
+#include "engine/observation/global_keys.h"
+#include "model/run_record.h"
 #include "planner/undo.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/roster.h"
@@ -20,6 +22,27 @@ bool changes_networks(const Plan& plan) {
       return catalog::find_row_kind(id.kind) != nullptr || id.kind == resources::kGlobalOptionsKind;
     });
   });
+}
+
+Desired without_expectations(Desired desired) {
+  desired.rows.clear();
+  for (auto& [name, workload] : desired.workloads) {
+    workload.set_ips({});
+    workload.dhcp = true;
+  }
+  // In this mode, no chassis counts as down because the configuration drains or removes its node.
+  if (desired.dead.empty()) desired.sandbox = "copy";
+  return desired;
+}
+
+Result<std::vector<std::size_t>> failing_on(const LiveRows& rows, const Desired& desired,
+                                            const std::vector<std::size_t>& positions, Session& session) {
+  std::vector<std::size_t> failing;
+  if (positions.empty()) return failing;
+  KILN_TRY_ASSIGN(const std::vector<StepReport> reports, session.simulate(desired, positions, rows));
+  for (std::size_t at = 0; at < positions.size(); ++at)
+    if (reports[at].status != StepStatus::done) failing.push_back(positions[at]);
+  return failing;
 }
 
 bool needs_simulation(const Planned& planned) {
@@ -47,16 +70,19 @@ Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& s
   KILN_TRY_ASSIGN(std::vector<StepReport> reports, session.simulate(desired, all, after));
 
   const CheckRecord record = CheckRecord::in(planned.facts, desired);
+  // The releases with the first defaults did not record their checks.
+  const bool is_unrecorded =
+      record.checks.empty() &&
+      applied_defaults(read_run_records(global_key_in(planned.facts, desired, kRunsKey))) == kFirstDefaults;
   std::vector<std::size_t> known;
   for (const std::size_t at : all)
-    if (reports[at].status != StepStatus::done && record.checks.contains(digest_of_check(desired.checks[at])))
+    if (reports[at].status != StepStatus::done &&
+        (is_unrecorded || record.checks.contains(digest_of_check(desired.checks[at]))))
       known.push_back(at);
+  KILN_TRY_ASSIGN(known, failing_on(live, desired, known, session));
+  KILN_TRY_ASSIGN(known, failing_on(live, without_expectations(desired), known, session));
   std::set<std::string> failed_before;
-  if (!known.empty()) {
-    KILN_TRY_ASSIGN(const std::vector<StepReport> before, session.simulate(desired, known, live));
-    for (const StepReport& report : before)
-      if (report.status != StepStatus::done) failed_before.insert(report.step);
-  }
+  for (const std::size_t at : known) failed_before.insert(reports[at].step);
   std::erase_if(reports, [&](const StepReport& report) {
     return report.status == StepStatus::done || failed_before.contains(report.step);
   });

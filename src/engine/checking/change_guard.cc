@@ -35,6 +35,7 @@ std::optional<Refusal> ChangeGuard::examine(const Planned& planned) {
     has_record_ = !global_key_in(planned.facts, desired, kChecksKey).empty();
     rolled_back_ = global_key_in(planned.facts, desired, kRolledBackKey);
     earlier_commit_ = resources::commit_record(planned.facts, desired.key_scope());
+    if (has_undo_) observer_.tell(std::string(kUnverifiedRows));
   }
   // In a new deployment, a round without rows would fail every check.
   took_time_ = needs_simulation(planned) && (!is_new_deployment_ || changes_networks(planned.plan));
@@ -50,7 +51,7 @@ std::optional<Refusal> ChangeGuard::examine(const Planned& planned) {
                    "`on-failed-check` needs to run the checks first, but cannot: " + broken.error().text() +
                        "\nto apply without them, add --on-failed-check report"};
   } else if (!broken->empty()) {
-    std::string text = "the change would break " + count_of(broken->size(), "check", "checks");
+    std::string text = "the change would break " + count_of(broken->size(), "check", "checks") + ':';
     for (const StepReport& check : *broken)
       text += "\n  " + check.title + ":\n    " + join(split(check.text, '\n'), "\n    ");
     return Refusal{.ending = Ending::refused,
@@ -126,7 +127,7 @@ void ChangeGuard::advise(Report& report, const RunInput& desired) const {
   }
   if (!desired.safety.guards_changes())
     report.advice.emplace_back(
-        R"(to stop a change that breaks a check, set on-failed-check = "rollback" in [safety])");
+        R"(to stop a change that breaks a check, use on-failed-check = "rollback" in [safety])");
 }
 
 }  // namespace kiln::engine

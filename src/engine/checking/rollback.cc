@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "engine/carry_out.h"
+#include "engine/checking/broken_checks.h"
 #include "engine/checking/check_record.h"
 #include "engine/checking/live_rows.h"
 #include "engine/history/journal_read.h"
@@ -132,15 +133,23 @@ Rollback restore(const planner::UndoRecord& record, const std::vector<StepReport
 
 Result<> prepare_rollback(const Plan& plan, const RunInput& desired, Session& session) {
   std::set<std::string> passed;
-  for (const StepReport& report : verify_quietly(desired, session, kUnfinishedCheckDeadline))
-    if (report.status == StepStatus::done) passed.insert(digest_of_check(*check_of(desired, report.step)));
+  std::vector<std::size_t> doubtful;
+  for (const StepReport& report : verify_quietly(desired, session, kUnfinishedCheckDeadline)) {
+    const CheckSpec* const check = check_of(desired, report.step);
+    if (report.status == StepStatus::done) passed.insert(digest_of_check(*check));
+    if (report.status == StepStatus::failed && report.evidence == Evidence::sandbox)
+      doubtful.push_back(static_cast<std::size_t>(check - desired.checks.data()));
+  }
+  KILN_TRY_ASSIGN(LiveRows live, read_live_rows(desired, session.seams(), session.limits()));
+  KILN_TRY_ASSIGN(const auto failing, failing_on(live, without_expectations(desired), doubtful, session));
+  for (const std::size_t at : doubtful)
+    if (std::ranges::count(failing, at) == 0) passed.insert(digest_of_check(desired.checks[at]));
   GlobalKeys keys(desired, session.under_lease().transport, session.limits().look_timeout);
   KILN_TRY_ASSIGN(TextMap stored, keys.read());
   planner::UndoRecord record = pending_record(stored).value_or(
       planner::UndoRecord{"", applied_defaults(read_run_records(stored[kRunsKey])), {}, {}});
   record.passed.merge(passed);
   if (record.passed.empty()) return {};
-  KILN_TRY_ASSIGN(LiveRows live, read_live_rows(desired, session.seams(), session.limits()));
   ovsdb::Tables after = planner::tables_after(live.tables, plan);
   for (ovsdb::Tables* tables : {&live.tables, &after}) keep_network_keys(*tables, desired);
   record.runs.push_back(planner::edits_between(live.tables, after));

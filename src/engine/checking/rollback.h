@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "base/error.h"
 #include "engine/observer.h"
@@ -12,6 +13,10 @@
 /// functions need the lease.
 
 namespace kiln::engine {
+
+inline constexpr std::string_view kUnverifiedRows =
+    "note: an earlier run has written rows without verifying them; an apply runs the checks, and may roll "
+    "those rows back";
 
 /// Finds the checks that pass now, and stores how to undo the plan.
 Result<> prepare_rollback(const Plan& plan, const RunInput& desired, Session& session);
