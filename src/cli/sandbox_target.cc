@@ -1,11 +1,28 @@
 #include "cli/sandbox_target.h"
 
+#include <algorithm>
 #include "base/text.h"
 #include "cli/saved.h"
 #include "config/checks/remotes.h"
 #include "sandbox/sandbox.h"
 
 namespace kiln::cli {
+namespace {
+
+/// With `on-failed-check`, the checks that need no workload run in the sandbox too.
+std::vector<CheckSpec> guarding_checks(const Desired& desired) {
+  std::vector<CheckSpec> checks = desired.checks;
+  const auto is_workload = [&](const std::string& name) { return desired.workloads.contains(name); };
+  std::erase_if(checks, [&](const CheckSpec& check) {
+    const TrafficSpec& traffic = check.traffic;
+    return !desired.safety.guards_changes() || check.is_ping() ||
+           std::ranges::any_of(traffic.from, is_workload) || std::ranges::any_of(traffic.to, is_workload) ||
+           std::ranges::any_of(traffic.except, is_workload);
+  });
+  return checks;
+}
+
+}  // namespace
 namespace {
 
 bool report_dead_daemons(const Result<sandbox::Sandbox>& found, Screen& screen) {
@@ -28,13 +45,16 @@ bool direct_at_sandbox(Desired& desired, const std::string& file, const World& w
   if (!desired.nodes.empty()) ignored.push_back(count_of(desired.nodes.size(), "node", "nodes"));
   if (!desired.workloads.empty())
     ignored.push_back(count_of(desired.workloads.size(), "workload", "workloads"));
-  if (!desired.checks.empty()) ignored.push_back(count_of(desired.checks.size(), "check", "checks"));
+  std::vector<CheckSpec> checks = guarding_checks(desired);
+  if (checks.size() < desired.checks.size())
+    ignored.push_back(count_of(desired.checks.size() - checks.size(), "check", "checks"));
   if (screen.progress_mode() != render::ProgressMode::quiet &&
       screen.progress_mode() != render::ProgressMode::json)
     screen.talk("using the sandbox in " + found->directory + " (OVN " + found->version + ')' +
                 (ignored.empty() ? "" : "; left out: " + join(ignored, ", ")) + '\n');
   desired = config::for_sandbox(desired, found->directory, found->remote(Database::northbound),
                                 found->remote(Database::southbound));
+  desired.checks = std::move(checks);
   return true;
 }
 

@@ -308,6 +308,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   if (!good) return std::nullopt;
   if (!loaded.desired->network_errors.empty())
     screen.talk("warning: the logical networks have errors and are ignored; run `kiln validate`\n");
+  if (!arguments.on_failed_check.empty()) loaded.desired->safety.on_failed_check = arguments.on_failed_check;
   if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, arguments.file, world, screen))
     return std::nullopt;
   if (!scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;
@@ -327,7 +328,6 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
     desired.heed_pauses(world.clock.now());
   else
     desired.pauses.clear();
-  if (!arguments.on_failed_check.empty()) desired.safety.on_failed_check = arguments.on_failed_check;
   desired.options.purge = arguments.purge;
   desired.options.new_authority = arguments.new_authority;
   desired.options.new_database = arguments.new_database;

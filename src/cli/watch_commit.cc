@@ -116,6 +116,10 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   if (!tip)
     return refuse("there is no branch " + branch +
                   ": run `kiln watch` in a git clone, or set `branch` in [watch]");
+  if (const auto remote = config::find_commit(file, "origin/" + branch);
+      remote && config::git_descent(file, remote->id, tip->id) == Descent::newer)
+    watched.notes.push_back("the local branch " + branch +
+                            " is behind its remote: set `branch` in [watch] to \"origin/" + branch + '"');
   const Descent of_branch = live.empty() ? Descent::newer : config::git_descent(file, tip->id, live);
   // After a squash merge the branch may be applied, but `live` is not on it and must not be used.
   const bool branch_is_newer =
