@@ -18,7 +18,8 @@ using ColumnClasses = std::map<std::string, std::vector<std::pair<std::string, C
 
 const ColumnClasses& column_classes() {
   static const ColumnClasses kClasses = [] {
-    constexpr std::array<std::string_view, 4> kWords{"probed", "unprobed", "ignored", "unsupported"};
+    constexpr std::array<std::string_view, 5> kWords{"probed", "partly", "unprobed", "ignored",
+                                                     "unsupported"};
     ColumnClasses classes;
     for (const std::string& line : split(page::columns_txt, '\n')) {
       std::vector<std::string> words = split(line, ' ');

@@ -12,7 +12,7 @@
 
 namespace kiln::checks {
 
-enum class ColumnClass { probed, unprobed, ignored, unsupported };
+enum class ColumnClass { probed, partly, unprobed, ignored, unsupported };
 
 /// One column of a row, or one key of a column with options.
 struct Setting {

@@ -327,6 +327,8 @@ class Comparison {
       const Versions<const Probe*> probe{then ? &*then : nullptr, now ? &*now : nullptr};
       const std::pair pair(cells_[at].from, cells_[at].to);
       uncompared.cover(probe);
+      if (findings_.before[at].access == Access::some && findings_.after[at].access == Access::some)
+        uncompared.add_partial(probe);
       if (cells_[at].protocol == Protocol::icmp)
         uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
     }

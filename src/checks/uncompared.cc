@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include "base/text.h"
@@ -88,6 +89,36 @@ std::vector<Ip> assigned_to(const Port* port) {
   return ips;
 }
 
+/// A deployment keeps the MAC address that kiln has derived, also through a rename.
+bool has_other_mac(const Port& before, const Port& after, const Network& network) {
+  const RowSpec* const spec = network.desired().find(catalog::logical_switch_port(), after.label);
+  return before.macs != after.macs && spec != nullptr && !spec->derives_mac &&
+         !network::mac_of(*spec).empty();
+}
+
+/// The rows whose effect no probe shows in full, with their titles by their content. Generated routes and NAT
+/// rules follow from networks, whose traffic is compared.
+TextMap rows_beyond_probes(const Network& network) {
+  TextMap titles;
+  const network::Model& model = network.model();
+  const auto add = [&](const network::Row& row, const std::string& content) {
+    titles[content] = network.name_of(row.kind->table, row.uuid).title();
+  };
+  const auto is_written = [](const network::Row& row) {
+    return row.spec() == nullptr || !row.spec()->generated;
+  };
+  for (const network::Row& row : model.all(catalog::load_balancer()))
+    if (row.text("protocol") == "sctp") add(row, "sctp " + text_of_setting(row.column("vips"), network));
+  for (const network::Row& row : model.all(catalog::static_route()))
+    if (const auto hop = Ip::parse(row.text("nexthop"));
+        hop && is_written(row) && network.users(*hop).empty() && !network.own_addresses().contains(*hop))
+      add(row, "route " + row.text("ip-prefix") + ' ' + row.text("nexthop"));
+  for (const network::Row& row : model.all(catalog::nat()))
+    if (row.text("type") == "snat" && is_written(row))
+      add(row, "snat " + row.text("logical-ip") + ' ' + row.text("external-ip"));
+  return titles;
+}
+
 }  // namespace
 
 Uncompared::Uncompared(Versions<const Examiner*> examiners)
@@ -95,7 +126,7 @@ Uncompared::Uncompared(Versions<const Examiner*> examiners)
       networks_{&examiners.before->forwarding().network(), &examiners.after->forwarding().network()} {
   const Rules& before = examiners.before->forwarding().rules();
   const Rules& after = examiners.after->forwarding().rules();
-  unmet_ = {rules_only_in(before, after), rules_only_in(after, before)};
+  changed_ = unmet_ = {rules_only_in(before, after), rules_only_in(after, before)};
   for (const auto& [rules, unmet] : {std::pair(&before, &unmet_.before), std::pair(&after, &unmet_.after)})
     for (const Rule* const rule : *unmet)
       if (tests_other_packets(*rule))
@@ -106,7 +137,7 @@ void Uncompared::add_rows(const std::string& table, const Versions<Uuid>& row) {
   const auto unprobed = [&](const Network& network, const Uuid& uuid) {
     std::set<std::pair<std::string, std::string>> settings;
     for (const Setting& setting : settings_of(table, network.table(table).at(uuid)))
-      if (setting.of == ColumnClass::unprobed || setting.of == ColumnClass::unsupported)
+      if (setting.of != ColumnClass::probed && setting.of != ColumnClass::ignored)
         settings.emplace(setting.name, text_of_setting(setting.value, network));
     return settings;
   };
@@ -148,8 +179,19 @@ void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
     if (before != nullptr && after != nullptr) {
       add_rows("Logical_Switch_Port", {before->uuid, after->uuid});
       hosts.insert(after->uuid);
+      if (before->is_secured != after->is_secured)
+        differences_["packets with forged sources from "].insert("port " + after->label);
+      if (has_other_mac(*before, *after, *networks_.after))
+        differences_["the MAC address of "].insert("port " + after->label);
     }
   add_names(ports);
+  const Versions<TextMap> beyond{rows_beyond_probes(*networks_.before), rows_beyond_probes(*networks_.after)};
+  for (const auto& [one, other] :
+       {std::pair(&beyond.before, &beyond.after), std::pair(&beyond.after, &beyond.before)})
+    for (const auto& [content, title] : *one)
+      if (!other->contains(content))
+        differences_[content.starts_with("sctp") ? kOtherProtocols : "how the outside treats the packets of "]
+            .insert(title);
   for (const std::string table :
        {"NB_Global", "Logical_Switch", "Logical_Switch_Port", "ACL", "Load_Balancer", "Logical_Router",
         "Logical_Router_Port", "Logical_Router_Static_Route", "Logical_Router_Policy", "NAT", "Meter",
@@ -167,6 +209,18 @@ void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
       else if (const auto same = earlier.find(identity(*networks_.after, uuid)); same != earlier.end())
         add_rows(table, {same->second, uuid});
     }
+  }
+}
+
+void Uncompared::add_partial(const Versions<const Probe*>& probe) {
+  for (const auto& [examiner, sent, changed] : {std::tuple(examiners_.before, probe.before, &changed_.before),
+                                                std::tuple(examiners_.after, probe.after, &changed_.after)}) {
+    const Forwarding& forwarding = examiner->forwarding();
+    for (const Rule* const rule : *changed)
+      if (forwarding.rules().may_apply(*rule, forwarding.request_of(*sent)) ||
+          forwarding.rules().may_apply(*rule, forwarding.reply_of(*sent)))
+        differences_["connections that are partly allowed in both versions, and depend on "].insert(
+            forwarding.network().name_of(rule->table, rule->uuid).title());
   }
 }
 

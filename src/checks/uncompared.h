@@ -18,6 +18,8 @@ class Uncompared {
 
   /// Adds the settings that do not decide a connection, such as those of DHCP.
   void add_settings(const std::vector<PortVersions>& ports);
+  /// Adds the changed rules that may shift which connections of this probe work. Both versions have it.
+  void add_partial(const Versions<const Probe*>& probe);
   /// Takes note of the changed rules that this probe can meet.
   void cover(const Versions<const Probe*>& probe);
   /// Adds the rules that treat other protocols between the ends of this echo probe differently now. `opened`
@@ -33,6 +35,7 @@ class Uncompared {
 
   Versions<const Examiner*> examiners_;
   Versions<const Network*> networks_;
+  Versions<std::set<const Rule*>> changed_;
   Versions<std::set<const Rule*>> unmet_;                     ///< the changed rules that no probe has met
   std::map<std::string, std::set<std::string>> differences_;  ///< the rows for each kind
 };

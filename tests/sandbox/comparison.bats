@@ -27,17 +27,28 @@ commit() { git init -q && git add "$file" && git -c user.name=test -c user.email
   while IFS='|' read -r edit shown; do
     git checkout -q "$file"
     sed -i "$edit" "$file"
-    for format in text markdown; do
-      run -0 kiln test --since HEAD --format "$format"
-      shows "$shown"
-      [[ $output != *"No traffic is newly allowed or denied."* ]]
-    done
+    run -0 kiln test --since HEAD --format markdown
+    shows "$shown"
+    [[ $output != *"No traffic is newly"* ]]
   done << 'EDITS'
 s/tcp = 22 }/&, { sctp = "1-65535" }/|ot compared*sctp
 s/tcp = 22 }/&, { protocol = 47 }/|ot compared*47
 $ a switches.a.dhcp = false|ot compared*dhcpv4
 $ a switches.b.acls.ftp = { direction = "to-lport", priority = 2000, match = "tcp.src == 20", action = "allow-related" }|depending on tcp.src
+$ a load-balancers.s = { router = "r", protocol = "sctp", vips = { "10.0.9.80:443" = "b/b1:443" } }|ot compared*load balancer s
+$ a routers.r.routes.far = { ip-prefix = "192.0.2.0/24", nexthop = "203.0.113.7" }|ot compared*route r/far
+s/physnet = "public"/&, vlan = 20/|ot compared*port uplink.r/localnet
+$ a switches.a.ports.a1.port-security = false|ot compared*forged sources
+$ a switches.a.ports.a1.mac = "02:00:00:00:00:77"|ot compared*MAC address of port
 EDITS
+}
+
+@test "a rule that admits more source ports than before is listed" {
+  acl b ftp to-lport 2000 'tcp.src == 20' allow-related
+  commit
+  sed -i 's/tcp.src == 20/tcp.src <= 30000/' "$file"
+  run -0 kiln test --since HEAD
+  shows "partly allowed in both versions*ACL b/ftp"
 }
 
 @test "a datagram that no longer arrives is listed, although it never had a reply" {

@@ -8,7 +8,7 @@ from pathlib import Path
 tables = json.loads(Path(sys.argv[2]).read_text())["tables"]
 listed = {}
 for place, kind, *names in (line.split() for line in Path(sys.argv[1]).read_text().splitlines() if line and line[0] != "#"):
-    assert kind in ("probed", "unprobed", "ignored", "unsupported"), kind
+    assert kind in ("probed", "partly", "unprobed", "ignored", "unsupported"), kind
     listed.setdefault(place, []).extend(names)
 
 problems = [f"{table}.{column} is not classified" for table in tables for column in tables[table]["columns"]
