@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/columns_txt_page.h"
@@ -47,6 +48,21 @@ bool has_condition_of_chassis(const match::Expression& expression) {
   return expression.kind == match::Expression::Kind::chassis_resident ||
          expression.kind == match::Expression::Kind::variable ||
          std::ranges::any_of(expression.operands, has_condition_of_chassis);
+}
+
+/// True if the rule treats some of these ports of a client differently from others.
+bool tells_ports_apart(const Rule& rule, const std::string& range, bool is_request, const Matcher& matcher) {
+  const std::vector<std::string> bounds = split(range, '-');
+  const Number first = number_in<unsigned>(bounds.front()).value_or(1);
+  const Number last = std::min(number_in<unsigned>(bounds.back()).value_or(0xffff), 0xffffU);
+  for (const match::Leaf& leaf : match::leaves(rule.match)) {
+    if (leaf.field != (is_request ? "tcp.src" : "tcp.dst") &&
+        leaf.field != (is_request ? "udp.src" : "udp.dst"))
+      continue;
+    for (Number port = first; port <= last; ++port)
+      if (matcher.holds(leaf, port) != matcher.holds(leaf, first)) return true;
+  }
+  return false;
 }
 
 std::string cannot_simulate(const std::string& what, const Hop& row) {
@@ -132,6 +148,32 @@ std::string UnsupportedSettings::in_match(const Rule& rule) const {
   return what.empty() ? "" : cannot_simulate(what + " in the match", network.name_of(rule.table, rule.uuid));
 }
 
+/// NAT picks a source port from the range at random, and only packets outside its router show that port.
+std::string UnsupportedSettings::behind_port_range(const network::Row& nat, const Probe& probe) const {
+  const Rules& rules = forwarding_.rules();
+  const auto [known, is_new] = splitting_.try_emplace(nat.uuid);
+  if (is_new)
+    for (const auto& [uuid, rule] : rules.all())
+      for (const bool is_request : {true, false})
+        if (!rule.is_on(nat.parent->uuid) &&
+            tells_ports_apart(rule, nat.text("external-port-range"), is_request, rules.matcher()))
+          known->second.emplace_back(&rule, is_request);
+  const Probe any_port{probe.from, probe.to, probe.service, probe.via};
+  const Ip external = Prefix::parse(nat.text("external-ip")).value_or(Prefix{}).address;
+  const auto sender = rules.network().ports().find(probe.from.port);
+  for (const auto& [rule, is_request] : known->second) {
+    if (sender != rules.network().ports().end() && rule->datapaths == std::vector{sender->second.on})
+      continue;
+    Leg leg = is_request ? forwarding_.request_of(any_port) : forwarding_.reply_of(any_port);
+    leg.packet.values[std::string(external.v6 ? "ip6" : "ip4") + (is_request ? ".src" : ".dst")] = {
+        external.value};
+    if (rules.may_apply(*rule, leg))
+      return cannot_simulate("each port in `external_port_range`", rules.network().name_of("NAT", nat.uuid)) +
+             ", which " + rules.text(*rule) + " tells apart";
+  }
+  return "";
+}
+
 std::string UnsupportedSettings::on(const Course& course, const Probe& probe) const {
   if (!global_.empty()) return global_;
   const Network& network = forwarding_.network();
@@ -143,6 +185,8 @@ std::string UnsupportedSettings::on(const Course& course, const Probe& probe) co
     if (std::string text = in_row(row->kind->table, row->uuid); !text.empty()) return text;
     if (const auto found = datapaths_.find(row->uuid); found != datapaths_.end()) return found->second;
     passed.insert(row->uuid);
+    if (row->kind == &catalog::nat() && row->is_set("external-port-range"))
+      if (std::string text = behind_port_range(*row, probe); !text.empty()) return text;
   }
   for (const auto& [rule, text] : rules_)
     if (std::ranges::any_of(rule->datapaths, [&](const Uuid& uuid) { return passed.contains(uuid); }) &&

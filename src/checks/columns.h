@@ -37,12 +37,15 @@ class UnsupportedSettings {
  private:
   std::string in_row(const std::string& table, const Uuid& uuid) const;
   std::string in_match(const Rule& rule) const;
+  std::string behind_port_range(const network::Row& nat, const Probe& probe) const;
 
   const Forwarding& forwarding_;
   std::string global_;
   std::vector<std::pair<const Rule*, std::string>> rules_;
   std::map<Uuid, std::string> datapaths_;  ///< with a load balancer whose VIPs kiln cannot read
   mutable std::map<Uuid, std::string> rows_;
+  /// By NAT rule: the rules that split its port range, each for requests (true) or for replies.
+  mutable std::map<Uuid, std::vector<std::pair<const Rule*, bool>>> splitting_;
 };
 
 }  // namespace kiln::checks

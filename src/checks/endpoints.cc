@@ -199,7 +199,7 @@ Side Endpoints::resolve(const std::vector<std::string>& texts, bool is_source) c
     if (add_outside(selector, side) || has_ports || has_translations) continue;
     const bool is_translation = !selector.load_balancer().empty() || !selector.floating_ip().empty();
     side.problems.push_back('`' + text +
-                            (is_translation ? "` does not exist, or has no address for TCP or UDP"
+                            (is_translation ? "` is missing from the rows, or has no VIP for TCP or UDP"
                                             : "` names no port that a host can be attached to"));
   }
   return side;

@@ -38,15 +38,38 @@ bool Examiner::passes_lost_gateway(const Probe& probe) const {
                              [&](const Uuid& uuid) { return testbed_.lacks_gateway(uuid); });
 }
 
+/// The rows may leave a way open for some source ports, and close it for the one that was used.
+bool Examiner::is_closed_for(Probe probe, const Sent& sent) const {
+  if (sent.reached >= Reached::target || probe.header.source_port != 0 ||
+      probe.service.protocol == Protocol::icmp)
+    return false;
+  probe.header.source_port = sent.source_port;
+  const Course course = forwarding_.follow(probe).at(sent.first_hop);
+  return course.open.empty() && !course.is_cut_short;
+}
+
 Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
   for (const Sent& sent : std::exchange(outcome.unexplained, {})) {
     const auto pair = std::tuple(probe.from, probe.to, probe.destination().ip, sent.first_hop, sent.reached);
-    if (dead_ends_.contains(pair) || probe.exchange != Exchange::connection || passes_lost_gateway(probe))
+    if (dead_ends_.contains(pair) || probe.exchange != Exchange::connection || passes_lost_gateway(probe) ||
+        is_closed_for(probe, sent))
       continue;
     testbed_.progress()("tracing " + probe.text("->"));
     Outcome traced = outcome;
     static_cast<Sent&>(traced) = sent;
     KILN_TRY(explainer_.explain(probe, traced));
+    if (!is_witness(traced) && traced.verdict == Verdict::deny && probe.size > 0) {
+      Probe small = probe;
+      small.size = 0;
+      KILN_TRY_ASSIGN(const std::vector<Outcome> without_size, prober_.run({small}, [](std::size_t) {}));
+      if (without_size.front().verdict == Verdict::allow) {
+        outcome.reason = fmt::format(
+            "small packets arrive, but one of {} bytes is lost, and no ICMP error reaches its sender",
+            probe.size);
+        outcome.path.emplace();
+        return {};
+      }
+    }
     if (!is_witness(traced) && traced.verdict == Verdict::deny) {
       traced.verdict = Verdict::unknown;
       traced.reason += ", also when it was repeated, and no rule, route or port security explains that";

@@ -49,6 +49,7 @@ class Examiner {
  private:
   Result<> find_witness(const Probe& probe, Outcome& outcome);
   bool passes_lost_gateway(const Probe& probe) const;
+  bool is_closed_for(Probe probe, const Sent& sent) const;
 
   Testbed& testbed_;
   std::string network_name_;

@@ -98,9 +98,10 @@ void use_floating_address(Probe& probe, const Forwarding& forwarding) {
 std::vector<Via> ways_to(const Probe& probe, const Network& network, const std::vector<Selector>& except) {
   const auto is_left_out = [&](const Translation* translation) {
     return std::ranges::any_of(except, [&](const Selector& selector) {
-      const std::optional<Prefix> prefix = prefix_in(selector);
-      return prefix ? prefix->contains(translation->outer.ip)
-                    : std::ranges::count(translations_named_by(selector, network), translation) > 0;
+      // A network stands for its hosts. It must not hide the translations in it from all other sources.
+      return (selector.kind == Selector::Kind::address &&
+              Ip::parse(selector.name) == translation->outer.ip) ||
+             std::ranges::count(translations_named_by(selector, network), translation) > 0;
     });
   };
   std::vector<Via> ways{{probe.to.ip, probe.service.port}};
@@ -266,12 +267,13 @@ class ConnectionProbes {
 
   /// A load balancer that a check names must have a VIP for each of its ports.
   void require_named_services(const Side& to) {
-    for (const std::string& text : traffic_.expects_allow() ? traffic_.to : std::vector<std::string>()) {
+    for (const std::string& text : traffic_.to) {
       const std::vector<const Translation*> named = translations_named_by(Selector::parse(text), network_);
       for (const ServiceClass& service : services_)
-        if (!named.empty() && !to.ends.empty() &&
+        if (!named.empty() && !to.ends.empty() && (traffic_.expects_allow() || service.size == 1) &&
             std::ranges::none_of(named, [&](const Translation* one) { return one->covers(service.sample); }))
-          expansion_.problems.push_back('`' + text + "` has no VIP for " + service.sample.text());
+          (traffic_.expects_allow() ? expansion_.problems : expansion_.notes)
+              .push_back('`' + text + "` has no VIP for " + service.sample.text());
     }
   }
 

@@ -184,6 +184,9 @@ void Hosts::send(Packet packet, Conversation& conversation) {
   // A host knows the MTU of its own interface.
   while (frame.size > 0 && exceeds_mtu(packet.hop.interface, frame.source, frame.size, *conversation.attempt))
     --frame.size;
+  int& mtu = conversation.attempt->mtu;
+  if (frame.size > 0 && frame.size < conversation.attempt->probe->size && (mtu == 0 || frame.size < mtu))
+    mtu = frame.size;
   conversation.last = std::move(packet);
   conversation.forwardings = 0;
   if (is_stepwise_)

@@ -147,6 +147,7 @@ struct Sent {
   std::vector<Claim> claims = {};
   Reached reached = Reached::nothing;
   std::string receiver = {};  ///< the port or physical network at which the request arrived
+  int mtu = 0;                ///< the least that a sender had to keep to, if that is below the probe's size
 };
 
 /// The base is the attempt that settled the verdict.

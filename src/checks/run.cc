@@ -75,6 +75,14 @@ void note_outside_answers(CheckResult& check) {
     check.notes.push_back("the simulated outside answered for " + join(addresses, ", "));
 }
 
+void note_path_mtu(CheckResult& check) {
+  for (const auto& [probe, outcome] : check.probes)
+    if (outcome.verdict == Verdict::allow && outcome.mtu != 0)
+      add_once(check.notes,
+               fmt::format("the packets are limited to an MTU of {}, which their senders know or are told",
+                           outcome.mtu));
+}
+
 /// The variants of a probe count if the probe itself went as expected.
 void add_results(std::span<Examination> results, const Examiner& examiner, CheckResult& check) {
   for (Examination& result : results) check.probes.push_back({result.probe, std::move(result.outcome)});
@@ -89,6 +97,7 @@ void add_results(std::span<Examination> results, const Examiner& examiner, Check
     for (const Sent& sent : outcome.attempts) check.ports.insert(sent.receiver);
   note_one_way_traffic(check);
   note_outside_answers(check);
+  note_path_mtu(check);
   note_other_traffic(check, examiner.variants(), examiner.forwarding().rules());
 }
 

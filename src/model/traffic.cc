@@ -59,8 +59,9 @@ std::string TrafficSpec::title() const {
   if (!resolve.empty())
     claims.push_back((expects_allow() ? "resolves " : "does not resolve ") + join(resolve, ", "));
   if (has_connections())
-    claims.push_back((expects_allow() ? "reaches " : "does not reach ") + join(to, ", ") + " on " +
-                     services() + (size ? " with packets of " + std::to_string(*size) + " bytes" : ""));
+    claims.push_back(
+        (expects_allow() ? "reaches " : "does not reach ") + join(to, ", ") + " on " + services() +
+        (size ? " with packets of " + std::to_string(*size) + " bytes, or of the path's MTU" : ""));
   return join(from, ", ") + ' ' + join(claims, " and ") +
          (except.empty() ? "" : ", except " + join(except, ", "));
 }

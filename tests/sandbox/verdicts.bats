@@ -117,6 +117,38 @@ verdict_is() {
   shows "load-balancer/l"
 }
 
+@test "a network in except does not hide the floating IPs in it" {
+  add "$uplink" 'routers.r.floating-ips = { "203.0.113.11" = "b/b1" }' \
+    'checks = [{ from = "*", except = ["a/*", "203.0.113.0/24"], to = "b/b1", tcp = 22, expect = "deny" }]'
+  run -1 kiln test
+  shows "via 203.0.113.11 allowed by"
+}
+
+@test "a range of source ports for NAT is undecided if a rule splits it" {
+  add "$uplink" 'routers.r.nat.s = { type = "snat", external-ip = "203.0.113.50", logical-ip = "10.0.1.11", external-port-range = "1000-1999" }' \
+    'switches.p.physnet = "public"' 'switches.p.ports.p1.addresses = ["02:00:00:00:00:99 203.0.113.99"]'
+  acl p low to-lport 9 'tcp.src < 1900 && tcp.dst == 22' drop
+  verdict_is undecided a/a1 p/p1 'tcp = 22'
+  shows external_port_range
+  verdict_is allow a/a1 p/p1 'tcp = 23'
+}
+
+@test "a denial of DNS is decided beside a rule for its source port" {
+  acl b rest to-lport 1 'outport == "b-b1" && ip' drop
+  acl b answers to-lport 2 'udp.src == 53' allow-related
+  verdict_is partial a/a1 b/b1 'udp = 53'
+}
+
+@test "size gives the MTU of the path, and fails if the ICMP error is lost" {
+  add 'switches.a.mtu = 8000' 'checks = [{ from = "a/a1", to = "b/b1", udp = 9, size = 8000 }]'
+  run -0 kiln test
+  shows "limited to an MTU of 1400"
+  acl a errors to-lport 9 icmp4 drop
+  run -1 kiln test --json-into result.json
+  shows "no ICMP error reaches its sender"
+  [ "$(field checks.0.result < result.json)" = failed ]
+}
+
 @test "an uplink may have a private address" {
   add "${uplink//203.0.113/192.168.1}"
   verdict_is allow a/a1 198.51.100.7 'tcp = 443'
