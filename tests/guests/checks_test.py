@@ -9,8 +9,8 @@ from generated.claims import start_test
 from generated.judge import judge_seeds
 from testbed import ROOT, Connection, Testbed
 
-# Between them, these have multipath routes, shared addresses, chains of translations and both IP versions.
-QUICK_SEEDS = {"25.03": [1, 2, 3, 4], "23.03": [5, 6], "26.03": [7, 8]}
+# Between them, these have multipath routes, DHCP routes, shared addresses, translations, rules for TCP flags, and IPv6.
+QUICK_SEEDS = {"25.03": [14, 27, 29, 37], "23.03": [17, 32], "26.03": [36, 40]}
 
 NETWORK = """
 cluster.name = "guarded"
@@ -27,7 +27,7 @@ checks = [{ from = "a/a1", to = "b/b1", udp = 5432 }]
 class GeneratedNetworks(unittest.TestCase):
     def test_no_check_passes_or_fails_falsely(self):
         release = Testbed.default_release()
-        tally = judge_seeds(QUICK_SEEDS[release], release, ROOT / "build/guests")
+        tally = judge_seeds(QUICK_SEEDS[release], release, ROOT / "build/guests", claims=60)
         self.assertTrue(tally.is_good(), tally)
 
 

@@ -13,8 +13,6 @@ from .networks import generate
 from .shrink import shrink
 from .truth import CHASSIS, World
 
-CLAIMS = 10
-
 
 @dataclasses.dataclass
 class Tally:
@@ -101,14 +99,14 @@ def smallest(world, configuration, kind, check):
     return shrink(configuration, shows_fault)
 
 
-def judge_seeds(seeds, release, directory, shrinks=False):
+def judge_seeds(seeds, release, directory, shrinks=False, claims=10):
     """Writes the configuration of each mismatch into `directory`."""
     tally = Tally()
     with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=CHASSIS, physnets=["public"]) as bed:
         world = World(bed)
         for seed in seeds:
             configuration = generate(seed, release)
-            checks = [check for check in both_ways(make_claims(configuration, seed, CLAIMS))
+            checks = [check for check in both_ways(make_claims(configuration, seed, claims))
                       if check["from"] != "*" or check["expect"] == "deny"]
             print(f"network {seed} on {release}", flush=True)
             for kind, check in compare(world, configuration, checks, tally):
