@@ -212,12 +212,11 @@ class Reverter {
     const ovsdb::Value now = column(row, name);
     bool is_reverted = true;
     if (removed.is_map() || added.is_map()) {
-      TextMap restorable = removed.as_string_map();
+      ovsdb::Map restorable;
       // A key that the edit changed and another writer then deleted stays deleted.
-      std::erase_if(restorable, [&](const auto& pair) {
-        return added.find(pair.first) != nullptr && now.find(pair.first) == nullptr;
-      });
-      row[name] = union_of(difference_of(now, added), ovsdb::Value::strings(restorable));
+      for (const auto& pair : removed.pairs())
+        if (!added.pairs().contains(pair.first) || now.pairs().contains(pair.first)) restorable.insert(pair);
+      row[name] = union_of(difference_of(now, added), restorable);
       is_reverted = difference_of(removed, row[name]).empty();
     } else if (is_list_column(edit.table, name)) {
       const bool has_references = !removed.as_uuids().empty() || !added.as_uuids().empty();

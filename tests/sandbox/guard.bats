@@ -144,11 +144,12 @@ rows_are() {
   shows rolled-back
 }
 
-@test "a saved plan is rolled back, with columns that had their default values" {
+@test "a saved plan is rolled back, with maps of numbers and columns that had their default values" {
   acl a other to-lport 5 udp drop
+  add 'switches.b.qos.limit = { direction = "from-lport", priority = 1, match = "udp", bandwidth.rate = 4000 }'
   apply
   before=$(rows)
-  sed -i "/acls.other/s/ }\$/, tier = 1, log = true, label = 7 }/; s/routers.r.enabled = true/routers.r.options.ct-commit-all = 'false'/" "$file"
+  sed -i "/acls.other/s/ }\$/, tier = 1, log = true, label = 7 }/; s/rate = 4000/rate = 5000/; s/routers.r.enabled = true/routers.r.options.ct-commit-all = 'false'/" "$file"
   risky_change
   kiln plan -o risky.plan
   run -11 kiln apply risky.plan --allow-delete 100
