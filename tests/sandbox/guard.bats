@@ -91,10 +91,21 @@ rows_are() {
   run -1 apply --on-failed-check report
   add 'switches.a.ports.a2 = {}'
   run -1 apply
+  shows "cannot guard the change: a/a1 reaches b/b1"
   ovn-nbctl get Logical_Switch_Port a-a2 name
   sed -i 's/^checks = \[/&{ from = "a\/a2", to = "b\/b1", tcp = 22 }, /' "$file"
   run -4 apply
   shows "would break 1 check*a/a2 reaches b/b1 on tcp/22"
+}
+
+@test "a check that another writer has made undecided still refuses a change that makes it false" {
+  add 'switches.c = { subnet = "10.0.3.0/24", router = "r", ports.c1 = {} }'
+  sed -i 's/^checks = \[/&{ from = "*", to = "b\/b1", tcp = 22, expect = "deny" }, /' "$file"
+  apply
+  ovn-nbctl set Logical_Switch c other_config:from-the-future=true
+  sed -i '/^security-groups/s/5432/[22, 5432]/' "$file"
+  run -4 apply
+  shows "does not reach b/b1 on tcp/22"
 }
 
 @test "the live rows are not judged by what the new configuration expects" {

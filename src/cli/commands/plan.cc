@@ -104,6 +104,8 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     screen.talk(std::string(engine::kUnverifiedRows) + '\n');
   std::optional<render::BrokenChecks> broken;
   if (engine::needs_simulation(*planned)) broken = engine::broken_checks(*planned, session);
+  if (broken && *broken)
+    for (const std::string& warning : engine::take_unguarded(**broken)) screen.talk(warning + '\n');
   const Plan& plan = planned->plan;
   const render::Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {

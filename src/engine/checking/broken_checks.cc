@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
-#include <set>
+
 #include <utility>
 
 #include "catalog/catalog.h"
@@ -24,6 +24,8 @@ bool changes_networks(const Plan& plan) {
   });
 }
 
+namespace {
+
 Desired without_expectations(Desired desired) {
   desired.rows.clear();
   for (auto& [name, workload] : desired.workloads) {
@@ -35,14 +37,18 @@ Desired without_expectations(Desired desired) {
   return desired;
 }
 
-Result<std::vector<std::size_t>> failing_on(const LiveRows& rows, const Desired& desired,
-                                            const std::vector<std::size_t>& positions, Session& session) {
-  std::vector<std::size_t> failing;
-  if (positions.empty()) return failing;
-  KILN_TRY_ASSIGN(const std::vector<StepReport> reports, session.simulate(desired, positions, rows));
-  for (std::size_t at = 0; at < positions.size(); ++at)
-    if (reports[at].status != StepStatus::done) failing.push_back(positions[at]);
-  return failing;
+}  // namespace
+
+Result<std::vector<StepReport>> results_before(const LiveRows& rows, const Desired& desired,
+                                               const std::vector<std::size_t>& positions, Session& session) {
+  if (positions.empty()) return std::vector<StepReport>();
+  KILN_TRY_ASSIGN(std::vector<StepReport> reports, session.simulate(desired, positions, rows));
+  if (std::ranges::count(reports, StepStatus::failed, &StepReport::status) == 0) return reports;
+  KILN_TRY_ASSIGN(const std::vector<StepReport> plain,
+                  session.simulate(without_expectations(desired), positions, rows));
+  for (std::size_t at = 0; at < reports.size(); ++at)
+    if (plain[at].status == StepStatus::done) reports[at] = plain[at];
+  return reports;
 }
 
 bool needs_simulation(const Planned& planned) {
@@ -79,14 +85,26 @@ Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& s
     if (reports[at].status != StepStatus::done &&
         (is_unrecorded || record.checks.contains(digest_of_check(desired.checks[at]))))
       known.push_back(at);
-  KILN_TRY_ASSIGN(known, failing_on(live, desired, known, session));
-  KILN_TRY_ASSIGN(known, failing_on(live, without_expectations(desired), known, session));
-  std::set<std::string> failed_before;
-  for (const std::size_t at : known) failed_before.insert(reports[at].step);
-  std::erase_if(reports, [&](const StepReport& report) {
-    return report.status == StepStatus::done || failed_before.contains(report.step);
-  });
+  KILN_TRY_ASSIGN(const std::vector<StepReport> before, results_before(live, desired, known, session));
+  for (std::size_t at = 0; at < known.size(); ++at) {
+    StepReport& report = reports[known[at]];
+    const bool is_worse =
+        before[at].status == StepStatus::done || (report.is_disproved() && !before[at].is_disproved());
+    if (!is_worse) report.status = StepStatus::skipped;
+  }
+  std::erase_if(reports, [](const StepReport& report) { return report.status == StepStatus::done; });
   return reports;
+}
+
+std::vector<std::string> take_unguarded(std::vector<StepReport>& checks) {
+  std::vector<std::string> warnings;
+  for (const StepReport& check : checks)
+    if (check.status == StepStatus::skipped)
+      warnings.push_back(
+          "warning: this check does not pass on the live rows either, so it cannot guard the change: " +
+          check.title);
+  std::erase_if(checks, [](const StepReport& check) { return check.status == StepStatus::skipped; });
+  return warnings;
 }
 
 }  // namespace kiln::engine

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include "base/error.h"
@@ -16,17 +17,17 @@ bool changes_networks(const Plan& plan);
 /// True if `on-failed-check` asks for broken_checks(): the plan changes the networks, or brings new checks.
 bool needs_simulation(const Planned& planned);
 
-/// The configuration for checks on the rows before a change. Those must not fail merely because the new
+/// Runs some checks on a sandbox copy of the rows before a change. None fails merely because the new
 /// configuration expects another MTU, address or gateway node.
-Desired without_expectations(Desired desired);
+Result<std::vector<StepReport>> results_before(const LiveRows& rows, const Desired& desired,
+                                               const std::vector<std::size_t>& positions, Session& session);
 
-/// The positions of those checks that do not pass on a sandbox copy of the rows.
-Result<std::vector<std::size_t>> failing_on(const LiveRows& rows, const Desired& desired,
-                                            const std::vector<std::size_t>& positions, Session& session);
-
-/// Runs the checks on a sandbox copy of the live rows with the plan applied. Returns those that do not pass
-/// there, unless they were applied before and do not pass on the live rows either. The error is `not_found`
-/// if this machine lacks a suitable OVN.
+/// Runs the checks on a sandbox copy of the live rows with the plan applied, and returns those that do not
+/// pass there. One that was applied before and does no better on the live rows is `skipped`. The error is
+/// `not_found` if this machine lacks a suitable OVN.
 Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& session);
+
+/// Removes the skipped checks from the result of broken_checks(), and returns a warning for each.
+std::vector<std::string> take_unguarded(std::vector<StepReport>& checks);
 
 }  // namespace kiln::engine

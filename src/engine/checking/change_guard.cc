@@ -43,6 +43,8 @@ std::optional<Refusal> ChangeGuard::examine(const Planned& planned) {
   observer_.tell("running " + count_of(desired.checks.size(), "check", "checks") +
                  " on a sandbox copy with the planned rows");
   Result<std::vector<StepReport>> broken = broken_checks(planned, session_);
+  if (broken)
+    for (const std::string& warning : take_unguarded(*broken)) observer_.tell(warning);
   if (!broken && is_new_deployment_ && broken.error().code() == ErrorCode::not_found) {
     observer_.tell("warning: the checks are not run first, which cannot harm a new deployment: " +
                    broken.error().text());

@@ -141,9 +141,9 @@ Result<> prepare_rollback(const Plan& plan, const RunInput& desired, Session& se
       doubtful.push_back(static_cast<std::size_t>(check - desired.checks.data()));
   }
   KILN_TRY_ASSIGN(LiveRows live, read_live_rows(desired, session.seams(), session.limits()));
-  KILN_TRY_ASSIGN(const auto failing, failing_on(live, without_expectations(desired), doubtful, session));
-  for (const std::size_t at : doubtful)
-    if (std::ranges::count(failing, at) == 0) passed.insert(digest_of_check(desired.checks[at]));
+  KILN_TRY_ASSIGN(const std::vector<StepReport> before, results_before(live, desired, doubtful, session));
+  for (const StepReport& report : before)
+    if (report.status == StepStatus::done) passed.insert(digest_of_check(*check_of(desired, report.step)));
   GlobalKeys keys(desired, session.under_lease().transport, session.limits().look_timeout);
   KILN_TRY_ASSIGN(TextMap stored, keys.read());
   planner::UndoRecord record = pending_record(stored).value_or(
