@@ -21,7 +21,8 @@ EndClass class_of_one(const End& end, std::string name) {
 /// is therefore a target of its own.
 void add_changed_backends(const Versions<const Network*>& networks, const std::vector<EndVersions>& ends,
                           std::vector<EndClass>& classes) {
-  using Backend = std::tuple<Via, Protocol, int, EndVersions>;
+  // Where tenants overlap, the routers of a translation decide which of their ports is its backend.
+  using Backend = std::tuple<Via, Protocol, int, EndVersions, std::set<std::string>>;
   const auto backends_in = [&](const Network& network, std::optional<End> EndVersions::* version) {
     std::multimap<Ip, const EndVersions*> by_address;
     for (const EndVersions& end : ends)
@@ -29,10 +30,16 @@ void add_changed_backends(const Versions<const Network*>& networks, const std::v
     std::set<Backend> found;
     for (const Translation& translation : network.translations())
       for (const Via& inner : network.translated_from(translation.outer, translation.protocol)) {
+        std::set<std::string> routers;
+        for (const Uuid& uuid :
+             network.owners(inner.ip).size() > 1 ? translation.datapaths : std::set<Uuid>())
+          if (network.table("Logical_Router").contains(uuid))
+            routers.insert(network.name_of("Logical_Router", uuid).name);
         for (auto [at, last] = by_address.equal_range(inner.ip); at != last; ++at)
-          found.emplace(translation.outer, translation.protocol, inner.port, *at->second);
+          found.emplace(translation.outer, translation.protocol, inner.port, *at->second, routers);
         if (const End outside = End::outside(inner.ip); network.is_outside(inner.ip))
-          found.emplace(translation.outer, translation.protocol, inner.port, EndVersions{outside, outside});
+          found.emplace(translation.outer, translation.protocol, inner.port, EndVersions{outside, outside},
+                        routers);
       }
     return found;
   };
@@ -40,7 +47,9 @@ void add_changed_backends(const Versions<const Network*>& networks, const std::v
   std::ranges::set_symmetric_difference(backends_in(*networks.before, &EndVersions::before),
                                         backends_in(*networks.after, &EndVersions::after),
                                         std::back_inserter(changed));
-  for (const auto& [outer, protocol, port, end] : changed) {
+  std::set<std::tuple<Via, Protocol, int, EndVersions>> seen;
+  for (const auto& [outer, protocol, port, end, routers] : changed) {
+    if (!seen.emplace(outer, protocol, port, end).second) continue;
     EndClass& added = classes.emplace_back(EndClass{{end}, {}, outer, protocol, {{port, port}}});
     added.names = {added.sample().name() + " via " + outer.ip.text() +
                    (outer.port == 0 ? "" : " port " + std::to_string(outer.port))};

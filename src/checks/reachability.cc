@@ -322,6 +322,13 @@ class Comparison {
     const auto closed = pairs_in(denied);
     Uncompared uncompared({&before, &after_});
     uncompared.add_settings(ports_);
+    std::set<std::size_t> with_changed_echo;
+    for (const Cell& cell : cells_)
+      if (cell.protocol == Protocol::icmp && cell.access.before != cell.access.after)
+        with_changed_echo.insert(cell.from);
+    for (std::size_t at = 0; at < classes_.first_overlapping; ++at)
+      if (!classes_.all[at].is_further && may_differ(classes_.all[at]))
+        uncompared.add_services_of_ovn(classes_.all[at].members.front(), with_changed_echo.contains(at));
     for (std::size_t at = 0; at < cells_.size(); ++at) {
       const auto& [then, now] = probes_[at];
       const Versions<const Probe*> probe{then ? &*then : nullptr, now ? &*now : nullptr};

@@ -89,6 +89,20 @@ std::vector<Ip> assigned_to(const Port* port) {
   return ips;
 }
 
+/// The addresses of the routers on the host's switch or, for an outside host, those on physical networks.
+std::set<Ip> router_addresses_near(const End& host, const Network& network) {
+  std::set<Ip> ips;
+  for (const auto& [uuid, each] : network.switches()) {
+    if (host.is_outside ? each.localnets.empty() : uuid != network.ports().at(host.port).on) continue;
+    for (const RouterLink& link : each.routers)
+      for (const network::Row& port :
+           network.model().children(*link.row->parent, catalog::logical_router_port()))
+        for (const Ip& ip : !host.is_outside || &port == link.row ? network::ips_of(port) : std::vector<Ip>())
+          if (ip.v6 == host.ip.v6 && !ip.is_link_local()) ips.insert(ip);
+  }
+  return ips;
+}
+
 /// A deployment keeps the MAC address that kiln has derived, also through a rename.
 bool has_other_mac(const Port& before, const Port& after, const Network& network) {
   const RowSpec* const spec = network.desired().find(catalog::logical_switch_port(), after.label);
@@ -113,6 +127,9 @@ TextMap rows_beyond_probes(const Network& network) {
     if (const auto hop = Ip::parse(row.text("nexthop"));
         hop && is_written(row) && network.users(*hop).empty() && !network.own_addresses().contains(*hop))
       add(row, "route " + row.text("ip-prefix") + ' ' + row.text("nexthop"));
+  for (const network::Row& row : model.all(catalog::router_policy()))
+    if (row.text("action") == "reroute" && is_written(row))
+      add(row, "policy " + row.text("match") + ' ' + text_of_setting(row.column("nexthops"), network));
   for (const network::Row& row : model.all(catalog::nat()))
     if (row.text("type") == "snat" && is_written(row))
       add(row, "snat " + row.text("logical-ip") + ' ' + row.text("external-ip"));
@@ -190,7 +207,8 @@ void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
        {std::pair(&beyond.before, &beyond.after), std::pair(&beyond.after, &beyond.before)})
     for (const auto& [content, title] : *one)
       if (!other->contains(content))
-        differences_[content.starts_with("sctp") ? kOtherProtocols : "how the outside treats the packets of "]
+        differences_[content.starts_with("sctp") ? kOtherProtocols
+                                                 : "the paths and source addresses that depend on "]
             .insert(title);
   for (const std::string table :
        {"NB_Global", "Logical_Switch", "Logical_Switch_Port", "ACL", "Load_Balancer", "Logical_Router",
@@ -209,6 +227,36 @@ void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
       else if (const auto same = earlier.find(identity(*networks_.after, uuid)); same != earlier.end())
         add_rows(table, {same->second, uuid});
     }
+  }
+}
+
+void Uncompared::add_services_of_ovn(const EndVersions& host, bool has_changed_echo) {
+  if (!host.before || !host.after || host.after->ip.is_link_local()) return;
+  const auto courses = [&](const Probe& after) {
+    Probe before = after;
+    before.from = *host.before;
+    return Versions<std::vector<Course>>{examiners_.before->forwarding().follow(before),
+                                         examiners_.after->forwarding().follow(after)};
+  };
+  const std::string name = host.after->is_outside ? "outside" : host.after->port;
+  if (!host.after->is_outside && !host.after->ip.v6) {
+    const auto [then, now] = courses({*host.after,
+                                      {"", {false, 0xffffffff}},
+                                      {Protocol::udp, 67},
+                                      {},
+                                      {.source_port = 68},
+                                      0,
+                                      Exchange::dhcp});
+    if ((then.front().drop == nullptr) != (now.front().drop == nullptr))
+      differences_["the DHCP requests of "].insert(name);
+  }
+  const auto is_open = [](const Course& course) { return !course.open.empty(); };
+  for (const Ip& ip :
+       has_changed_echo ? std::set<Ip>() : router_addresses_near(*host.after, *networks_.after)) {
+    if (!networks_.before->own_addresses().contains(ip)) continue;
+    const auto [then, now] = courses({*host.after, {"", ip}, {}});
+    if (std::ranges::any_of(then, is_open) != std::ranges::any_of(now, is_open))
+      differences_["echo requests to the addresses of routers from "].insert(name);
   }
 }
 

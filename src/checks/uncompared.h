@@ -18,6 +18,8 @@ class Uncompared {
 
   /// Adds the settings that do not decide a connection, such as those of DHCP.
   void add_settings(const std::vector<PortVersions>& ports);
+  /// Adds DHCP and the echo requests to routers, if the rows treat those of this host differently now.
+  void add_services_of_ovn(const EndVersions& host, bool has_changed_echo);
   /// Adds the changed rules that may shift which connections of this probe work. Both versions have it.
   void add_partial(const Versions<const Probe*>& probe);
   /// Takes note of the changed rules that this probe can meet.

@@ -51,6 +51,24 @@ EDITS
   shows "partly allowed in both versions*ACL b/ftp"
 }
 
+@test "an address set that begins to block DHCP or the gateway is listed" {
+  add 'address-sets.blocked.addresses = ["192.0.2.1"]'
+  acl a bogons from-lport 32000 'ip4.dst == $blocked' drop
+  commit
+  sed -i 's|"192.0.2.1"|&, "224.0.0.0/3", "10.0.1.1"|' "$file"
+  run -0 kiln test --since HEAD
+  shows "echo requests to the addresses of routers from a/a1*the DHCP requests of a/a1"
+}
+
+@test "a floating IP that moves to another tenant with the same addresses is listed" {
+  add 'switches.t = { subnet = "10.0.1.0/24", router = "q", ports.t1.ip = "10.0.1.11" }' 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' \
+    "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")"
+  commit
+  sed -i '/floating-ips/ { s/routers.r/routers.q/; s,a/a1,t/t1, }' "$file"
+  run -0 kiln test --since HEAD
+  shows "newly allowed*t/t1 via 203.0.113.11*newly denied*a/a1 via 203.0.113.11"
+}
+
 @test "a datagram that no longer arrives is listed, although it never had a reply" {
   acl a silent from-lport 9 'udp.src == 514' drop
   acl a stateless to-lport 9 'udp.dst == 514' allow-stateless
