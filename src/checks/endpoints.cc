@@ -82,8 +82,16 @@ std::string no_port_has(const Ip& ip) {
 bool Side::remove(const Selector& selector, const Network& network) {
   const std::optional<Prefix> prefix = prefix_in(selector);
   std::set<End> named;
-  for (const Translation* const translation : translations_named_by(selector, network))
-    named.insert({"", translation->outer.ip});
+  // An address stays while another load balancer has a VIP on it.
+  const std::vector<const Translation*> own = translations_named_by(selector, network);
+  std::set<Uuid> translators;
+  for (const Translation* const translation : own) {
+    translators.insert(translation->row->uuid);
+    if (std::ranges::all_of(network.translations(), [&](const Translation& other) {
+          return other.outer.ip != translation->outer.ip || std::ranges::count(own, &other) > 0;
+        }))
+      named.insert({"", translation->outer.ip});
+  }
   for (const auto& [label, port] : ports_to_search(selector, network))
     for (const HostAddress& address : port.parents.empty() || !selects(selector, network, port)
                                           ? std::vector<HostAddress>()
@@ -97,8 +105,8 @@ bool Side::remove(const Selector& selector, const Network& network) {
                             [&](const HostAddress& one) { return prefix->contains(one.ip); }))
       hosts.insert(end.port);
   const auto is_named = [&](const End& end) {
-    return named.contains({end.port, end.ip}) || (prefix && prefix->contains(end.ip)) ||
-           (end.ip.is_link_local() && hosts.contains(end.port)) ||
+    return named.contains({end.port, end.ip}) || (end.translator && translators.contains(*end.translator)) ||
+           (prefix && prefix->contains(end.ip)) || (end.ip.is_link_local() && hosts.contains(end.port)) ||
            (!end.port.empty() && selects(selector, network, network.ports().at(end.port)));
   };
   return std::erase_if(ends, is_named) +

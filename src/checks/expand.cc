@@ -74,36 +74,38 @@ void use_floating_address(Probe& probe, const Forwarding& forwarding) {
   if (!probe.from.is_outside || probe.to.port.empty()) return;
   const Network& network = forwarding.network();
   const Port& port = network.ports().at(probe.to.port);
-  const std::vector<RouterLink>& routers = network.switches().at(port.on).routers;
   std::vector<Ip> addresses{probe.to.ip};
   for (const AllowedAddresses& entry : port.allowed)
     if (entry.prefix.address.v6 == probe.to.ip.v6 && forwarding.hops_of_physical_router(probe.to.ip).empty())
       addresses.push_back(entry.prefix.address);
   for (const Ip& ip : addresses)
     for (const Translation* const translation : network.translations_to(ip)) {
+      Probe translated = probe;
+      translated.to.ip = ip;
+      translated.via = Via{translation->outer.ip, probe.service.port};
+      // The address may be that of another tenant's port.
       const std::vector<const Port*> users = network.users(ip);
-      const auto applies_it = [&](const RouterLink& link) {
-        return translation->datapaths.contains(link.router);
-      };
+      const auto reaches_port = [&](const Course& course) { return course.hosts.contains(&port); };
       if (!translation->is_nat() || (std::ranges::count(users, port.on, &Port::on) != std::ssize(users) &&
-                                     std::ranges::none_of(routers, applies_it)))
+                                     std::ranges::none_of(forwarding.follow(translated), reaches_port)))
         continue;
-      probe.to.ip = ip;
-      probe.via = Via{translation->outer.ip, probe.service.port};
+      probe = std::move(translated);
       return;
     }
 }
 
+/// A network in `except` stands for its hosts. It must not hide the translations in it from all other
+/// sources.
+bool is_excepted(const Translation* translation, const std::vector<Selector>& except,
+                 const Network& network) {
+  return std::ranges::any_of(except, [&](const Selector& selector) {
+    return (selector.kind == Selector::Kind::address && Ip::parse(selector.name) == translation->outer.ip) ||
+           std::ranges::count(translations_named_by(selector, network), translation) > 0;
+  });
+}
+
 /// Every NAT address and VIP that leads to the probe's target and service, in any number of steps.
 std::vector<Via> ways_to(const Probe& probe, const Network& network, const std::vector<Selector>& except) {
-  const auto is_left_out = [&](const Translation* translation) {
-    return std::ranges::any_of(except, [&](const Selector& selector) {
-      // A network stands for its hosts. It must not hide the translations in it from all other sources.
-      return (selector.kind == Selector::Kind::address &&
-              Ip::parse(selector.name) == translation->outer.ip) ||
-             std::ranges::count(translations_named_by(selector, network), translation) > 0;
-    });
-  };
   std::vector<Via> ways{{probe.to.ip, probe.service.port}};
   for (std::size_t at = 0; at < ways.size() && !probe.from.ip.is_link_local(); ++at)
     for (const Translation* const translation : network.translations_to(ways[at].ip)) {
@@ -112,7 +114,7 @@ std::vector<Via> ways_to(const Probe& probe, const Network& network, const std::
       const bool leads_here =
           translation->outer.port == 0 || (translation->protocol == probe.service.protocol &&
                                            std::ranges::count(translation->inner, ways[at]) > 0);
-      if (leads_here && !is_left_out(translation) && std::ranges::count(ways, outer) == 0)
+      if (leads_here && !is_excepted(translation, except, network) && std::ranges::count(ways, outer) == 0)
         ways.push_back(outer);
     }
   ways.erase(ways.begin());
@@ -265,6 +267,14 @@ class ConnectionProbes {
                                                      });
   }
 
+  bool is_excepted_service(const End& target, const Service& service) const {
+    if (!target.port.empty() || except_.empty()) return false;
+    const std::vector<const Translation*> all = network_.translations_of(target.ip, service);
+    return !all.empty() && std::ranges::all_of(all, [&](const Translation* one) {
+      return is_excepted(one, except_, network_);
+    });
+  }
+
   /// A load balancer that a check names must have a VIP for each of its ports.
   void require_named_services(const Side& to) {
     for (const std::string& text : traffic_.to) {
@@ -291,6 +301,7 @@ class ConnectionProbes {
     const std::uint64_t pairs = pairs_between(sources, targets);
     for (const ServiceClass& service : services_) {
       if (traffic_.expects_allow() && !serves(pair->to, service.sample)) continue;
+      if (is_excepted_service(pair->to, service.sample)) continue;
       Probe probe{pair->from, pair->to, service.sample};
       probe.size = traffic_.size.value_or(0);
       if (traffic_.expects_allow()) use_floating_address(probe, forwarding_);
@@ -349,6 +360,10 @@ Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const
       const Selector selector = Selector::parse(text);
       if (selector.has_host_bits())
         expansion.problems.push_back('`' + text + "` could mean a host or a network");
+      if (const auto ip = Ip::parse(selector.name);
+          ip && texts == &traffic.except && network.owners(*ip).size() > 1)
+        expansion.problems.push_back("several ports have the address " + text +
+                                     ": name the port in `except` instead");
       if (const auto prefix = prefix_in(selector);
           prefix && (selector.kind == Selector::Kind::network || texts == &traffic.except))
         (refined ? *refined : refined.emplace(distinctions)).add(*prefix);

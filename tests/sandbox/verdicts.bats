@@ -124,6 +124,25 @@ verdict_is() {
   shows "via 203.0.113.11 allowed by"
 }
 
+@test "a load balancer in except does not hide another one on its address" {
+  add "$uplink" 'load-balancers.shop = { router = "r", vips = { "203.0.113.80:443" = "b/b1:443" } }' \
+    'checks = [{ from = "198.51.100.7", to = "203.0.113.0/24", except = "load-balancer/shop", tcp = "1-65535", expect = "deny" }]'
+  add 'load-balancers.admin = { router = "r", vips = { "203.0.113.80:22" = "b/b1:22" } }'
+  run -1 kiln test
+  shows "203.0.113.80 tcp/22 allowed"
+  acl b ssh to-lport 9 'tcp.dst == 22' drop
+  run -0 kiln test
+}
+
+@test "an address that two tenants have is no exception, and hides no floating IP" {
+  add "$uplink" 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' 'switches.t = { subnet = "10.0.1.0/24", ports.t1.ip = "10.0.1.11" }'
+  verdict_is allow 198.51.100.7 a/a1 'tcp = 22'
+  verdict_is deny 198.51.100.7 t/t1 'tcp = 22'
+  add 'checks = [{ from = "*", except = "10.0.1.11", to = "b/b1", tcp = 22, expect = "deny" }]'
+  run -1 kiln test
+  shows "several ports have the address 10.0.1.11"
+}
+
 @test "a range of source ports for NAT is undecided if a rule splits it" {
   add "$uplink" 'routers.r.nat.s = { type = "snat", external-ip = "203.0.113.50", logical-ip = "10.0.1.11", external-port-range = "1000-1999" }' \
     'switches.p.physnet = "public"' 'switches.p.ports.p1.addresses = ["02:00:00:00:00:99 203.0.113.99"]'
