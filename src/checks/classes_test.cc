@@ -55,10 +55,10 @@ TEST(Classes, the_outside_has_an_address_for_each_network_and_for_its_holes) {
 }
 
 TEST(Classes, the_samples_include_every_class_of_masks_with_gaps) {
-  std::mt19937 random(1);
-  for (int round = 0; round < 200; ++round) {
+  for (unsigned round = 0; round < 200; ++round) {
+    std::mt19937 random(round);
     Partition partition(8);
-    for (int set = 0; set < 1 + (round % 5); ++set) {
+    for (unsigned set = 0; set < 1 + (round % 5); ++set) {
       const Number mask = random() & 0xffU;
       partition.add({{random() & mask, mask}});
     }

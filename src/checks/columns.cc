@@ -96,6 +96,12 @@ UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding) : forward
     std::string text = in_row(rule.table, uuid);
     if (text.empty()) text = in_match(rule);
     if (!text.empty()) rules_.emplace_back(&rule, std::move(text));
+    const ovsdb::Row& row = network.table(rule.table).at(uuid);
+    if (!option_in(row, "pkt_mark").empty() ||
+        ovsdb::column(row, "action").pairs().contains(std::string("mark")))
+      marking_.push_back(&rule);
+    if (std::ranges::count(match::leaves(rule.match), "pkt.mark", &match::Leaf::field) > 0)
+      on_marks_.push_back(&rule);
   }
   const network::Model& model = network.model();
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
@@ -135,7 +141,6 @@ std::string UnsupportedSettings::in_match(const Rule& rule) const {
                          : "";
   for (const match::Leaf& leaf : match::leaves(rule.match))
     for (const match::Constant& constant : leaf.constants) {
-      if (leaf.field == "pkt.mark") what = "`pkt.mark`";
       if (constant.kind == match::Constant::Kind::variable) what = "`^" + constant.name + '`';
       if (!has_outside || (leaf.field != "eth.src" && leaf.field != "eth.dst") || leaf.bits ||
           (constant.number() >> 40U & 1U) != 0)
@@ -188,11 +193,18 @@ std::string UnsupportedSettings::on(const Course& course, const Probe& probe) co
     if (row->kind == &catalog::nat() && row->is_set("external-port-range"))
       if (std::string text = behind_port_range(*row, probe); !text.empty()) return text;
   }
+  const Rules& rules = forwarding_.rules();
+  const auto may_meet = [&](const Rule* rule) {
+    return std::ranges::any_of(rule->datapaths, [&](const Uuid& uuid) { return passed.contains(uuid); }) &&
+           (rules.may_apply(*rule, forwarding_.request_of(probe)) ||
+            (!course.open.empty() && rules.may_apply(*rule, forwarding_.reply_of(probe))));
+  };
   for (const auto& [rule, text] : rules_)
-    if (std::ranges::any_of(rule->datapaths, [&](const Uuid& uuid) { return passed.contains(uuid); }) &&
-        (forwarding_.rules().may_apply(*rule, forwarding_.request_of(probe)) ||
-         (!course.open.empty() && forwarding_.rules().may_apply(*rule, forwarding_.reply_of(probe)))))
-      return text;
+    if (may_meet(rule)) return text;
+  // A mark is lost in a tunnel, and the sandbox has none.
+  if (const auto rule = std::ranges::find_if(on_marks_, may_meet);
+      rule != on_marks_.end() && std::ranges::any_of(marking_, may_meet))
+    return cannot_simulate("`pkt.mark` in the match", network.name_of((*rule)->table, (*rule)->uuid));
   return "";
 }
 

@@ -42,6 +42,8 @@ class UnsupportedSettings {
   const Forwarding& forwarding_;
   std::string global_;
   std::vector<std::pair<const Rule*, std::string>> rules_;
+  std::vector<const Rule*> marking_;       ///< those that set `pkt.mark`
+  std::vector<const Rule*> on_marks_;      ///< those that test it
   std::map<Uuid, std::string> datapaths_;  ///< with a load balancer whose VIPs kiln cannot read
   mutable std::map<Uuid, std::string> rows_;
   /// By NAT rule: the rules that split its port range, each for requests (true) or for replies.

@@ -386,7 +386,8 @@ void Hosts::answer(const std::string& interface, const Port* port, const Frame& 
                     "the request arrived, but " + interface + " has no route back to " + frame.source.text());
   }
   // Unless the rows name its gateways, the host uses the one that the request came from.
-  const auto turn = static_cast<std::size_t>((attempt.source_port * 31) + attempt.ttl);
+  const auto turn =
+      (static_cast<std::size_t>(attempt.source_port) * 31) + static_cast<std::size_t>(attempt.ttl);
   send({hops.size() == 1 || hops.front().is_arbitrary ? hops[turn % hops.size()] : back, std::move(reply)},
        conversation);
 }
