@@ -201,6 +201,18 @@ Result<> Testbed::compile(ovsdb::Tables& tables) {
 
 std::string Testbed::why_unbound(const Port& port) const {
   if (chassis_.is_stopped(port.node)) return port.label + " is on " + port.node + ", which is down";
+  const network::Model& model = network_->model();
+  const network::Row& row = *model.find(catalog::logical_switch_port(), port.uuid);
+  if (row.text("type") == "virtual" && port.parents.empty())
+    return port.label + " is a virtual port, and none of its `virtual-parents` is a port of its switch";
+  if (row.is_set("parent-name")) {
+    const network::Row* const parent = model.named(catalog::logical_switch_port(), row.text("parent-name"));
+    const auto host = std::ranges::find_if(network_->ports(), [&](const auto& each) {
+      return parent != nullptr && each.second.uuid == parent->uuid;
+    });
+    if (host == network_->ports().end()) return "the parent of " + port.label + " does not exist";
+    return parent->is_set("parent-name") ? "" : why_unbound(host->second);
+  }
   const std::string wanted =
       option_in(network_->table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
   if (wanted.empty() || port.is_remote || chassis_.any_is_up(wanted)) return "";
