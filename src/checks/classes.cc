@@ -403,20 +403,20 @@ std::vector<Ip> Distinctions::further_addresses(const Port& port, const Network&
       continue;
     }
     // No reply would come back to another address, unless a route leads to it through the port.
-    std::ranges::copy(
-        one_of_each_class([&](const Ip& ip) {
-          const std::optional<HostAddress> address =
-              entry.prefix.contains(ip) ? port.address(ip) : std::nullopt;
-          const auto leads_here = [&](const Route& route) {
-            return route.prefix.length > 0 && route.prefix.contains(ip) && port.is_assigned(route.next_hop);
-          };
-          const auto is_next_hop = [&](const HostRoute& route) { return route.gateway == ip; };
-          return address && is_free(ip) &&
-                 std::ranges::none_of(address->routes.value_or(std::vector<HostRoute>()), is_next_hop) &&
-                 ((address->subnet && address->subnet->contains(ip)) ||
-                  std::ranges::any_of(network.routes(), leads_here));
-        }),
-        std::back_inserter(found));
+    std::ranges::copy(one_of_each_class([&](const Ip& ip) {
+                        const std::optional<HostAddress> address =
+                            entry.prefix.contains(ip) ? port.address(ip) : std::nullopt;
+                        const auto leads_here = [&](const Route& route) {
+                          return route.prefix.contains(ip) && port.address(route.next_hop).has_value();
+                        };
+                        const auto is_next_hop = [&](const HostRoute& route) { return route.gateway == ip; };
+                        return address && is_free(ip) &&
+                               std::ranges::none_of(address->routes.value_or(std::vector<HostRoute>()),
+                                                    is_next_hop) &&
+                               ((address->subnet && address->subnet->contains(ip)) ||
+                                std::ranges::any_of(network.routes(), leads_here));
+                      }),
+                      std::back_inserter(found));
   }
   return found;
 }

@@ -56,7 +56,8 @@ void configure_by_dhcp(const network::Row& dhcp, Port& port) {
 }
 
 /// A host prefers the routers with the highest preference for each prefix (RFC 4191).
-void configure_by_advertisements(const std::vector<network::Link>& links, Port& port) {
+void configure_by_advertisements(const std::vector<network::Link>& links,
+                                 std::vector<HostAddress>& addresses) {
   std::vector<std::pair<int, HostRoute>> offered;
   std::optional<int> mtu;
   const auto rank = [](const std::string& word) {
@@ -80,7 +81,7 @@ void configure_by_advertisements(const std::vector<network::Link>& links, Port& 
           return other.second.prefix == route.prefix && other.first > preference;
         }))
       routes.push_back(route);
-  for (HostAddress& address : port.addresses) {
+  for (HostAddress& address : addresses) {
     if (!address.ip.v6 || routes.empty()) continue;
     address.routes = routes;
     if (mtu) address.mtu = mtu;
@@ -143,6 +144,28 @@ void read_port_security(const network::Row& row, Port& port) {
       if (const auto ip = Ip::parse(text)) port.allowed.push_back({Prefix::of(*ip), *port.macs.begin()});
 }
 
+/// Adds the addresses of SLAAC, and the link-local ones of further MAC addresses, as far as port security
+/// lets them pass.
+void add_derived_addresses(const network::Row& row, const std::vector<network::Link>& links, Port& port) {
+  if (!port.link_local) return;
+  const auto names_no_address = [](const std::string& entry) { return addresses_in_option(entry).empty(); };
+  const bool may_use_any = std::ranges::all_of(row.column("port_security").as_strings(), names_no_address);
+  for (const network::Link& link : links) {
+    const std::string mode = link.router_port->entry("ipv6-ra-configs", "address_mode");
+    if (!may_use_any || (mode != "slaac" && mode != "dhcpv6_stateless")) continue;
+    for (const Prefix& subnet : networks_of(*link.router_port))
+      for (const Mac mac : port.macs)
+        if (subnet.address.v6 && subnet.length == 64 && !port.is_assigned(eui64_address(subnet, mac)))
+          port.derived.push_back({eui64_address(subnet, mac), mac, subnet.network()});
+  }
+  configure_by_advertisements(links, port.derived);
+  for (const Mac mac : port.macs)
+    if (const Ip ip = link_local_of(mac); ip != port.link_local)
+      port.derived.push_back({ip, mac, Prefix{ip, 64}.network(), std::vector<HostRoute>()});
+  for (const HostAddress& address : port.derived)
+    port.allowed.push_back({Prefix::of(address.ip), address.mac});
+}
+
 std::optional<int> mtu_of_switch(const network::Model& model, const network::Row& on) {
   const RowSpec* const spec = on.spec();
   if (spec != nullptr && !spec->texts("subnet").empty())
@@ -163,6 +186,7 @@ bool Port::is_assigned(const Ip& ip) const {
 std::optional<HostAddress> Port::address(const Ip& ip) const {
   if (const auto own = std::ranges::find(addresses, ip, &HostAddress::ip); own != addresses.end())
     return *own;
+  if (const auto own = std::ranges::find(derived, ip, &HostAddress::ip); own != derived.end()) return *own;
   if (ip == link_local)
     return HostAddress{ip, addresses.front().mac, Prefix{ip, 64}.network(), std::vector<HostRoute>(),
                        addresses.front().mtu};
@@ -204,7 +228,7 @@ void configure_host(const network::Model& model, const network::Row& row, const 
   }
   if (const network::Row* dhcp = model.reference(row, "dhcpv4-options")) configure_by_dhcp(*dhcp, port);
   const std::vector<network::Link>& links = model.links_of(*row.parent);
-  configure_by_advertisements(links, port);
+  configure_by_advertisements(links, port.addresses);
   std::vector<Prefix> subnets;
   for (const network::Link& link : links)
     std::ranges::copy(networks_of(*link.router_port), std::back_inserter(subnets));
@@ -217,6 +241,7 @@ void configure_host(const network::Model& model, const network::Row& row, const 
   }
   if (workload != nullptr) configure_by_workload(*workload, port);
   read_port_security(row, port);
+  add_derived_addresses(row, links, port);
 }
 
 std::vector<Prefix> addresses_in_option(const std::string& value) {

@@ -53,6 +53,7 @@ struct Port {
   std::string node = {};              ///< of its workload
   std::optional<Ip> link_local = {};  ///< unless port security drops it
   std::vector<AllowedAddresses> allowed = {};
+  std::vector<HostAddress> derived = {};  ///< those in `allowed` that it forms from a MAC address
   std::vector<std::string> parents =
       {};  ///< of a virtual port: the labels of the ports that use its addresses
   bool is_secured = false;

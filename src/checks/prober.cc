@@ -86,7 +86,8 @@ std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std:
 }
 
 Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
-  return {attempt, verdict, attempt.reason, attempt.is_untranslated, attempt.answer};
+  const Sent& sent = attempt;
+  return {sent, verdict, attempt.reason, attempt.is_untranslated, attempt.answer};
 }
 
 }  // namespace
@@ -263,11 +264,13 @@ Outcome Prober::combine(const Trial& trial) {
     const Attempt& shown = good.succeeded() ? *bad : good;
     partial = outcome_of(shown, shown.is_undecided ? Verdict::unknown : Verdict::partial);
     if (!good.succeeded()) continue;
-    const bool is_by_backend = trial.ways[good.first_hop].has_backends || bad->claims != good.claims ||
-                               (!bad->receiver.empty() && bad->receiver != good.receiver);
-    partial->reason = (is_by_backend ? "it works with " + good.receiver + ", but not with every backend: "
-                                     : "it works on some paths, but not on all: ") +
-                      bad->reason;
+    const bool is_by_backend =
+        trial.ways[good.first_hop].has_backends || (!bad->receiver.empty() && bad->receiver != good.receiver);
+    partial->reason =
+        (bad->claims != good.claims ? "it works with some holders of a shared address, but not with all: "
+         : is_by_backend            ? "it works with " + good.receiver + ", but not with every backend: "
+                                    : "it works on some paths, but not on all: ") +
+        bad->reason;
     break;
   }
   if (partial) {

@@ -41,6 +41,41 @@ verdict_is() {
   shows "c/c1 (fe80::"
 }
 
+@test "a denial covers a network that a default route sends to the port" {
+  add 'switches.a.ports.a1.allowed-addresses = ["10.7.0.0/24", "10.0.1.100"]' 'routers.r.routes.all = { ip-prefix = "0.0.0.0/0", nexthop = "10.0.1.100" }'
+  acl b no to-lport 9 'ip4.src == 10.0.1.0/24' drop
+  verdict_is partial a/a1 b/b1 'tcp = 22'
+  shows "a/a1 (10.7.0."
+}
+
+@test "a denial covers the addresses that a host forms from each of its MAC addresses" {
+  add 'switches.c = { subnet = ["10.0.3.0/24", "fd00:3::/64"], router = "r", ipv6-mode = "slaac", ports.c1 = { addresses = ["02:00:00:00:00:01 10.0.3.11"], port-security = false } }' \
+    'switches.d.subnet = ["10.0.4.0/24", "fd00:4::/64"]' 'switches.d.router = "r"' 'switches.d.ports.d1 = {}' \
+    'switches.e.ports.e1.addresses = ["02:00:00:00:00:01 fd00::1", "02:00:00:00:00:02 fd00::2"]' 'switches.e.ports.e2.addresses = ["02:00:00:00:00:03 fd00::3"]'
+  acl d no to-lport 9 ip4 drop
+  acl e no to-lport 9 'tcp && (ip6.src == fd00::/64 || eth.src == 02:00:00:00:00:01)' drop
+  verdict_is partial c/c1 d/d1 'tcp = 22'
+  shows "c/c1 (fd00:3::ff:fe00:1)"
+  verdict_is partial e/e1 e/e2 'tcp = 22'
+  shows "e/e1 (fe80::ff:fe00:2)"
+}
+
+@test "a virtual port and a container port need their parents" {
+  add 'switches.b.ports.v = { ip = "10.0.2.23", type = "virtual", options = { virtual-ip = "10.0.2.23", virtual-parents = "b-typo" } }' \
+    'switches.b.ports.c = { ip = "10.0.2.21", parent-name = "b-b1", tag-request = 5 }' 'switches.b.ports.b1.options.requested-chassis = "n1"'
+  verdict_is deny a/a1 b/v 'tcp = 22'
+  verdict_is allow a/a1 b/c 'tcp = 22'
+  run -1 kiln test checked.toml --down n1
+  shows "b/b1 can be bound only by chassis n1"
+}
+
+@test "a rule for a packet's mark is undecided only if a row may set one" {
+  add 'routers.r.policies.marked = { priority = 9, match = "pkt.mark == 7", action = "drop" }' \
+    'routers.r.policies.mark = { priority = 8, match = "udp.dst == 5060", action = "allow", options.pkt_mark = "7" }'
+  verdict_is allow a/a1 b/b1 'tcp = 22'
+  verdict_is undecided a/a1 b/b1 'udp = 5060'
+}
+
 @test "a host follows the routes of DHCP" {
   add 'switches.c = { subnet = "10.0.3.0/24", router = "q", ports.c1.ip = "10.0.3.11" }' \
     'routers.q.ports.second = { switch = "a", networks = ["10.0.1.2/24"] }'
