@@ -50,6 +50,14 @@ class Servers:
         with suppress(OSError):  # such as no route for the reply, which the client reports as a failure
             reader(host, server)
 
+    def note_waiting_pings(self):
+        """The kernel's reply can reach the client before the event loop has read the copy of the request."""
+        for (host, protocol, _), servers in self.sockets.items():
+            for server in servers if protocol == "icmp" else []:
+                with suppress(OSError):
+                    while True:
+                        self.note_ping(host, server)
+
     def note_ping(self, host, server):
         packet, source = server.recvfrom(65535)
         message, request = (packet[(packet[0] & 15) * 4:], 8) if server.family == socket.AF_INET else (packet, 128)

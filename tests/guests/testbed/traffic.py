@@ -87,6 +87,8 @@ class Client:
                 await (self.stream(timeout, size) if self.connection.protocol == "tcp" else self.datagrams(timeout, size, mtu))
             except OSError as error:
                 self.error = os.strerror(error.errno) if error.errno else str(error)
+        if self.connection.protocol == "icmp" and self.token not in self.servers.arrivals:
+            self.servers.note_waiting_pings()
         return Outcome(self.connection, self.error, *self.servers.arrivals.get(self.token, (None, None, None)), self.connected,
                        self.retransmissions())
 
