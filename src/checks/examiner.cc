@@ -58,6 +58,11 @@ Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
     Outcome traced = outcome;
     static_cast<Sent&>(traced) = sent;
     KILN_TRY(explainer_.explain(probe, traced));
+    // The trace got through, so the network had not yet settled.
+    if (traced.verdict == Verdict::unknown) {
+      KILN_TRY_ASSIGN(std::vector<Outcome> again, prober_.run({probe}, [](std::size_t) {}));
+      if (again.front().verdict == Verdict::allow) traced = std::move(again.front());
+    }
     if (!is_witness(traced) && traced.verdict == Verdict::deny && probe.size > 0) {
       Probe small = probe;
       small.size = 0;

@@ -271,6 +271,8 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
 
 void Hosts::on_solicitation(const std::string& interface, const Frame& frame) {
   if (frame.source == frame.destination) return;  // an announcement
+  if (network_.is_router_mac(frame.source_mac) && !network_.physical_owners(frame.destination).empty())
+    router_asked_router_ = true;
   const auto port = network_.ports().find(interface);
   Mac own = kOutsideMac;
   if (port != network_.ports().end() && has_address(port->second, frame.destination)) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/error.h"
@@ -46,6 +47,8 @@ class Hosts {
   Result<> play(const std::vector<Attempt*>& attempts, const AfterPacket& after_packet = {});
   /// True if a router was told a neighbour's address in the last play(). It loses or delays packets then.
   bool router_was_learning() const { return router_is_learning_; }
+  /// True if one router has asked for the address of another since the last call. No host sees the answer.
+  bool take_questions_between_routers() { return std::exchange(router_asked_router_, false); }
 
  private:
   struct Packet {
@@ -91,6 +94,7 @@ class Hosts {
   bool is_stepwise_ = false;
   std::vector<Conversation*> held_;  ///< whose `last` waits for AfterPacket
   bool router_is_learning_ = false;
+  bool router_asked_router_ = false;
   bool controller_answered_ = false;
   std::uint16_t knock_port_ = 0;  ///< of the latest packet that ovn-controller must reject
 };

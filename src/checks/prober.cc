@@ -30,6 +30,7 @@ constexpr std::size_t kProbesAtOnce = 2000;
 constexpr std::size_t kMostChoices = 256;
 constexpr std::size_t kMostAssignments = 16;
 constexpr int kHighestTtl = 255;
+constexpr int kMostRepeats = 5;
 
 /// OVN picks backends and paths by a hash. After this many attempts, the chance that one of so many equal
 /// choices was never picked is below one in a million.
@@ -215,8 +216,9 @@ Result<> Prober::decide(std::span<Trial> trials) {
     }
     KILN_TRY(send(wave));
   }
-  // A second repeat follows only if the first has met the limit of the datapath.
-  for (int repeat = 0; repeat < 2; ++repeat) {
+  // Further repeats follow only if a packet met the limit of the datapath, or routers were still learning
+  // each other.
+  for (int repeat = 0; repeat < kMostRepeats; ++repeat) {
     std::vector<Attempt*> lost;
     for (Trial& trial : trials)
       for (Attempt& attempt : trial.attempts)
@@ -225,7 +227,8 @@ Result<> Prober::decide(std::span<Trial> trials) {
              trial.probe->exchange != Exchange::connection))
           lost.push_back(&attempt);
     KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
-    if (lost.empty() || (repeat > 0 && !is_too_long)) break;
+    const bool was_learning = hosts_.take_questions_between_routers();
+    if (lost.empty() || (repeat > 0 && !is_too_long && !was_learning)) break;
     if (is_too_long) KILN_TRY(testbed_.split_paths(true));
     KILN_TRY(testbed_.settle());
     KILN_TRY(testbed_.forget_flows());

@@ -215,6 +215,13 @@ verdict_is() {
   verdict_is allow a/a1 203.0.113.11 'tcp = 22'
 }
 
+# bats test_tags=each-release
+@test "two routers find each other on a physical network before a loss counts" {
+  add "$uplink" 'routers.r.floating-ips = { "203.0.113.11" = "b/b1" }' 'switches.t = { subnet = "10.0.1.0/24", router = "q", ports.t1 = {} }' \
+    "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")"
+  verdict_is allow t/t1 203.0.113.11 'tcp = 22'
+}
+
 @test "a setting that kiln does not know makes only the checks on its path undecided" {
   add 'switches.a.ports.a2 = {}' 'switches.b.other-config.from-the-future = "true"'
   verdict_is undecided a/a1 b/b1 'tcp = 22'
