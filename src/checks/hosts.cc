@@ -415,10 +415,12 @@ void Hosts::on_server_packet(const std::string& interface, const Port* port, con
   if (probe.is_unicast() &&
       (frame.source != request.destination || frame.destination != request.source ||
        frame.source_port != request.destination_port || frame.destination_port != request.source_port)) {
-    attempt.reached = Reached::wrong_address;
+    // After the handshake, the connection has got further than that.
+    if (frame.kind == FrameKind::reply) attempt.reached = Reached::wrong_address;
     attempt.reason = fmt::format(
-        "the request was sent to {} port {}, but the reply came from {} port {}, so the source ignores it",
-        request.destination.text(), request.destination_port, frame.source.text(), frame.source_port);
+        "the request was sent to {} port {}, but the {} came from {} port {}, so the source ignores it",
+        request.destination.text(), request.destination_port,
+        frame.kind == FrameKind::reply ? "reply" : "data", frame.source.text(), frame.source_port);
     return;
   }
   if (exceeds_mtu(interface, frame.destination, frame.size, attempt))

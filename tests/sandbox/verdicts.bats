@@ -100,6 +100,15 @@ verdict_is() {
   shows "answered the SYN*dropped by ACL b/rest"
 }
 
+# bats test_tags=extended
+@test "a handshake counts although the data comes back from another address" {
+  add 'load-balancers.l = { router = "r", vips = { "10.0.9.80:8443" = "a/a1:443" } }'
+  acl a later to-lport 9 'tcp.flags == 0x010/0x012' allow-stateless
+  releases=(23.03)
+  kiln sandbox fetch --ovn 23.03
+  verdict_is partial a/a1 10.0.9.80 'tcp = 8443'
+}
+
 # bats test_tags=each-release
 @test "each of two equal routes is tried" {
   add 'switches.c = { subnet = "10.0.3.0/24", router = "q", ports.c1 = {} }' \
