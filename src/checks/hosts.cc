@@ -51,6 +51,14 @@ void complete(Attempt& attempt) {
   if (!attempt.is_undecided) attempt.reason.clear();
 }
 
+/// The link-local address of a port contains its MAC address, so a sender does not depend on its answer.
+std::optional<Mac> mac_in_link_local(const FirstHop& hop, const Network& network) {
+  for (const auto& [label, port] : network.ports())
+    for (const Mac mac : port.macs)
+      if (link_local_of(mac) == hop.neighbour && network.share_link(hop.on, port.on)) return mac;
+  return std::nullopt;
+}
+
 Frame first_frame(const Attempt& attempt, std::uint16_t id) {
   const Probe& probe = *attempt.probe;
   const Via destination = probe.destination();
@@ -207,6 +215,8 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
     return end_with(attempt, false, hop.interface + " is not connected to any chassis that is up");
   const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};
   const bool is_forwarded = !frame.bytes.empty();
+  if (!hop.mac && hop.neighbour.is_link_local() && !neighbours_.contains(neighbour))
+    if (const std::optional<Mac> mac = mac_in_link_local(hop, network_)) neighbours_[neighbour] = *mac;
   if (hop.mac || neighbours_.contains(neighbour)) {
     frame.source_mac = hop.source_mac;
     frame.destination_mac = hop.mac ? *hop.mac : neighbours_.at(neighbour);

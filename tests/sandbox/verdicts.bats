@@ -34,6 +34,7 @@ verdict_is() {
   verdict_is allow 198.51.100.7 a/a1 'tcp = 22'
 }
 
+# bats test_tags=each-release
 @test "a denial covers link-local addresses" {
   add 'switches.c.subnet = "fd00:1::/64"' 'switches.c.ports."c[1-2]" = {}'
   acl c apart to-lport 9 'ip6.src == fd00:1::/64' drop

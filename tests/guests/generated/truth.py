@@ -57,6 +57,10 @@ class World:
         self.turn = None
         ports = list(read.ports(configuration))
         bed.boot(*ports, chassis=[CHASSIS[1 + number % 2] for number in range(len(ports))])
+        # A link-local address gives away its MAC address, so a denial must not depend on neighbour discovery.
+        for guest in bed.guests.values():
+            if others := [other for other in bed.guests.values() if other is not guest]:
+                guest.ip(*(f"neighbour replace {other.link_local} lladdr {other.mac} dev eth0" for other in others))
 
     def change(self, configuration):
         self.configuration = configuration
