@@ -21,5 +21,5 @@ setup() { own_directory; }
 }
 
 @test "on generated networks, opposite claims, wildcards and comparisons agree with each other" {
-  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/properties.py" 25.03 1 4
+  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/properties.py" 25.03 9 2
 }

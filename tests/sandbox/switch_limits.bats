@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Where Open vSwitch cannot carry out what OVN asks for, there is no verdict.
+# Where Open vSwitch cannot carry out what OVN asks for, that is never taken for a denial.
 # shellcheck disable=SC2154 # sandbox.bash sets $file and $root
 
 load sandbox
@@ -21,7 +21,7 @@ tcp = 443
 expect = "deny"
 TOML
   run -1 kiln test --ovn 25.03
-  shows "more steps of NAT and connection tracking*4 checks passed, 1 failed"
+  shows "203.0.113.11 tcp/443 allowed by ACL web/stateful*4 checks passed, 1 failed"
 }
 
 # bats test_tags=extended
