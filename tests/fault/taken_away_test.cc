@@ -243,6 +243,7 @@ const std::map<std::string, std::string>& excused() {
       {"safety.allow-last-central-removal", kHow},
       {"safety.left-databases", kHow},
       {"safety.strict", kHow},
+      {"safety.on-failed-check", kHow},
       {"audit.enabled", kHow},
       {"ca.mode", "another authority"},
       {"ca.dir", "another authority"},
@@ -298,6 +299,9 @@ const std::map<std::string, std::string>& excused() {
       {"checks.tcp", kHow},
       {"checks.udp", kHow},
       {"checks.icmp", kHow},
+      {"checks.size", kHow},
+      {"checks.dhcp", kHow},
+      {"checks.resolve", kHow},
       {"checks.expect", kHow},
       {"checks.ping.from", kHow},
       {"checks.ping.to", kHow}};
