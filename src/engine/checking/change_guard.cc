@@ -110,7 +110,7 @@ void ChangeGuard::forget_rolled_back_commit(const RunInput& desired) {
       policy_.command == kWatchCommand)
     return;
   GlobalKeys keys(desired, session_.under_lease().transport, session_.limits().look_timeout);
-  if (const Result<> deleted = keys.swap(kRolledBackKey, rolled_back_, ""); !deleted)
+  if (const Result<> deleted = keys.erase(kRolledBackKey, rolled_back_); !deleted)
     observer_.tell("warning: `kiln watch` still takes this commit for rolled back: " +
                    deleted.error().text());
 }

@@ -114,8 +114,9 @@ Result<> record_checks(const Desired& desired, const std::vector<StepReport>& re
   const CheckRecord before = record;
   if (is_applied) record.follow(desired);
   record.update(desired, reports, seams.clock.now());
-  return record.checks == before.checks ? Result<>()
-                                        : keys.swap(kChecksKey, stored[kChecksKey], record.text());
+  if (record.checks == before.checks) return {};
+  return record.checks.empty() ? keys.erase(kChecksKey, stored[kChecksKey])
+                               : keys.swap(kChecksKey, stored[kChecksKey], record.text());
 }
 
 }  // namespace kiln::engine

@@ -177,7 +177,7 @@ void roll_back_if_broken(Report& report, const RunInput& desired, const std::str
                   " passed before this change and now failed; restoring the rows");
     report.rollback = restore(*record, broken, desired, command, session, observer);
   } else if (const std::string& text = (*stored)[kUndoKey]; !text.empty()) {
-    if (const Result<> deleted = keys.swap(kUndoKey, text, ""); !deleted)
+    if (const Result<> deleted = keys.erase(kUndoKey, text); !deleted)
       observer.tell("warning: cannot delete the record for a rollback: " + deleted.error().text());
   }
 }

@@ -19,20 +19,28 @@ Result<TextMap> GlobalKeys::read() {
 }
 
 Result<> GlobalKeys::swap(const std::string& key, const std::string& expected, const std::string& wanted) {
+  // RFC 7047, 5.1: "insert" leaves a key that is there as it is.
+  return mutate({mutation("delete", key, expected), mutation("insert", key, wanted)});
+}
+
+Result<> GlobalKeys::erase(const std::string& key, const std::string& expected) {
+  return mutate({mutation("delete", key, expected)});
+}
+
+ovsdb::Mutation GlobalKeys::mutation(const char* mutator, const std::string& key,
+                                     const std::string& value) const {
+  return {"external_ids", mutator, ovsdb::Value::string_map({{scope_.stored(key), value}})};
+}
+
+Result<> GlobalKeys::mutate(std::vector<ovsdb::Mutation> mutations) {
   std::optional<HostName> member = cluster_.leader(Database::northbound);
   if (!member) {
     const Members members = cluster_.find(Database::northbound);
     if (members.usable.empty()) return fail(ErrorCode::unreachable, members.why);
     member = members.usable.front();
   }
-  // RFC 7047, 5.1: "insert" leaves a key that is there as it is.
-  ovsdb::Mutate mutate{
-      "NB_Global",
-      {},
-      {{"external_ids", "delete", ovsdb::Value::string_map({{scope_.stored(key), expected}})},
-       {"external_ids", "insert", ovsdb::Value::string_map({{scope_.stored(key), wanted}})}}};
-  if (wanted.empty()) mutate.mutations.pop_back();
-  KILN_TRY(transport_.act(*member, Transact{Database::northbound, {mutate}}, timeout_));
+  const ovsdb::Mutate change{"NB_Global", {}, std::move(mutations)};
+  KILN_TRY(transport_.act(*member, Transact{Database::northbound, {change}}, timeout_));
   return {};
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "engine/observation/cluster.h"
 
@@ -19,10 +20,14 @@ class GlobalKeys {
   /// The keys of this configuration, under their plain names. not_found: the deployment has no northbound.
   Result<TextMap> read();
   /// Compares and swaps: nothing changes where the key is there with another value than `expected`.
-  /// An empty `wanted` deletes the key.
   Result<> swap(const std::string& key, const std::string& expected, const std::string& wanted);
+  /// Deletes the key if it still has the value `expected`.
+  Result<> erase(const std::string& key, const std::string& expected);
 
  private:
+  ovsdb::Mutation mutation(const char* mutator, const std::string& key, const std::string& value) const;
+  Result<> mutate(std::vector<ovsdb::Mutation> mutations);
+
   transport::Transport& transport_;
   Duration timeout_;
   KeyScope scope_;
