@@ -188,13 +188,26 @@ class Runner(ScratchRepository):
         self.write("tests/guests/run", "#!/bin/sh\nexit 1\n")
         self.assertIn("guest scenarios on one release: FAILED", self.expect("1 passed, 1 failed, 3 skipped", "./check"))
 
-    def test_ci_runs_each_lab_file_once(self):
+    def with_a_lab(self):
         working_lab = (self.root / "lab/lab").read_text()
         self.without_a_lab()
         self.write("lab/lab", working_lab)
+
+    def test_ci_runs_each_lab_file_once(self):
+        self.with_a_lab()
         self.copy(".ci/run")
         self.expect("4 passed, 0 failed, 0 skipped", ".ci/run")
         self.assertEqual(self.order(), [*MAIN_LABS, "usual", "rare"])
+
+    def test_ci_may_have_no_time_for_any_optional_file_but_none_may_fail(self):
+        self.with_a_lab()
+        rest = ("./check", "rest")
+        output = self.expect("3 passed, 0 failed, 1 skipped", *rest, CI="true", KILN_LAB_UNTIL=PAST, KILN_LAB_OFTEN_UNTIL=FUTURE)
+        self.assertIn("== skipped: no time was left\n  tests/lab/rare.bats", output)
+        self.suite("rare", "false")
+        self.expect("3 passed, 1 failed, 0 skipped", *rest, CI="true")
+        self.suite("rare", 'skip "no mirror"')
+        self.expect("3 passed, 1 failed, 1 skipped", *rest, CI="true")
 
     def sandbox_file(self, text):
         self.copy("tests/sandbox/run")
