@@ -767,5 +767,62 @@ TEST_F(ActionScript, unpacks_anew_what_lost_its_power_while_it_was_unpacked) {
   EXPECT_TRUE(fs::exists(mended)) << text_of(path("apt-get.asked")).value_or("");
 }
 
+/// FRR with its files in the test's folder.
+class FrrScript : public ActionScript {
+ protected:
+  void SetUp() override {
+    ActionScript::SetUp();
+    fs::create_directories(path("etc/frr"));
+    fs::create_directories(path("etc/kiln"));
+    std::ofstream(path("etc/frr/daemons")) << "bgpd=no\n";
+    for (const char* program : {"systemctl", "chgrp", "sleep"}) stand_in(program, "true");
+  }
+  /// `answers` are the branches of a `case` on the arguments of vtysh. `first NAME` is true only once.
+  void put_vtysh(const std::string& answers) const {
+    stand_in("vtysh",
+             "first() { mkdir " + path("") + "\"$1\" 2>/dev/null; }\ncase $* in\n" + answers + "\nesac");
+  }
+  Ended configure() const {
+    const ConfigureBgp action{.daemon = "frr", .content = "router bgp 1\n", .password = ""};
+    return run(replaced(bgp_script(action, ""), "/etc/", path("etc/")));
+  }
+  Fact inspect() const {
+    const LookScript script = make_look_script("n1", {BgpLook{"frr"}}, "k1");
+    const Ended ended = run(replaced(script.text, "/etc/", path("etc/")));
+    return read_look_output("n1", script, "k1", ended.output).at({"n1", BgpLook{"frr"}});
+  }
+  bool differs() const { return std::get<TextSeen>(std::get<Seen>(inspect())).text.contains("unread"); }
+};
+
+TEST_F(FrrScript, records_the_configuration_only_after_frr_has_loaded_it) {
+  put_vtysh("*watchfrr) if first asked; then echo '    global restart running, pid 7'; else touch " +
+            path("loaded") + "; fi ;;\n*running-config) [ ! -e " + path("loaded") +
+            " ] || echo 'router bgp 1'; echo end ;;");
+  const Ended ended = configure();
+  ASSERT_EQ(ended.exit_code, 0) << ended.errors;
+  EXPECT_EQ(text_of(path("etc/kiln/frr.running")), "router bgp 1\nend\n");
+  EXPECT_FALSE(differs());
+  put_vtysh("*running-config) echo 'router bgp 2'; echo end ;;");
+  EXPECT_TRUE(differs());
+}
+
+TEST_F(FrrScript, a_late_answer_is_neither_recorded_nor_drift) {
+  put_vtysh("*running-config) echo 'router bgp 1'; ! first asked || exit 124; echo end ;;");
+  ASSERT_EQ(configure().exit_code, 0);
+  EXPECT_EQ(text_of(path("etc/kiln/frr.running")), "router bgp 1\nend\n");
+  fs::remove(path("asked"));
+  EXPECT_TRUE(std::holds_alternative<Unknown>(inspect()));
+}
+
+TEST_F(FrrScript, fails_if_frr_never_finishes_loading) {
+  put_vtysh("*watchfrr) echo '      restart running, pid 7' ;;");
+  stand_in("date", "echo $((20 * $(wc -l <" + path("date.asked") + ")))");
+  const Ended ended = configure();
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_EQ(ended.errors,
+            "FRR did not load its configuration within 60 s: check the journal of frr.service\n");
+  EXPECT_TRUE(differs());
+}
+
 }  // namespace
 }  // namespace kiln::transport::action_script_test

@@ -46,8 +46,12 @@ bfd_is_up() { [ "$(kiln status "$file" --json | field bgp.0.bfd)" = Up ]; }
 
 @test "FRR takes the place of BIRD, and then somebody's own daemon" {
   sed -i 's/asn = 65001/&, daemon = "frr"/' "$file"
+  # As on a busy host, the daemons answer long before they get their configuration.
+  on n2 sh -c 'cat >> /etc/frr/daemons' <<< 'VTYSH="sleep 20; $VTYSH"'
   run -0 apply
+  on n2 sed -i '/^VTYSH=/d' /etc/frr/daemons
   carries
+  assert_converged
   on n2 sed -i '1i garbage ((' /etc/frr/daemons
   on n2 sh -c 'systemctl restart frr; vtysh -c "show running-config" > /etc/kiln/frr.running'
   run -1 kiln status "$file"

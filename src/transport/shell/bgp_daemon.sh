@@ -6,7 +6,12 @@
 #     /etc/kiln/frr.running        what FRR made of that, likewise
 
 masked() { sed -E 's/(password[[:space:]]*")[^"]*/\1@PASSWORD@/g; t; s/(password[[:space:]]).*/\1@PASSWORD@/' "$@"; }
-frr_runs_with() { timeout 10 vtysh -c 'show running-config' | masked; }
+
+# Prints FRR's running configuration. Returns 124 if FRR does not answer in time, because a part of it would look like drift.
+frr_runs_with() {
+  running=$(timeout 10 vtysh -c 'show running-config') || [ $? != 124 ] || return 124
+  printf '%s\n' "$running" | masked
+}
 
 # configure_bgp DAEMON TEXT PASSWORD
 configure_bgp() {
@@ -55,7 +60,18 @@ load_frr() {
   sed -i -E 's/^(bgpd|bfdd)=no/\1=yes/' /etc/frr/daemons
   systemctl reset-failed frr.service || true
   systemctl restart frr.service
-  frr_runs_with >/etc/kiln/frr.running
+  deadline=$(($(date +%s) + 60))
+  until frr_has_loaded && frr_runs_with >/etc/kiln/frr.running; do
+    [ "$(date +%s)" -lt "$deadline" ] || { echo 'FRR did not load its configuration within 60 s: check the journal of frr.service' >&2 && exit 1; }
+    sleep 1
+  done
+}
+
+# The unit is active as soon as all daemons answer. On a busy host, the script with which watchfrr starts them is then still
+# sending them the configuration.
+frr_has_loaded() {
+  said=$(timeout 10 vtysh -d watchfrr -c 'show watchfrr') || return 1
+  case $said in *'restart running'*) return 1 ;; esac
 }
 
 # release_bgp DAEMON

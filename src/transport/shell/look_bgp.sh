@@ -38,7 +38,8 @@ look_at_bgp() {
     said=$(timeout 10 birdc 'show protocols all' && { timeout 10 birdc 'show bfd sessions' || true; }) || return 1
   else
     said=$(timeout 10 vtysh -c 'show bgp vrf kilnvrf neighbors') || [ $? != 124 ] || return 124
-    frr_runs_with | cmp -s - /etc/kiln/frr.running || echo unread
+    running=$(frr_runs_with) || return 124
+    printf '%s\n' "$running" | cmp -s - /etc/kiln/frr.running || echo unread
   fi
   printf '%s\n' "$said" | sed 's/^/says /'
   # A session may have ended since; it then exports nothing, and only a timeout is a failure.
