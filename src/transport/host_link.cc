@@ -47,8 +47,8 @@ class LocalLink : public HostLink {
  public:
   LocalLink(bool sudo, Hidden hidden) : sudo_(sudo), hidden_(std::move(hidden)) {}
 
-  Result<Ended> run(const std::string& script, Duration timeout) override {
-    return run(script, timeout, given_up_);
+  Result<Ended> run(const std::string& script, Timeouts timeouts) override {
+    return run(script, timeouts, given_up_);
   }
   Result<Ended> run_beside(const std::string& script, Duration timeout) override {
     return run(script, timeout, nullptr);
@@ -69,9 +69,9 @@ class LocalLink : public HostLink {
  private:
   static constexpr const char* kWho = "you";
 
-  Result<Ended> run(const std::string& script, Duration timeout, const std::atomic<bool>* given_up) const {
+  Result<Ended> run(const std::string& script, Timeouts timeouts, const std::atomic<bool>* given_up) const {
     KILN_TRY_ASSIGN(const auto shell, start());
-    return explained(shell->run("kiln_ssh_connection=\n" + script, timeout, given_up), kWho);
+    return explained(shell->run("kiln_ssh_connection=\n" + script, timeouts, given_up), kWho);
   }
 
   Result<std::unique_ptr<Shell>> start() const {
@@ -103,9 +103,10 @@ class SshLink : public HostLink {
 
   ~SshLink() override { relays_.clear(); }
 
-  Result<Ended> run(const std::string& script, Duration timeout) override {
+  Result<Ended> run(const std::string& script, Timeouts timeouts) override {
     KILN_TRY(ensure_open());
-    return told(shell_->run("kiln_ssh_connection=" + quote(connection_) + '\n' + script, timeout, given_up_));
+    return told(
+        shell_->run("kiln_ssh_connection=" + quote(connection_) + '\n' + script, timeouts, given_up_));
   }
 
   void give_up_on(const std::atomic<bool>* given_up) override { given_up_ = given_up; }

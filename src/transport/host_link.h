@@ -18,7 +18,7 @@ class HostLink {
  public:
   virtual ~HostLink() = default;
   /// Runs a script with root's rights. unreachable, denied, timed_out: it may or may not have run.
-  virtual Result<Ended> run(const std::string& script, Duration timeout) = 0;
+  virtual Result<Ended> run(const std::string& script, Timeouts timeouts) = 0;
   /// The same in a session of its own, beside what run() does; any thread, once run() has succeeded.
   virtual Result<Ended> run_beside(const std::string& script, Duration timeout) = 0;
   /// As run(), of a script that Shell::run_into takes.

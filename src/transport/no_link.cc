@@ -9,7 +9,7 @@ class NoLink : public HostLink {
  public:
   explicit NoLink(Error why) : why_(std::move(why)) {}
 
-  Result<Ended> run(const std::string& /*script*/, Duration /*timeout*/) override {
+  Result<Ended> run(const std::string& /*script*/, Timeouts /*timeouts*/) override {
     return std::unexpected(why_);
   }
   Result<Ended> run_beside(const std::string& /*script*/, Duration /*timeout*/) override {

@@ -263,6 +263,7 @@ class RunningShell : public Shell {
     int reading = 2;
     bool lost = false;
     bool late = false;
+    bool received = false;         ///< output has arrived since the timer was started
     bool goes_on = false;          ///< without us, too
     std::optional<Error> refused;  ///< why no more of it is read
     bool whole() const { return reading == 0 && !lost; }
@@ -290,9 +291,10 @@ class RunningShell : public Shell {
     return *greeting_;
   }
 
-  Result<Ended> run(const std::string& script, Duration timeout, const std::atomic<bool>* given_up) override {
-    if (!greeting_) KILN_TRY(greeting(timeout, given_up));
-    return run_next(script, {}, timeout, given_up);
+  Result<Ended> run(const std::string& script, Timeouts timeouts,
+                    const std::atomic<bool>* given_up) override {
+    if (!greeting_) KILN_TRY(greeting(timeouts.idle, given_up));
+    return run_next(script, {}, timeouts, given_up);
   }
 
   Result<Ended> run_into(const std::string& script, int output_descriptor, Duration timeout) override {
@@ -324,14 +326,14 @@ class RunningShell : public Shell {
   }
 
  private:
-  Result<Ended> run_next(const std::string& script, std::optional<int> output_descriptor, Duration timeout,
+  Result<Ended> run_next(const std::string& script, std::optional<int> output_descriptor, Timeouts timeouts,
                          const std::atomic<bool>* given_up) {
     const auto turn = std::make_shared<Turn>();
     turn->goes_on = !given_up && !output_descriptor;
     // Beside the shell, which reads on, and so sees the end of its stdin. What it had begun before has ended.
     turn->input = "wait\nkiln_left=" + std::to_string(turn->goes_on ? kLongest_s : 0) +
                   "\n{ trap : TERM\n(\n" + script + "\n) </dev/null\n" + marks("$?") + "} &\n";
-    return answer(turn, output_descriptor, timeout, given_up);
+    return answer(turn, output_descriptor, timeouts, given_up);
   }
 
   /// What the shell prints on both outputs at a script's end.
@@ -340,13 +342,13 @@ class RunningShell : public Shell {
   }
 
   Result<Ended> answer(const std::shared_ptr<Turn>& turn, std::optional<int> output_descriptor,
-                       Duration timeout, const std::atomic<bool>* given_up) {
+                       Timeouts timeouts, const std::atomic<bool>* given_up) {
     const std::string last = ' ' + mark_ + '\n';
     std::string& output = turn->ended.output;
     const Result<> whole = converse(
         turn,
         output_descriptor ? Take(Pour(*output_descriptor, last, output)) : up_to(last, output, kMostOutput),
-        timeout, given_up);
+        timeouts, given_up);
     if (whole) return parted(std::move(turn->ended));
     // A login that is refused says so to people: nologin(8), on its output.
     if (greeting_ || output.empty() || whole.error().code() != ErrorCode::unreachable)
@@ -355,10 +357,15 @@ class RunningShell : public Shell {
   }
 
   /// Sends the turn's input, and reads until `output` has all, and the errors have their mark.
-  Result<> converse(const std::shared_ptr<Turn>& turn, Take output, Duration timeout,
+  Result<> converse(const std::shared_ptr<Turn>& turn, Take output, Timeouts timeouts,
                     const std::atomic<bool>* given_up) {
-    asio::steady_timer timer(context_, timeout);
-    timer.async_wait([turn](const auto& error) { turn->late = !error; });
+    const auto deadline = asio::steady_timer::clock_type::now() + timeouts.total;
+    asio::steady_timer timer(context_);
+    const auto restart_timer = [&] {
+      timer.expires_at(std::min(deadline, asio::steady_timer::clock_type::now() + timeouts.idle));
+      timer.async_wait([turn](const auto& error) { turn->late |= !error; });
+    };
+    restart_timer();
     read(socket_, output_chunk_, turn, std::move(output));
     read(errors_, errors_chunk_, turn, up_to('\n' + mark_ + '\n', turn->ended.errors, kMostErrors));
     asio::async_write(socket_, asio::buffer(turn->input), [turn](const auto&, std::size_t) {});
@@ -370,6 +377,7 @@ class RunningShell : public Shell {
         context_.run_one_for(kAskAgain);
       else
         context_.run_one();
+      if (std::exchange(turn->received, false)) restart_timer();
       if (greeting_ || half || turn->reading != 1) continue;
       half = true;
       apart.expires_after(kApart);
@@ -385,8 +393,10 @@ class RunningShell : public Shell {
     else
       end();
     if (turn->refused) return std::unexpected(*turn->refused);
-    if (!by_itself) return std::unexpected(late(name_, timeout));
-    return fail(ErrorCode::unreachable, turn->ended.errors);
+    if (by_itself) return fail(ErrorCode::unreachable, turn->ended.errors);
+    if (!turn->late || timer.expiry() == deadline) return std::unexpected(late(name_, timeouts.total));
+    return fail(ErrorCode::timed_out,
+                '`' + name_ + "` sent nothing for " + std::to_string(timeouts.idle.count()) + " ms");
   }
 
   template <typename Stream>
@@ -397,6 +407,7 @@ class RunningShell : public Shell {
         turn->lost = true;
         return;
       }
+      turn->received = true;
       const Result<bool> all = take({chunk.data(), count});
       if (!all)
         turn->refused = all.error();

@@ -27,6 +27,15 @@ Result<Ended> run_process(const std::vector<std::string>& arguments, const std::
 /// Why a shell that has just been started has failed: one of its outputs leads elsewhere.
 inline constexpr const char* kHalfHeard = "only one of the shell's stdout and stderr reaches kiln";
 
+/// How long a script may take, in total and without any output. A plain duration limits only the total.
+struct Timeouts {
+  Timeouts(Duration limit) : total(limit), idle(limit) {}
+  Timeouts(Duration total_limit, Duration idle_limit) : total(total_limit), idle(idle_limit) {}
+
+  Duration total;
+  Duration idle;
+};
+
 /// A program that leads to a shell on its stdin (sh -s, here or at the other end of ssh) and runs one script
 /// after the other. What was said before the first, as by a login's start-up files, is no script's answer.
 /// Killed and reaped when it goes. One thread at a time.
@@ -46,7 +55,7 @@ class Shell {
   /// What it says before it runs scripts; waits for that if nobody has yet.
   virtual Result<std::string> greeting(Duration timeout, const std::atomic<bool>* given_up = nullptr) = 0;
   /// Runs a script in a subshell, its stdin /dev/null; the shell has read all of it before it does anything.
-  virtual Result<Ended> run(const std::string& script, Duration timeout,
+  virtual Result<Ended> run(const std::string& script, Timeouts timeouts,
                             const std::atomic<bool>* given_up = nullptr) = 0;
   /// The same of a script that prints a line with a number, and then at most as many bytes: these go to the
   /// descriptor as they come, and none to Ended::output.

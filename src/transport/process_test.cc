@@ -419,10 +419,27 @@ TEST_F(Process, a_shell_whose_script_is_late_is_killed) {
   EXPECT_EQ(shell->run("true", kLong).error().code(), ErrorCode::unreachable);
 }
 
+TEST_F(Process, a_script_without_output_ends_at_the_idle_timeout) {
+  const auto shell = a_shell();
+  ASSERT_TRUE(shell->greeting(kLong));
+  const auto ended = shell->run("echo out; exec sleep 600", {kLong, Duration{100}});
+  ASSERT_FALSE(ended);
+  EXPECT_EQ(ended.error(), Error(ErrorCode::timed_out, "`sh` sent nothing for 100 ms"));
+  EXPECT_FALSE(shell->alive());
+}
+
+TEST_F(Process, a_script_with_steady_output_ends_at_the_total_timeout) {
+  const auto shell = a_shell();
+  ASSERT_TRUE(shell->greeting(kLong));
+  const auto ended = shell->run("while echo out; do sleep 0.05; done", {Duration{3000}, Duration{2500}});
+  ASSERT_FALSE(ended);
+  EXPECT_EQ(ended.error(), Error(ErrorCode::timed_out, "`sh` did not finish within 3000 ms"));
+}
+
 TEST_F(Process, a_shell_whose_script_is_given_up_is_killed) {
   const auto shell = a_shell();
   const std::atomic<bool> given_up{true};
-  const auto ended = shell->run("exec sleep 600", std::chrono::hours{1}, &given_up);
+  const auto ended = shell->run("exec sleep 600", Duration{std::chrono::hours{1}}, &given_up);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code(), ErrorCode::timed_out);
   EXPECT_FALSE(shell->alive());

@@ -45,6 +45,10 @@ std::string why_failed(const std::string& said, int exit_code) {
 /// Of reading a database whose server closes the connection.
 constexpr int kAttempts = 4;
 
+/// A busy host needs seconds for each of the many sections of a look script. While it keeps sending them, the
+/// script may take this many times the timeout.
+constexpr int kSlowHostFactor = 3;
+
 /// Nobody gives up on a look, and still it ends with the connection.
 constexpr std::atomic<bool> kNever{false};
 
@@ -281,7 +285,8 @@ class RealTransport : public Transport {
     const std::string servers = servers_script(host, looks, nonce);
     if (!script.looks.empty() || !servers.empty()) {
       const std::string greeting = host.greeted ? "" : greeting_script(nonce);
-      const auto ended = host.link->run(greeting + servers + script.text, timeout);
+      const auto ended =
+          host.link->run(greeting + servers + script.text, {kSlowHostFactor * timeout, timeout});
       if (!ended) return all_unknown(name, looks, why_unreached(host, ended.error()));
       if (const std::string why = why_unfit(ended->output, nonce, host.ssh); !why.empty()) {
         host.link = make_no_link(Error(ErrorCode::denied, why));  // nor is anything done there

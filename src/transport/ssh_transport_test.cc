@@ -176,6 +176,15 @@ TEST_F(RealTransportTest, gives_ssh_no_passphrase_whatever_its_variable_is_calle
   EXPECT_EQ(environment.find("open sesame"), std::string::npos);
 }
 
+TEST_F(RealTransportTest, waits_for_a_slow_host_that_keeps_answering) {
+  // Each of the 8 sections takes half a second, so together they exceed the timeout.
+  put_program("ssh", "sed -u 's/^look [0-9]/sleep 0.5; &/; s#/run/systemd/system#/#' | sh -s\n");
+  std::vector<Look> looks;
+  for (char name = 'a'; name < 'i'; ++name) looks.emplace_back(FolderLook{directory() + '/' + name});
+  const Facts facts = make()->look("n1", looks, Duration{3500});
+  for (const Look& look : looks) EXPECT_EQ(facts.unknown("n1", look), std::nullopt);
+}
+
 TEST_F(RealTransportTest, knows_nothing_of_a_host_that_answers_without_end) {
   put_program("ssh", "exec yes");
   EXPECT_EQ(host(), Fact(Unknown{"the response is larger than 128 MiB"}));

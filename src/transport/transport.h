@@ -60,7 +60,7 @@ class Transport {
   virtual ~Transport() = default;
 
   /// One Fact for each look. A host that does not answer yields Unknown for each, never Absent. Everything
-  /// but databases takes one round trip.
+  /// but databases takes one round trip, which may outlast `timeout` while the host keeps answering.
   virtual Facts look(const HostName& host, const std::vector<Look>& looks, Duration timeout) = 0;
 
   /// Carries out one action. unreachable or timed_out: it may or may not have happened; send it again.
