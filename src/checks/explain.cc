@@ -375,7 +375,9 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
     return {};
   };
   KILN_TRY_ASSIGN(const Reached again, prober_.replay(probe, outcome, trace_packet));
-  if ((again == Reached::source_again) != (outcome.reached == Reached::source_again)) {
+  // An undecided probe keeps its reason, which may be why the results differ: NAT picks ports at random.
+  if (outcome.verdict != Verdict::unknown &&
+      (again == Reached::source_again) != (outcome.reached == Reached::source_again)) {
     outcome.verdict = Verdict::unknown;
     outcome.reason = "the same packets gave different results";
   }
