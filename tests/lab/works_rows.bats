@@ -58,6 +58,12 @@ load works
   shows "possible cause: port ls1-vm2 is disabled; logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops"
   on n1 ovn-nbctl acl-del ls1 -- lsp-set-enabled ls1-vm2 enabled
   eventually 60 ping_works n1 vm1 172.16.255.22
+  # Status and doctor report a failed check until it passes in a later run.
+  run -1 kiln status "$file"
+  shows 'it fails since*run `kiln verify`'
+  run -2 kiln doctor "$file"
+  shows 'it fails since*run `kiln verify`'
+  run -0 kiln verify "$file"
   eventually 60 well
   assert_converged
 }
