@@ -60,9 +60,9 @@ load works
   eventually 60 ping_works n1 vm1 172.16.255.22
   # Status and doctor report a failed check until it passes in a later run.
   run -1 kiln status "$file"
-  shows 'it fails since*run `kiln verify`'
+  shows 'it has failed since*run `kiln verify`'
   run -2 kiln doctor "$file"
-  shows 'it fails since*run `kiln verify`'
+  shows 'it has failed since*run `kiln verify`'
   run -0 kiln verify "$file"
   eventually 60 well
   assert_converged

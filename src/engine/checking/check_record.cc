@@ -99,8 +99,8 @@ std::vector<Trouble> troubles_of_checks(const CheckRecord& record, CheckState st
       troubles.push_back(
           {{"check", entry.title},
            kCluster,
-           (state == CheckState::failed ? "it fails since " : "it is undecided since ") + entry.since + ": " +
-               entry.why,
+           (state == CheckState::failed ? "it has failed since " : "it has been undecided since ") +
+               entry.since + ": " + entry.why,
            "correct the configuration and run `kiln apply`; if the cause was elsewhere, run `kiln verify`",
            Passing::by_hand});
   return troubles;
