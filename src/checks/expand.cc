@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -68,17 +69,41 @@ std::vector<ServiceClass> services_of(const TrafficSpec& traffic, const Distinct
   return services;
 }
 
-/// The outside reaches a port through its floating IP. A port that it cannot reach otherwise may have one on
-/// an address that it shares.
-void use_floating_address(Probe& probe, const Forwarding& forwarding) {
-  if (!probe.from.is_outside || probe.to.port.empty()) return;
+/// True unless `allowed-ext-ips` or `exempted-ext-ips` of the NAT rule leaves out the sender.
+bool applies_to(const network::Row& rule, const Ip& sender, const Forwarding& forwarding) {
+  const auto contains_sender = [&](const char* key) -> std::optional<bool> {
+    const network::Row* const set = forwarding.network().model().reference(rule, key);
+    if (set == nullptr) return std::nullopt;
+    match::Leaf leaf;
+    leaf.op = match::Operator::equal;
+    leaf.constants.push_back({.kind = match::Constant::Kind::address_set, .name = set->name()});
+    return forwarding.rules().matcher().holds(leaf, sender.value);
+  };
+  return contains_sender("allowed-ext-ips").value_or(true) &&
+         !contains_sender("exempted-ext-ips").value_or(false);
+}
+
+/// Of the NAT addresses of a port, an outside host would use those with the highest rank. The others are for
+/// inner networks, for other senders, or for some of its traffic.
+std::array<bool, 4> rank_for(const Ip& sender, const Translation& nat, const Forwarding& forwarding) {
+  const Ip& outer = nat.outer.ip;
+  return {!outer.is_private() || !forwarding.network().physical_owners(outer).empty(),
+          applies_to(*nat.row, sender, forwarding), !nat.row->is_set("match"),
+          outer.is_private() == sender.is_private()};
+}
+
+/// The probes through the floating IPs by which the outside reaches a port, or else the probe itself. A port
+/// that it cannot reach otherwise may have them on an address that it shares.
+std::vector<Probe> through_floating_addresses(const Probe& probe, const Forwarding& forwarding) {
+  if (!probe.from.is_outside || probe.to.port.empty()) return {probe};
   const Network& network = forwarding.network();
   const Port& port = network.ports().at(probe.to.port);
   std::vector<Ip> addresses{probe.to.ip};
   for (const AllowedAddresses& entry : port.allowed)
     if (entry.prefix.address.v6 == probe.to.ip.v6 && forwarding.hops_of_physical_router(probe.to.ip).empty())
       addresses.push_back(entry.prefix.address);
-  for (const Ip& ip : addresses)
+  for (const Ip& ip : addresses) {
+    std::map<std::array<bool, 4>, std::set<Probe>> ranked;
     for (const Translation* const translation : network.translations_to(ip)) {
       Probe translated = probe;
       translated.to.ip = ip;
@@ -89,9 +114,11 @@ void use_floating_address(Probe& probe, const Forwarding& forwarding) {
       if (!translation->is_nat() || (std::ranges::count(users, port.on, &Port::on) != std::ssize(users) &&
                                      std::ranges::none_of(forwarding.follow(translated), reaches_port)))
         continue;
-      probe = std::move(translated);
-      return;
+      ranked[rank_for(probe.from.ip, *translation, forwarding)].insert(std::move(translated));
     }
+    if (!ranked.empty()) return {ranked.rbegin()->second.begin(), ranked.rbegin()->second.end()};
+  }
+  return {probe};
 }
 
 /// A network in `except` stands for its hosts. It must not hide the translations in it from all other
@@ -304,11 +331,12 @@ class ConnectionProbes {
       if (is_excepted_service(pair->to, service.sample)) continue;
       Probe probe{pair->from, pair->to, service.sample};
       probe.size = traffic_.size.value_or(0);
-      if (traffic_.expects_allow()) use_floating_address(probe, forwarding_);
-      if (!probe.from.is_outside || !probe.to.is_outside) {
-        expansion_.probes.push_back(probe);
-        expansion_.connections += pairs * service.size;
-      }
+      if (!probe.from.is_outside || !probe.to.is_outside)
+        for (const Probe& each :
+             traffic_.expects_allow() ? through_floating_addresses(probe, forwarding_) : std::vector{probe}) {
+          expansion_.probes.push_back(each);
+          expansion_.connections += pairs * service.size;
+        }
       for (const Via& via :
            traffic_.expects_allow() ? std::vector<Via>() : ways_to(probe, network_, except_)) {
         expansion_.probes.push_back({probe.from, probe.to, probe.service, via});
@@ -427,8 +455,7 @@ Result<Probe> single_probe(const std::string& from, const std::string& to, const
             !OutsideHosts(forwarding).may_have(outside.ip, one.is_outside ? other : one))
           return fail(ErrorCode::not_found, no_port_has(outside.ip));
         probe->service = service;
-        use_floating_address(*probe, forwarding);
-        return *probe;
+        return through_floating_addresses(*probe, forwarding).front();
       }
   return fail(ErrorCode::not_found, "FROM and TO must be different, and have addresses of one IP family");
 }

@@ -162,6 +162,29 @@ verdict_is() {
   shows "load-balancer/l"
 }
 
+@test "the outside must reach a port through each of its NAT addresses" {
+  add "$uplink" 'switches.b.ports.b2.ip = "10.0.2.12"'
+  for host in 11 12; do
+    add "routers.r.nat.to$host = { type = 'dnat', external-ip = '203.0.113.$host', logical-ip = '10.0.2.11' }"
+  done
+  verdict_is allow 198.51.100.7 b/b1 'tcp = 22'
+  cp "$file" whole.toml
+  for host in 11 12; do
+    cp whole.toml "$file"
+    add "routers.r.nat.taken = { type = 'dnat', external-ip = '203.0.113.$host', logical-ip = '10.0.2.12', match = 'tcp.dst == 22', priority = 9 }"
+    verdict_is partial 198.51.100.7 b/b1 'tcp = 22'
+    shows "via 203.0.113.$host"
+  done
+}
+
+@test "a NAT address for other senders does not fail a check" {
+  add "$uplink" 'address-sets.partners.addresses = ["192.0.2.0/24"]' \
+    'routers.r.nat.all = { type = "dnat", external-ip = "203.0.113.12", logical-ip = "10.0.2.11" }' \
+    'routers.r.nat.few = { type = "dnat", external-ip = "203.0.113.11", logical-ip = "10.0.2.11", allowed-ext-ips = "partners" }' \
+    'routers.r.nat.inner = { type = "dnat", external-ip = "10.0.9.11", logical-ip = "10.0.2.11" }'
+  verdict_is allow 198.51.100.7 b/b1 'tcp = 22'
+}
+
 @test "a network in except does not hide the floating IPs in it" {
   add "$uplink" 'routers.r.floating-ips = { "203.0.113.11" = "b/b1" }' \
     'checks = [{ from = "*", except = ["a/*", "203.0.113.0/24"], to = "b/b1", tcp = 22, expect = "deny" }]'
