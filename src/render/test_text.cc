@@ -111,6 +111,9 @@ std::string test_summary(const checks::TestRun& run) {
   std::string text = run.checks.empty() ? "the configuration has no [[checks]]"
                                         : count_of(passed, "check", "checks") + " passed";
   if (passed < run.checks.size()) text += fmt::format(", {} failed", run.checks.size() - passed);
+  if (const auto undecided = std::ranges::count_if(run.checks, &checks::CheckResult::is_undecided);
+      undecided > 0)
+    text += fmt::format(", {} of them undecided", undecided);
   if (!run.rejected.empty()) text += "; OVN rejected " + count_of(run.rejected.size(), "row", "rows");
   if (run.rejected.empty() && run.checks.empty()) text += "; OVN accepted all rows";
   if (run.reachability && !run.reachability->undecided.empty())

@@ -24,7 +24,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
     kiln sandbox fetch --ovn "$release"
     run -1 kiln test --ovn "$release"
     shows "2 of 2 probes*cannot decide between $(named db ssh) and $(named db default): both match the request at priority 1000"
-    shows "2 of 2 probes*2 of 2 probes*2 checks passed, 2 failed"
+    shows "2 of 2 probes*2 of 2 probes*2 checks passed, 2 failed, 2 of them undecided"
   done
   run -1 kiln trace web/web1 db/db1 tcp/22
   shows "cannot decide between $(named db ssh) and $(named db default)"
