@@ -124,7 +124,7 @@ Result<> Testbed::connect() {
   KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box, "ovn-northd"));
   KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box, "ovn-controller"));
   KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box, "ovs-vswitchd"));
-  wire_.emplace(*vswitchd_);
+  wire_.emplace(box);
   // Otherwise only the first of several bad rows is logged.
   KILN_TRY(northd.call("vlog/disable-rate-limit"));
   KILN_TRY(controller.call("vlog/disable-rate-limit"));

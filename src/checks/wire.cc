@@ -21,6 +21,9 @@ namespace {
 
 /// A dummy interface queues at most 100 frames.
 constexpr std::size_t kMostQueuedFrames = 90;
+/// One pass of the switch's main loop visits every interface, and takes so many commands from a connection.
+constexpr std::size_t kCommandsPerPass = 10;
+constexpr std::size_t kMostConnections = 10;
 /// See pcap-savefile(5).
 constexpr std::size_t kCaptureHeaderSize = 24, kRecordHeaderSize = 16, kRecordLengthOffset = 8;
 
@@ -47,19 +50,39 @@ void Wire::send(const std::string& interface, std::string_view bytes) {
   queued_[positions_.at(interface)].push_back(hexadecimal(bytes));
 }
 
+/// The switch gets all commands before it has to answer, so that it needs few passes for them.
+Result<> Wire::inject(std::span<const std::vector<std::string>> commands) {
+  const std::string command = "netdev-dummy/receive";
+  while (!commands.empty()) {
+    const std::size_t count = std::min(commands.size(), kMostConnections * kCommandsPerPass);
+    for (std::size_t at = 0; at < count; ++at) {
+      if (at / kCommandsPerPass == vswitchd_.size()) {
+        KILN_TRY_ASSIGN(sandbox::Control added, sandbox::Control::connect(sandbox_, "ovs-vswitchd"));
+        vswitchd_.push_back(std::move(added));
+      }
+      KILN_TRY(vswitchd_[at / kCommandsPerPass].send(command, commands[at]));
+    }
+    for (std::size_t at = 0; at < count; ++at) KILN_TRY(vswitchd_[at / kCommandsPerPass].receive(command));
+    commands = commands.subspan(count);
+  }
+  return {};
+}
+
 Result<> Wire::flush(const Receive& receive) {
   const auto queued = std::exchange(queued_, {});
   for (std::size_t first = 0;; first += kMostQueuedFrames) {
     const std::string marker = hexadecimal(encode({.source_mac = 2, .destination_mac = 4, .id = ++marker_}));
+    std::vector<std::vector<std::string>> commands;
     for (const auto& [position, frames] : queued) {
       if (first >= frames.size()) continue;
       std::vector<std::string> arguments{links_[position].device};
       for (std::size_t at = first; at < std::min(frames.size(), first + kMostQueuedFrames); ++at)
         arguments.push_back(frames[at]);
       arguments.push_back(marker);
-      KILN_TRY(vswitchd_.call("netdev-dummy/receive", arguments));
+      commands.push_back(std::move(arguments));
       awaited_.insert(position);
     }
+    KILN_TRY(inject(commands));
     if (awaited_.empty()) return drain(receive);
     KILN_TRY(await_markers(receive));
   }
@@ -77,7 +100,7 @@ Result<> Wire::await_markers(const Receive& receive) {
     std::this_thread::sleep_for(pause);
     pause = std::min(pause + (pause / 4), std::chrono::microseconds(20'000));
     // This fails if the switch has died.
-    if (pause > std::chrono::milliseconds(10)) KILN_TRY(vswitchd_.call("version"));
+    if (pause > std::chrono::milliseconds(10)) KILN_TRY(vswitchd_.front().call("version"));
   }
   return {};
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,8 +27,8 @@ class Wire {
  public:
   using Receive = std::function<void(const std::string& interface, const Frame& frame)>;
 
-  /// `vswitchd` must outlive this object.
-  explicit Wire(sandbox::Control& vswitchd) : vswitchd_(vswitchd) {}
+  /// `sandbox` must outlive this object.
+  explicit Wire(const sandbox::Sandbox& sandbox) : sandbox_(sandbox) {}
   Wire(const Wire&) = delete;
   Wire& operator=(const Wire&) = delete;
   ~Wire();
@@ -57,10 +58,12 @@ class Wire {
     bool reflects = false;
   };
 
+  Result<> inject(std::span<const std::vector<std::string>> commands);
   Result<> await_markers(const Receive& receive);
   Result<> read_frames(std::size_t position, const Receive& receive);
 
-  sandbox::Control& vswitchd_;
+  const sandbox::Sandbox& sandbox_;
+  std::vector<sandbox::Control> vswitchd_;
   std::vector<Link> links_;
   std::map<std::string, std::size_t> positions_;
   std::map<std::size_t, std::vector<std::string>> queued_;  ///< in hexadecimal

@@ -30,13 +30,24 @@ Result<Control> Control::connect(const Sandbox& sandbox, const std::string& daem
 }
 
 Result<std::string> Control::call(const std::string& command, const std::vector<std::string>& arguments) {
-  const ovsdb::Deadline deadline(kControlTimeout);
+  KILN_TRY(send(command, arguments));
+  return receive(command);
+}
+
+Result<> Control::send(const std::string& command, const std::vector<std::string>& arguments) {
   const nlohmann::json request{{"id", 0}, {"method", command}, {"params", arguments}};
-  KILN_TRY(stream_->write(request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), deadline));
+  return stream_->write(request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
+                        ovsdb::Deadline(kControlTimeout));
+}
+
+Result<std::string> Control::receive(const std::string& command) {
+  const ovsdb::Deadline deadline(kControlTimeout);
   std::optional<std::string> message;
   while (!message) {
-    KILN_TRY_ASSIGN(std::string_view bytes, stream_->read_some(deadline));
-    KILN_TRY_ASSIGN(message, framing_.take(bytes));
+    if (unread_.empty()) {
+      KILN_TRY_ASSIGN(unread_, stream_->read_some(deadline));
+    }
+    KILN_TRY_ASSIGN(message, framing_.take(unread_));
   }
   const auto reply = nlohmann::json::parse(*message, nullptr, false);
   if (const auto result = reply.find("result"); result != reply.end() && result->is_string())

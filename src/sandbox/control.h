@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -21,12 +22,16 @@ class Control {
 
   /// Returns the command's output.
   Result<std::string> call(const std::string& command, const std::vector<std::string>& arguments = {});
+  /// Sends a command without waiting. Each needs a later receive(), which returns its output.
+  Result<> send(const std::string& command, const std::vector<std::string>& arguments);
+  Result<std::string> receive(const std::string& command);
 
  private:
   explicit Control(std::unique_ptr<ovsdb::Stream> stream) : stream_(std::move(stream)) {}
 
   std::unique_ptr<ovsdb::Stream> stream_;
   ovsdb::Framing framing_;
+  std::string_view unread_;  ///< in the buffer of `stream_`
 };
 
 }  // namespace kiln::sandbox
