@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 // ovn-sb(5) lists most of these under Logical_Flow.match. tests/sandbox/match.bats compares them with
@@ -170,8 +171,13 @@ const std::vector<Field>& all_fields() {
 }
 
 const Field* find_field(std::string_view name) {
-  const auto found = std::ranges::find(all_fields(), name, &Field::name);
-  return found == all_fields().end() ? nullptr : &*found;
+  static const auto kByName = [] {
+    std::unordered_map<std::string_view, const Field*> fields;
+    for (const Field& field : all_fields()) fields.emplace(field.name, &field);
+    return fields;
+  }();
+  const auto found = kByName.find(name);
+  return found == kByName.end() ? nullptr : found->second;
 }
 
 }  // namespace kiln::match
