@@ -25,28 +25,6 @@
 namespace kiln::checks {
 namespace {
 
-void add_comparison(const match::Leaf& leaf, const std::string& text, Partition& partition) {
-  using match::Operator;
-  const match::BitRange bits = leaf.bits.value_or(match::BitRange{0, partition.width() - 1});
-  const Number all = low_bits(bits.high - bits.low + 1);
-  std::vector<Pattern> patterns;
-  std::vector<std::string> written;
-  if (leaf.op == Operator::none) patterns.push_back({0, all << bits.low});
-  for (const match::Constant& constant : leaf.constants) {
-    if (!constant.numeric()) continue;
-    const Number value = number_of(constant.value);
-    if (leaf.op == Operator::less || leaf.op == Operator::greater_equal)
-      partition.add_below(value, bits.low, bits.high);
-    else if (leaf.op == Operator::greater || leaf.op == Operator::less_equal)
-      partition.add_below(value + 1, bits.low, bits.high);
-    else
-      patterns.push_back(
-          {value << bits.low, (constant.mask ? number_of(*constant.mask) & all : all) << bits.low});
-    written.emplace_back(constant.range.in(text));
-  }
-  partition.add(patterns, leaf.bits ? "" : join(written, ", "));
-}
-
 /// Divides the cubes, so that each lies either inside or outside of the pattern.
 void split_cubes(const Pattern& pattern, std::vector<Pattern>& cubes) {
   for (std::size_t at = 0, count = cubes.size(); at < count; ++at) {
@@ -133,6 +111,28 @@ void Partition::add(const std::vector<Pattern>& patterns, std::string text) {
   texts_.push_back(std::move(text));
 }
 
+void Partition::add(const match::Leaf& leaf, const std::string& text) {
+  using match::Operator;
+  const match::BitRange bits = leaf.bits.value_or(match::BitRange{0, width_ - 1});
+  const Number all = low_bits(bits.high - bits.low + 1);
+  std::vector<Pattern> patterns;
+  std::vector<std::string> written;
+  if (leaf.op == Operator::none) patterns.push_back({0, all << bits.low});
+  for (const match::Constant& constant : leaf.constants) {
+    if (!constant.numeric()) continue;
+    const Number value = number_of(constant.value);
+    if (leaf.op == Operator::less || leaf.op == Operator::greater_equal)
+      add_below(value, bits.low, bits.high);
+    else if (leaf.op == Operator::greater || leaf.op == Operator::less_equal)
+      add_below(value + 1, bits.low, bits.high);
+    else
+      patterns.push_back(
+          {value << bits.low, (constant.mask ? number_of(*constant.mask) & all : all) << bits.low});
+    if (!text.empty()) written.emplace_back(constant.range.in(text));
+  }
+  add(patterns, leaf.bits ? "" : join(written, ", "));
+}
+
 void Partition::add_below(Number limit, int low, int high) {
   const int size = high - low + 1;
   std::vector<Pattern> patterns;
@@ -191,6 +191,35 @@ std::optional<std::vector<Number>> Partition::samples() const {
   return found;
 }
 
+std::vector<PortClass> Partition::port_classes(const std::vector<PortRange>& ranges) const {
+  // Each pattern consists of aligned blocks, whose size is the lowest bit of its mask.
+  std::set<int> starts;
+  int step = 1 << width_;
+  for (const auto& [mask, values] : sets_) {
+    const int free = static_cast<int>(low_bits(width_) & ~mask);
+    const int block = (free + 1) & ~free;
+    if (block != free + 1) step = std::min(step, block);
+    for (const auto& [value, ids] : values)
+      starts.insert({static_cast<int>(value), static_cast<int>(value) + block});
+  }
+  std::vector<PortClass> classes;
+  std::map<std::vector<std::size_t>, std::size_t> positions;
+  for (const PortRange& range : ranges)
+    for (int first = range.first, last = 0; first <= range.last; first = last + 1) {
+      const auto next = starts.upper_bound(first);
+      last = std::min({range.last, first | (step - 1), next == starts.end() ? range.last : *next - 1});
+      const auto [found, is_new] =
+          positions.try_emplace(signature(static_cast<Number>(first)), classes.size());
+      if (is_new) classes.push_back({first});
+      std::vector<PortRange>& members = classes[found->second].ranges;
+      if (!members.empty() && members.back().last == first - 1)
+        members.back().last = last;
+      else
+        members.push_back({first, last});
+    }
+  return classes;
+}
+
 std::string Partition::describe(Number value) const {
   std::string text;
   for (const auto& [mask, values] : sets_)
@@ -211,6 +240,14 @@ Distinctions::Distinctions(std::vector<const Network*> networks) : networks_(std
   for (const Network* const network : networks_) add_group_addresses(*network);
 }
 
+Distinctions Distinctions::refined(const std::vector<Prefix>& prefixes) const {
+  Derived kept = std::exchange(derived_, {});
+  Distinctions copy = *this;
+  derived_ = std::move(kept);
+  for (const Prefix& prefix : prefixes) copy.add(prefix);
+  return copy;
+}
+
 void Distinctions::add(const Prefix& prefix) {
   add_addresses({prefix.text()}, prefix.network().text());
 }
@@ -220,7 +257,6 @@ void Distinctions::add_addresses(const std::vector<std::string>& texts, const st
   for (const std::string& text : texts)
     for (const auto parsed = parse_address_pattern(text); Partition* const partition : {&ip4_, &ip6_, &mac_})
       if (parsed && parsed->width == partition->width()) patterns[partition].push_back(parsed->pattern);
-  samples_.clear();
   for (const auto& [partition, set] : patterns) partition->add(set, name);
 }
 
@@ -239,7 +275,7 @@ void Distinctions::add_match(const std::string& text) {
   const match::Parsed parsed = match::parse(text);
   if (!parsed.expression) return;  // OVN ignores the row too
   for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
-    if (Partition* const partition = partition_of(leaf.field)) add_comparison(leaf, text, *partition);
+    if (Partition* const partition = partition_of(leaf.field)) partition->add(leaf, text);
     for (const match::Constant& constant : leaf.constants) {
       if (constant.kind == match::Constant::Kind::string) named_ports_.insert(constant.name);
       if (constant.kind == match::Constant::Kind::address_set) named_sets_.insert(constant.name);
@@ -313,23 +349,16 @@ std::string Distinctions::signature(const End& end, const Network& network) cons
                      fmt::join(mac_.signature(port.address(end.ip).value_or(HostAddress{}).mac), ","));
 }
 
+std::size_t Distinctions::class_of(const End& end, const Network& network) const {
+  const auto [known, is_new] = derived_.classes.try_emplace({&network, end});
+  std::map<std::string, std::size_t>& numbers = derived_.by_signature;
+  if (is_new) known->second = numbers.try_emplace(signature(end, network), numbers.size()).first->second;
+  return known->second;
+}
+
 std::vector<PortClass> Distinctions::port_classes(Protocol protocol,
                                                   const std::vector<PortRange>& ranges) const {
-  const Partition& partition = protocol == Protocol::udp ? udp_ : tcp_;
-  std::vector<PortClass> classes;
-  std::map<std::vector<std::size_t>, std::size_t> positions;
-  for (const PortRange& range : ranges)
-    for (int port = range.first; port <= range.last; ++port) {
-      const auto [found, is_new] =
-          positions.try_emplace(partition.signature(static_cast<Number>(port)), classes.size());
-      if (is_new) classes.push_back({port});
-      std::vector<PortRange>& members = classes[found->second].ranges;
-      if (!members.empty() && members.back().last == port - 1)
-        members.back().last = port;
-      else
-        members.push_back({port, port});
-    }
-  return classes;
+  return (protocol == Protocol::udp ? udp_ : tcp_).port_classes(ranges);
 }
 
 std::vector<int> Distinctions::source_ports() const {
@@ -341,8 +370,8 @@ std::vector<int> Distinctions::source_ports() const {
 }
 
 const std::optional<std::vector<Number>>& Distinctions::samples(bool v6) const {
-  if (!samples_.contains(v6)) samples_[v6] = addresses(v6).samples();
-  return samples_.at(v6);
+  if (!derived_.samples.contains(v6)) derived_.samples[v6] = addresses(v6).samples();
+  return derived_.samples.at(v6);
 }
 
 std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const Ip&)>& is_wanted) const {
@@ -369,13 +398,15 @@ std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const I
   return found;
 }
 
-std::vector<Ip> Distinctions::outside_addresses() const {
-  return one_of_each_class([&](const Ip& ip) {
+const std::vector<Ip>& Distinctions::outside_addresses() const {
+  if (derived_.outside) return *derived_.outside;
+  return derived_.outside.emplace(one_of_each_class([&](const Ip& ip) {
     return std::ranges::all_of(networks_, [&](const Network* network) { return network->is_outside(ip); });
-  });
+  }));
 }
 
-std::vector<Ip> Distinctions::overlapping_addresses() const {
+const std::vector<Ip>& Distinctions::overlapping_addresses() const {
+  if (derived_.overlapping) return *derived_.overlapping;
   std::vector<Ip> found = one_of_each_class([&](const Ip& ip) {
     return !std::ranges::all_of(networks_, [&](const Network* network) { return network->is_outside(ip); }) &&
            std::ranges::none_of(networks_, [&](const Network* network) {
@@ -384,7 +415,7 @@ std::vector<Ip> Distinctions::overlapping_addresses() const {
   });
   std::ranges::stable_partition(
       found, [&](const Ip& ip) { return !networks_.front()->own_addresses().contains(ip); });
-  return found;
+  return derived_.overlapping.emplace(std::move(found));
 }
 
 std::vector<Ip> Distinctions::further_addresses(const Port& port, const Network& network) const {

@@ -33,6 +33,29 @@ std::string tcp_classes(const std::string& match) {
   return text;
 }
 
+TEST(Classes, EachPortIsInTheClassOfItsSignature) {
+  constexpr int kWidth = 8;
+  for (unsigned seed = 0; seed < 300; ++seed) {
+    std::mt19937 random(seed);
+    Partition partition(kWidth);
+    for (auto count = random() % 5; count > 0; --count) {
+      const Number prefix = 0xffU << (random() % 9) & 0xffU;
+      partition.add(
+          std::vector<Pattern>{{random() % 256, random() % 3 == 0 ? Number{random() % 256} : prefix}});
+    }
+    std::set<std::vector<std::size_t>> signatures;
+    std::size_t ports = 0;
+    for (const PortClass& each : partition.port_classes({{3, 90}, {100, 255}})) {
+      const std::vector<std::size_t> signature = partition.signature(static_cast<Number>(each.sample));
+      EXPECT_TRUE(signatures.insert(signature).second) << seed;
+      for (const PortRange& range : each.ranges)
+        for (int port = range.first; port <= range.last; ++port, ++ports)
+          ASSERT_EQ(partition.signature(static_cast<Number>(port)), signature) << seed;
+    }
+    EXPECT_EQ(ports, 88U + 156U) << seed;
+  }
+}
+
 }  // namespace
 
 TEST(Classes, ports_are_split_by_every_kind_of_comparison) {

@@ -55,7 +55,7 @@ bool tells_ports_apart(const Rule& rule, const std::string& range, bool is_reque
   const std::vector<std::string> bounds = split(range, '-');
   const Number first = number_in<unsigned>(bounds.front()).value_or(1);
   const Number last = std::min(number_in<unsigned>(bounds.back()).value_or(0xffff), 0xffffU);
-  for (const match::Leaf& leaf : match::leaves(rule.match)) {
+  for (const match::Leaf& leaf : rule.leaves) {
     if (leaf.field != (is_request ? "tcp.src" : "tcp.dst") &&
         leaf.field != (is_request ? "udp.src" : "udp.dst"))
       continue;
@@ -63,6 +63,10 @@ bool tells_ports_apart(const Rule& rule, const std::string& range, bool is_reque
       if (matcher.holds(leaf, port) != matcher.holds(leaf, first)) return true;
   }
   return false;
+}
+
+bool has_port_range(const network::Row* row) {
+  return row->kind == &catalog::nat() && row->is_set("external-port-range");
 }
 
 std::string cannot_simulate(const std::string& what, const Hop& row) {
@@ -100,8 +104,7 @@ UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding) : forward
     if (!option_in(row, "pkt_mark").empty() ||
         ovsdb::column(row, "action").pairs().contains(std::string("mark")))
       marking_.push_back(&rule);
-    if (std::ranges::count(match::leaves(rule.match), "pkt.mark", &match::Leaf::field) > 0)
-      on_marks_.push_back(&rule);
+    if (std::ranges::count(rule.leaves, "pkt.mark", &match::Leaf::field) > 0) on_marks_.push_back(&rule);
   }
   const network::Model& model = network.model();
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
@@ -118,9 +121,9 @@ UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding) : forward
 
 std::string UnsupportedSettings::in_row(const std::string& table, const Uuid& uuid) const {
   const auto [known, is_new] = rows_.try_emplace(uuid);
+  if (!is_new) return known->second;
   const Network& network = forwarding_.network();
-  for (const Setting& setting :
-       is_new ? settings_of(table, network.table(table).at(uuid)) : std::vector<Setting>()) {
+  for (const Setting& setting : settings_of(table, network.table(table).at(uuid))) {
     const bool is_switched_off = setting.value == ovsdb::Value("false") && setting.is_listed;
     if (setting.of == ColumnClass::unsupported && !is_switched_off && known->second.empty())
       known->second = table == "NB_Global"
@@ -139,7 +142,7 @@ std::string UnsupportedSettings::in_match(const Rule& rule) const {
   std::string what = has_condition_of_chassis(rule.match) && !rule.is_exit_of_node
                          ? "a condition that depends on the chassis"
                          : "";
-  for (const match::Leaf& leaf : match::leaves(rule.match))
+  for (const match::Leaf& leaf : rule.leaves)
     for (const match::Constant& constant : leaf.constants) {
       if (constant.kind == match::Constant::Kind::variable) what = "`^" + constant.name + '`';
       if (!has_outside || (leaf.field != "eth.src" && leaf.field != "eth.dst") || leaf.bits ||
@@ -179,18 +182,35 @@ std::string UnsupportedSettings::behind_port_range(const network::Row& nat, cons
   return "";
 }
 
-std::string UnsupportedSettings::on(const Course& course, const Probe& probe) const {
+std::string UnsupportedSettings::in_rows(const Course& course, const Probe& probe) const {
   if (!global_.empty()) return global_;
   const Network& network = forwarding_.network();
   for (const End* const end : {&probe.from, &probe.to})
     if (const auto port = network.ports().find(end->port); port != network.ports().end())
       if (std::string text = in_row("Logical_Switch_Port", port->second.uuid); !text.empty()) return text;
-  std::set<Uuid> passed;
   for (const network::Row* row : course.rows) {
     if (std::string text = in_row(row->kind->table, row->uuid); !text.empty()) return text;
     if (const auto found = datapaths_.find(row->uuid); found != datapaths_.end()) return found->second;
+  }
+  return "";
+}
+
+bool UnsupportedSettings::may_be_on(const Course& course, const Probe& probe) const {
+  const auto is_passed = [&](const Rule* rule) {
+    return std::ranges::any_of(course.datapaths, [&](const Uuid& uuid) { return rule->is_on(uuid); });
+  };
+  return !in_rows(course, probe).empty() || std::ranges::any_of(course.rows, has_port_range) ||
+         std::ranges::any_of(rules_, is_passed, &std::pair<const Rule*, std::string>::first) ||
+         std::ranges::any_of(on_marks_, is_passed);
+}
+
+std::string UnsupportedSettings::on(const Course& course, const Probe& probe) const {
+  if (std::string text = in_rows(course, probe); !text.empty()) return text;
+  const Network& network = forwarding_.network();
+  std::set<Uuid> passed;
+  for (const network::Row* row : course.rows) {
     passed.insert(row->uuid);
-    if (row->kind == &catalog::nat() && row->is_set("external-port-range"))
+    if (has_port_range(row))
       if (std::string text = behind_port_range(*row, probe); !text.empty()) return text;
   }
   const Rules& rules = forwarding_.rules();

@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "checks/forwarding.h"
@@ -33,8 +34,11 @@ class UnsupportedSettings {
 
   /// Names one of them, or returns "".
   std::string on(const Course& course, const Probe& probe) const;
+  /// False only if on() finds none for any service between the ends of the probe.
+  bool may_be_on(const Course& course, const Probe& probe) const;
 
  private:
+  std::string in_rows(const Course& course, const Probe& probe) const;
   std::string in_row(const std::string& table, const Uuid& uuid) const;
   std::string in_match(const Rule& rule) const;
   std::string behind_port_range(const network::Row& nat, const Probe& probe) const;
@@ -45,7 +49,7 @@ class UnsupportedSettings {
   std::vector<const Rule*> marking_;       ///< those that set `pkt.mark`
   std::vector<const Rule*> on_marks_;      ///< those that test it
   std::map<Uuid, std::string> datapaths_;  ///< with a load balancer whose VIPs kiln cannot read
-  mutable std::map<Uuid, std::string> rows_;
+  mutable std::unordered_map<Uuid, std::string> rows_;
   /// By NAT rule: the rules that split its port range, each for requests (true) or for replies.
   mutable std::map<Uuid, std::vector<std::pair<const Rule*, bool>>> splitting_;
 };

@@ -14,11 +14,13 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "checks/changed_paths.h"
 #include "checks/expand.h"
 #include "checks/load_rows.h"
 #include "checks/run.h"
 #include "checks/testbed.h"
 #include "checks/workloads.h"
+#include "engine/checking/check_record.h"
 #include "engine/proof/checks.h"
 #include "model/silence.h"
 #include "network/ports.h"
@@ -48,16 +50,39 @@ void conclude(StepReport& report, const CheckResult& check) {
   report.undecided = check.is_undecided();
 }
 
+bool is_same_network(const Network& one, const Network& other) {
+  const auto is_same_port = [](const auto& port, const auto& same) {
+    return port.first == same.first && port.second.workload == same.second.workload &&
+           port.second.has_same_host(same.second);
+  };
+  return have_same_rows(one.tables(), other.tables()) && !have_other_chassis({&one, &other}, {}) &&
+         std::ranges::equal(one.ports(), other.ports(), is_same_port);
+}
+
+/// Takes the results from `passed` if it has them all, and otherwise replaces it.
 Result<std::vector<CheckResult>> run_on_copy(const Desired& desired,
                                              const std::vector<std::size_t>& positions, const LiveRows& rows,
-                                             const sandbox::Environment& environment) {
+                                             const sandbox::Environment& environment, PassedChecks& passed) {
   KILN_TRY_ASSIGN(
       const sandbox::Installation ovn,
       closest_installation(rows.release.empty() ? desired.packages.ovn : rows.release, environment));
-  KILN_TRY_ASSIGN(const auto testbed, Testbed::start({desired, &rows, false}, {ovn, environment}));
+  KILN_TRY_ASSIGN(const auto testbed, Testbed::prepare({desired, &rows, false}, {ovn, environment}));
   std::vector<CheckSpec> checks;
-  for (const std::size_t at : positions) checks.push_back(desired.checks[at]);
-  return run_checks(checks, *testbed, Explain::failures);
+  std::vector<CheckResult> results;
+  for (const std::size_t at : positions)
+    if (const auto known =
+            passed.results.find(engine::digest_of_check(checks.emplace_back(desired.checks[at])));
+        known != passed.results.end())
+      results.push_back(known->second);
+  if (passed.network && results.size() == checks.size() && passed.version == ovn.version &&
+      is_same_network(*passed.network, testbed->network()))
+    return results;
+  passed = {};
+  KILN_TRY_ASSIGN(results, run_checks(checks, *testbed, Explain::failures));
+  passed = {testbed->shared_network(), ovn.version, {}};
+  for (std::size_t at = 0; at < checks.size(); ++at)
+    if (results[at].passed()) passed.results.emplace(engine::digest_of_check(checks[at]), results[at]);
+  return results;
 }
 
 std::vector<HostName> nodes_of(const WorkloadCheck& check) {
@@ -156,7 +181,7 @@ Result<sandbox::Installation> closest_installation(const std::string& release,
 
 void check_deployment(const RunInput& desired, const engine::Unavailable& unavailable, engine::Seams& seams,
                       const engine::Limits& limits, const sandbox::Environment& environment,
-                      std::vector<StepReport>& reports) {
+                      PassedChecks passed, std::vector<StepReport>& reports) {
   const auto is_left_out = [&](const HostName& name) {
     const auto node = desired.nodes.find(name);
     return !desired.options.scope.has(name) || (node != desired.nodes.end() && node->second.drained());
@@ -202,7 +227,7 @@ void check_deployment(const RunInput& desired, const engine::Unavailable& unavai
   const auto run = [&]() -> Result<std::vector<CheckResult>> {
     KILN_TRY(closest_installation("", environment));
     KILN_TRY_ASSIGN(const LiveRows live, engine::read_live_rows(desired, seams, limits));
-    return run_on_copy(desired, positions, live, environment);
+    return run_on_copy(desired, positions, live, environment, passed);
   };
   const Result<std::vector<CheckResult>> results = run();
   for (std::size_t at = 0; at < for_copy.size(); ++at) {
@@ -216,8 +241,9 @@ void check_deployment(const RunInput& desired, const engine::Unavailable& unavai
 
 Result<std::vector<StepReport>> check_copy(const Desired& desired, const std::vector<std::size_t>& positions,
                                            const engine::LiveRows& rows,
-                                           const sandbox::Environment& environment) {
-  KILN_TRY_ASSIGN(const std::vector<CheckResult> results, run_on_copy(desired, positions, rows, environment));
+                                           const sandbox::Environment& environment, PassedChecks& passed) {
+  KILN_TRY_ASSIGN(const std::vector<CheckResult> results,
+                  run_on_copy(desired, positions, rows, environment, passed));
   std::vector<StepReport> reports;
   for (std::size_t at = 0; at < positions.size(); ++at)
     conclude(reports.emplace_back(StepReport{engine::id_of_check(positions[at] + 1), kController,

@@ -63,15 +63,16 @@ EndClasses end_classes(const Versions<const Network*>& networks, const std::vect
   EndClasses classes;
   std::vector<EndClass>& all = classes.all;
   std::vector<EndVersions> ends;
-  std::map<std::string, std::size_t> positions;
+  std::map<std::pair<std::optional<std::size_t>, std::optional<std::size_t>>, std::size_t> positions;
   for (const PortVersions& port : ports)
     for (const EndVersions& end : match_addresses(port, networks, distinctions)) {
       const Port& latest = port.after == nullptr ? *port.before : *port.after;
       const bool is_further = !(end.before && port.before->is_assigned(end.before->ip)) &&
                               !(end.after && port.after->is_assigned(end.after->ip));
-      const std::string signature =
-          (end.before ? distinctions.signature(*end.before, *networks.before) : "") + " | " +
-          (end.after ? distinctions.signature(*end.after, *networks.after) : "");
+      const auto class_in = [&](const std::optional<End>& one, const Network* network) {
+        return one ? std::optional(distinctions.class_of(*one, *network)) : std::nullopt;
+      };
+      const std::pair signature(class_in(end.before, networks.before), class_in(end.after, networks.after));
       const auto [found, is_new] = positions.try_emplace(signature, all.size());
       if (is_new) all.emplace_back().is_further = is_further;
       EndClass& each = all[found->second];

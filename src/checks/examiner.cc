@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/expand.h"
 #include "checks/failover.h"
+#include "checks/limits.h"
 
 namespace kiln::checks {
 namespace {
@@ -23,15 +23,15 @@ bool is_witness(const Outcome& traced) {
 
 }  // namespace
 
-Examiner::Examiner(Testbed& testbed, std::vector<int> source_ports, std::string network_name)
+Examiner::Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports,
+                   std::string network_name)
     : testbed_(testbed),
       network_name_(std::move(network_name)),
-      rules_(testbed.network()),
-      forwarding_(rules_),
-      prober_(testbed, forwarding_, std::move(source_ports)),
+      forwarding_(analysis.forwarding),
+      prober_(testbed, forwarding_, analysis.unsupported, std::move(source_ports)),
       explainer_(testbed, prober_, forwarding_),
-      variants_(forwarding_),
-      overlaps_(forwarding_) {}
+      variants_(analysis.variants),
+      overlaps_(analysis.overlaps) {}
 
 bool Examiner::passes_lost_gateway(const Probe& probe) const {
   return std::ranges::any_of(forwarding_.request_of(probe).datapaths,
@@ -94,9 +94,9 @@ Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
 
 Result<std::vector<Outcome>> Examiner::decide(const std::vector<Probe>& probes) {
   KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober_.run(probes, [&](std::size_t sent) {
+    const std::string where = network_name_.empty() ? "" : " through the " + network_name_ + " network";
     testbed_.progress()(
-        fmt::format("sent {} of {} probes{}", sent, probes.size(),
-                    network_name_.empty() ? "" : " through the " + network_name_ + " network"));
+        {fmt::format("sent {} of {} probes{}", sent, probes.size(), where), sent, probes.size()});
   }));
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Outcome& outcome = outcomes[at];

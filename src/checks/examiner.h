@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "base/error.h"
+#include "checks/analysis.h"
 #include "checks/explain.h"
 #include "checks/forwarding.h"
 #include "checks/overlaps.h"
 #include "checks/prober.h"
-#include "checks/rules.h"
 #include "checks/testbed.h"
 #include "checks/variants.h"
 
@@ -35,11 +35,10 @@ struct Examination : ProbeResult {
 /// A denial has two witnesses. The packet did not arrive, and the rows, a refusal or a trace show why.
 class Examiner {
  public:
+  /// `analysis` is that of the testbed's network, and must outlive this object.
   /// `network_name` completes the progress: "sent 5 of 9 probes through the new network".
-  Examiner(Testbed& testbed, std::vector<int> source_ports, std::string network_name = "");
-
-  const Forwarding& forwarding() const { return forwarding_; }
-  const Variants& variants() const { return variants_; }
+  Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports,
+           std::string network_name = "");
 
   Result<std::vector<Outcome>> decide(const std::vector<Probe>& probes);
   Result<std::vector<Examination>> decide_with_variants(const std::vector<Probe>& probes);
@@ -53,12 +52,11 @@ class Examiner {
 
   Testbed& testbed_;
   std::string network_name_;
-  Rules rules_;
-  Forwarding forwarding_;
+  const Forwarding& forwarding_;
   Prober prober_;
   Explainer explainer_;
-  Variants variants_;
-  Overlaps overlaps_;
+  Variants& variants_;
+  const Overlaps& overlaps_;
   /// The pairs whose packets a trace has seen dropped for a reason that is the same for all services.
   std::set<std::tuple<End, End, Ip, std::size_t, Reached>> dead_ends_;
   std::map<std::string, std::size_t> overlaps_found_;  ///< by description

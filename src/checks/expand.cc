@@ -22,6 +22,7 @@
 #include "checks/host_setup.h"
 #include "checks/network.h"
 #include "checks/outside_hosts.h"
+#include "checks/port_ranges.h"
 #include "checks/probe.h"
 #include "checks/variants.h"
 #include "engine/proof/checks.h"
@@ -30,8 +31,12 @@
 namespace kiln::checks {
 namespace {
 
-/// A check of at most this many connections, without `*`, probes each of them.
-constexpr std::size_t kMostExhaustive = 256;
+/// A check of at most so many connections, without `*`, probes each of them.
+std::size_t most_probed_singly(const ExpansionContext& context) {
+  constexpr std::size_t kForCheck = 256;
+  constexpr std::size_t kForRun = 4096;
+  return context.is_exhaustive ? kForCheck : std::clamp<std::size_t>(kForRun / context.checks, 1, kForCheck);
+}
 
 struct ServiceClass {
   Service sample;
@@ -39,9 +44,9 @@ struct ServiceClass {
 };
 
 /// A DHCP port is not probed from every source port, so it stands only for itself.
-void add_class(Protocol protocol, const PortClass& ports, std::vector<ServiceClass>& services) {
+void add_class(Protocol protocol, const PortRanges& ports, std::vector<ServiceClass>& services) {
   bool has_sample = false;
-  for (PortRange rest : ports.ranges) {
+  for (PortRange rest : ports) {
     for (; !has_sample && rest.first <= rest.last; ++rest.first) {
       services.push_back({{protocol, rest.first}});
       has_sample = dhcp_ports(services.back().sample) == 0;
@@ -50,7 +55,9 @@ void add_class(Protocol protocol, const PortClass& ports, std::vector<ServiceCla
   }
 }
 
-std::vector<ServiceClass> services_of(const TrafficSpec& traffic, const Distinctions& distinctions) {
+/// `tests_of` returns the PortTests of a protocol.
+std::vector<ServiceClass> services_of(const TrafficSpec& traffic, PortClasses& classes,
+                                      const auto& tests_of) {
   constexpr std::size_t kShortRange = 8;
   std::vector<ServiceClass> services;
   for (const auto& [protocol, ranges] :
@@ -62,8 +69,9 @@ std::vector<ServiceClass> services_of(const TrafficSpec& traffic, const Distinct
       for (int port = range.first; range.size() <= kShortRange && port <= range.last; ++port)
         if (listed.insert(port).second) services.push_back({{protocol, port}});
     }
-    for (const PortClass& ports : distinctions.port_classes(protocol, long_ranges))
-      add_class(protocol, ports, services);
+    if (long_ranges.empty()) continue;
+    for (const PortClass& ports : classes.of(protocol, tests_of(protocol)))
+      add_class(protocol, intersection(ports.ranges, long_ranges), services);
   }
   if (traffic.icmp) services.push_back({});
   return services;
@@ -74,10 +82,7 @@ bool applies_to(const network::Row& rule, const Ip& sender, const Forwarding& fo
   const auto contains_sender = [&](const char* key) -> std::optional<bool> {
     const network::Row* const set = forwarding.network().model().reference(rule, key);
     if (set == nullptr) return std::nullopt;
-    match::Leaf leaf;
-    leaf.op = match::Operator::equal;
-    leaf.constants.push_back({.kind = match::Constant::Kind::address_set, .name = set->name()});
-    return forwarding.rules().matcher().holds(leaf, sender.value);
+    return forwarding.rules().matcher().holds(is_in_set(set->name()), sender.value);
   };
   return contains_sender("allowed-ext-ips").value_or(true) &&
          !contains_sender("exempted-ext-ips").value_or(false);
@@ -154,12 +159,12 @@ std::vector<std::vector<End>> group_ends(const std::set<End>& ends, bool exhaust
   std::vector<End> ordered(ends.begin(), ends.end());
   std::ranges::stable_sort(ordered, natural_less, &End::port);
   std::vector<std::vector<End>> classes;
-  std::map<std::string, std::size_t> positions;
+  std::map<std::size_t, std::size_t> positions;
   for (const End& end : ordered) {
     const std::size_t at =
         exhaustive || end.port.empty()
             ? classes.size()
-            : positions.try_emplace(distinctions.signature(end, network), classes.size()).first->second;
+            : positions.try_emplace(distinctions.class_of(end, network), classes.size()).first->second;
     if (at == classes.size()) classes.emplace_back();
     classes[at].push_back(end);
   }
@@ -235,29 +240,25 @@ std::optional<Probe> probe_between(const std::vector<End>& sources, const std::v
 /// The probes of a check about connections.
 class ConnectionProbes {
  public:
-  ConnectionProbes(const TrafficSpec& traffic, const Forwarding& forwarding, const Distinctions& distinctions,
-                   Expansion& expansion)
+  ConnectionProbes(const TrafficSpec& traffic, const ExpansionContext& context, Expansion& expansion)
       : traffic_(traffic),
-        forwarding_(forwarding),
-        network_(forwarding.network()),
-        distinctions_(distinctions),
-        outside_(forwarding),
-        services_(services_of(traffic, distinctions)),
+        context_(context),
+        network_(context.analysis.network),
+        outside_(context.analysis.forwarding),
+        services_(services_of(traffic, context.port_classes, [](Protocol) { return PortTests::unknown(); })),
+        first_probe_(context.sampler.size()),
         expansion_(expansion) {
     for (const std::string& text : traffic.except) except_.push_back(Selector::parse(text));
   }
 
   void add(const Side& from, const Side& to) {
-    const bool exhaustive = !from.has_wildcard && !to.has_wildcard &&
-                            from.ends.size() * to.ends.size() * services_.size() <= kMostExhaustive;
-    const auto sources = group_ends(from.ends, exhaustive, distinctions_, network_);
-    const auto targets = group_ends(to.ends, exhaustive, distinctions_, network_);
-    if (const std::size_t needed = sources.size() * targets.size() * services_.size(); needed > kMostProbes) {
-      expansion_.problems.push_back(
-          fmt::format("it needs up to {} probes, and the limit is {}: split it into smaller checks", needed,
-                      kMostProbes));
-      return;
-    }
+    const bool is_small =
+        !from.has_wildcard && !to.has_wildcard &&
+        from.ends.size() * to.ends.size() * services_.size() <= most_probed_singly(context_);
+    const bool may_sample = !is_small && !context_.is_exhaustive && !traffic_.expects_allow();
+    accepts_ = may_sample ? Sampler::Accepts::denial : Sampler::Accepts::nothing;
+    const auto sources = group_ends(from.ends, is_small, context_.distinctions, network_);
+    const auto targets = group_ends(to.ends, is_small, context_.distinctions, network_);
     for (const std::vector<End>& source : sources) {
       for (const std::vector<End>& target : targets) add_pair(source, target);
       for (const End& target : overlapping_hosts(to, source.front())) add_pair(source, {target});
@@ -265,7 +266,7 @@ class ConnectionProbes {
     for (const std::vector<End>& target : targets)
       for (const End& source : overlapping_hosts(from, target.front())) add_pair({source}, target);
     require_named_services(to);
-    if (expansion_.probes.empty() && expansion_.problems.empty())
+    if (context_.sampler.size() == first_probe_ && expansion_.problems.empty() && !has_unchanged_pairs_)
       expansion_.problems.emplace_back(
           "it covers no traffic: after `except`, `from` and `to` need two different endpoints of one IP "
           "family, not both outside");
@@ -282,8 +283,12 @@ class ConnectionProbes {
       if (other.is_outside && other.ip.v6 == end.ip.v6 && other.ip.is_unicast())
         seen.insert(outside_.signature(other.ip, end));
     for (const Ip& ip : side.overlapping)
-      if (ip.v6 == end.ip.v6 && outside_.may_have(ip, end) && seen.insert(outside_.signature(ip, end)).second)
-        hosts.push_back(End::outside(ip));
+      if (ip.v6 == end.ip.v6)
+        if (std::string signature = outside_.signature(ip, end);
+            !seen.contains(signature) && outside_.may_have(ip, end)) {
+          seen.insert(std::move(signature));
+          hosts.push_back(End::outside(ip));
+        }
     return hosts;
   }
 
@@ -316,7 +321,7 @@ class ConnectionProbes {
 
   void add_pair(const std::vector<End>& sources, const std::vector<End>& targets) {
     const std::optional<Probe> pair = probe_between(sources, targets, network_);
-    if (!pair ||
+    if (!pair || context_.sampler.is_full() ||
         (pair->from.is_outside && pair->to.is_outside && network_.translations_to(pair->to.ip).empty()))
       return;
     for (const auto& [one, other] : {std::pair(&pair->from, &pair->to), std::pair(&pair->to, &pair->from)})
@@ -325,33 +330,85 @@ class ConnectionProbes {
           expansion_.problems.push_back(no_port_has(one->ip));
         return;
       }
-    const std::uint64_t pairs = pairs_between(sources, targets);
-    for (const ServiceClass& service : services_) {
-      if (traffic_.expects_allow() && !serves(pair->to, service.sample)) continue;
-      if (is_excepted_service(pair->to, service.sample)) continue;
-      Probe probe{pair->from, pair->to, service.sample};
+    add_services(*pair, pairs_between(sources, targets));
+  }
+
+  /// By the address that is translated, or by nothing for the direct path.
+  using Paths = std::map<std::optional<Ip>, PairPath>;
+
+  /// The direct path, and one through each address that may lead to the target.
+  Paths paths_of(const Probe& pair) const {
+    Paths paths;
+    paths.try_emplace(std::nullopt, context_.analysis, pair);
+    std::vector<Ip> addresses{pair.to.ip};
+    if (traffic_.expects_allow() && !pair.from.is_outside) return paths;
+    if (traffic_.expects_allow() && !pair.to.port.empty())
+      for (const AllowedAddresses& entry : network_.ports().at(pair.to.port).allowed)
+        addresses.push_back(entry.prefix.address);
+    for (std::size_t at = 0; at < addresses.size(); ++at)
+      for (const Translation* const translation : network_.translations_to(addresses[at])) {
+        const Ip& outer = translation->outer.ip;
+        if (paths.try_emplace(outer, context_.analysis, Probe{pair.from, pair.to, {}, Via{outer}}).second)
+          addresses.push_back(outer);
+      }
+    return paths;
+  }
+
+  void add_services(const Probe& pair, std::uint64_t pairs) {
+    const Paths paths = paths_of(pair);
+    if (context_.only != nullptr &&
+        std::ranges::none_of(paths, [&](const auto& path) { return context_.only->has(path.second); })) {
+      has_unchanged_pairs_ = true;
+      return;
+    }
+    const auto tests_of = [&](Protocol protocol) {
+      PortTests tests = context_.is_exhaustive ? PortTests::unknown() : PortTests();
+      for (const auto& [address, path] : paths) tests.add(path.port_tests(protocol));
+      return tests;
+    };
+    const auto add = [&](const Probe& probe, std::uint64_t services) {
+      const PairPath& path = paths.at(probe.via ? std::optional(probe.via->ip) : std::nullopt);
+      context_.sampler.add(probe, path, accepts_, first_probe_);
+      expansion_.connections += pairs * services;
+      note_other_traffic(probe);
+    };
+    for (const ServiceClass& service : services_of(traffic_, context_.port_classes, tests_of)) {
+      if (traffic_.expects_allow() && !serves(pair.to, service.sample)) continue;
+      if (is_excepted_service(pair.to, service.sample)) continue;
+      Probe probe{pair.from, pair.to, service.sample};
       probe.size = traffic_.size.value_or(0);
       if (!probe.from.is_outside || !probe.to.is_outside)
-        for (const Probe& each :
-             traffic_.expects_allow() ? through_floating_addresses(probe, forwarding_) : std::vector{probe}) {
-          expansion_.probes.push_back(each);
-          expansion_.connections += pairs * service.size;
-        }
-      for (const Via& via :
-           traffic_.expects_allow() ? std::vector<Via>() : ways_to(probe, network_, except_)) {
-        expansion_.probes.push_back({probe.from, probe.to, probe.service, via});
-        expansion_.connections += pairs * (via.port == service.sample.port ? service.size : 1);
-      }
+        for (const Probe& each : traffic_.expects_allow()
+                                     ? through_floating_addresses(probe, context_.analysis.forwarding)
+                                     : std::vector{probe})
+          add(each, service.size);
+      for (const Via& via : traffic_.expects_allow() ? std::vector<Via>() : ways_to(probe, network_, except_))
+        add({probe.from, probe.to, probe.service, via}, via.port == service.sample.port ? service.size : 1);
     }
   }
 
+  /// A denial of all TCP, UDP and echo traffic reads as a denial of everything, which it is not.
+  void note_other_traffic(const Probe& probe) {
+    const PortRanges all{kAllPorts};
+    if (traffic_.expects_allow() || probe.service.protocol != Protocol::icmp || traffic_.tcp != all ||
+        traffic_.udp != all)
+      return;
+    for (const Rule* const rule : context_.analysis.variants.on_other_traffic(probe))
+      if (rule->table == "ACL" && rule->effect == Rule::Effect::allows && noted_.insert(rule).second)
+        expansion_.notes.push_back(context_.analysis.rules.text(*rule) +
+                                   " may allow another protocol or ICMP type, which checks do not cover");
+  }
+
   const TrafficSpec& traffic_;
-  const Forwarding& forwarding_;
+  const ExpansionContext& context_;
   const Network& network_;
-  const Distinctions& distinctions_;
   OutsideHosts outside_;
-  std::vector<ServiceClass> services_;
+  std::vector<ServiceClass> services_;  ///< as all rules of the network divide them
+  std::size_t first_probe_;
   std::vector<Selector> except_;
+  Sampler::Accepts accepts_ = Sampler::Accepts::nothing;
+  std::set<const Rule*> noted_;
+  bool has_unchanged_pairs_ = false;
   Expansion& expansion_;
 };
 
@@ -379,10 +436,11 @@ bool can_connect(const End& from, const End& to, const Network& network) {
          !network.switches().at(port->second.on).localnets.empty();
 }
 
-Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const Distinctions& distinctions) {
-  const Network& network = forwarding.network();
+Expansion expand(const TrafficSpec& traffic, const ExpansionContext& context) {
+  const Network& network = context.analysis.network;
+  const Distinctions& distinctions = context.distinctions;
   Expansion expansion;
-  std::optional<Distinctions> refined;
+  std::vector<Prefix> prefixes;
   for (const auto* const texts : {&traffic.from, &traffic.to, &traffic.except})
     for (const std::string& text : *texts) {
       const Selector selector = Selector::parse(text);
@@ -394,8 +452,10 @@ Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const
                                      ": name the port in `except` instead");
       if (const auto prefix = prefix_in(selector);
           prefix && (selector.kind == Selector::Kind::network || texts == &traffic.except))
-        (refined ? *refined : refined.emplace(distinctions)).add(*prefix);
+        prefixes.push_back(*prefix);
     }
+  const std::optional<Distinctions> refined =
+      prefixes.empty() ? std::nullopt : std::optional(distinctions.refined(prefixes));
   const Endpoints endpoints(network, refined ? &*refined : &distinctions, !traffic.expects_allow());
   Side from = endpoints.resolve(traffic.from, true);
   Side to = endpoints.resolve(traffic.to, false);
@@ -403,12 +463,12 @@ Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const
   report_sides(from, to, network, expansion);
   for (const Side* const side : {&from, &to})
     for (const End& end : side->ends)
-      if (!end.port.empty()) expansion.ports.insert(end.port);
+      if (!end.port.empty() && traffic.expects_allow()) expansion.ports.insert(end.port);
   if (traffic.has_connections()) {
     if (traffic.expects_allow()) require_common_family(from, to, network, expansion);
     if (traffic.expects_allow() && expansion.problems.empty())
       require_common_family(to, from, network, expansion);
-    ConnectionProbes(traffic, forwarding, distinctions, expansion).add(from, to);
+    ConnectionProbes(traffic, context, expansion).add(from, to);
   }
   if (traffic.dhcp || !traffic.resolve.empty()) {
     std::erase_if(from.ends, [&](const End& end) {
@@ -418,10 +478,12 @@ Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const
       expansion.problems.emplace_back("`from` names no port that could use DHCP or DNS");
     std::set<std::string> hosts;
     for (const std::vector<End>& ends :
-         group_ends(from.ends, from.ends.size() <= kMostExhaustive, distinctions, network))
+         group_ends(from.ends, from.ends.size() <= most_probed_singly(context), distinctions, network))
       hosts.insert(ends.front().port);
+    std::vector<Probe> probes;
     for (const std::string& label : hosts)
-      add_setup_probes(traffic, network.ports().at(label), network, expansion);
+      add_setup_probes(traffic, network.ports().at(label), network, probes, expansion);
+    for (const Probe& probe : probes) context.sampler.add(probe);
   }
   return expansion;
 }

@@ -8,10 +8,14 @@
 #include <vector>
 
 #include "base/error.h"
+#include "checks/analysis.h"
+#include "checks/changed_paths.h"
 #include "checks/classes.h"
 #include "checks/forwarding.h"
 #include "checks/network.h"
+#include "checks/pair_paths.h"
 #include "checks/probe.h"
+#include "checks/sampler.h"
 #include "model/spec.h"
 #include "model/traffic.h"
 
@@ -19,17 +23,13 @@
 
 namespace kiln::checks {
 
-/// The limit for one check, and for one comparison of two networks.
-inline constexpr std::size_t kMostProbes = 100'000;
-
 struct Expansion {
-  std::vector<Probe> probes;
   /// The combinations of source, target and port that the probes stand for. A class of outside addresses
   /// counts as one endpoint.
   std::uint64_t connections = 0;
   std::vector<std::string> problems;  ///< why kiln cannot decide the check
   std::vector<std::string> notes;     ///< what was left out
-  std::set<std::string> ports;        ///< the labels of all ports that it is about
+  std::set<std::string> ports;        ///< the labels of all ports that a check with `allow` is about
   bool is_resolved = true;            ///< false if an endpoint names nothing
 };
 
@@ -45,7 +45,19 @@ void apply_exception(Side& from, Side& to, bool from_has_wildcard, bool to_has_w
   if (!from_has_wildcard && !to_has_wildcard && !remove(from)) remove(to);
 }
 
-Expansion expand(const TrafficSpec& traffic, const Forwarding& forwarding, const Distinctions& distinctions);
+/// What the checks of one run share.
+struct ExpansionContext {
+  const Analysis& analysis;
+  const Distinctions& distinctions;
+  PortClasses& port_classes;
+  Sampler& sampler;
+  std::size_t checks = 1;              ///< in the run
+  bool is_exhaustive = false;          ///< see TestbedOptions
+  const ChangedPaths* only = nullptr;  ///< if set, connections on other paths are left out
+};
+
+/// Adds the probes of a check to the sampler.
+Expansion expand(const TrafficSpec& traffic, const ExpansionContext& context);
 
 /// The one probe of `kiln trace`. It uses IPv4 if both ends have such an address.
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,

@@ -75,8 +75,8 @@ void add_hops_on_switch(const Uuid& uuid, const Localnet& localnet, const Ip& de
 
 std::vector<FirstHop> hops_from_outside(const Ip& source, const Ip& destination, const Network& network) {
   std::vector<FirstHop> hops;
-  for (const auto& [uuid, each] : network.switches())
-    for (const Localnet& localnet : each.localnets)
+  for (const auto& [uuid, each] : network.physical_switches())
+    for (const Localnet& localnet : each->localnets)
       add_hops_on_switch(uuid, localnet, destination, network, hops);
   std::set<std::string> seen;
   for (const Route& route : network.routes()) {
@@ -105,7 +105,12 @@ std::vector<FirstHop> first_hops(const End& source, const Ip& destination, const
 }
 
 std::vector<FirstHop> first_hops(const Probe& probe, const Network& network) {
-  if (probe.is_unicast()) return first_hops(probe.from, probe.destination().ip, network);
+  if (probe.is_unicast()) {
+    std::vector<FirstHop> all = first_hops(probe.from, probe.destination().ip, network);
+    std::vector<FirstHop> chosen;
+    for (const std::size_t at : probe.first_hops) chosen.push_back(all.at(at));
+    return chosen.empty() ? std::move(all) : std::move(chosen);
+  }
   const Port& port = network.ports().at(probe.from.port);
   const Mac group =
       probe.to.ip.v6 ? 0x333300000000 | static_cast<Mac>(probe.to.ip.value & 0xffffffff) : kBroadcast;

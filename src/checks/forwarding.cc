@@ -26,17 +26,45 @@ void set_addresses(Packet& packet, const char* end, const auto& addresses) {
   for (const Ip& ip : addresses) packet.values[std::string(ip.v6 ? "ip6" : "ip4") + end].push_back(ip.value);
 }
 
+/// A host on this switch, or on a switch that has only this router.
+std::optional<End> host_at(const Uuid& datapath, bool v6, const Network& network) {
+  for (const auto& [uuid, each] : network.switches()) {
+    if (uuid != datapath && (each.routers.size() != 1 || each.routers.front().router != datapath)) continue;
+    for (const Port* const port : each.hosts)
+      for (const HostAddress& address : port->addresses)
+        if (address.ip.v6 == v6) return End{port->label, address.ip};
+  }
+  return std::nullopt;
+}
+
+/// The fields of a request that stay the same on its way.
+Packet first_packet(const Probe& probe, Packets packets) {
+  using namespace match::protocols;
+  Packet packet = plain_packet(probe, true);
+  for (const char* const field : {"ct.est", "ct.rel", "ct.rpl"}) packet.values[field] = {0};
+  if (probe.header.source_port != 0)
+    packet.values[std::string(to_string(probe.service.protocol)) + ".src"] = {
+        static_cast<Number>(probe.header.source_port)};
+  if (packets == Packets::with_any_header) allow_any_header(packet);
+  if (packets == Packets::of_other_protocol) {
+    constexpr Number kExperimental = 253;  // RFC 3692
+    packet.protocols = (probe.from.ip.v6 ? kIp6 : kIp4) & ~(kTcp | kUdp | kSctp | kIcmp4 | kIcmp6 | kIgmp);
+    packet.values["ip.proto"] = {kExperimental};
+  }
+  return packet;
+}
+
 }  // namespace
 
 /// A depth-first search from one first hop.
 class Forwarding::Walk {
  public:
-  Walk(const Forwarding& forwarding, const Probe& probe, Packet packet, Course& course)
+  Walk(const Forwarding& forwarding, const Probe& probe, Packets packets, Course& course)
       : forwarding_(forwarding),
         network_(forwarding.network()),
         model_(network_.model()),
         probe_(probe),
-        packet_(std::move(packet)),
+        packets_(packets),
         course_(course) {}
 
   void run() {
@@ -53,6 +81,7 @@ class Forwarding::Walk {
     std::vector<Ip> sources;
     bool is_dropped = false;
     std::size_t choices = 1;
+    Uuid route = {};
 
     State one_of(std::size_t count) const {
       State chosen = *this;
@@ -95,6 +124,25 @@ class Forwarding::Walk {
     note(model_.find(catalog::logical_switch_port(), port.uuid), state);
   }
 
+  void end_at(const Ending& ending, const State& state) {
+    if (is_reply_ || state.is_dropped) return;
+    ++ended_ways_;
+    if (std::ranges::count(course_.endings, ending) == 0) course_.endings.push_back(ending);
+  }
+
+  void drop_if_disabled(const Port& port, State& state) {
+    if (port.is_enabled) return;
+    end_at({port.on, {}, port.uuid}, state);
+    state.is_dropped = true;
+  }
+
+  std::vector<const Translation*> translations_for(const State& state) const {
+    const auto& [ip, port] = state.destination;
+    return packets_ == Packets::of_any_service
+               ? network_.translations_of(ip)
+               : network_.translations_of(ip, {probe_.service.protocol, port});
+  }
+
   bool may_continue(const State& state) {
     course_.is_cut_short = course_.is_cut_short || ++steps_ > kMostWalkSteps || depth_ > 100;
     if (!state.is_dropped) course_.choices = std::max(course_.choices, state.choices);
@@ -106,6 +154,7 @@ class Forwarding::Walk {
   }
 
   const Packet& packet_of(const State& state, const Port* inport, const Port* outport) {
+    if (packet_.values.empty()) packet_ = first_packet(probe_, packets_);
     const std::string family = state.destination.ip.v6 ? "ip6" : "ip4";
     packet_.values[family + ".src"].clear();
     set_addresses(packet_, ".src", state.sources);
@@ -121,8 +170,12 @@ class Forwarding::Walk {
   void filter(const Uuid& datapath, const char* pipeline, const Port* inport, const Port* outport,
               State& state) {
     const Rules& rules = forwarding_.rules();
-    if (is_reply_ || state.is_dropped || !rules.pipelines_of(datapath).contains(pipeline)) return;
+    if (is_reply_ || state.is_dropped || packets_ == Packets::of_any_service ||
+        !rules.pipelines_of(datapath).contains(pipeline))
+      return;
     if (const Rule* const rule = rules.certain_drop(datapath, pipeline, packet_of(state, inport, outport))) {
+      const Port* const port = outport == nullptr ? inport : outport;
+      end_at({datapath, rule->uuid, port == nullptr ? Uuid() : port->uuid}, state);
       state.is_dropped = true;
       course_.drop = rule;
     }
@@ -153,9 +206,7 @@ class Forwarding::Walk {
   template <typename Visit>
   void translate(const Uuid& datapath, const State& state, const Visit& visit) {
     if (is_reply_) return;
-    const std::vector<const Translation*> all =
-        network_.translations_of(state.destination.ip, {probe_.service.protocol, state.destination.port});
-    for (const Translation* const translation : all) {
+    for (const Translation* const translation : translations_for(state)) {
       if (!translation->datapaths.contains(datapath)) continue;
       note(translation->row, state);
       for (const Via& inner : translation->inner) {
@@ -170,11 +221,13 @@ class Forwarding::Walk {
     if (!may_continue(state)) return;
     const network::Row& on = *model_.find(catalog::logical_switch(), inport.on);
     course_.datapaths.insert(on.uuid);
+    if (std::ranges::count(course_.neighbours, next.ip) == 0) course_.neighbours.push_back(next.ip);
     note(&on, state);
     note(inport, state);
     for (const network::Row& group : model_.children(on, catalog::forwarding_group()))
       if (Ip::parse(group.text("vip")) == next.ip) note(&group, state);
-    state.is_dropped = state.is_dropped || !inport.is_enabled;
+    const std::size_t ended_before = ended_ways_;
+    drop_if_disabled(inport, state);
     filter(on.uuid, "from-lport", &inport, nullptr, state);
     ++depth_;
     translate(on.uuid, state, [&](const Translation& translation, State translated) {
@@ -189,6 +242,7 @@ class Forwarding::Walk {
     });
     switch_frame(inport, next, state);
     --depth_;
+    if (ended_ways_ == ended_before) end_at({on.uuid, state.route}, state);
   }
 
   void switch_frame(const Port& inport, const Next& next, State state) {
@@ -220,8 +274,8 @@ class Forwarding::Walk {
   std::vector<const Port*> hosts_for(const Uuid& on, const Next& next) {
     std::vector<const Port*> hosts;
     if (next.mac && *next.mac != kOutsideMac && !network_.is_router_mac(*next.mac))
-      for (const auto& [label, port] : network_.ports())
-        if (port.on == on && port.macs.contains(*next.mac)) hosts.push_back(&port);
+      for (const Port* const port : network_.switches().at(on).hosts)
+        if (port->macs.contains(*next.mac)) hosts.push_back(port);
     if (next.mac) return hosts;
     hosts = network_.holders(on, next.ip);
     if (!hosts.empty()) course_.shared.emplace(on, next.ip);
@@ -238,17 +292,24 @@ class Forwarding::Walk {
     if (!may_continue(state)) return;
     course_.hosts.insert(&port);
     note(port, state);
-    state.is_dropped = state.is_dropped || !port.is_enabled;
+    drop_if_disabled(port, state);
     filter(port.on, "to-lport", &inport, &port, state);
-    arrive({&port, state.destination}, state);
+    arrive({&port, state.destination}, port, state);
   }
 
-  void arrive(const Arrival& arrival, const State& state) {
+  /// `outport` is the port of the host, or the one that leads to the outside.
+  void arrive(const Arrival& arrival, const Port& outport, const State& state) {
     const bool may_forward = arrival.port != nullptr &&
                              (!arrival.port->address(arrival.destination.ip) || arrival.port->is_remote);
     course_.leaves = course_.leaves || (!is_reply_ && (arrival.port == nullptr || may_forward));
-    if (!is_reply_ && !state.is_dropped && (may_forward || forwarding_.is_target(probe_, arrival)))
-      course_.open.insert(arrival);
+    if (is_reply_ || state.is_dropped) return;
+    // Which backends are behind a further translation depends on the service.
+    const bool may_be_backend =
+        packets_ == Packets::of_any_service && probe_.via && probe_.to.port.empty() && !probe_.to.is_outside;
+    if (!may_forward && !may_be_backend && !forwarding_.is_target(probe_, arrival))
+      return end_at({outport.on, state.route, outport.uuid}, state);
+    course_.open.insert(arrival);
+    ++ended_ways_;
   }
 
   void leave(const Port& inport, const Localnet& localnet, const Next& next, State state) {
@@ -265,7 +326,7 @@ class Forwarding::Walk {
     if (hops.empty() || (receiver.is_outside && receiver.ip == state.destination.ip)) {
       for (const RouterLink& link : network_.switches().at(inport.on).routers)
         if (link.port.uuid == inport.uuid) return_routers_.insert(link.row->parent);
-      return arrive({nullptr, state.destination}, state);
+      return arrive({nullptr, state.destination}, localnet.port, state);
     }
     for (const FirstHop& hop : hops)
       if (hop.on != inport.on) enter(hop, state);
@@ -278,6 +339,7 @@ class Forwarding::Walk {
       course_.datapaths.insert(router.uuid);
       note(&router, state);
       note(inport, state);
+      const std::size_t ended_before = ended_ways_;
       ++depth_;
       translate(router.uuid, state, [&](const Translation& translation, State translated) {
         return_routers_.insert(&router);
@@ -291,6 +353,7 @@ class Forwarding::Walk {
         route(router, inport, state);
       follow_added_routes(router, state);
       --depth_;
+      if (ended_ways_ == ended_before) end_at({router.uuid}, state);
     }
     active_.erase(place);
   }
@@ -310,8 +373,7 @@ class Forwarding::Walk {
 
   /// `add_route` gives the neighbours of a router a route to its translated address.
   void follow_added_routes(const network::Row& router, const State& state) {
-    for (const Translation* const translation :
-         network_.translations_of(state.destination.ip, {probe_.service.protocol, state.destination.port}))
+    for (const Translation* const translation : translations_for(state))
       for (const Uuid& datapath :
            translation->row->option("add_route") == "true" ? translation->datapaths : std::set<Uuid>())
         if (const network::Row* other = model_.find(catalog::logical_router(), datapath);
@@ -351,13 +413,16 @@ class Forwarding::Walk {
     for (const auto& [name, policies] : rules.pipelines_of(router.uuid))
       for (const Rule* const policy : policies) {
         if (policy->next_hops.empty()) continue;
-        if (is_reply_ || rules.matcher().may_match(
-                             policy->match, packet_of(state, inport == nullptr ? nullptr : &named, nullptr)))
+        if (is_reply_ || packets_ == Packets::of_any_service ||
+            rules.matcher().may_match(policy->match,
+                                      packet_of(state, inport == nullptr ? nullptr : &named, nullptr)))
           reroutes.push_back(policy);
       }
     for (const std::vector<const RoutingTable::Entry*>& group : groups)
       for (const RoutingTable::Entry* const entry : group) {
         note(entry->row, state);
+        state.route = entry->row == nullptr ? Uuid() : entry->row->uuid;
+        if (entry->port == nullptr) end_at({router.uuid, state.route}, state);
         send(entry->port, entry->next_hop.value_or(state.destination.ip), state, group.size());
       }
     for (const Rule* const policy : reroutes) {
@@ -395,8 +460,10 @@ class Forwarding::Walk {
   const Network& network_;
   const network::Model& model_;
   const Probe& probe_;
+  Packets packets_;
   Packet packet_;
   Course& course_;
+  std::size_t ended_ways_ = 0;
   bool is_reply_ = false;
   std::size_t steps_ = 0;
   int depth_ = 0;
@@ -415,37 +482,36 @@ const RoutingTable& Forwarding::routing_table(const network::Row& router) const 
   return routing_tables_.try_emplace(&router, network().model(), router).first->second;
 }
 
-std::vector<Course> Forwarding::follow(const Probe& probe, bool other_protocol) const {
-  using namespace match::protocols;
-  Packet packet = plain_packet(probe, true);
-  for (const char* const field : {"ct.est", "ct.rel", "ct.rpl"}) packet.values[field] = {0};
-  if (probe.header.source_port != 0)
-    packet.values[std::string(to_string(probe.service.protocol)) + ".src"] = {
-        static_cast<Number>(probe.header.source_port)};
-  if (other_protocol) {
-    constexpr Number kExperimental = 253;  // RFC 3692
-    packet.protocols = (probe.from.ip.v6 ? kIp6 : kIp4) & ~(kTcp | kUdp | kSctp | kIcmp4 | kIcmp6 | kIgmp);
-    packet.values["ip.proto"] = {kExperimental};
-  }
+Course Forwarding::follow(const Probe& probe, const FirstHop& hop, Packets packets) const {
+  Course course{hop};
+  Walk(*this, probe, packets, course).run();
+  return course;
+}
+
+std::vector<Course> Forwarding::follow(const Probe& probe, Packets packets) const {
   std::vector<Course> courses;
-  for (FirstHop& hop : first_hops(probe, network()))
-    Walk(*this, probe, packet, courses.emplace_back(Course{std::move(hop)})).run();
+  for (const FirstHop& hop : first_hops(probe, network())) courses.push_back(follow(probe, hop, packets));
   return courses;
 }
 
 Leg Forwarding::leg_of(const Probe& probe, bool is_request) const {
   Probe plain{probe.from, probe.to, probe.service, probe.via};
+  plain.first_hops = probe.first_hops;
   if (!last_ || last_->first != plain) {
     std::vector<Course> courses = follow(plain);
     last_.emplace(std::move(plain), std::move(courses));
   }
+  return leg_of(probe, last_->second, is_request);
+}
+
+Leg Forwarding::leg_of(const Probe& probe, const std::vector<Course>& courses, bool is_request) const {
   Leg leg{plain_packet(probe, is_request), {}};
   std::set<Ip> clients{probe.from.ip};
   std::set<Ip> servers{probe.destination().ip};
   std::set<Number> ports{static_cast<Number>(probe.destination().port)};
   PortChoice senders{{}, true};
   PortChoice receivers{{}, true};
-  for (const Course& course : last_->second) {
+  for (const Course& course : courses) {
     leg.datapaths.insert(course.datapaths.begin(), course.datapaths.end());
     clients.insert(course.sources.begin(), course.sources.end());
     for (const Via& destination : course.destinations) {
@@ -530,10 +596,10 @@ const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& desti
                                     router == each.routers.end() ? nullptr : &*router));
   }
   if (!owners.empty() || network().is_outside(destination)) return hops;
-  for (const auto& [uuid, each] : network().switches())
-    for (const RouterLink& link : each.routers)
-      if (!each.localnets.empty() && exposes(each.localnets.front(), link, destination))
-        hops.push_back(hop_from_outside(each.localnets.front(), destination, &link));
+  for (const auto& [uuid, each] : network().physical_switches())
+    for (const RouterLink& link : each->routers)
+      if (exposes(each->localnets.front(), link, destination))
+        hops.push_back(hop_from_outside(each->localnets.front(), destination, &link));
   return hops;
 }
 
@@ -563,6 +629,17 @@ bool Forwarding::is_inside_for(const End& host, const Ip& ip) const {
   return std::ranges::none_of(courses, &Course::leaves) &&
          (std::ranges::any_of(courses, &Course::stays_inside) ||
           std::ranges::any_of(courses, ends_at_router));
+}
+
+bool Forwarding::may_translate_to_outside(const Ip& ip) const {
+  const auto [known, is_new] = translates_to_outside_.try_emplace(ip);
+  if (!is_new) return known->second;
+  for (const Translation* const translation : network().translations_to(ip))
+    for (const Uuid& datapath : translation->datapaths) {
+      const std::optional<End> host = host_at(datapath, ip.v6, network());
+      if (!host || !is_inside_for(*host, ip)) return known->second = true;
+    }
+  return false;
 }
 
 }  // namespace kiln::checks

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -26,18 +27,36 @@ struct Arrival {
   auto operator<=>(const Arrival&) const = default;
 };
 
+/// Where and why a way of a request ends without reaching its target.
+struct Ending {
+  Uuid on;        ///< the switch or router
+  Uuid row = {};  ///< the rule that drops it, or else the last static route that it has taken
+  Uuid port = {};
+  auto operator<=>(const Ending&) const = default;
+};
+
+/// The packets that are followed.
+enum class Packets : std::uint8_t {
+  of_probe,
+  of_other_protocol,  ///< the rules see a protocol that is not probed
+  with_any_header,    ///< see allow_any_header()
+  of_any_service,     ///< no rule drops them, and every translation and reroute may apply
+};
+
 /// All that may happen to a request that is sent through one first hop, and to its reply.
 struct Course {
   FirstHop hop;
   /// The ways on which no rule is certain to drop the request, and that end at its target or at a host which
   /// may forward it.
   std::set<Arrival> open = {};
+  std::vector<Ending> endings = {};  ///< of the other ways
   const Rule* drop = nullptr;        ///< a rule that is certain to drop it on one of its ways
   std::set<const Port*> hosts = {};  ///< that may receive the request or the reply
   std::set<Uuid> datapaths = {};
   std::set<const network::Row*> rows = {};  ///< that it passes before a certain drop
   std::set<Ip> sources = {};                ///< the request's source before and after NAT
   std::set<Via> destinations = {};
+  std::vector<Ip> neighbours = {};            ///< the addresses that may be resolved on the way
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
   /// An address that the request is sent to on a switch, and that only a port without port security can take.
   std::optional<Claim> unassigned = {};
@@ -46,6 +65,9 @@ struct Course {
   bool leaves = false;         ///< it may reach the outside
   bool stays_inside = false;   ///< it may end on a switch that has no way to the outside
   bool is_cut_short = false;   ///< there were too many ways to follow
+
+  /// True if the request cannot reach its target.
+  bool is_closed() const { return open.empty() && !is_cut_short && !unassigned; }
 };
 
 class Forwarding {
@@ -56,11 +78,14 @@ class Forwarding {
   const Rules& rules() const { return rules_; }
   const Network& network() const { return rules_.network(); }
 
-  /// One for each of first_hops(). With `other_protocol`, the rules see a protocol that is not probed.
-  std::vector<Course> follow(const Probe& probe, bool other_protocol = false) const;
+  /// One for each of first_hops().
+  std::vector<Course> follow(const Probe& probe, Packets packets = Packets::of_probe) const;
+  Course follow(const Probe& probe, const FirstHop& hop, Packets packets) const;
   /// Unless the probe sets a source port, that can have any value.
   Leg request_of(const Probe& probe) const { return leg_of(probe, true); }
   Leg reply_of(const Probe& probe) const { return leg_of(probe, false); }
+  /// The request or the reply of a probe that takes these courses.
+  Leg leg_of(const Probe& probe, const std::vector<Course>& courses, bool is_request) const;
 
   /// True if a request that arrives like this has reached the probe's target.
   bool is_target(const Probe& probe, const Arrival& arrival) const;
@@ -71,6 +96,8 @@ class Forwarding {
   bool is_answered(const Uuid& on, const Ip& neighbour) const;
   /// True if the host's packets for this address stay within OVN, so that no outside host can have it.
   bool is_inside_for(const End& host, const Ip& ip) const;
+  /// True if a translation leads to this address from a place where an outside host may have it.
+  bool may_translate_to_outside(const Ip& ip) const;
 
  private:
   class Walk;
@@ -83,6 +110,7 @@ class Forwarding {
   std::map<const network::Row*, const RouterLink*> links_;  ///< by router port
   mutable std::map<const network::Row*, RoutingTable> routing_tables_;
   mutable std::map<Ip, std::vector<FirstHop>> physical_routes_;
+  mutable std::map<Ip, bool> translates_to_outside_;
   mutable std::optional<std::pair<Probe, std::vector<Course>>> last_;  ///< for leg_of()
 };
 

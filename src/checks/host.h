@@ -64,6 +64,10 @@ struct Port {
   /// The settings with which the host would use this address. Nothing if it may not.
   std::optional<HostAddress> address(const Ip& ip) const;
   bool is_assigned(const Ip& ip) const;
+  /// Workloads and DHCP can give a port its address and gateway without changing its row.
+  bool has_same_host(const Port& other) const {
+    return node == other.node && addresses == other.addresses && allowed == other.allowed;
+  }
 };
 
 /// The link-local address that Linux derives from a MAC address.

@@ -26,7 +26,7 @@ bool follows_from_mac(const HostAddress& address) {
   return eui64_address({address.ip, 64}, address.mac) == address.ip;
 }
 
-void add_dhcp_probes(const Port& port, Expansion& expansion) {
+void add_dhcp_probes(const Port& port, std::vector<Probe>& probes) {
   const auto group = [](Number low) { return End{"", {true, Number{0xff02} << 112 | low}}; };
   for (const bool v6 : {false, true}) {
     const auto address =
@@ -34,11 +34,10 @@ void add_dhcp_probes(const Port& port, Expansion& expansion) {
     if (address == port.addresses.end()) continue;
     const End host{port.label, address->ip};
     if (!v6)
-      expansion.probes.push_back(
-          setup_probe(host, {"", {false, 0xffffffff}}, {Protocol::udp, 67}, Exchange::dhcp));
-    if (v6) expansion.probes.push_back(setup_probe(host, group(2), {}, Exchange::router_solicitation));
+      probes.push_back(setup_probe(host, {"", {false, 0xffffffff}}, {Protocol::udp, 67}, Exchange::dhcp));
+    if (v6) probes.push_back(setup_probe(host, group(2), {}, Exchange::router_solicitation));
     if (v6 && !follows_from_mac(*address))
-      expansion.probes.push_back(setup_probe(host, group(0x10002), {Protocol::udp, 547}, Exchange::dhcpv6));
+      probes.push_back(setup_probe(host, group(0x10002), {Protocol::udp, 547}, Exchange::dhcpv6));
   }
 }
 
@@ -164,8 +163,8 @@ void judge_lookup(Outcome& ip4, Outcome& ip6) {
 }  // namespace
 
 void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Network& network,
-                      Expansion& expansion) {
-  if (traffic.dhcp) add_dhcp_probes(port, expansion);
+                      std::vector<Probe>& probes, Expansion& expansion) {
+  if (traffic.dhcp) add_dhcp_probes(port, probes);
   if (traffic.resolve.empty()) return;
   const std::optional<Ip> server = resolver_of(port, network);
   const auto address = std::ranges::find_if(
@@ -176,9 +175,8 @@ void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Networ
   }
   for (const std::string& name : traffic.resolve)
     for (const Exchange type : {Exchange::dns_a, Exchange::dns_aaaa})
-      expansion.probes.push_back(setup_probe({port.label, address->ip},
-                                             {"", *server, network.is_outside(*server)}, {Protocol::udp, 53},
-                                             type, name));
+      probes.push_back(setup_probe({port.label, address->ip}, {"", *server, network.is_outside(*server)},
+                                   {Protocol::udp, 53}, type, name));
 }
 
 void judge_setup(std::span<ProbeResult> results, const Forwarding& forwarding,

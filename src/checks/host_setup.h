@@ -12,7 +12,7 @@
 namespace kiln::checks {
 
 void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Network& network,
-                      Expansion& expansion);
+                      std::vector<Probe>& probes, Expansion& expansion);
 
 /// Turns the answers that arrived into verdicts. The probes are in the order of add_setup_probes().
 void judge_setup(std::span<ProbeResult> results, const Forwarding& forwarding,

@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "catalog/catalog.h"
 #include "checks/network.h"
 #include "config/checks/remotes.h"
 #include "engine/credentials/authority_store.h"
@@ -18,6 +19,7 @@
 #include "model/event.h"
 #include "model/row.h"
 #include "model/run_input.h"
+#include "planner/undo.h"
 #include "transport/ssh_transport.h"
 
 namespace kiln::checks {
@@ -38,7 +40,88 @@ ovsdb::Value marks_in_global(const ovsdb::Row& global) {
   return ovsdb::Value::strings(marks);
 }
 
+/// Answers the planner's questions about the databases from tables in memory.
+class RowsInMemory final : public transport::Transport {
+ public:
+  explicit RowsInMemory(const ovsdb::Tables& northbound) : northbound_(northbound) {}
+
+  Facts look(const HostName& host, const std::vector<Look>& looks, Duration /*timeout*/) override {
+    Facts facts;
+    for (const Look& look : looks)
+      if (const auto* const rows = std::get_if<RowsLook>(&look))
+        facts.set({host, look},
+                  Seen(RowsSeen(rows->database == Database::northbound ? table_in(northbound_, rows->table)
+                                                                       : ovsdb::Table())));
+      else
+        facts.set({host, look}, Unknown{kNoServer});
+    return facts;
+  }
+  Result<transport::Outcome> act(const HostName& /*host*/, const Action& /*action*/,
+                                 Duration /*timeout*/) override {
+    return fail(ErrorCode::denied, kNoServer);
+  }
+  Result<transport::DatabaseCopy> copy_database(const HostName& /*host*/, Database /*database*/,
+                                                const std::string& /*path*/, Duration /*timeout*/) override {
+    return fail(ErrorCode::denied, kNoServer);
+  }
+  transport::Counters counters() const override { return {}; }
+
+ private:
+  static constexpr const char* kNoServer = "these rows have no server";
+  const ovsdb::Tables& northbound_;
+};
+
+bool has_columns_of(const ovsdb::Row& row, const ovsdb::Row& other, const std::string& table) {
+  return std::ranges::all_of(other, [&](const auto& entry) {
+    const auto& [name, value] = entry;
+    const ovsdb::Value& own = ovsdb::column(row, name);
+    const auto is_default = [&](const ovsdb::Value& one) {
+      // Only these columns may be empty, and mean something else then.
+      const bool is_optional = name == "enabled" || name == "tag_request";
+      return one.empty() || one == ovsdb::Value("") ||
+             (!is_optional && (one == ovsdb::Value(0) || one == ovsdb::Value(false)));
+    };
+    return own == value || !is_copied(table, name) || (is_default(own) && is_default(value));
+  });
+}
+
+bool has_rows_of(const ovsdb::Tables& tables, const ovsdb::Tables& others) {
+  for (const auto& [name, table] : others)
+    for (const auto& [uuid, row] : table) {
+      if (name == "NB_Global" || !is_copied(name, "")) continue;
+      const auto own = table_in(tables, name).find(uuid);
+      if (own == table_in(tables, name).end() || !has_columns_of(own->second, row, name)) return false;
+    }
+  return true;
+}
+
 }  // namespace
+
+bool have_same_rows(const ovsdb::Tables& one, const ovsdb::Tables& other) {
+  return global_options(one) == global_options(other) && has_rows_of(one, other) && has_rows_of(other, one);
+}
+
+Result<ovsdb::Tables> expected_rows(const LiveRows* live, const Desired* applied) {
+  ovsdb::Tables tables = live == nullptr ? ovsdb::Tables() : live->tables;
+  std::erase_if(tables, [](const auto& table) { return !is_copied(table.first, ""); });
+  for (auto& [name, table] : tables)
+    for (auto& [uuid, row] : table)
+      for (auto& [column, value] : row)
+        if (!is_copied(name, column)) value = {};
+  ovsdb::Table& global = tables["NB_Global"];
+  if (global.empty()) global[{}] = {};
+  for (auto& [uuid, row] : global) row["external_ids"] = marks_in_global(row);
+  if (applied == nullptr) return tables;
+  for (const RowKind* const kind : catalog::row_kinds()) tables.try_emplace(kind->table);
+  const RunInput local(config::for_sandbox(*applied, "none", "unix:none", "unix:none"));
+  RowsInMemory transport(tables);
+  SystemRandom random;
+  const SystemClock clock;
+  engine::IgnoredEvents events;
+  engine::Seams seams{transport, clock, random, events};
+  KILN_TRY_ASSIGN(const engine::Planned planned, engine::plan(local, seams, {}));
+  return planner::tables_after(tables, planned.plan);
+}
 
 Result<std::vector<health::RejectedRow>> apply_rows(const Desired& desired, const sandbox::Sandbox& sandbox) {
   const RunInput local(config::for_sandbox(desired, sandbox.directory, sandbox.remote(Database::northbound),

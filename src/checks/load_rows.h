@@ -22,6 +22,13 @@ Result<std::vector<health::RejectedRow>> apply_rows(const Desired& desired, cons
 
 using engine::LiveRows;
 
+/// The rows that a sandbox should have after copy_rows() and apply_rows(), without starting one. Either
+/// argument may be null. They lack what ovn-northd allocates, and may have columns that its release lacks.
+Result<ovsdb::Tables> expected_rows(const LiveRows* live, const Desired* applied);
+
+/// True if they differ at most in columns with default values, and in what the daemons report.
+bool have_same_rows(const ovsdb::Tables& one, const ovsdb::Tables& other);
+
 /// Copies the rows with their UUIDs. Fails if they use a table or column that the sandbox's OVN lacks.
 Result<> copy_rows(const LiveRows& live, ovsdb::Client& northbound, const std::string& version);
 

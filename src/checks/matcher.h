@@ -46,11 +46,12 @@ class Matcher {
                       bool negated = false) const;
   /// The result of a comparison for one value of its field.
   bool holds(const match::Comparison& comparison, Number value) const;
+  /// The elements of an address set, which may be that of a port group.
+  const std::vector<Pattern>& address_set(const std::string& name) const;
 
  private:
   bool may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
   bool must_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
-  const std::vector<Pattern>& address_set(const std::string& name) const;
   bool names_link(const match::Constant& constant) const;
 
   const Network& network_;

@@ -13,6 +13,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "catalog/global_options.h"
 #include "config/checks/check_traffic.h"
 #include "model/id.h"
 #include "network/ports.h"
@@ -39,6 +40,16 @@ const ovsdb::Table& table_in(const ovsdb::Tables& tables, const std::string& nam
   static const ovsdb::Table kEmpty;
   const auto found = tables.find(name);
   return found == tables.end() ? kEmpty : found->second;
+}
+
+TextMap global_options(const ovsdb::Tables& tables) {
+  TextMap options;
+  for (const auto& [uuid, row] : table_in(tables, "NB_Global"))
+    options = ovsdb::column(row, "options").as_string_map();
+  std::erase_if(options, [](const auto& option) {
+    return catalog::is_generated_by_northd(option.first) || catalog::is_overwritten_by_northd(option.first);
+  });
+  return options;
 }
 
 Network::Network(ovsdb::Tables tables, Desired desired)
@@ -146,12 +157,17 @@ void Network::read_ports() {
   }
   for (const auto& [label, port] : ports_) {
     Switch& on = switches_.at(port.on);
+    on.hosts.push_back(&port);
     if (!port.allowed.empty() && port.parents.empty()) on.sharing.push_back(&port);
     if (!port.is_secured && port.parents.empty() && port.is_enabled) on.unsecured = &port;
     if (port.is_gateway &&
         std::ranges::count(address_entries(*model_.find(catalog::logical_switch_port(), port.uuid)),
                            "unknown") > 0)
       on.localnets.push_back({"", 0, label, port});
+  }
+  for (const auto& [uuid, each] : switches_) {
+    if (!each.localnets.empty()) physical_switches_.emplace_back(uuid, &each);
+    if (!each.sharing.empty()) sharing_switches_.push_back(uuid);
   }
 }
 
@@ -217,6 +233,7 @@ void Network::index_addresses() {
       if (const Ip& ip = entry.prefix.address;
           entry.prefix == Prefix::of(ip) && !holders(port.on, ip).empty())
         own_addresses_.insert(ip);
+  for (const Prefix& subnet : inner_subnets_) inner_lengths_.insert(subnet.length);
   for (std::size_t at = 0; at < translations_.size(); ++at) {
     by_outer_.emplace(translations_[at].outer.ip, at);
     for (const Via& inner : translations_[at].inner) by_inner_.emplace(inner.ip, at);
@@ -262,8 +279,7 @@ std::vector<const Port*> Network::holders(const Uuid& on, const Ip& ip) const {
 
 std::vector<const Port*> Network::users(const Ip& ip) const {
   std::vector<const Port*> found = owners(ip);
-  for (const auto& [uuid, each] : switches_)
-    if (!each.sharing.empty()) std::ranges::copy(holders(uuid, ip), std::back_inserter(found));
+  for (const Uuid& uuid : sharing_switches_) std::ranges::copy(holders(uuid, ip), std::back_inserter(found));
   return found;
 }
 
@@ -272,8 +288,8 @@ std::vector<Uuid> Network::physical_owners(const Ip& ip) const {
   for (auto at = physical_owners_.lower_bound({ip, {}}); at != physical_owners_.end() && at->first == ip;
        ++at)
     found.push_back(at->second);
-  for (const auto& [uuid, each] : switches_)
-    if (!each.sharing.empty() && !each.localnets.empty() && !holders(uuid, ip).empty()) found.push_back(uuid);
+  for (const Uuid& uuid : sharing_switches_)
+    if (!switches_.at(uuid).localnets.empty() && !holders(uuid, ip).empty()) found.push_back(uuid);
   return found;
 }
 
@@ -296,10 +312,16 @@ bool Network::outside_answers(const std::string& interface, int vlan, const Ip& 
   return !is_translated(ip) && !is_router && std::ranges::none_of(physical_owners(ip), is_here);
 }
 
-std::vector<const Translation*> Network::translations_of(const Ip& ip, const Service& service) const {
+std::vector<const Translation*> Network::translations_of(const Ip& ip) const {
   std::vector<const Translation*> found;
   for (auto [at, end] = by_outer_.equal_range(ip); at != end; ++at)
-    if (translations_[at->second].covers(service)) found.push_back(&translations_[at->second]);
+    found.push_back(&translations_[at->second]);
+  return found;
+}
+
+std::vector<const Translation*> Network::translations_of(const Ip& ip, const Service& service) const {
+  std::vector<const Translation*> found = translations_of(ip);
+  std::erase_if(found, [&](const Translation* translation) { return !translation->covers(service); });
   return found;
 }
 
@@ -324,20 +346,20 @@ std::vector<Via> Network::translated_from(const Via& outer, Protocol protocol) c
 
 bool Network::is_outside(const Ip& ip) const {
   if (own_addresses_.contains(ip)) return false;
-  for (int length = 0; length <= ip.width(); ++length)
-    if (inner_subnets_.contains(Prefix{ip, length}.network())) return false;
-  return true;
+  return std::ranges::none_of(inner_lengths_, [&](int length) {
+    return length <= ip.width() && inner_subnets_.contains(Prefix{ip, length}.network());
+  });
 }
 
 bool Network::has_outside() const {
-  return std::ranges::any_of(switches_, [](const auto& each) { return !each.second.localnets.empty(); }) ||
+  return !physical_switches_.empty() ||
          std::ranges::any_of(routes_, [&](const Route& route) { return owners_.contains(route.next_hop); });
 }
 
 bool Network::needs_route_back(Mac router_mac, const Ip& source, const Ip& destination) const {
-  for (const auto& [uuid, each] : switches_)
-    for (const RouterLink& link : each.routers)
-      if (link.mac == router_mac && !each.localnets.empty())
+  for (const auto& [uuid, each] : physical_switches_)
+    for (const RouterLink& link : each->routers)
+      if (link.mac == router_mac)
         return option_in(row_of("Logical_Router", link.router), "dynamic-routing") != "true" &&
                std::ranges::none_of(link.networks, [&](const Prefix& own) {
                  return own.contains(destination) || own.contains(source);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/ip.h"
@@ -46,6 +47,7 @@ struct Switch {
   std::string label;
   std::vector<RouterLink> routers = {};
   std::vector<Localnet> localnets = {};
+  std::vector<const Port*> hosts = {};
   std::vector<const Port*> sharing = {};  ///< the ports that have Port::allowed
   const Port* unsecured = nullptr;        ///< one of those without port security
 };
@@ -87,6 +89,8 @@ class Network {
   /// By label.
   const std::map<std::string, Port>& ports() const { return ports_; }
   const std::map<Uuid, Switch>& switches() const { return switches_; }
+  /// The switches that have a way to the outside.
+  const std::vector<std::pair<Uuid, const Switch*>>& physical_switches() const { return physical_switches_; }
   const std::vector<Translation>& translations() const { return translations_; }
   const std::vector<Route>& routes() const { return routes_; }
   /// The subnets of the switches that have no localnet port.
@@ -116,6 +120,8 @@ class Network {
   bool is_outside_mac(Mac mac) const { return outside_macs_.contains(mac); }
   /// The translations of connections to this address and service.
   std::vector<const Translation*> translations_of(const Ip& ip, const Service& service) const;
+  /// The same for all services.
+  std::vector<const Translation*> translations_of(const Ip& ip) const;
   /// The translations that can lead to this address.
   std::vector<const Translation*> translations_to(const Ip& ip) const;
   /// Every address and port that NAT or load balancers lead to from this one, in any number of steps.
@@ -148,9 +154,12 @@ class Network {
   network::Model model_;
   std::map<std::string, Port> ports_;
   std::map<Uuid, Switch> switches_;
+  std::vector<std::pair<Uuid, const Switch*>> physical_switches_;
+  std::vector<Uuid> sharing_switches_;
   std::vector<Translation> translations_;
   std::vector<Route> routes_;
   std::set<Prefix> inner_subnets_;
+  std::set<int> inner_lengths_;
   std::set<Ip> own_addresses_;
   std::set<Mac> router_macs_;
   std::set<Mac> outside_macs_;
@@ -166,6 +175,8 @@ class Network {
 
 /// The value of a key in `options`, or "".
 std::string option_in(const ovsdb::Row& row, const char* key);
+/// The options of NB_Global without those that ovn-northd writes, which differ between any two databases.
+TextMap global_options(const ovsdb::Tables& tables);
 /// The table of this name, or an empty one.
 const ovsdb::Table& table_in(const ovsdb::Tables& tables, const std::string& name);
 

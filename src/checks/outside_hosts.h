@@ -1,11 +1,9 @@
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
 #include "checks/forwarding.h"
-#include "match/expression.h"
 
 /// A subnet is inside only for the hosts whose routers reach it. For all others, an outside host can have
 /// its addresses.
@@ -27,10 +25,8 @@ class OutsideHosts {
 
  private:
   std::vector<End> hosts_behind(const End& end) const;
-  const std::vector<match::Leaf>& address_tests(const Uuid& datapath) const;
 
   const Forwarding& forwarding_;
-  mutable std::map<Uuid, std::vector<match::Leaf>> tests_;
 };
 
 }  // namespace kiln::checks

@@ -76,6 +76,8 @@ struct Probe {
   int size = 0;  ///< of the IP packets that carry data; 0 for the least
   Exchange exchange = Exchange::connection;
   std::string name = {};  ///< in a DNS query
+  /// The positions of the first hops that it is sent through. Empty for all.
+  std::vector<std::size_t> first_hops = {};
 
   /// The address and port that the request is sent to.
   Via destination() const { return via.value_or(Via{to.ip, service.port}); }

@@ -31,6 +31,7 @@ constexpr std::size_t kMostChoices = 256;
 constexpr std::size_t kMostAssignments = 16;
 constexpr int kHighestTtl = 255;
 constexpr int kMostRepeats = 5;
+constexpr int kWaves = 4;
 
 /// OVN picks backends and paths by a hash. After this many attempts, the chance that one of so many equal
 /// choices was never picked is below one in a million.
@@ -93,12 +94,13 @@ Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
 
 }  // namespace
 
-Prober::Prober(Testbed& testbed, const Forwarding& forwarding, std::vector<int> source_ports)
+Prober::Prober(Testbed& testbed, const Forwarding& forwarding, const UnsupportedSettings& unsupported,
+               std::vector<int> source_ports)
     : testbed_(testbed),
       forwarding_(forwarding),
       network_(testbed.network()),
       hosts_(testbed, forwarding),
-      unsupported_(forwarding),
+      unsupported_(unsupported),
       source_ports_(std::move(source_ports)) {}
 
 std::optional<Outcome> Prober::outcome_without_packets(const Probe& probe) const {
@@ -176,13 +178,17 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
   return std::nullopt;
 }
 
-/// The first wave is enough where the rows leave no choice, or if it reaches every backend.
-void Prober::add_attempts(Trial& trial, bool is_first_wave) {
-  constexpr std::size_t kFirstWave = 3;
+/// The first attempts of a way are enough where the rows leave no choice, or if they reach every backend. An
+/// outside host tries the routers that cannot lead to the target only if the others fail.
+void Prober::add_attempts(Trial& trial, int wave) {
+  constexpr std::size_t kFirstAttempts = 3;
   const Probe& probe = *trial.probe;
+  const bool can_wait = probe.from.is_outside && std::ranges::any_of(trial.ways, &Way::is_open) &&
+                        (wave == 0 || std::ranges::all_of(trial.attempts, &Attempt::succeeded));
   for (std::size_t number = 0; number < trial.ways.size(); ++number)
     for (const std::vector<Claim>& claims : trial.claims) {
       const Way& way = trial.ways[number];
+      if (can_wait && !way.is_open) continue;
       std::size_t sent = 0;
       std::set<std::string> receivers;
       bool has_arrived = false;
@@ -193,8 +199,8 @@ void Prober::add_attempts(Trial& trial, bool is_first_wave) {
         if (attempt.reached >= Reached::target) receivers.insert(attempt.receiver);
       }
       std::size_t wanted = attempts_to_cover(std::min(way.choices, kMostChoices));
-      if (is_first_wave) wanted = way.is_open ? std::min(wanted, kFirstWave * way.choices) : 1;
-      if (!is_first_wave &&
+      if (sent == 0) wanted = way.is_open ? std::min(wanted, kFirstAttempts * way.choices) : 1;
+      if (sent > 0 &&
           ((!way.is_open && !has_arrived) || (way.backends > 0 && receivers.size() == way.backends)))
         continue;
       for (; sent < wanted; ++sent) {
@@ -207,11 +213,11 @@ void Prober::add_attempts(Trial& trial, bool is_first_wave) {
 }
 
 Result<> Prober::decide(std::span<Trial> trials) {
-  for (const bool is_first_wave : {true, false}) {
+  for (int number = 0; number < kWaves; ++number) {
     std::vector<Attempt*> wave;
     for (Trial& trial : trials) {
       const std::size_t before = trial.attempts.size();
-      add_attempts(trial, is_first_wave);
+      add_attempts(trial, number);
       for (Attempt& attempt : std::span(trial.attempts).subspan(before)) wave.push_back(&attempt);
     }
     KILN_TRY(send(wave));
@@ -315,6 +321,7 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
   }
   KILN_TRY(testbed_.plug(labels));
   KILN_TRY(testbed_.use_exact_flows(false));
+  on_progress(0);
   for (std::size_t first = 0; first < trials.size(); first += kProbesAtOnce) {
     const std::span<Trial> some =
         std::span(trials).subspan(first, std::min(kProbesAtOnce, trials.size() - first));

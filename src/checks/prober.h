@@ -20,7 +20,8 @@ namespace kiln::checks {
 /// Decides which attempts cover a probe, sends them, and repeats those that were lost for no known reason.
 class Prober {
  public:
-  Prober(Testbed& testbed, const Forwarding& forwarding, std::vector<int> source_ports);
+  Prober(Testbed& testbed, const Forwarding& forwarding, const UnsupportedSettings& unsupported,
+         std::vector<int> source_ports);
 
   /// One outcome for each probe. A denial with Outcome::unexplained has only one witness so far.
   /// `on_progress` receives the number of probes that are done.
@@ -51,7 +52,7 @@ class Prober {
   std::optional<Outcome> outcome_without_packets(const Probe& probe) const;
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels) const;
   bool is_open(const Course& course) const;
-  static void add_attempts(Trial& trial, bool is_first_wave);
+  static void add_attempts(Trial& trial, int wave);
   Result<> decide(std::span<Trial> trials);
   static Outcome combine(const Trial& trial);
   static void list_attempts(const Trial& trial, Outcome& outcome);
@@ -63,7 +64,7 @@ class Prober {
   const Forwarding& forwarding_;
   const Network& network_;
   Hosts hosts_;
-  UnsupportedSettings unsupported_;
+  const UnsupportedSettings& unsupported_;
   std::vector<int> source_ports_;
   std::size_t used_ports_ = 0;
   bool had_fixed_ports_ = false;  ///< in the last round

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <deque>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,12 +16,9 @@
 
 #include "base/error.h"
 #include "base/text.h"
-#include "checks/affected_switches.h"
-#include "checks/classes.h"
-#include "checks/end_classes.h"
+#include "checks/comparison_plan.h"
 #include "checks/examiner.h"
-#include "checks/expand.h"
-#include "checks/outside_hosts.h"
+#include "checks/port_ranges.h"
 #include "checks/reachability_groups.h"
 #include "checks/uncompared.h"
 
@@ -71,146 +70,60 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
   return with(outcome.verdict == Verdict::allow ? Access::all : Access::none, "");
 }
 
-class Comparison {
+/// Sends the probes of a plan, and sorts their results.
+class Evaluation {
  public:
-  Comparison(Testbed* before, Testbed& after, bool with_matrix)
-      : networks_{before == nullptr ? &after.network() : &before->network(), &after.network()},
-        distinctions_({networks_.after, networks_.before}),
-        ports_(match_ports(networks_)),
-        classes_(end_classes(networks_, ports_, distinctions_)),
-        after_(after, distinctions_.source_ports(), "new"),
-        services_{{Protocol::tcp, distinctions_.port_classes(Protocol::tcp, {{1, 65535}})},
-                  {Protocol::udp, distinctions_.port_classes(Protocol::udp, {{1, 65535}})},
-                  {Protocol::icmp, {{}}}},
-        with_matrix_(with_matrix) {
-    if (before != nullptr) before_.emplace(*before, distinctions_.source_ports(), "old");
-    if (before != nullptr && !with_matrix) affected_.emplace(*networks_.before, *networks_.after);
-  }
+  explicit Evaluation(ComparisonPlan& plan)
+      : plan_(plan), networks_(plan.networks()), classes_(plan.classes()), cells_(plan.cells()) {}
 
-  Result<Reachability> run() {
-    KILN_TRY(add_cells());
+  Result<Reachability> run(Testbed* before, Testbed& after, bool with_matrix) {
     Reachability result;
-    result.probes = cells_.size();
-    KILN_TRY_ASSIGN(findings_.after, examine(after_, &Versions<std::optional<Probe>>::after));
-    KILN_TRY_ASSIGN(findings_.before,
-                    before_ ? examine(*before_, &Versions<std::optional<Probe>>::before) : findings_.after);
-    for (std::size_t at = 0; at < cells_.size(); ++at)
-      cells_[at].access = {findings_.before[at].access, findings_.after[at].access};
-    if (before_) list_changes(*before_, result);
-    if (with_matrix_ && !cells_.empty()) result.matrix = make_matrix(cells_, classes_.all, *networks_.after);
+    ComparisonPlan::Version* const earlier = plan_.before();
+    KILN_TRY_ASSIGN(findings_.after, examine(plan_.after(), after, &Versions<Access>::after));
+    if (earlier != nullptr) {
+      KILN_TRY_ASSIGN(findings_.before, examine(*earlier, *before, &Versions<Access>::before));
+    }
+    result.probes = std::max(findings_.before.size(), findings_.after.size());
+    for (Cell& cell : cells_)
+      if (!cell.may_differ) cell.access.before = cell.access.after;
+    if (before != nullptr) list_changes(result);
+    if (with_matrix && !cells_.empty()) result.matrix = make_matrix(cells_, classes_.all, *networks_.after);
     return result;
   }
 
  private:
   /// The cells that changed in one way, by the condition of their flows.
   using Changes = std::map<std::string, std::vector<const Cell*>>;
+  using Findings = std::map<std::size_t, CellFinding>;  ///< of the cells whose probes were sent
 
-  bool may_differ(const EndClass& each) const {
-    const auto [before, after] = each.members.front();
-    return !affected_ || (before && affected_->has(*before)) || (after && affected_->has(*after));
-  }
-
-  /// The overlapping outside hosts that the rows on the way of this class tell from the other outside hosts.
-  std::set<std::size_t> overlapping_for(const EndClass& each, const Versions<OutsideHosts>& outside) const {
-    const EndVersions& end = each.members.front();
-    std::set<std::size_t> found;
-    if (each.sample().is_outside || each.sample().ip.is_link_local()) return found;
-    std::set<std::string> seen;
-    for (std::size_t at = 0; at < classes_.sources; ++at) {
-      const End host = classes_.all[at].sample();
-      if (!host.is_outside || host.ip.v6 != each.sample().ip.v6 || host.ip.is_link_local()) continue;
-      if ((end.before && !outside.before.may_have(host.ip, *end.before)) ||
-          (end.after && !outside.after.may_have(host.ip, *end.after)))
-        continue;
-      const std::string signature = (end.before ? outside.before.signature(host.ip, *end.before) : "") + ' ' +
-                                    (end.after ? outside.after.signature(host.ip, *end.after) : "");
-      if (seen.insert(signature).second && at >= classes_.first_overlapping) found.insert(at);
-    }
-    return found;
-  }
-
-  Result<> add_cells() {
-    const std::vector<EndClass>& all = classes_.all;
-    const Versions<OutsideHosts> outside{OutsideHosts((before_ ? *before_ : after_).forwarding()),
-                                         OutsideHosts(after_.forwarding())};
-    std::map<std::size_t, std::set<std::size_t>> overlapping;
-    const auto is_needed = [&](std::size_t host, std::size_t other) {
-      if (host < classes_.first_overlapping || host >= classes_.sources) return true;
-      if (!overlapping.contains(other)) overlapping[other] = overlapping_for(all[other], outside);
-      return overlapping.at(other).contains(host);
-    };
-    std::vector<bool> differs;
-    differs.reserve(all.size());
-    for (const EndClass& each : all) differs.push_back(may_differ(each));
-    for (std::size_t from = 0; from < classes_.sources; ++from)
-      for (std::size_t to = 0; to < all.size(); ++to) {
-        if ((!differs[from] && !differs[to] && !all[to].via) ||
-            (all[from].sample().is_outside && all[to].sample().is_outside && !all[to].via))
-          continue;
-        if (is_needed(from, to) && is_needed(to, from)) add_cells_of_pair(from, to);
-        if (cells_.size() > kMostProbes)
-          return fail(
-              ErrorCode::failed,
-              fmt::format("the {} classes of endpoints need more than {} probes, which is the limit: use "
-                          "[[checks]] for the traffic that matters",
-                          all.size(), kMostProbes));
-      }
-    return {};
-  }
-
-  Versions<std::optional<Probe>> probes_between(const EndClass& sources, const EndClass& targets) const {
-    const auto probe_in = [&](const std::optional<End>& from, const std::optional<End>& to,
-                              const Network& network) {
-      const bool exists =
-          from && to && can_connect(*from, *to, network) && !(targets.via && from->ip.is_link_local());
-      return exists ? std::optional(Probe{*from, *to, {}}) : std::nullopt;
-    };
-    const auto is_same = [](const std::optional<End>& one, const std::optional<End>& other) {
-      return one && other && one->name() == other->name();
-    };
-    for (const EndVersions& from : sources.members)
-      for (const EndVersions& to : targets.members)
-        if (!is_same(from.before, to.before) && !is_same(from.after, to.after))
-          return {probe_in(from.before, to.before, *networks_.before),
-                  probe_in(from.after, to.after, *networks_.after)};
-    return {};
-  }
-
-  void add_cells_of_pair(std::size_t from, std::size_t to) {
-    const EndClass& target = classes_.all[to];
-    const Versions<std::optional<Probe>> pair = probes_between(classes_.all[from], target);
-    if (!pair.before && !pair.after) return;
-    const auto add = [&](const Service& service, const std::vector<PortRange>& ports) {
-      Versions<std::optional<Probe>>& added = probes_.emplace_back(pair);
-      for (std::optional<Probe>* const probe : {&added.before, &added.after}) {
-        if (!*probe) continue;
-        (*probe)->service = service;
-        if (target.via)
-          (*probe)->via = Via{target.via->ip, target.via->port == 0 ? service.port : target.via->port};
-      }
-      cells_.push_back({from, to, service.protocol, &ports});
-    };
-    if (target.via && target.via->port != 0)
-      return add({target.protocol, target.ports.front().first}, target.ports);
-    for (const auto& [protocol, ports] : services_)
-      for (const PortClass& each : ports) add({protocol, each.sample}, each.ranges);
-  }
-
-  Result<std::vector<CellFinding>> examine(
-      Examiner& examiner, std::optional<Probe> Versions<std::optional<Probe>>::* version) const {
-    std::vector<Probe> probes;
-    for (const auto& each : probes_)
-      if (const std::optional<Probe>& probe = each.*version) probes.push_back(*probe);
-    std::vector<CellFinding> findings(probes_.size());
-    if (probes.empty()) return findings;
-    KILN_TRY_ASSIGN(const std::vector<Examination> results, examiner.decide_with_variants(probes));
+  /// Sets the access of the cells in one version.
+  Result<Findings> examine(ComparisonPlan::Version& version, Testbed& testbed,
+                           Access Versions<Access>::* access) {
+    const bool is_old = access == &Versions<Access>::before;
+    const char* const name = plan_.before() == nullptr ? "" : is_old ? "old" : "new";
+    Examiner examiner(testbed, version.analysis, plan_.distinctions().source_ports(), name);
+    KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));
+    for (std::size_t number = 0; number < version.cells.size(); ++number)
+      if (version.sampler.assumed(number) == Sampler::Assumed::allowed)
+        cells_[version.cells[number]].access.*access = Access::all;
     std::map<std::string, std::string> labels;
-    for (const auto& [before, after] : ports_)
-      if (&examiner != &after_ && before != nullptr && after != nullptr) labels[before->label] = after->label;
-    auto next = results.begin();
-    for (std::size_t at = 0; at < probes_.size(); ++at)
-      if (probes_[at].*version) findings[at] = finding_of(*next++, labels);
+    for (const auto& [before, after] : plan_.ports())
+      if (is_old && before != nullptr && after != nullptr) labels[before->label] = after->label;
+    Findings findings;
+    for (const auto& [number, result] : results) {
+      const std::size_t at = version.cells[number];
+      cells_[at].access.*access = (findings[at] = finding_of(result, labels)).access;
+    }
     return findings;
+  }
+
+  Versions<CellFinding> findings_of(std::size_t at) const {
+    const auto find = [&](const Findings& findings, Access access) {
+      const auto found = findings.find(at);
+      return found == findings.end() ? CellFinding{access} : found->second;
+    };
+    const CellFinding now = find(findings_.after, cells_[at].access.after);
+    return {cells_[at].may_differ ? find(findings_.before, cells_[at].access.before) : now, now};
   }
 
   std::vector<Flow> flows_of(const Changes& changes) const {
@@ -221,8 +134,8 @@ class Comparison {
     return flows;
   }
 
-  /// Leaves out the cells of further addresses whose ports have the same change with an assigned address.
-  void drop_repeated(Changes& changes) const {
+  /// Leaves out the traffic of further addresses whose ports have the same change with an assigned address.
+  void drop_repeated(Changes& changes) {
     std::map<std::string, std::set<std::size_t>> classes_by_name;
     for (std::size_t at = 0; at < classes_.all.size(); ++at)
       for (const std::string& name :
@@ -236,23 +149,35 @@ class Comparison {
         found.insert(classes_by_name[name]);
       return found;
     };
-    std::set<std::tuple<std::size_t, std::size_t, const std::vector<PortRange>*>> listed;
-    for (const Cell* const cell : changes[""]) listed.emplace(cell->from, cell->to, cell->ports);
+    const auto ports_of = [](const Cell& cell) {
+      return cell.ports->empty() ? PortRanges{kAllPorts} : *cell.ports;
+    };
+    std::map<std::tuple<std::size_t, std::size_t, Protocol>, PortRanges> listed;
+    for (const Cell* const cell : changes[""])
+      std::ranges::copy(ports_of(*cell), std::back_inserter(listed[{cell->from, cell->to, cell->protocol}]));
     const auto is_one_port = [&](const std::set<std::size_t>& sources, const std::set<std::size_t>& targets) {
       return !sources.empty() && sources == targets && classes_.all[*sources.begin()].names.size() == 1;
     };
-    const auto is_repeated = [&](const Cell* cell) {
-      if (!classes_.all[cell->from].is_further && !classes_.all[cell->to].is_further) return false;
-      for (const std::set<std::size_t>& sources : ordinary_classes(cell->from))
-        for (const std::set<std::size_t>& targets : ordinary_classes(cell->to))
-          if (!is_one_port(sources, targets) && std::ranges::none_of(sources, [&](std::size_t from) {
-                return std::ranges::any_of(
-                    targets, [&](std::size_t to) { return listed.contains({from, to, cell->ports}); });
-              }))
-            return false;
-      return true;
+    const auto unlisted_ports = [&](const Cell& cell) {
+      PortRanges unlisted;
+      for (const std::set<std::size_t>& sources : ordinary_classes(cell.from))
+        for (const std::set<std::size_t>& targets : ordinary_classes(cell.to)) {
+          PortRanges rest = is_one_port(sources, targets) ? PortRanges() : ports_of(cell);
+          for (const std::size_t from : sources)
+            for (const std::size_t to : targets) rest = difference(rest, listed[{from, to, cell.protocol}]);
+          unlisted.insert(unlisted.end(), rest.begin(), rest.end());
+        }
+      return merged(unlisted);
     };
-    for (auto& [condition, cells] : changes) std::erase_if(cells, is_repeated);
+    for (auto& [condition, cells] : changes) {
+      for (const Cell*& cell : cells) {
+        if (!classes_.all[cell->from].is_further && !classes_.all[cell->to].is_further) continue;
+        auto& [rest, ports] = remainders_.emplace_back(*cell, unlisted_ports(*cell));
+        if (cell->protocol != Protocol::icmp) rest.ports = &ports;
+        cell = ports.empty() ? nullptr : &rest;
+      }
+      std::erase(cells, nullptr);
+    }
   }
 
   std::string condition_of(const Cell& cell, const std::string& detail) const {
@@ -267,15 +192,17 @@ class Comparison {
     return join(parts, "; ");
   }
 
-  void list_changes(const Examiner& before, Reachability& result) const {
+  void list_changes(Reachability& result) {
     Changes allowed;
     Changes denied;
     Changes undecided;
     Changes unlisted;
     for (std::size_t at = 0; at < cells_.size(); ++at) {
       const Cell& cell = cells_[at];
-      const CellFinding& then = findings_.before[at];
-      const CellFinding& now = findings_.after[at];
+      if (cell.access.before == cell.access.after && !findings_.before.contains(at) &&
+          !findings_.after.contains(at))
+        continue;
+      const auto [then, now] = findings_of(at);
       const std::string condition =
           condition_of(cell, now.access == Access::unknown || then.detail.empty() ? now.detail : then.detail);
       if (then.access == Access::unknown || now.access == Access::unknown) {
@@ -293,7 +220,11 @@ class Comparison {
             .push_back(&cell);
       }
     }
-    list_uncompared(before, allowed, denied, result);
+    if (ComparisonPlan::Version* const before = plan_.before())
+      list_uncompared(before->analysis, allowed, denied, result);
+    if (!plan_.distinctions().is_complete())
+      result.not_compared.emplace_back(
+          "the outside, because masks with gaps tell too many kinds of addresses apart");
     for (Changes* const changes : {&allowed, &denied}) drop_repeated(*changes);
     result.newly_allowed = flows_of(allowed);
     result.newly_denied = flows_of(denied);
@@ -310,7 +241,7 @@ class Comparison {
     return join(parts, ", ") + (endpoints.parts.size() > kShown ? " and others" : "");
   }
 
-  void list_uncompared(const Examiner& before, const Changes& allowed, const Changes& denied,
+  void list_uncompared(const Analysis& before, const Changes& allowed, const Changes& denied,
                        Reachability& result) const {
     const auto pairs_in = [](const Changes& changes) {
       std::set<std::pair<std::size_t, std::size_t>> pairs;
@@ -320,50 +251,59 @@ class Comparison {
     };
     const auto opened = pairs_in(allowed);
     const auto closed = pairs_in(denied);
-    Uncompared uncompared({&before, &after_});
-    uncompared.add_settings(ports_);
+    Uncompared uncompared({&before, &plan_.after().analysis});
+    uncompared.add_settings(plan_.ports());
     std::set<std::size_t> with_changed_echo;
     for (const Cell& cell : cells_)
       if (cell.protocol == Protocol::icmp && cell.access.before != cell.access.after)
         with_changed_echo.insert(cell.from);
     for (std::size_t at = 0; at < classes_.first_overlapping; ++at)
-      if (!classes_.all[at].is_further && may_differ(classes_.all[at]))
+      if (!classes_.all[at].is_further && plan_.is_near_change(classes_.all[at].members.front()))
         uncompared.add_services_of_ovn(classes_.all[at].members.front(), with_changed_echo.contains(at));
     for (std::size_t at = 0; at < cells_.size(); ++at) {
-      const auto& [then, now] = probes_[at];
+      if (!cells_[at].may_differ) continue;
+      const auto [then, now] = plan_.probes_of(cells_[at]);
       const Versions<const Probe*> probe{then ? &*then : nullptr, now ? &*now : nullptr};
       const std::pair pair(cells_[at].from, cells_[at].to);
       uncompared.cover(probe);
-      if (findings_.before[at].access == Access::some && findings_.after[at].access == Access::some)
-        uncompared.add_partial(probe);
+      if (cells_[at].access == Versions<Access>{Access::some, Access::some}) uncompared.add_partial(probe);
       if (cells_[at].protocol == Protocol::icmp)
         uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
     }
     result.not_compared = uncompared.lines();
-    if (!distinctions_.is_complete())
-      result.not_compared.emplace_back(
-          "the outside, because masks with gaps tell too many kinds of addresses apart");
   }
 
+  ComparisonPlan& plan_;
   Versions<const Network*> networks_;
-  Distinctions distinctions_;
-  std::vector<PortVersions> ports_;
-  EndClasses classes_;
-  Examiner after_;
-  std::optional<Examiner> before_;
-  std::optional<AffectedSwitches> affected_;
-  std::map<Protocol, std::vector<PortClass>> services_;
-  bool with_matrix_;
-  std::vector<Cell> cells_;
-  std::vector<Versions<std::optional<Probe>>>
-      probes_;  ///< for each cell; nothing in a version without its ends
-  Versions<std::vector<CellFinding>> findings_;
+  const EndClasses& classes_;
+  std::vector<Cell>& cells_;
+  Versions<Findings> findings_;
+  std::deque<std::pair<Cell, PortRanges>> remainders_;  ///< what drop_repeated() has left of some cells
 };
 
 }  // namespace
 
-Result<Reachability> compare(Testbed* before, Testbed& after, bool with_matrix) {
-  return Comparison(before, after, with_matrix).run();
+Result<> Comparison::make_plan() {
+  const Versions<const Network*> networks{&(before_ == nullptr ? after_ : before_)->network(),
+                                          &after_->network()};
+  if (plan_ && plan_->networks() == networks) return {};
+  plan_.reset();
+  plan_ = std::make_shared<ComparisonPlan>(
+      networks, ComparisonPlan::Options{with_matrix_, after_->is_exhaustive(), after_->down()});
+  return plan_->add_cells(after_->progress());
+}
+
+Result<Comparison> Comparison::prepare(Testbed* before, Testbed& after, bool with_matrix) {
+  Comparison comparison(before, after, with_matrix);
+  KILN_TRY(comparison.make_plan());
+  return comparison;
+}
+
+Result<Reachability> Comparison::run() {
+  if (before_ != nullptr) KILN_TRY(before_->start());
+  KILN_TRY(after_->start());
+  KILN_TRY(make_plan());
+  return Evaluation(*std::exchange(plan_, nullptr)).run(before_, *after_, with_matrix_);
 }
 
 }  // namespace kiln::checks

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -57,7 +58,26 @@ struct Reachability {
   Matrix matrix = {};                            ///< empty unless asked for
 };
 
-/// Compares two testbeds. Without `before`, there is only the matrix of `after`.
-Result<Reachability> compare(Testbed* before, Testbed& after, bool with_matrix);
+class ComparisonPlan;
+
+/// Compares two testbeds. Without `before`, there is only the matrix of `after`. They may be one testbed,
+/// which has then not changed.
+class Comparison {
+ public:
+  /// Starts no testbed, and fails if the comparison exceeds a limit.
+  static Result<Comparison> prepare(Testbed* before, Testbed& after, bool with_matrix);
+  Result<Reachability> run();
+
+ private:
+  Comparison(Testbed* before, Testbed& after, bool with_matrix)
+      : before_(before), after_(&after), with_matrix_(with_matrix) {}
+
+  Result<> make_plan();
+
+  Testbed* before_;
+  Testbed* after_;
+  bool with_matrix_;
+  std::shared_ptr<ComparisonPlan> plan_;
+};
 
 }  // namespace kiln::checks

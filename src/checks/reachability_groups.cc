@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -12,6 +13,7 @@
 
 #include "base/text.h"
 #include "checks/network.h"
+#include "checks/port_ranges.h"
 #include "checks/reachability.h"
 #include "model/traffic.h"
 
@@ -19,18 +21,7 @@ namespace kiln::checks {
 namespace {
 
 using Names = std::set<std::string>;
-using Ranges = std::vector<PortRange>;
-
-Ranges merged(Ranges ranges) {
-  std::ranges::sort(ranges);
-  Ranges result;
-  for (const PortRange& range : ranges)
-    if (!result.empty() && range.first <= result.back().last + 1)
-      result.back().last = std::max(result.back().last, range.last);
-    else
-      result.push_back(range);
-  return result;
-}
+using Ranges = PortRanges;
 
 void append(Ranges& ranges, const Cell& cell) {
   if (cell.ports != nullptr) ranges.insert(ranges.end(), cell.ports->begin(), cell.ports->end());
@@ -86,22 +77,28 @@ Names matrix_groups(const EndClass& each, const Network& network) {
 }
 
 MatrixCell summarise(const std::vector<const Cell*>& cells) {
-  using Key = std::pair<Protocol, Ranges>;
-  std::map<Key, std::pair<bool, bool>> seen;  // whether it is allowed for some pair, and denied for some
+  std::map<Protocol, Ranges> allowed;  // for some pair
+  std::map<Protocol, Ranges> denied;
   std::map<Protocol, Ranges> newly_allowed;
   std::map<Protocol, Ranges> newly_denied;
   for (const Cell* const cell : cells) {
-    auto& [some_allowed, some_denied] = seen[{cell->protocol, cell->ports ? *cell->ports : Ranges()}];
     const auto [before, after] = cell->access;
-    some_allowed = some_allowed || after == Access::some || after == Access::all;
-    some_denied = some_denied || after != Access::all;
+    if (after == Access::some || after == Access::all) append(allowed[cell->protocol], *cell);
+    if (after != Access::all) append(denied[cell->protocol], *cell);
     if (before != after && before != Access::unknown && after != Access::unknown)
       append((after > before ? newly_allowed : newly_denied)[cell->protocol], *cell);
   }
   std::map<Protocol, Ranges> for_all;
   std::map<Protocol, Ranges> for_some;
-  for (const auto& [key, state] : seen)
-    if (state.first) append((state.second ? for_some : for_all)[key.first], {.ports = &key.second});
+  for (const auto& [protocol, ports] : allowed) {
+    if (protocol == Protocol::icmp) {
+      (denied.contains(protocol) ? for_some : for_all)[protocol] = {};
+      continue;
+    }
+    if (Ranges rest = difference(ports, denied[protocol]); !rest.empty()) for_all[protocol] = std::move(rest);
+    if (Ranges both = intersection(ports, denied[protocol]); !both.empty())
+      for_some[protocol] = std::move(both);
+  }
   MatrixCell summary{service_texts(for_all), service_texts(newly_allowed), service_texts(newly_denied),
                      !cells.empty()};
   if (summary.allowed == std::vector<std::string>{"all tcp", "all udp", "icmp"}) summary.allowed = {"all"};
@@ -169,20 +166,26 @@ Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& 
     groups.push_back(matrix_groups(each, network));
     all.insert(groups.back().begin(), groups.back().end());
   }
-  std::map<std::pair<std::string, std::string>, std::vector<const Cell*>> between;
+  Matrix matrix{{all.begin(), all.end()}, {}};
+  std::ranges::stable_partition(matrix.names, [](const std::string& name) { return name.starts_with('@'); });
+  std::vector<std::vector<std::size_t>> positions(classes.size());
+  for (std::size_t at = 0; at < matrix.names.size(); ++at)
+    for (std::size_t each = 0; each < classes.size(); ++each)
+      if (groups[each].contains(matrix.names[at])) positions[each].push_back(at);
   // A port's further addresses count only where they are open.
   const auto is_shown = [&](const Cell& cell) {
     return cell.access.after != Access::none ||
            (!classes[cell.from].is_further && !classes[cell.to].is_further);
   };
+  std::vector<std::vector<const Cell*>> by_row(matrix.names.size());
   for (const Cell& cell : cells)
-    for (const std::string& from : is_shown(cell) ? groups[cell.from] : Names())
-      for (const std::string& to : groups[cell.to]) between[{from, to}].push_back(&cell);
-  Matrix matrix{{all.begin(), all.end()}, {}};
-  std::ranges::stable_partition(matrix.names, [](const std::string& name) { return name.starts_with('@'); });
-  for (const std::string& from : matrix.names) {
-    std::vector<MatrixCell>& row = matrix.cells.emplace_back();
-    for (const std::string& to : matrix.names) row.push_back(summarise(between[{from, to}]));
+    for (const std::size_t row : positions[cell.from])
+      if (is_shown(cell)) by_row[row].push_back(&cell);
+  for (const std::vector<const Cell*>& of_row : by_row) {
+    std::vector<std::vector<const Cell*>> by_column(matrix.names.size());
+    for (const Cell* const cell : of_row)
+      for (const std::size_t column : positions[cell->to]) by_column[column].push_back(cell);
+    std::ranges::transform(by_column, std::back_inserter(matrix.cells.emplace_back()), summarise);
   }
   return matrix;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,14 +31,15 @@ struct EndClass {
 };
 
 /// How many of the connections that a probe stands for work.
-enum class Access { none, some, all, unknown };
+enum class Access : std::uint8_t { none, some, all, unknown };
 
 /// The traffic that one probe stands for.
 struct Cell {
   std::size_t from = 0;  ///< positions in a list of EndClass
   std::size_t to = 0;
-  Protocol protocol = Protocol::icmp;
   const std::vector<PortRange>* ports = nullptr;
+  Protocol protocol = Protocol::icmp;
+  bool may_differ = false;  ///< between the versions
   Versions<Access> access = {Access::none, Access::none};
 };
 

@@ -51,6 +51,24 @@ Packet plain_packet(const Probe& probe, bool is_request) {
   return packet;
 }
 
+void allow_any_header(Packet& packet) {
+  for (const char* const field :
+       {"ip6.label", "tcp.flags", "ip.frag", "ip.is_frag", "ip.first_frag", "ip.later_frag"})
+    packet.values.erase(field);
+}
+
+match::Leaf is_in_set(const std::string& name) {
+  match::Leaf leaf;
+  leaf.op = match::Operator::equal;
+  leaf.constants.push_back({.kind = match::Constant::Kind::address_set, .name = name});
+  return leaf;
+}
+
+bool tests_address(const match::Leaf& leaf) {
+  return leaf.field == "ip4.src" || leaf.field == "ip4.dst" || leaf.field == "ip6.src" ||
+         leaf.field == "ip6.dst";
+}
+
 Probe as_sent(Probe probe, const Outcome& outcome) {
   probe.header.source_port = outcome.source_port;
   return probe;
@@ -71,6 +89,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
                                    effect_of_action(text_in(row, "action")),
                                    column(row, "priority").as_integer().value_or(0),
                                    column(row, "tier").as_integer().value_or(0)};
+      rule.leaves = match::leaves(rule.match);
       if (rule.table == "ACL") rule.pipeline = text_in(row, "direction");
       if (rule.pipeline == "from-lport" && option_in(row, "apply-after-lb") == "true")
         rule.pipeline += " after-lb";
@@ -88,6 +107,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
     const auto rule = rules_.find(uuid);
     if (rule == rules_.end()) return;
     rule->second.datapaths.push_back(datapath);
+    by_datapath_[datapath].push_back(&rule->second);
     if (!rule->second.pipeline.empty()) pipelines_[datapath][rule->second.pipeline].push_back(&rule->second);
   };
   for (const auto& [on, acls] : acls_by_switch(network.model()))
@@ -101,6 +121,26 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       std::ranges::stable_sort(rules, {}, [](const Rule* rule) {
         return std::tuple(rule->tier, -rule->priority, rule->effect == Rule::Effect::drops);
       });
+}
+
+const std::vector<const Rule*>& Rules::on(const Uuid& datapath) const {
+  static const std::vector<const Rule*> kNone;
+  const auto found = by_datapath_.find(datapath);
+  return found == by_datapath_.end() ? kNone : found->second;
+}
+
+const std::vector<match::Leaf>& Rules::address_tests(const Uuid& datapath) const {
+  const auto [known, is_new] = address_tests_.try_emplace(datapath);
+  if (!is_new) return known->second;
+  for (const Rule* const rule : on(datapath))
+    std::ranges::copy_if(rule->leaves, std::back_inserter(known->second), tests_address);
+  const network::Model& model = network_.model();
+  if (const network::Row* router = model.find(catalog::logical_router(), datapath))
+    for (const network::Row& rule : model.children(*router, catalog::nat()))
+      for (const char* const key : {"allowed-ext-ips", "exempted-ext-ips"})
+        if (const network::Row* set = model.reference(rule, key))
+          known->second.push_back(is_in_set(set->name()));
+  return known->second;
 }
 
 const Rules::Pipelines& Rules::pipelines_of(const Uuid& datapath) const {

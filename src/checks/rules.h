@@ -31,6 +31,7 @@ struct Rule {
   std::vector<Ip> next_hops = {};    ///< of a policy that reroutes
   /// One of the policies by which an uplink gives each gateway node its own exit. In the sandbox all match.
   bool is_exit_of_node = false;
+  std::vector<match::Leaf> leaves = {};
 
   bool is_on(const Uuid& datapath) const;
   bool acts_like(const Rule& other) const {
@@ -49,6 +50,14 @@ struct Leg {
 /// The headers of a probe's request or reply that do not depend on its ends.
 Packet plain_packet(const Probe& probe, bool is_request);
 
+/// Leaves open the fields that a sender chooses, that change within a connection, or that mark a fragment.
+void allow_any_header(Packet& packet);
+
+/// The test for membership in an address set.
+match::Leaf is_in_set(const std::string& name);
+/// True for a comparison of the source or destination address of IPv4 or IPv6.
+bool tests_address(const match::Leaf& leaf);
+
 /// The probe with the source port that it was sent from.
 Probe as_sent(Probe probe, const Outcome& outcome);
 
@@ -62,6 +71,9 @@ class Rules {
   const Matcher& matcher() const { return matcher_; }
   const std::map<Uuid, Rule>& all() const { return rules_; }
 
+  const std::vector<const Rule*>& on(const Uuid& datapath) const;
+  /// The comparisons of IP addresses in the rules of a datapath, and in its NAT rules' lists of senders.
+  const std::vector<match::Leaf>& address_tests(const Uuid& datapath) const;
   /// The ACLs or policies of a datapath by pipeline, in the order of evaluation.
   using Pipelines = std::map<std::string, std::vector<const Rule*>>;
   const Pipelines& pipelines_of(const Uuid& datapath) const;
@@ -79,6 +91,8 @@ class Rules {
   Matcher matcher_;
   std::map<Uuid, Rule> rules_;
   std::map<Uuid, Pipelines> pipelines_;
+  std::map<Uuid, std::vector<const Rule*>> by_datapath_;
+  mutable std::map<Uuid, std::vector<match::Leaf>> address_tests_;
 };
 
 }  // namespace kiln::checks

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <memory>
 #include <span>
 #include <string>
 #include <utility>
@@ -13,11 +14,10 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "checks/adapt.h"
+#include "checks/check_plan.h"
 #include "checks/classes.h"
 #include "checks/expand.h"
 #include "checks/host_setup.h"
-#include "checks/rules.h"
-#include "checks/variants.h"
 #include "model/trouble.h"
 
 namespace kiln::checks {
@@ -49,20 +49,6 @@ void add_once(std::vector<std::string>& texts, std::string text) {
   if (!text.empty() && std::ranges::find(texts, text) == texts.end()) texts.push_back(std::move(text));
 }
 
-/// A denial of all TCP, UDP and echo traffic reads as a denial of everything, which it is not.
-void note_other_traffic(CheckResult& check, const Variants& variants, const Rules& rules) {
-  const TrafficSpec& traffic = check.traffic;
-  const std::vector<PortRange> all{{1, 65535}};
-  if (traffic.expects_allow() || traffic.tcp != all || traffic.udp != all || !traffic.icmp) return;
-  for (const ProbeResult& result : check.probes) {
-    if (result.probe.service.protocol != Protocol::icmp) continue;
-    for (const Rule* const rule : variants.on_other_traffic(result.probe))
-      if (rule->table == "ACL" && rule->effect == Rule::Effect::allows)
-        add_once(check.notes,
-                 rules.text(*rule) + " may allow another protocol or ICMP type, which checks do not cover");
-  }
-}
-
 /// An address that was meant to be a VIP or a floating IP is an outside address once that is gone.
 void note_outside_answers(CheckResult& check) {
   std::vector<std::string> addresses;
@@ -84,9 +70,9 @@ void note_path_mtu(CheckResult& check) {
 }
 
 /// The variants of a probe count if the probe itself went as expected.
-void add_results(std::span<Examination> results, const Examiner& examiner, CheckResult& check) {
+void add_results(std::span<Examination> results, const Forwarding& forwarding, CheckResult& check) {
   for (Examination& result : results) check.probes.push_back({result.probe, std::move(result.outcome)});
-  judge_setup(check.probes, examiner.forwarding(), check.notes);
+  judge_setup(check.probes, forwarding, check.notes);
   for (std::size_t at = 0; at < results.size(); ++at) {
     judge_untranslated(check.traffic, check.probes[at].outcome);
     if (!check.is_expected(check.probes[at])) continue;
@@ -98,7 +84,6 @@ void add_results(std::span<Examination> results, const Examiner& examiner, Check
   note_one_way_traffic(check);
   note_outside_answers(check);
   note_path_mtu(check);
-  note_other_traffic(check, examiner.variants(), examiner.forwarding().rules());
 }
 
 }  // namespace
@@ -114,37 +99,32 @@ bool CheckResult::is_undecided() const {
   });
 }
 
-Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
-                                            Explain explain) {
-  const Distinctions distinctions({&testbed.network()});
-  Examiner examiner(testbed, distinctions.source_ports());
+namespace {
+
+Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, CheckPlan& plan,
+                                          Testbed& testbed, Explain explain) {
+  Examiner examiner(testbed, plan.analysis(), plan.source_ports());
+  KILN_TRY_ASSIGN(auto examined, plan.run(examiner));
+  // The daemons complain about rows only once a port needs them.
+  KILN_TRY(testbed.plug({}));
   const std::string unknown_gateway = unknown_gateway_chassis(testbed.network().model(), testbed.chassis());
   std::vector<CheckResult> results;
-  std::vector<Probe> probes;
-  std::vector<std::size_t> counts;
-  for (const CheckSpec& check : checks) {
-    const TrafficSpec traffic = traffic_of(check);
-    Expansion expansion = expand(traffic, examiner.forwarding(), distinctions);
-    if (!unknown_gateway.empty() && !traffic.expects_allow())
-      expansion.problems.push_back("the gateway chassis `" + unknown_gateway +
-                                   "` is not a node, so kiln cannot know what it forwards");
-    results.push_back({traffic,
-                       check.places.self,
-                       {},
-                       expansion.connections,
-                       std::move(expansion.problems),
-                       std::move(expansion.notes),
-                       std::move(expansion.ports),
-                       expansion.is_resolved});
-    counts.push_back(expansion.probes.size());
-    std::ranges::move(expansion.probes, std::back_inserter(probes));
-  }
-  KILN_TRY_ASSIGN(std::vector<Examination> examined, examiner.decide_with_variants(probes));
-  std::size_t first = 0;
   std::size_t total = 0;
-  for (std::size_t at = 0; at < results.size(); first += counts[at++]) {
-    add_results(std::span(examined).subspan(first, counts[at]), examiner, results[at]);
-    total += results[at].probes.size();
+  for (std::size_t at = 0; at < checks.size(); ++at) {
+    const Expansion& expansion = plan.expansion(at);
+    CheckResult& check = results.emplace_back(CheckResult{traffic_of(checks[at]),
+                                                          checks[at].places.self,
+                                                          {},
+                                                          expansion.connections,
+                                                          expansion.problems,
+                                                          expansion.notes,
+                                                          expansion.ports,
+                                                          expansion.is_resolved});
+    if (!unknown_gateway.empty() && !check.traffic.expects_allow())
+      check.problems.push_back("the gateway chassis `" + unknown_gateway +
+                               "` is not a node, so kiln cannot know what it forwards");
+    add_results(examined[at], plan.analysis().forwarding, check);
+    total += check.probes.size();
   }
   const bool explains_all =
       explain == Explain::all || (explain == Explain::all_if_few && total <= kFewProbes);
@@ -164,20 +144,39 @@ Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks
   return results;
 }
 
-std::vector<std::string> changed_results(const std::vector<CheckResult>& before,
-                                         const std::vector<CheckResult>& after) {
+}  // namespace
+
+Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
+                                            Explain explain) {
+  KILN_TRY_ASSIGN(std::unique_ptr<CheckPlan> plan, CheckPlan::make(checks, testbed));
+  KILN_TRY(testbed.start());
+  if (&plan->analysis().network != &testbed.network()) {
+    KILN_TRY_ASSIGN(plan, CheckPlan::make(checks, testbed));
+  }
+  return run_plan(checks, *plan, testbed, explain);
+}
+
+Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& checks, Testbed& before,
+                                                 const Testbed& after,
+                                                 const std::vector<CheckResult>& results) {
+  CheckPlan::Later later{after, {}};
+  std::ranges::transform(results, std::back_inserter(later.passed), &CheckResult::passed);
+  KILN_TRY(before.start());
+  KILN_TRY_ASSIGN(const std::unique_ptr<CheckPlan> plan, CheckPlan::make(checks, before, &later));
+  KILN_TRY_ASSIGN(const std::vector<CheckResult> earlier, run_plan(checks, *plan, before, Explain::nothing));
   std::vector<std::string> lines;
-  for (std::size_t at = 0; at < after.size(); ++at)
-    if (before[at].is_resolved && before[at].passed() != after[at].passed())
-      lines.push_back((after[at].passed() ? "now passes: " : "no longer passes: ") +
-                      after[at].traffic.title());
+  for (std::size_t at = 0; at < results.size(); ++at)
+    if (earlier[at].is_resolved && earlier[at].passed() != results[at].passed())
+      lines.push_back((results[at].passed() ? "now passes: " : "no longer passes: ") +
+                      results[at].traffic.title());
   return lines;
 }
 
 Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,
                           Testbed& testbed) {
-  Examiner examiner(testbed, Distinctions({&testbed.network()}).source_ports());
-  KILN_TRY_ASSIGN(const Probe probe, single_probe(from, to, service, examiner.forwarding()));
+  Analysis analysis(testbed.network());
+  Examiner examiner(testbed, analysis, Distinctions({&testbed.network()}).source_ports());
+  KILN_TRY_ASSIGN(const Probe probe, single_probe(from, to, service, analysis.forwarding));
   KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, examiner.decide({probe}));
   Outcome& outcome = outcomes.front();
   judge_untranslated({}, outcome);

@@ -46,12 +46,15 @@ inline constexpr std::size_t kFewProbes = 32;
 
 enum class Explain { nothing, failures, all_if_few, all };
 
+/// Starts the testbed once the checks are known to be within the limits.
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
                                             Explain explain);
 
-/// A line for each check that passes on only one of two networks, unless its endpoints are new.
-std::vector<std::string> changed_results(const std::vector<CheckResult>& before,
-                                         const std::vector<CheckResult>& after);
+/// A line for each check that passes on only one of two networks, unless its endpoints are new. `results` are
+/// those on `after`.
+Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& checks, Testbed& before,
+                                                 const Testbed& after,
+                                                 const std::vector<CheckResult>& results);
 
 /// Sends one probe and finds its path. The error is `not_found` if an endpoint is not usable.
 Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,

@@ -36,8 +36,8 @@ namespace kiln::checks {
 namespace {
 
 constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
-constexpr std::size_t kMostPluggedPorts = 2000;
 constexpr const char* kLoopInterface = "kiln test loop";
+constexpr int kLanes = 12;
 constexpr int kLargestMtu = 9216;
 constexpr const char* kIntegrationBridge = "br-int";
 
@@ -100,31 +100,40 @@ void add_rows_of_incomplete_routers(const network::Model& model, std::vector<hea
 
 }  // namespace
 
-Testbed::Testbed(sandbox::TemporarySandbox running, const Content& content, TestbedOptions options)
-    : running_(std::move(running)), options_(std::move(options)), chassis_(content.desired, options_.down) {}
+Testbed::Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected)
+    : content_(content),
+      options_(std::move(options)),
+      chassis_(content.desired, options_.down),
+      expected_(std::make_shared<const Network>(std::move(expected), content.desired)),
+      network_(expected_) {}
 
-Result<std::unique_ptr<Testbed>> Testbed::start(const Content& content, const TestbedOptions& options) {
+Result<std::unique_ptr<Testbed>> Testbed::prepare(const Content& content, const TestbedOptions& options) {
+  KILN_TRY_ASSIGN(ovsdb::Tables tables,
+                  expected_rows(content.live, content.apply ? &content.desired : nullptr));
+  return std::unique_ptr<Testbed>(new Testbed(content, options, std::move(tables)));
+}
+
+Result<> Testbed::start() {
+  if (running_) return {};
   allow_many_sockets();
-  options.progress("starting OVN " + options.ovn.version);
-  KILN_TRY_ASSIGN(sandbox::TemporarySandbox running,
-                  sandbox::start_temporary(options.ovn, options.environment));
-  std::unique_ptr<Testbed> testbed(new Testbed(std::move(running), content, options));
-  Result<> loaded = testbed->connect();
-  if (loaded) loaded = testbed->load(content);
-  KILN_TRY(testbed->check());  // a dead daemon explains any other error
-  KILN_TRY(std::move(loaded));
-  return testbed;
+  options_.progress("starting OVN " + version());
+  KILN_TRY_ASSIGN(sandbox::TemporarySandbox started,
+                  sandbox::start_temporary(options_.ovn, options_.environment));
+  running_.emplace(std::move(started));
+  Result<> loaded = connect();
+  if (loaded) loaded = load();
+  KILN_TRY(check());  // a dead daemon explains any other error
+  return loaded;
 }
 
 Result<> Testbed::connect() {
-  const sandbox::Sandbox& box = running_.sandbox;
-  KILN_TRY_ASSIGN(northbound_, ovsdb::Client::connect(box.socket(Database::northbound), kDaemonTimeout));
-  KILN_TRY_ASSIGN(southbound_, ovsdb::Client::connect(box.socket(Database::southbound), kDaemonTimeout));
-  KILN_TRY_ASSIGN(local_, ovsdb::Client::connect(box.socket(Database::open_vswitch), kDaemonTimeout));
-  KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box, "ovn-northd"));
-  KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box, "ovn-controller"));
-  KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box, "ovs-vswitchd"));
-  wire_.emplace(box);
+  KILN_TRY_ASSIGN(northbound_, ovsdb::Client::connect(box().socket(Database::northbound), kDaemonTimeout));
+  KILN_TRY_ASSIGN(southbound_, ovsdb::Client::connect(box().socket(Database::southbound), kDaemonTimeout));
+  KILN_TRY_ASSIGN(local_, ovsdb::Client::connect(box().socket(Database::open_vswitch), kDaemonTimeout));
+  KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box(), "ovn-northd"));
+  KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box(), "ovn-controller"));
+  KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box(), "ovs-vswitchd"));
+  wire_.emplace(box());
   // Otherwise only the first of several bad rows is logged.
   KILN_TRY(northd.call("vlog/disable-rate-limit"));
   KILN_TRY(controller.call("vlog/disable-rate-limit"));
@@ -140,19 +149,18 @@ Result<> Testbed::connect() {
 /// The command `pause` is not used, because a paused ovn-northd can keep a processor busy.
 Result<> Testbed::signal_northd(int signal) const {
   KILN_TRY(check());  // so the process id is still that of ovn-northd
-  KILN_TRY_ASSIGN(const std::string text,
-                  SystemFileIo().read(running_.sandbox.directory + "/ovn-northd.pid"));
+  KILN_TRY_ASSIGN(const std::string text, SystemFileIo().read(box().directory + "/ovn-northd.pid"));
   const pid_t pid = number_in<pid_t>(trim(text)).value_or(0);
   return pid > 1 && ::kill(pid, signal) == 0
              ? Result<>()
              : fail(ErrorCode::failed, "cannot signal the sandbox's ovn-northd");
 }
 
-Result<> Testbed::load(const Content& content) {
+Result<> Testbed::load() {
   options_.progress("loading the logical networks");
-  if (content.live) KILN_TRY(copy_rows(*content.live, *northbound_, version()));
-  if (content.apply) {
-    KILN_TRY_ASSIGN(not_applied_, apply_rows(content.desired, running_.sandbox));
+  if (content_.live) KILN_TRY(copy_rows(*content_.live, *northbound_, version()));
+  if (content_.apply) {
+    KILN_TRY_ASSIGN(not_applied_, apply_rows(content_.desired, box()));
   }
   KILN_TRY_ASSIGN(ovsdb::Tables tables, read_everything(*northbound_));
   std::optional<Outage> outage;
@@ -160,14 +168,15 @@ Result<> Testbed::load(const Content& content) {
           affected_gateways(network::Model(rows::Overlay(tables)), chassis_);
       !gateways.empty()) {
     options_.progress("starting the chassis that will fail");
-    outage.emplace(running_.sandbox, *southbound_, *local_, std::move(gateways));
+    outage.emplace(box(), *southbound_, *local_, std::move(gateways));
     KILN_TRY(outage->start_chassis(options_.ovn, chassis_));
   }
   KILN_TRY(compile(tables));
-  network_.emplace(std::move(tables), content.desired);
+  if (!have_same_rows(tables, expected_->tables()))
+    network_ = std::make_shared<const Network>(std::move(tables), content_.desired);
   if (!outage) return {};
   options_.progress("waiting for the failover");
-  KILN_TRY_ASSIGN(failover_, outage->run(*network_, [this] { return settle(); }));
+  KILN_TRY_ASSIGN(failover_, outage->run(network(), [this] { return settle(); }));
   return {};
 }
 
@@ -201,26 +210,26 @@ Result<> Testbed::compile(ovsdb::Tables& tables) {
 
 std::string Testbed::why_unbound(const Port& port) const {
   if (chassis_.is_stopped(port.node)) return port.label + " is on " + port.node + ", which is down";
-  const network::Model& model = network_->model();
+  const network::Model& model = network().model();
   const network::Row& row = *model.find(catalog::logical_switch_port(), port.uuid);
   if (row.text("type") == "virtual" && port.parents.empty())
     return port.label + " is a virtual port, and none of its `virtual-parents` is a port of its switch";
   if (row.is_set("parent-name")) {
     const network::Row* const parent = model.named(catalog::logical_switch_port(), row.text("parent-name"));
-    const auto host = std::ranges::find_if(network_->ports(), [&](const auto& each) {
+    const auto host = std::ranges::find_if(network().ports(), [&](const auto& each) {
       return parent != nullptr && each.second.uuid == parent->uuid;
     });
-    if (host == network_->ports().end()) return "the parent of " + port.label + " does not exist";
+    if (host == network().ports().end()) return "the parent of " + port.label + " does not exist";
     return parent->is_set("parent-name") ? "" : why_unbound(host->second);
   }
   const std::string wanted =
-      option_in(network_->table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
+      option_in(network().table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
   if (wanted.empty() || port.is_remote || chassis_.any_is_up(wanted)) return "";
   return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
 }
 
 std::string Testbed::capture_file(const std::string& device) const {
-  return running_.sandbox.directory + '/' + device + ".pcap";
+  return box().directory + '/' + device + ".pcap";
 }
 
 std::string Testbed::add_interface(const std::string& bridge, const std::string& iface_id,
@@ -245,7 +254,7 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
   devices[kControlInterface] = add_interface(kIntegrationBridge, kControlInterface, changes);
   devices[kLoopInterface] = loop_name_ = add_interface(kIntegrationBridge, "", changes);
   std::set<std::string> physnets;
-  for (const auto& [uuid, each] : network_->switches())
+  for (const auto& [uuid, each] : network().switches())
     for (const Localnet& localnet : each.localnets)
       if (!localnet.physnet.empty() && localnet.physnet.find_first_of(",:") == std::string::npos)
         physnets.insert(localnet.physnet);
@@ -256,6 +265,8 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
     changes.emplace_back(
         ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
     devices[outside_interface(physnet)] = add_interface(bridge, "", changes);
+    for (int lane = 0; lane < kLanes; ++lane)
+      lanes_.push_back({outside_interface(physnet), bridge, add_interface(bridge, "", changes)});
     mappings.push_back(physnet + ':' + bridge);
   }
   const ovsdb::Value settings = ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}});
@@ -275,25 +286,20 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
       return;
     devices[port.label] = add_interface(kIntegrationBridge, port.name, changes);
     covered.insert(port.on);
-    for (const RouterLink& link : network_->switches().at(port.on).routers)
-      if (option_in(network_->table("Logical_Router").at(link.router), "chassis").empty())
+    for (const RouterLink& link : network().switches().at(port.on).routers)
+      if (option_in(network().table("Logical_Router").at(link.router), "chassis").empty())
         covered.insert(link.router);
-    if (text_in(network_->table("Logical_Switch_Port").at(port.uuid), "type") != "localport")
-      expected_.insert(port.name);
+    if (text_in(network().table("Logical_Switch_Port").at(port.uuid), "type") != "localport")
+      to_bind_.insert(port.name);
   };
-  if (labels.size() > kMostPluggedPorts)
-    return fail(
-        ErrorCode::failed,
-        fmt::format("the probes need {} different ports, and the limit is {}: use fewer or narrower checks",
-                    labels.size(), kMostPluggedPorts));
-  for (const std::string& label : labels) attach(network_->ports().at(label));
+  for (const std::string& label : labels) attach(network().ports().at(label));
   // ovn-controller parses only the flows of switches that its ports reach through distributed routers.
   const auto is_covered = [&](const Uuid& uuid) {
     return covered.contains(uuid) ||
-           std::ranges::any_of(network_->switches().at(uuid).routers,
+           std::ranges::any_of(network().switches().at(uuid).routers,
                                [&](const RouterLink& link) { return covered.contains(link.router); });
   };
-  for (const auto& [label, port] : network_->ports())
+  for (const auto& [label, port] : network().ports())
     if (is_first && !is_covered(port.on)) attach(port);
   if (changes.empty()) return {};
 
@@ -307,14 +313,26 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
   for (const auto& [interface, device] : devices)
     KILN_TRY(wire_->connect(interface, device, capture_file(device)));
   wire_->reflect(kLoopInterface);
+  if (is_first) KILN_TRY(connect_lanes(devices));
   KILN_TRY(forget_flows());
   return wire_->drain([](const std::string&, const Frame&) {});
+}
+
+Result<> Testbed::connect_lanes(const std::map<std::string, std::string>& devices) {
+  std::map<std::string, std::string> flows;  // by bridge
+  for (const auto& [interface, bridge, device] : lanes_) {
+    flows[bridge] += fmt::format("priority=65000,in_port={},actions=set_field:{}->in_port,normal\n", device,
+                                 devices.at(interface));
+    KILN_TRY(wire_->add_lane(interface, device, capture_file(device)));
+  }
+  for (const auto& [bridge, text] : flows) KILN_TRY(ofctl("add-flows", bridge, "-", text));
+  return {};
 }
 
 Result<std::string> Testbed::ofctl(const std::string& command, const std::string& bridge,
                                    const std::string& argument, const std::string& input) const {
   std::vector<std::string> words{options_.ovn.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
-                                 "unix:" + running_.sandbox.directory + '/' + bridge + ".mgmt"};
+                                 "unix:" + box().directory + '/' + bridge + ".mgmt"};
   if (!argument.empty()) words.push_back(argument);
   KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
   if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
@@ -366,9 +384,9 @@ bool Testbed::lacks_gateway(const Uuid& router) const {
   const auto is_down = [&](const network::Gateway& gateway) {
     return !chassis_.any_is_up(join(gateway.chassis(), ","));
   };
-  const network::Row* const row = network_->model().find(catalog::logical_router(), router);
+  const network::Row* const row = network().model().find(catalog::logical_router(), router);
   return row != nullptr && (std::ranges::any_of(failover_.gateways, is_lost) ||
-                            std::ranges::any_of(gateways_of(network_->model(), *row), is_down));
+                            std::ranges::any_of(gateways_of(network().model(), *row), is_down));
 }
 
 Result<> Testbed::wait_for_northd() {
@@ -415,7 +433,7 @@ Result<> Testbed::settle() {
     unchanged = now == last ? unchanged + 1 : 0;
     last = std::move(now);
   }
-  for (const std::string& name : expected_)
+  for (const std::string& name : to_bind_)
     if (!last.first.contains(name))
       return fail(ErrorCode::failed, "the sandbox's ovn-controller did not bind the port " + name);
   return {};
@@ -430,7 +448,7 @@ Result<> Testbed::wait_until(const std::string& daemon, const std::function<Resu
     if (ready && *ready) return {};
     KILN_TRY(check());
     if (!ready) return std::unexpected(ready.error());
-    if (++polls % kPollsPerLogCheck == 0) KILN_TRY(check_flows_are_accepted(running_.sandbox));
+    if (++polls % kPollsPerLogCheck == 0) KILN_TRY(check_flows_are_accepted(box()));
     if (deadline.left() == Duration{0})
       return fail(ErrorCode::timed_out, "timed out waiting for the sandbox's " + daemon);
     std::this_thread::sleep_for(pause);
@@ -440,14 +458,14 @@ Result<> Testbed::wait_until(const std::string& daemon, const std::function<Resu
 Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
   std::vector<std::string> lines;
   for (const char* const daemon : {"ovn-northd", "ovn-controller"}) {
-    KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(running_.sandbox.log(daemon)));
+    KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(box().log(daemon)));
     for (std::string& line : split(log, '\n')) lines.push_back(std::move(line));
   }
   std::vector<health::RejectedRow> rows = not_applied_;
-  for (health::RejectedRow& row : health::rejected_rows(network_->desired(), lines))
+  for (health::RejectedRow& row : health::rejected_rows(network().desired(), lines))
     if (std::ranges::find(rows, row.place, &health::RejectedRow::place) == rows.end())
       rows.push_back(std::move(row));
-  add_rows_of_incomplete_routers(network_->model(), rows);
+  add_rows_of_incomplete_routers(network().model(), rows);
   return rows;
 }
 

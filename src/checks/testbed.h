@@ -13,6 +13,7 @@
 #include "checks/failover.h"
 #include "checks/load_rows.h"
 #include "checks/network.h"
+#include "checks/progress.h"
 #include "checks/wire.h"
 #include "health/rejected_rows.h"
 #include "model/spec.h"
@@ -23,14 +24,12 @@
 
 namespace kiln::checks {
 
-/// Receives a line about the current stage of a long run.
-using Progress = std::function<void(const std::string&)>;
-
 struct TestbedOptions {
   sandbox::Installation ovn;
   sandbox::Environment environment;
   std::set<std::string> down = {};  ///< chassis that are stopped
-  Progress progress = [](const std::string&) {};
+  Progress progress = [](const Stage&) {};
+  bool is_exhaustive = false;  ///< every pair of classes is probed with every class of port
 };
 
 /// The rows of a testbed.
@@ -43,11 +42,19 @@ struct Content {
 /// A temporary sandbox that holds a set of logical networks, with interfaces for the ports under test.
 class Testbed {
  public:
-  static Result<std::unique_ptr<Testbed>> start(const Content& content, const TestbedOptions& options);
+  /// Starts no process. What `content` refers to must outlive the testbed.
+  static Result<std::unique_ptr<Testbed>> prepare(const Content& content, const TestbedOptions& options);
+  /// Starts the sandbox and loads the rows, unless that is done.
+  Result<> start();
 
+  /// Before start(), the rows that it is expected to have. If the sandbox has others, such as addresses from
+  /// ovn-northd, this is another object afterwards. Both live as long as the testbed.
   const Network& network() const { return *network_; }
+  std::shared_ptr<const Network> shared_network() const { return network_; }
   const std::string& version() const { return options_.ovn.version; }
   const Progress& progress() const { return options_.progress; }
+  const std::set<std::string>& down() const { return options_.down; }
+  bool is_exhaustive() const { return options_.is_exhaustive; }
   const Chassis& chassis() const { return chassis_; }
   const Failover& failover() const { return failover_; }
   Wire& wire() { return *wire_; }
@@ -78,14 +85,22 @@ class Testbed {
   /// True if no chassis that is up can be the gateway of this router.
   bool lacks_gateway(const Uuid& router) const;
   /// Fails if a daemon has died.
-  Result<> check() const { return running_.sandbox.check(); }
+  Result<> check() const { return box().check(); }
 
  private:
-  Testbed(sandbox::TemporarySandbox running, const Content& content, TestbedOptions options);
+  /// See Wire::add_lane().
+  struct Lane {
+    std::string interface;
+    std::string bridge;
+    std::string device;
+  };
 
+  Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected);
+
+  const sandbox::Sandbox& box() const { return running_.value().sandbox; }
   Result<> connect();
   Result<> signal_northd(int signal) const;
-  Result<> load(const Content& content);
+  Result<> load();
   Result<> compile(ovsdb::Tables& tables);
   void add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& devices);
   /// Returns its name in Open vSwitch.
@@ -94,24 +109,28 @@ class Testbed {
   std::string capture_file(const std::string& device) const;
   Result<std::string> ofctl(const std::string& command, const std::string& bridge,
                             const std::string& argument, const std::string& input = "") const;
+  Result<> connect_lanes(const std::map<std::string, std::string>& devices);
   Result<> edit_flows(bool is_first) const;
   Result<> wait_for_northd();
   Result<> wait_for_vswitchd();
   Result<> wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const;
 
-  sandbox::TemporarySandbox running_;
+  Content content_;
+  std::optional<sandbox::TemporarySandbox> running_;
   TestbedOptions options_;
   Chassis chassis_;
   std::unique_ptr<ovsdb::Client> northbound_;
   std::unique_ptr<ovsdb::Client> southbound_;
   std::unique_ptr<ovsdb::Client> local_;
   std::optional<sandbox::Control> vswitchd_;
-  std::optional<Network> network_;
+  std::shared_ptr<const Network> expected_;
+  std::shared_ptr<const Network> network_;
   std::vector<health::RejectedRow> not_applied_;
   Failover failover_;
   std::optional<Wire> wire_;
   std::vector<std::string> bridges_;  ///< empty until the first plug()
-  std::set<std::string> expected_;    ///< the plugged ports that the chassis must bind
+  std::set<std::string> to_bind_;     ///< the plugged ports that the chassis must bind
+  std::vector<Lane> lanes_;
   int interfaces_ = 0;
   std::string loop_name_;  ///< of the loop interface in Open vSwitch
   std::string recirculation_drops_ = "0\n";

@@ -26,7 +26,7 @@ std::string content_of(const Rule& rule, const Network& network) {
 }
 
 bool tests_other_packets(const Rule& rule) {
-  return std::ranges::any_of(match::leaves(rule.match), [](const match::Leaf& leaf) {
+  return std::ranges::any_of(rule.leaves, [](const match::Leaf& leaf) {
     return leaf.field.contains("cast") || leaf.field.contains("arp") || leaf.field.starts_with("nd") ||
            leaf.field.starts_with("mld") || leaf.field.starts_with("vlan") || leaf.field == "ct.rel";
   });
@@ -138,11 +138,10 @@ TextMap rows_beyond_probes(const Network& network) {
 
 }  // namespace
 
-Uncompared::Uncompared(Versions<const Examiner*> examiners)
-    : examiners_(examiners),
-      networks_{&examiners.before->forwarding().network(), &examiners.after->forwarding().network()} {
-  const Rules& before = examiners.before->forwarding().rules();
-  const Rules& after = examiners.after->forwarding().rules();
+Uncompared::Uncompared(Versions<const Analysis*> analyses)
+    : analyses_(analyses), networks_{&analyses.before->network, &analyses.after->network} {
+  const Rules& before = analyses.before->rules;
+  const Rules& after = analyses.after->rules;
   changed_ = unmet_ = {rules_only_in(before, after), rules_only_in(after, before)};
   for (const auto& [rules, unmet] : {std::pair(&before, &unmet_.before), std::pair(&after, &unmet_.after)})
     for (const Rule* const rule : *unmet)
@@ -235,8 +234,8 @@ void Uncompared::add_services_of_ovn(const EndVersions& host, bool has_changed_e
   const auto courses = [&](const Probe& after) {
     Probe before = after;
     before.from = *host.before;
-    return Versions<std::vector<Course>>{examiners_.before->forwarding().follow(before),
-                                         examiners_.after->forwarding().follow(after)};
+    return Versions<std::vector<Course>>{analyses_.before->forwarding.follow(before),
+                                         analyses_.after->forwarding.follow(after)};
   };
   const std::string name = host.after->is_outside ? "outside" : host.after->port;
   if (!host.after->is_outside && !host.after->ip.v6) {
@@ -261,9 +260,9 @@ void Uncompared::add_services_of_ovn(const EndVersions& host, bool has_changed_e
 }
 
 void Uncompared::add_partial(const Versions<const Probe*>& probe) {
-  for (const auto& [examiner, sent, changed] : {std::tuple(examiners_.before, probe.before, &changed_.before),
-                                                std::tuple(examiners_.after, probe.after, &changed_.after)}) {
-    const Forwarding& forwarding = examiner->forwarding();
+  for (const auto& [analysis, sent, changed] : {std::tuple(analyses_.before, probe.before, &changed_.before),
+                                                std::tuple(analyses_.after, probe.after, &changed_.after)}) {
+    const Forwarding& forwarding = analysis->forwarding;
     for (const Rule* const rule : *changed)
       if (forwarding.rules().may_apply(*rule, forwarding.request_of(*sent)) ||
           forwarding.rules().may_apply(*rule, forwarding.reply_of(*sent)))
@@ -273,17 +272,17 @@ void Uncompared::add_partial(const Versions<const Probe*>& probe) {
 }
 
 void Uncompared::cover(const Versions<const Probe*>& probe) {
-  const auto erase_met = [](const Examiner& examiner, const Probe* sent, std::set<const Rule*>& unmet) {
+  const auto erase_met = [](const Analysis& analysis, const Probe* sent, std::set<const Rule*>& unmet) {
     if (sent == nullptr || unmet.empty()) return;
-    const Forwarding& forwarding = examiner.forwarding();
+    const Forwarding& forwarding = analysis.forwarding;
     // Only a variant could be DHCP, and none is.
     Probe ordinary = *sent;
     if (dhcp_ports(ordinary.service) != 0) ordinary.header.source_port = kEphemeralPorts.first;
     for (const Leg& leg : {forwarding.request_of(ordinary), forwarding.reply_of(ordinary)})
       std::erase_if(unmet, [&](const Rule* rule) { return forwarding.rules().may_apply(*rule, leg); });
   };
-  erase_met(*examiners_.before, probe.before, unmet_.before);
-  erase_met(*examiners_.after, probe.after, unmet_.after);
+  erase_met(*analyses_.before, probe.before, unmet_.before);
+  erase_met(*analyses_.after, probe.after, unmet_.after);
 }
 
 void Uncompared::add_other_protocols(const Versions<const Probe*>& echo, bool opened, bool closed) {
@@ -292,24 +291,24 @@ void Uncompared::add_other_protocols(const Versions<const Probe*>& echo, bool op
     bool is_open = false;
     std::string drop;
   };
-  const auto treatment_in = [](const Examiner& examiner, const Probe* probe, std::set<const Rule*>& unmet) {
+  const auto treatment_in = [](const Analysis& analysis, const Probe* probe, std::set<const Rule*>& unmet) {
     Treatment treatment;
     if (probe == nullptr) return treatment;
-    const Network& network = examiner.forwarding().network();
+    const Network& network = analysis.network;
     const auto title = [&](const Rule& rule) { return network.name_of(rule.table, rule.uuid).title(); };
-    const std::vector<Course> courses = examiner.forwarding().follow(*probe, true);
+    const std::vector<Course> courses = analysis.forwarding.follow(*probe, Packets::of_other_protocol);
     for (const Course& course : courses) {
       treatment.is_open = treatment.is_open || !course.open.empty();
       if (course.drop != nullptr) treatment.drop = title(*course.drop);
     }
-    for (const Rule* const rule : examiner.variants().on_other_traffic(*probe)) {
+    for (const Rule* const rule : analysis.variants.on_other_traffic(*probe)) {
       treatment.rules[content_of(*rule, network)] = title(*rule);
       unmet.erase(rule);
     }
     return treatment;
   };
-  const Treatment before = treatment_in(*examiners_.before, echo.before, unmet_.before);
-  const Treatment after = treatment_in(*examiners_.after, echo.after, unmet_.after);
+  const Treatment before = treatment_in(*analyses_.before, echo.before, unmet_.before);
+  const Treatment after = treatment_in(*analyses_.after, echo.after, unmet_.after);
   for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)})
     for (const auto& [content, title] : one->rules)
       if (!other->rules.contains(content)) differences_[kOtherProtocols].insert(title);

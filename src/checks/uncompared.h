@@ -5,16 +5,16 @@
 #include <string>
 #include <vector>
 
+#include "checks/analysis.h"
 #include "checks/correspondence.h"
-#include "checks/examiner.h"
 
 namespace kiln::checks {
 
 /// Collects the differences between two versions of a network whose effect the probes do not show.
 class Uncompared {
  public:
-  /// The examiners must outlive it.
-  explicit Uncompared(Versions<const Examiner*> examiners);
+  /// The analyses must outlive it.
+  explicit Uncompared(Versions<const Analysis*> analyses);
 
   /// Adds the settings that do not decide a connection, such as those of DHCP.
   void add_settings(const std::vector<PortVersions>& ports);
@@ -35,7 +35,7 @@ class Uncompared {
   void add_rows(const std::string& table, const Versions<Uuid>& row);
   void add_names(const std::vector<PortVersions>& ports);
 
-  Versions<const Examiner*> examiners_;
+  Versions<const Analysis*> analyses_;
   Versions<const Network*> networks_;
   Versions<std::set<const Rule*>> changed_;
   Versions<std::set<const Rule*>> unmet_;                     ///< the changed rules that no probe has met

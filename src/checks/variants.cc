@@ -110,7 +110,7 @@ int dhcp_ports(const Service& service) {
 Variants::Variants(const Forwarding& forwarding) : forwarding_(forwarding), rules_(forwarding.rules()) {
   const Rules& rules = rules_;
   for (const auto& [uuid, rule] : rules.all()) {
-    const std::vector<match::Leaf> leaves = match::leaves(rule.match);
+    const std::vector<match::Leaf>& leaves = rule.leaves;
     for (const bool is_request : {true, false}) {
       Dependency all{&rule, {}};
       Dependency ephemeral{&rule, {}};

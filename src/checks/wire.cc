@@ -38,16 +38,33 @@ Wire::~Wire() {
   for (const Link& link : links_) ::close(link.capture);
 }
 
-Result<> Wire::connect(const std::string& interface, const std::string& device, const std::string& capture) {
+Result<> Wire::open(const std::string& interface, const std::string& device, const std::string& capture) {
   const int descriptor = ::open(capture.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0) return capture_failure(interface, errno);
-  positions_[interface] = links_.size();
   links_.push_back({interface, device, descriptor});
   return {};
 }
 
+Result<> Wire::connect(const std::string& interface, const std::string& device, const std::string& capture) {
+  KILN_TRY(open(interface, device, capture));
+  positions_[interface] = links_.size() - 1;
+  return {};
+}
+
+Result<> Wire::add_lane(const std::string& interface, const std::string& device, const std::string& capture) {
+  KILN_TRY(open(interface, device, capture));
+  links_.back().is_lane = true;
+  links_[positions_.at(interface)].lanes.push_back(links_.size() - 1);
+  return {};
+}
+
 void Wire::send(const std::string& interface, std::string_view bytes) {
-  queued_[positions_.at(interface)].push_back(hexadecimal(bytes));
+  const std::size_t own = positions_.at(interface);
+  const auto length_at = [&](std::size_t at) { return queued_.contains(at) ? queued_.at(at).size() : 0; };
+  std::size_t shortest = own;
+  for (const std::size_t lane : links_[own].lanes)
+    if (length_at(lane) < length_at(shortest)) shortest = lane;
+  queued_[shortest].push_back(hexadecimal(bytes));
 }
 
 /// The switch gets all commands before it has to answer, so that it needs few passes for them.
@@ -132,7 +149,7 @@ Result<> Wire::read_frames(std::size_t position, const Receive& receive) {
       if (frame->id == marker_) awaited_.erase(position);
     } else if (link.reflects) {
       send(link.interface, bytes);
-    } else if (frame) {
+    } else if (frame && !link.is_lane) {
       receive(link.interface, *frame);
     }
     rest.remove_prefix(kRecordHeaderSize + size);

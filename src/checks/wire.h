@@ -35,6 +35,9 @@ class Wire {
 
   /// `device` is the name in Open vSwitch, and `capture` the file in its option `tx_pcap`.
   Result<> connect(const std::string& interface, const std::string& device, const std::string& capture);
+  /// Adds a device whose frames the switch takes for those of a connected interface. The switch reads one
+  /// frame from each device in a pass of its main loop, so this makes a busy interface faster.
+  Result<> add_lane(const std::string& interface, const std::string& device, const std::string& capture);
   bool has(const std::string& interface) const { return positions_.contains(interface); }
 
   /// Queues a frame. The next flush() sends it.
@@ -56,8 +59,11 @@ class Wire {
     std::string input = {};
     bool has_header = false;
     bool reflects = false;
+    bool is_lane = false;
+    std::vector<std::size_t> lanes = {};
   };
 
+  Result<> open(const std::string& interface, const std::string& device, const std::string& capture);
   Result<> inject(std::span<const std::vector<std::string>> commands);
   Result<> await_markers(const Receive& receive);
   Result<> read_frames(std::size_t position, const Receive& receive);

@@ -33,6 +33,7 @@ namespace {
 
 engine::Machine machine_of(const Desired& desired, World& world, Screen& screen) {
   const render::ProgressMode mode = screen.progress_mode();
+  const auto passed = std::make_shared<checks::PassedChecks>();
   return {.files = world.files,
           .clock = world.clock,
           .random = world.random,
@@ -50,14 +51,16 @@ engine::Machine machine_of(const Desired& desired, World& world, Screen& screen)
           .version = kiln_version(),
           .history = history_of(desired, world, screen),
           .traffic =
-              [&world](const RunInput& input, const engine::Unavailable& unavailable, engine::Seams& seams,
-                       const engine::Limits& limits, std::vector<StepReport>& reports) {
-                checks::check_deployment(input, unavailable, seams, limits, world.environment, reports);
+              [&world, passed](const RunInput& input, const engine::Unavailable& unavailable,
+                               engine::Seams& seams, const engine::Limits& limits,
+                               std::vector<StepReport>& reports) {
+                checks::check_deployment(input, unavailable, seams, limits, world.environment,
+                                         std::exchange(*passed, {}), reports);
               },
           .simulate =
-              [&world](const Desired& of, const std::vector<std::size_t>& positions,
-                       const engine::LiveRows& rows) {
-                return checks::check_copy(of, positions, rows, world.environment);
+              [&world, passed](const Desired& of, const std::vector<std::size_t>& positions,
+                               const engine::LiveRows& rows) {
+                return checks::check_copy(of, positions, rows, world.environment, *passed);
               }};
 }
 

@@ -10,6 +10,7 @@
 #include "checks/adapt.h"
 #include "checks/deployment.h"
 #include "checks/load_rows.h"
+#include "render/line.h"
 #include "sandbox/installation.h"
 
 namespace kiln::cli {
@@ -17,12 +18,18 @@ namespace {
 
 checks::Progress occasional_progress(const World& world, Screen& screen) {
   constexpr Duration kInterval = std::chrono::seconds(3);
-  const auto last = std::make_shared<Duration>(world.clock.monotonic());
-  return [last, kInterval, &world, &screen](const std::string& stage) {
-    if (screen.progress_mode() == render::ProgressMode::quiet || world.clock.monotonic() - *last < kInterval)
-      return;
-    *last = world.clock.monotonic();
-    screen.talk(stage + '\n');
+  struct Times {
+    Duration last_line;
+    Duration stage_start;
+  };
+  const auto times = std::make_shared<Times>(world.clock.monotonic(), world.clock.monotonic());
+  return [times, kInterval, &world, &screen](const checks::Stage& stage) {
+    const Duration now = world.clock.monotonic();
+    if (stage.total > 0 && stage.done == 0) times->stage_start = now;
+    if (screen.progress_mode() == render::ProgressMode::quiet || now - times->last_line < kInterval) return;
+    times->last_line = now;
+    const std::optional<Duration> left = checks::time_left(stage, now - times->stage_start);
+    screen.talk(stage.text + (left ? "; about " + render::duration_text(*left) + " left" : "") + '\n');
   };
 }
 
@@ -44,7 +51,8 @@ Result<checks::TestbedOptions> testbed_options(const std::string& release, const
   return checks::TestbedOptions{ovn,
                                 world.environment,
                                 {arguments.down.begin(), arguments.down.end()},
-                                occasional_progress(world, screen)};
+                                occasional_progress(world, screen),
+                                arguments.exhaustive};
 }
 
 Result<checks::Reachability> reachability_of_plan(const Desired& desired, Session& session, bool with_matrix,
@@ -55,9 +63,12 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
   KILN_TRY_ASSIGN(
       const checks::TestbedOptions options,
       testbed_options(live.release.empty() ? desired.packages.ovn : live.release, arguments, world, screen));
-  KILN_TRY_ASSIGN(const auto before, checks::Testbed::start({desired, &live, false}, options));
-  KILN_TRY_ASSIGN(const auto after, checks::Testbed::start({desired, &live, true}, options));
-  return checks::compare(before.get(), *after, with_matrix);
+  KILN_TRY_ASSIGN(const auto before, checks::Testbed::prepare({desired, &live, false}, options));
+  KILN_TRY_ASSIGN(auto after, checks::Testbed::prepare({desired, &live, true}, options));
+  if (checks::have_same_rows(before->network().tables(), after->network().tables())) after.reset();
+  KILN_TRY_ASSIGN(checks::Comparison comparison,
+                  checks::Comparison::prepare(before.get(), after ? *after : *before, with_matrix));
+  return comparison.run();
 }
 
 Result<> check_down(const Arguments& arguments, const checks::Network& network) {

@@ -1,9 +1,14 @@
+#include <fnmatch.h>
+
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "checks/expand.h"
 #include "checks/reachability.h"
 #include "checks/run.h"
 #include "checks/test_run.h"
@@ -36,31 +41,65 @@ Result<std::optional<Desired>> configuration_at(const Desired& now, const Argume
   return config::load(arguments.file, world.files, *commit.files).desired;
 }
 
-Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::optional<Desired>& earlier,
-                                        const Arguments& arguments, const World& world, Screen& screen) {
+std::string take_check(Arguments& arguments, const std::string& value) {
+  arguments.checks.push_back(value);
+  return value.empty() ? "the pattern is empty" : "";
+}
+
+/// The checks whose title has a match for one of the patterns of --check. Each pattern must select one.
+Result<std::vector<CheckSpec>> selected_checks(const Desired& desired,
+                                               const std::vector<std::string>& patterns) {
+  if (patterns.empty()) return desired.checks;
+  std::set<std::string> unused(patterns.begin(), patterns.end());
+  std::vector<CheckSpec> selected;
+  for (const CheckSpec& check : desired.checks) {
+    const std::string title = checks::traffic_of(check).title();
+    bool is_selected = false;
+    for (const std::string& pattern : patterns) {
+      if (!title.contains(pattern) && ::fnmatch(pattern.c_str(), title.c_str(), 0) != 0) continue;
+      is_selected = true;
+      unused.erase(pattern);
+    }
+    if (is_selected) selected.push_back(check);
+  }
+  if (unused.empty()) return selected;
+  return fail(ErrorCode::not_found,
+              "no check has a name that contains or matches `" + *unused.begin() + '`' +
+                  (desired.checks.empty() ? ""
+                                          : "; the first is named `" +
+                                                checks::traffic_of(desired.checks.front()).title() + '`'));
+}
+
+Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vector<CheckSpec>& selected,
+                                        const std::optional<Desired>& earlier, const Arguments& arguments,
+                                        const World& world, Screen& screen) {
   const Duration start = world.clock.monotonic();
   KILN_TRY_ASSIGN(const checks::TestbedOptions options,
                   testbed_options(desired.packages.ovn, arguments, world, screen));
-  KILN_TRY_ASSIGN(const auto testbed, checks::Testbed::start({desired}, options));
+  KILN_TRY_ASSIGN(const auto testbed, checks::Testbed::prepare({desired}, options));
   KILN_TRY(check_down(arguments, testbed->network()));
   checks::Explain explain = checks::Explain::failures;
   if (arguments.json || !arguments.json_into.empty()) explain = checks::Explain::all_if_few;
   if (arguments.verbose) explain = checks::Explain::all;
-  checks::TestRun run{desired.cluster.name, options.ovn.version, options.down, testbed->failover()};
-  KILN_TRY_ASSIGN(run.checks, checks::run_checks(desired.checks, *testbed, explain));
-  KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
+  checks::TestRun run{desired.cluster.name, options.ovn.version, options.down};
   std::unique_ptr<checks::Testbed> before;
   if (earlier) {
     run.since = arguments.since;
-    KILN_TRY_ASSIGN(before, checks::Testbed::start({*earlier}, options));
+    KILN_TRY_ASSIGN(before, checks::Testbed::prepare({*earlier}, options));
   }
+  std::optional<checks::Comparison> comparison;
   if (const bool with_matrix = arguments.format == "html"; before || with_matrix) {
-    KILN_TRY_ASSIGN(run.reachability, checks::compare(before.get(), *testbed, with_matrix));
+    KILN_TRY_ASSIGN(comparison, checks::Comparison::prepare(before.get(), *testbed, with_matrix));
+  }
+  KILN_TRY_ASSIGN(run.checks, checks::run_checks(selected, *testbed, explain));
+  run.failover = testbed->failover();
+  KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
+  if (comparison) {
+    KILN_TRY_ASSIGN(run.reachability, comparison->run());
   }
   if (before && run.reachability && !run.checks.empty()) {
-    KILN_TRY_ASSIGN(const auto results,
-                    checks::run_checks(desired.checks, *before, checks::Explain::nothing));
-    run.reachability->changed_checks = checks::changed_results(results, run.checks);
+    KILN_TRY_ASSIGN(run.reachability->changed_checks,
+                    checks::changed_results(selected, *before, *testbed, run.checks));
   }
   run.took = world.clock.monotonic() - start;
   return run;
@@ -77,6 +116,8 @@ ExitCode run_test(const Arguments& arguments, World& world, Screen& screen) {
   if (const Result<> writable = arguments.junit.empty() ? Result<>() : world.may_write(arguments.junit);
       !writable)
     return stop(writable.error().text(), ExitCode::failed);
+  const Result<std::vector<CheckSpec>> selected = selected_checks(wanted->desired, arguments.checks);
+  if (!selected) return stop("--check: " + selected.error().text(), ExitCode::usage);
   std::optional<Desired> earlier;
   if (!arguments.since.empty()) {
     Result<std::optional<Desired>> found = configuration_at(wanted->desired, arguments, world);
@@ -86,7 +127,8 @@ ExitCode run_test(const Arguments& arguments, World& world, Screen& screen) {
       screen.talk("warning: changes of traffic are not listed, because the configuration is invalid at " +
                   arguments.since + '\n');
   }
-  const Result<checks::TestRun> run = run_on_testbeds(wanted->desired, earlier, arguments, world, screen);
+  const Result<checks::TestRun> run =
+      run_on_testbeds(wanted->desired, *selected, earlier, arguments, world, screen);
   if (!run) return stop(run.error().text(), ExitCode::failed);
 
   if (screen.findings_for_programs()) screen.findings(render::test_findings(*run), wanted->sources);
@@ -122,6 +164,11 @@ CommandSpec test_command() {
       .takes_file = true,
       .options = {{"--since", "REF", "also list the traffic that is newly allowed or denied since commit REF",
                    nullptr, take_text<&Arguments::since>},
+                  {"--check", "PATTERN",
+                   "run only the checks whose name contains or matches PATTERN; repeatable", nullptr,
+                   take_check, true},
+                  {"--exhaustive", "", "send a probe for every pair of classes and every class of port; slow",
+                   &Arguments::exhaustive},
                   kDown,
                   kOvn,
                   kRevision,

@@ -18,17 +18,19 @@
 namespace kiln::cli {
 namespace {
 
+/// `live` receives the rows that the testbed refers to.
 Result<std::unique_ptr<checks::Testbed>> testbed_for_trace(const Desired& desired, const Arguments& arguments,
-                                                           World& world, Screen& screen) {
-  std::optional<checks::LiveRows> live;
+                                                           World& world, Screen& screen,
+                                                           std::optional<checks::LiveRows>& live) {
   if (arguments.live) {
     Session session(desired, world, arguments, screen);
     KILN_TRY_ASSIGN(live, engine::read_live_rows(desired, session.seams(), session.limits()));
   }
   KILN_TRY_ASSIGN(const checks::TestbedOptions options,
                   testbed_options(live ? live->release : desired.packages.ovn, arguments, world, screen));
-  KILN_TRY_ASSIGN(auto testbed, checks::Testbed::start({desired, live ? &*live : nullptr, !live}, options));
+  KILN_TRY_ASSIGN(auto testbed, checks::Testbed::prepare({desired, live ? &*live : nullptr, !live}, options));
   KILN_TRY(check_down(arguments, testbed->network()));
+  KILN_TRY(testbed->start());
   return testbed;
 }
 
@@ -40,7 +42,8 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   }
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  const auto testbed = testbed_for_trace(wanted->desired, arguments, world, screen);
+  std::optional<checks::LiveRows> live;
+  const auto testbed = testbed_for_trace(wanted->desired, arguments, world, screen, live);
   if (!testbed) {
     screen.error(testbed.error().text(), "");
     return ExitCode::failed;

@@ -1,0 +1,248 @@
+#include "checks/changed_paths.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "catalog/catalog.h"
+#include "checks/adapt.h"
+#include "network/ports.h"
+
+namespace kiln::checks {
+namespace {
+
+/// The tables whose rows act only on the switches and routers that refer to them, or that name them in a
+/// match. A change in any other table may affect every path.
+constexpr auto kLocalTables = std::to_array<std::string_view>({"ACL",
+                                                               "Address_Set",
+                                                               "BFD",
+                                                               "Copp",
+                                                               "DHCP_Options",
+                                                               "DHCP_Relay",
+                                                               "Forwarding_Group",
+                                                               "Gateway_Chassis",
+                                                               "HA_Chassis",
+                                                               "HA_Chassis_Group",
+                                                               "Load_Balancer",
+                                                               "Load_Balancer_Group",
+                                                               "Load_Balancer_Health_Check",
+                                                               "Logical_Router",
+                                                               "Logical_Router_Policy",
+                                                               "Logical_Router_Port",
+                                                               "Logical_Router_Static_Route",
+                                                               "Logical_Switch",
+                                                               "Logical_Switch_Port",
+                                                               "Meter",
+                                                               "Meter_Band",
+                                                               "NAT",
+                                                               "Port_Group",
+                                                               "QoS",
+                                                               "Sample"});
+
+/// The ports that are in a group in only one version.
+std::set<Uuid> regrouped_ports(const Network& one, const Network& other) {
+  const auto members_of = [](const Network& network) {
+    std::set<std::pair<std::string, Uuid>> members;
+    for (const auto& [uuid, row] : network.table("Port_Group"))
+      for (const Uuid& port : ovsdb::column(row, "ports").as_uuids())
+        members.emplace(text_in(row, "name"), port);
+    return members;
+  };
+  std::vector<std::pair<std::string, Uuid>> differing;
+  std::ranges::set_symmetric_difference(members_of(one), members_of(other), std::back_inserter(differing));
+  std::set<Uuid> ports;
+  for (const auto& [group, port] : differing) ports.insert(port);
+  return ports;
+}
+
+/// Adds the rows that refer to one of these, in any number of steps.
+void add_holders(const Network& network, std::set<Uuid>& rows) {
+  std::multimap<Uuid, Uuid> holders;
+  for (const auto& [name, table] : network.tables())
+    for (const auto& [uuid, row] : table)
+      for (const auto& [column, value] : row)
+        for (const Uuid& held : value.as_uuids()) holders.emplace(held, uuid);
+  for (std::vector<Uuid> open(rows.begin(), rows.end()); !open.empty();) {
+    auto [at, end] = holders.equal_range(open.back());
+    for (open.pop_back(); at != end; ++at)
+      if (rows.insert(at->second).second) open.push_back(at->second);
+  }
+}
+
+std::map<Uuid, std::set<Uuid>> acls_of_switches(const Network& network) {
+  std::map<Uuid, std::set<Uuid>> found;
+  for (const auto& [on, acls] : acls_by_switch(network.model()))
+    for (const network::Row* const acl : acls) found[on->uuid].insert(acl->uuid);
+  return found;
+}
+
+/// OVN ignores a rule that names a missing group or set.
+bool exists(const match::Constant& constant, const Network& network) {
+  const network::Model& model = network.model();
+  const std::string& name = constant.name;
+  if (constant.kind == match::Constant::Kind::port_group)
+    return model.named(catalog::port_group(), name) != nullptr;
+  return model.named(catalog::address_set(), name) != nullptr ||
+         ((name.ends_with("_ip4") || name.ends_with("_ip6")) &&
+          model.named(catalog::port_group(), name.substr(0, name.rfind('_'))) != nullptr);
+}
+
+std::set<std::pair<Number, Number>> elements_of(const std::string& set, const Analysis& analysis) {
+  std::set<std::pair<Number, Number>> elements;
+  for (const Pattern& pattern : analysis.rules.matcher().address_set(set))
+    elements.emplace(pattern.value & pattern.mask, pattern.mask);
+  return elements;
+}
+
+}  // namespace
+
+bool have_other_chassis(const Versions<const Network*>& networks, const std::set<std::string>& down) {
+  const Chassis before(networks.before->desired(), down);
+  const Chassis after(networks.after->desired(), down);
+  return (!down.empty() && before.several_may_be_up() != after.several_may_be_up()) ||
+         std::ranges::any_of(chassis_named_in(networks.after->tables()), [&](const std::string& name) {
+           return !name.empty() && (before.is_up(name) != after.is_up(name) ||
+                                    before.is_unknown(name) != after.is_unknown(name));
+         });
+}
+
+ChangedPaths::ChangedPaths(const Versions<const Analysis*>& analyses, const std::set<std::string>& down,
+                           bool everything)
+    : analyses_(analyses),
+      everything_(everything ||
+                  have_other_chassis({&analyses.before->network, &analyses.after->network}, down) ||
+                  global_options(analyses.before->network.tables()) !=
+                      global_options(analyses.after->network.tables())) {
+  for (const auto& [one, other] :
+       {std::pair(analyses.before, analyses.after), std::pair(analyses.after, analyses.before)}) {
+    add_rows(one->network, other->network);
+    add_hosts(one->network, other->network);
+    add_rules(*one, *other);
+  }
+  // A switch answers ARP for the addresses of its routers.
+  const std::set<Uuid> changed = datapaths_;
+  for (const Analysis* const analysis : {analyses.before, analyses.after})
+    for (const auto& [uuid, each] : analysis->network.switches())
+      if (std::ranges::any_of(each.routers,
+                              [&](const RouterLink& link) { return changed.contains(link.router); }))
+        datapaths_.insert(uuid);
+}
+
+void ChangedPaths::add_rows(const Network& one, const Network& other) {
+  std::set<Uuid> changed = regrouped_ports(one, other);
+  for (const auto& [name, table] : one.tables())
+    for (const auto& [uuid, row] : table) {
+      // No probe of a connection is a DNS query.
+      if (name == "NB_Global" || name == "DNS") continue;
+      if (const auto same = other.table(name).find(uuid);
+          same != other.table(name).end() && same->second == row)
+        continue;
+      changed.insert(uuid);
+      everything_ = everything_ || std::ranges::count(kLocalTables, name) == 0;
+    }
+  std::map<Uuid, std::set<Uuid>> acls = acls_of_switches(other);
+  for (const auto& [on, own] : acls_of_switches(one))
+    if (own != acls[on] || std::ranges::any_of(own, [&](const Uuid& acl) { return changed.contains(acl); }))
+      datapaths_.insert(on);
+  // The address sets of a group also have the addresses of its ports that are no hosts.
+  for (const auto& [uuid, each] : one.switches())
+    for (const RouterLink& link : each.routers)
+      everything_ = everything_ || (changed.contains(link.port.uuid) && !link.port.groups.empty());
+  add_holders(one, changed);
+  for (const char* const table : {"Logical_Switch", "Logical_Router"})
+    for (const auto& [uuid, row] : one.table(table))
+      if (changed.contains(uuid)) datapaths_.insert(uuid);
+}
+
+void ChangedPaths::add_hosts(const Network& one, const Network& other) {
+  for (const auto& [label, port] : one.ports()) {
+    const auto same = other.ports().find(label);
+    if (same != other.ports().end() && port.has_same_host(same->second) &&
+        port.groups == same->second.groups && port.workload == same->second.workload &&
+        one.table("Logical_Switch_Port").at(port.uuid) ==
+            other.table("Logical_Switch_Port").at(same->second.uuid))
+      continue;
+    datapaths_.insert(port.on);
+    changed_ports_.insert(label);
+  }
+}
+
+/// A rule can change with the groups and address sets that it names.
+void ChangedPaths::add_rules(const Analysis& one, const Analysis& other) {
+  using Kind = match::Constant::Kind;
+  std::map<std::string, bool> has_changed;
+  const auto differs = [&](const std::string& set) {
+    const auto [known, is_new] = has_changed.try_emplace(set);
+    if (!is_new) return known->second;
+    std::vector<std::pair<Number, Number>> differing;
+    std::ranges::set_symmetric_difference(elements_of(set, one), elements_of(set, other),
+                                          std::back_inserter(differing));
+    addresses_.insert(differing.begin(), differing.end());
+    return known->second = !differing.empty();
+  };
+  for (const auto& [uuid, rule] : one.rules.all())
+    for (const match::Leaf& leaf : rule.leaves)
+      for (const match::Constant& constant : leaf.constants) {
+        if (constant.kind != Kind::address_set && constant.kind != Kind::port_group) continue;
+        const bool is_new = exists(constant, one.network) != exists(constant, other.network);
+        if (!is_new && (constant.kind == Kind::port_group || !differs(constant.name))) continue;
+        (is_new || !(tests_address(leaf) || leaf.field == "arp.tpa") || leaf.bits ? datapaths_
+                                                                                  : with_changed_sets_)
+            .insert(rule.datapaths.begin(), rule.datapaths.end());
+      }
+}
+
+bool ChangedPaths::touches(const Course& course) const {
+  const auto passes = [&](const std::set<Uuid>& some) {
+    return std::ranges::any_of(course.datapaths, [&](const Uuid& uuid) { return some.contains(uuid); });
+  };
+  const auto has_changed = [&](const Ip& ip) {
+    return std::ranges::any_of(addresses_,
+                               [&](const auto& one) { return (ip.value & one.second) == one.first; });
+  };
+  return course.is_cut_short || passes(datapaths_) ||
+         (passes(with_changed_sets_) && (std::ranges::any_of(course.sources, has_changed) ||
+                                         std::ranges::any_of(course.neighbours, has_changed) ||
+                                         std::ranges::any_of(course.destinations, has_changed, &Via::ip)));
+}
+
+/// A path need not reach the switch of its target.
+bool ChangedPaths::has_changed_end(const Probe& probe) const {
+  return changed_ports_.contains(probe.from.port) || changed_ports_.contains(probe.to.port);
+}
+
+bool ChangedPaths::has(const PairPath& before, const PairPath& after) const {
+  // Rows elsewhere decide who answers on a physical network, and where the physical routers deliver.
+  const auto is_unchanged = [&](const Course& one, const Course& other) {
+    return !touches(one) && !touches(other) && one.datapaths == other.datapaths &&
+           one.endings == other.endings && one.open.size() == other.open.size() &&
+           one.unassigned == other.unassigned;
+  };
+  return everything_ || before.probe() != after.probe() || has_changed_end(before.probe()) ||
+         !std::ranges::equal(before.courses(), after.courses(), is_unchanged);
+}
+
+bool ChangedPaths::has(const PairPath& before) const {
+  const std::map<std::string, Port>& ports = analyses_.after->network.ports();
+  const auto remains = [&](const End& end) {
+    return end.port.empty() || (ports.contains(end.port) && ports.at(end.port).address(end.ip));
+  };
+  const Probe& probe = before.probe();
+  return everything_ || !remains(probe.from) || !remains(probe.to) ||
+         has(before, PairPath(*analyses_.after, probe));
+}
+
+bool ChangedPaths::is_near(const EndVersions& host) const {
+  const auto has_changed = [&](const std::optional<End>& end, const Network& network) {
+    if (!end || end->port.empty()) return !datapaths_.empty();
+    return datapaths_.contains(network.ports().at(end->port).on);
+  };
+  return everything_ || !addresses_.empty() || has_changed(host.before, analyses_.before->network) ||
+         has_changed(host.after, analyses_.after->network);
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,45 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <utility>
+
+#include "checks/analysis.h"
+#include "checks/classes.h"
+#include "checks/correspondence.h"
+#include "checks/pair_paths.h"
+
+namespace kiln::checks {
+
+/// A node can be added, drained or removed without a change of the rows. `down` are those of --down.
+bool have_other_chassis(const Versions<const Network*>& networks, const std::set<std::string>& down);
+
+/// Finds the paths on which two versions of a network may treat a packet differently.
+class ChangedPaths {
+ public:
+  /// The analyses must outlive it. With `everything`, every path counts as changed.
+  ChangedPaths(const Versions<const Analysis*>& analyses, const std::set<std::string>& down, bool everything);
+
+  /// False only if each packet between the same ends meets the same rows in both versions.
+  bool has(const PairPath& before, const PairPath& after) const;
+  /// The same for a path of the earlier version.
+  bool has(const PairPath& before) const;
+  /// True if something has changed on the switch of this host, or for an outside host anywhere.
+  bool is_near(const EndVersions& host) const;
+
+ private:
+  void add_rows(const Network& one, const Network& other);
+  void add_hosts(const Network& one, const Network& other);
+  void add_rules(const Analysis& one, const Analysis& other);
+  bool has_changed_end(const Probe& probe) const;
+  bool touches(const Course& course) const;
+
+  Versions<const Analysis*> analyses_;
+  bool everything_;
+  std::set<Uuid> datapaths_;
+  std::set<std::string> changed_ports_;
+  std::set<Uuid> with_changed_sets_;               ///< those that differ only for `addresses_`
+  std::set<std::pair<Number, Number>> addresses_;  ///< value and mask; added to a set, or removed from one
+};
+
+}  // namespace kiln::checks

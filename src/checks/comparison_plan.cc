@@ -1,0 +1,164 @@
+#include "checks/comparison_plan.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "checks/expand.h"
+#include "checks/limits.h"
+#include "checks/outside_hosts.h"
+
+namespace kiln::checks {
+namespace {
+
+Probe with_service(Probe probe, const Cell& cell) {
+  probe.service = {cell.protocol, cell.ports->empty() ? 0 : cell.ports->front().first};
+  if (probe.via && probe.via->port == 0) probe.via->port = probe.service.port;
+  return probe;
+}
+
+/// Link-local addresses are left out, because they have few partners.
+std::size_t count_pairs(const EndClasses& classes) {
+  std::map<bool, std::size_t> sources;  // by Ip::v6
+  std::map<bool, std::size_t> targets;
+  for (std::size_t at = 0; at < classes.all.size(); ++at) {
+    const Ip ip = classes.all[at].sample().ip;
+    if (ip.is_link_local() || (at >= classes.first_overlapping && at < classes.sources)) continue;
+    sources[ip.v6] += at < classes.sources ? 1 : 0;
+    ++targets[ip.v6];
+  }
+  return (sources[false] * targets[false]) + (sources[true] * targets[true]);
+}
+
+}  // namespace
+
+ComparisonPlan::ComparisonPlan(const Versions<const Network*>& networks, Options options)
+    : networks_(networks),
+      options_(std::move(options)),
+      distinctions_({networks.after, networks.before}),
+      ports_(match_ports(networks)),
+      classes_(end_classes(networks, ports_, distinctions_)),
+      after_(*networks.after, port_classes_) {
+  if (networks.before == networks.after) return;
+  before_.emplace(*networks.before, port_classes_);
+  changed_.emplace(Versions<const Analysis*>{&before_->analysis, &after_.analysis}, options_.down,
+                   options_.is_exhaustive);
+}
+
+/// The overlapping outside hosts that the rows on the way of this class tell from the other outside hosts.
+std::set<std::size_t> ComparisonPlan::overlapping_for(const EndClass& each) const {
+  std::set<std::size_t> found;
+  if (each.sample().is_outside || each.sample().ip.is_link_local()) return found;
+  std::vector<std::pair<OutsideHosts, End>> versions;
+  const auto& [before, after] = each.members.front();
+  if (before && before_) versions.emplace_back(OutsideHosts(before_->analysis.forwarding), *before);
+  if (after) versions.emplace_back(OutsideHosts(after_.analysis.forwarding), *after);
+  std::set<std::string> seen;
+  for (std::size_t at = 0; at < classes_.sources; ++at) {
+    const End host = classes_.all[at].sample();
+    if (!host.is_outside || host.ip.v6 != each.sample().ip.v6 || host.ip.is_link_local()) continue;
+    std::string signature;
+    for (const auto& [outside, end] : versions) signature += outside.signature(host.ip, end) + ' ';
+    const auto may_have = [&](const auto& version) {
+      return version.first.may_have(host.ip, version.second);
+    };
+    if (seen.contains(signature) || !std::ranges::all_of(versions, may_have)) continue;
+    seen.insert(std::move(signature));
+    if (at >= classes_.first_overlapping) found.insert(at);
+  }
+  return found;
+}
+
+bool ComparisonPlan::is_needed(std::size_t host, std::size_t other) {
+  if (host < classes_.first_overlapping || host >= classes_.sources) return true;
+  const auto [known, is_new] = overlapping_.try_emplace(other);
+  if (is_new) known->second = overlapping_for(classes_.all[other]);
+  return known->second.contains(host);
+}
+
+Result<> ComparisonPlan::fill(const Progress& progress) {
+  if (count_pairs(classes_) > kMostPairs) return past_limit("pairs of endpoints", kMostPairs);
+  const std::vector<EndClass>& all = classes_.all;
+  const auto is_full = [&] { return after_.sampler.is_full() || (before_ && before_->sampler.is_full()); };
+  for (std::size_t from = 0; from < classes_.sources && !is_full(); ++from) {
+    progress({fmt::format("chose the probes from {} of {} classes of endpoints", from, classes_.sources),
+              from, classes_.sources});
+    const bool is_outside = all[from].sample().is_outside;
+    for (std::size_t to = 0; to < all.size(); ++to)
+      if (!(is_outside && !all[to].via && all[to].sample().is_outside) && is_needed(from, to) &&
+          is_needed(to, from))
+        add_cells_of_pair(from, to);
+  }
+  if (before_) KILN_TRY(before_->sampler.choose());
+  return after_.sampler.choose();
+}
+
+Result<> ComparisonPlan::add_cells(const Progress& progress) {
+  const Result<> filled = before_ || options_.with_matrix ? fill(progress) : Result<>();
+  if (filled) return {};
+  return fail(ErrorCode::failed,
+              fmt::format("the {} classes of endpoints need {}: use [[checks]] for the traffic that matters",
+                          classes_.all.size(), filled.error().text()));
+}
+
+ComparisonPlan::Probes ComparisonPlan::probes_between(const EndClass& sources,
+                                                      const EndClass& targets) const {
+  const auto probe_in = [&](const std::optional<End>& from, const std::optional<End>& to,
+                            const Network& network) {
+    const bool exists =
+        from && to && can_connect(*from, *to, network) && !(targets.via && from->ip.is_link_local());
+    return exists ? std::optional(Probe{*from, *to, {}, targets.via}) : std::nullopt;
+  };
+  const auto is_same = [](const std::optional<End>& one, const std::optional<End>& other) {
+    return one && other && one->port == other->port && (!one->port.empty() || one->ip == other->ip);
+  };
+  for (const EndVersions& from : sources.members)
+    for (const EndVersions& to : targets.members)
+      if (!is_same(from.before, to.before) && !is_same(from.after, to.after))
+        return {probe_in(from.before, to.before, *networks_.before),
+                probe_in(from.after, to.after, *networks_.after)};
+  return {};
+}
+
+ComparisonPlan::Probes ComparisonPlan::probes_of(const Cell& cell) const {
+  const auto [before, after] = probes_between(classes_.all[cell.from], classes_.all[cell.to]);
+  const auto complete = [&](const Probe& probe) { return with_service(probe, cell); };
+  return {before.transform(complete), after.transform(complete)};
+}
+
+void ComparisonPlan::add_cells_of_pair(std::size_t from, std::size_t to) {
+  const EndClass& target = classes_.all[to];
+  const Probes pair = probes_between(classes_.all[from], target);
+  if (!pair.before && !pair.after) return;
+  Versions<std::optional<PairPath>> paths;
+  if (pair.before && before_) paths.before.emplace(before_->analysis, *pair.before);
+  if (pair.after) paths.after.emplace(after_.analysis, *pair.after);
+  const bool may_differ =
+      changed_ && (target.via || !paths.before || !paths.after || changed_->has(*paths.before, *paths.after));
+  if (!may_differ && !options_.with_matrix) return;
+  if (!may_differ) paths.before.reset();
+  // A change is reported only as packets have shown it, or as far as they cannot arrive.
+  const Sampler::Accepts accepts = options_.is_exhaustive ? Sampler::Accepts::nothing
+                                   : may_differ           ? Sampler::Accepts::denial
+                                                          : Sampler::Accepts::any_result;
+  const auto add = [&](Protocol protocol, const std::vector<PortRange>& ports) {
+    const Cell& cell = cells_.emplace_back(Cell{from, to, &ports, protocol, may_differ});
+    const auto add_to = [&](Version& version, const Probe& probe, const PairPath& path) {
+      version.sampler.add(with_service(probe, cell), path, accepts);
+      version.cells.push_back(static_cast<std::uint32_t>(cells_.size() - 1));
+    };
+    if (before_ && pair.before && paths.before) add_to(*before_, *pair.before, *paths.before);
+    if (pair.after && paths.after) add_to(after_, *pair.after, *paths.after);
+  };
+  if (target.via && target.via->port != 0) return add(target.protocol, target.ports);
+  for (const Protocol protocol : {Protocol::tcp, Protocol::udp, Protocol::icmp}) {
+    PortTests tests = options_.is_exhaustive ? PortTests::unknown() : PortTests();
+    if (paths.before) tests.add(paths.before->port_tests(protocol));
+    if (paths.after) tests.add(paths.after->port_tests(protocol));
+    for (const PortClass& each : port_classes_.of(protocol, tests)) add(protocol, each.ranges);
+  }
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,83 @@
+#include "checks/pair_paths.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "checks/port_ranges.h"
+
+namespace kiln::checks {
+
+void PortTests::add(const PortTests& other) {
+  leaves.insert(other.leaves.begin(), other.leaves.end());
+  translated.insert(other.translated.begin(), other.translated.end());
+  is_complete = is_complete && other.is_complete;
+}
+
+PairPath::PairPath(const Analysis& analysis, const Probe& probe)
+    : analysis_(&analysis),
+      probe_{probe.from, probe.to, {}, probe.via ? std::optional(Via{probe.via->ip}) : std::nullopt},
+      courses_(analysis.forwarding.follow(probe_, Packets::of_any_service)) {
+  for (const Course& course : courses_)
+    may_arrive_.push_back(!course.is_closed() || analysis.unsupported.may_be_on(course, probe_));
+}
+
+/// The target's port is the destination of the request, and the source of the reply.
+void PairPath::add_rules(Protocol protocol, bool is_request, PortTests& tests) const {
+  const std::string field = std::string(to_string(protocol)) + (is_request ? ".dst" : ".src");
+  const Rules& rules = analysis_->rules;
+  std::optional<Packet> packet;
+  for (const Course& course : courses_)
+    for (const Uuid& datapath : course.datapaths)
+      for (const Rule* const rule : rules.on(datapath))
+        for (const match::Leaf& leaf : rule->leaves) {
+          if (leaf.field != field) continue;
+          if (!packet) {
+            const Probe any_port{probe_.from, probe_.to, {protocol}, probe_.via};
+            packet = analysis_->forwarding.leg_of(any_port, courses_, is_request).packet;
+            allow_any_header(*packet);
+          }
+          if (!rules.matcher().may_match(rule->match, *packet)) break;
+          tests.leaves.insert(&leaf);
+        }
+}
+
+void PairPath::add_translations(Protocol protocol, PortTests& tests) const {
+  const Network& network = analysis_->network;
+  std::set<Ip> addresses{probe_.to.ip};
+  for (const Course& course : courses_)
+    for (const Via& destination : course.destinations) addresses.insert(destination.ip);
+  for (const Ip& ip : addresses)
+    for (const auto& translations : {network.translations_of(ip), network.translations_to(ip)})
+      for (const Translation* const translation : translations) {
+        if (translation->outer.port == 0 || translation->protocol != protocol) continue;
+        tests.translated.insert(translation->outer.port);
+        for (const Via& inner : translation->inner) tests.translated.insert(inner.port);
+      }
+}
+
+const PortTests& PairPath::port_tests(Protocol protocol) const {
+  const auto [known, is_new] = port_tests_.try_emplace(protocol);
+  PortTests& tests = known->second;
+  if (!is_new || protocol == Protocol::icmp) return tests;
+  tests.is_complete = std::ranges::none_of(courses_, &Course::is_cut_short);
+  for (const bool is_request : {true, false}) add_rules(protocol, is_request, tests);
+  add_translations(protocol, tests);
+  return tests;
+}
+
+const std::vector<PortClass>& PortClasses::of(Protocol protocol, const PortTests& tests) {
+  const auto [known, is_new] =
+      classes_.try_emplace({protocol, tests.is_complete ? tests : PortTests::unknown()});
+  if (!is_new) return known->second;
+  if (protocol == Protocol::icmp) return known->second = {{}};
+  if (!tests.is_complete) return known->second = distinctions_.port_classes(protocol, {kAllPorts});
+  constexpr int kWidth = 16;
+  Partition partition(kWidth);
+  for (const match::Leaf* const leaf : tests.leaves) partition.add(*leaf);
+  for (const int port : tests.translated)
+    partition.add(std::vector<Pattern>{{static_cast<Number>(port), low_bits(kWidth)}});
+  return known->second = partition.port_classes({kAllPorts});
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,87 @@
+#include "checks/passages.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "checks/forwarding.h"
+
+namespace kiln::checks {
+namespace {
+
+/// True if the field can have another value for another neighbour, without a difference in the rows.
+bool depends_on_neighbour(const std::string& field) {
+  return field == "eth.src" || field == "eth.dst" || field == "arp.spa" || field.ends_with("ha") ||
+         field.starts_with("nd.") || field == "ip.ttl" || field == "pkt.mark" || field.starts_with("reg") ||
+         field.starts_with("xxreg");
+}
+
+/// The results of the datapath's comparisons for each form of the addresses and of the port.
+std::string results_on(const Uuid& datapath, const Probe& probe, const Course& course, const Rules& rules) {
+  std::string results;
+  const auto add = [&](const match::Leaf& leaf, Number original, const auto& forms, const auto& value_of) {
+    std::set<bool> translated;
+    for (const auto& form : forms)
+      if (value_of(form) != original) translated.insert(rules.matcher().holds(leaf, value_of(form)));
+    results += rules.matcher().holds(leaf, original) ? 'Y' : 'N';
+    for (const bool holds : translated) results += holds ? 'y' : 'n';
+  };
+  const Via destination = probe.destination();
+  for (const match::Leaf& leaf : rules.address_tests(datapath)) {
+    add(leaf, probe.from.ip.value, course.sources, [](const Ip& ip) { return ip.value; });
+    add(leaf, destination.ip.value, course.destinations, [](const Via& via) { return via.ip.value; });
+  }
+  for (const Rule* const rule : rules.on(datapath))
+    for (const match::Leaf& leaf : rule->leaves) {
+      if (leaf.field == "arp.tpa") {
+        add(leaf, probe.from.ip.value, course.sources, [](const Ip& ip) { return ip.value; });
+        add(leaf, destination.ip.value, course.neighbours, [](const Ip& ip) { return ip.value; });
+      }
+      if (leaf.field.starts_with(to_string(probe.service.protocol)) &&
+          (leaf.field.ends_with(".src") || leaf.field.ends_with(".dst")))
+        add(leaf, static_cast<Number>(destination.port), course.destinations,
+            [](const Via& via) { return static_cast<Number>(via.port); });
+    }
+  return results;
+}
+
+std::string rows_on(const Uuid& datapath, const Course& course, const Network& network) {
+  std::string rows;
+  const auto is_applied_here = [&](const network::Row* row) {
+    if (row->parent != nullptr) return row->parent->uuid == datapath;
+    return std::ranges::any_of(course.destinations, [&](const Via& via) {
+      return std::ranges::any_of(network.translations_of(via.ip), [&](const Translation* translation) {
+        return translation->row == row && translation->datapaths.contains(datapath);
+      });
+    });
+  };
+  for (const network::Row* const row : course.rows)
+    if (is_applied_here(row)) rows.append(row->uuid.bytes.begin(), row->uuid.bytes.end());
+  return rows;
+}
+
+}  // namespace
+
+std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysis) {
+  if (probe.from.port.empty() || probe.to.is_outside) return {};
+  const std::vector<Course> courses = analysis.forwarding.follow(probe);
+  if (courses.size() != 1) return {};
+  const Course& course = courses.front();
+  if (course.open.empty() || course.is_cut_short || course.drop != nullptr || !course.shared.empty() ||
+      !course.hosts.contains(&analysis.network.ports().at(probe.from.port)) ||
+      analysis.unsupported.may_be_on(course, probe))
+    return {};
+  std::vector<std::string> passages;
+  for (const Uuid& datapath : course.datapaths) {
+    for (const Rule* const rule : analysis.rules.on(datapath))
+      if (std::ranges::any_of(rule->leaves, depends_on_neighbour, &match::Leaf::field)) return {};
+    passages.push_back(fmt::format("{} {} {} {} {} {}", datapath.text(), probe.from.ip.v6,
+                                   to_string(probe.service.protocol), course.sources.size(),
+                                   results_on(datapath, probe, course, analysis.rules),
+                                   rows_on(datapath, course, analysis.network)));
+  }
+  return passages;
+}
+
+}  // namespace kiln::checks
