@@ -20,6 +20,10 @@ setup() { own_directory; }
   KILN=$KILN "$BATS_TEST_DIRNAME/policies.py" changes 25.03 0 3
 }
 
+@test "on generated networks, the probes that kiln leaves out change no result" {
+  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 25.03 2 4
+}
+
 @test "on generated networks, opposite claims, wildcards and comparisons agree with each other" {
   KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/properties.py" 25.03 9 2
 }
