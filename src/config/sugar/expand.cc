@@ -77,7 +77,8 @@ void Expansion::set_default(RowSpec& row, const char* key, RowValue value) {
 
 void Expansion::append(RowSpec& row, const char* key, const std::string& name) {
   auto& names = std::get<std::vector<std::string>>(row[key]);
-  if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+  std::set<std::string>& known = lists_.try_emplace({&row, key}, names.begin(), names.end()).first->second;
+  if (known.insert(name).second) names.push_back(name);
   row.places.keys.emplace(key, span_);
 }
 

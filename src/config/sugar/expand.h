@@ -1,6 +1,11 @@
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
 
 #include "base/diag.h"
 #include "model/spec.h"
@@ -36,7 +41,8 @@ class Expansion {
   RowSpec* add(const RowKind& kind, const std::string& key, RowValues values = {});
   /// Sets a key of a row, unless the user did.
   void set_default(RowSpec& row, const char* key, RowValue value);
-  /// Adds a name to a list of a row, unless the list has it.
+  /// Adds a name to a list of a row, unless the list has it. Between two calls, nothing else may change that
+  /// list.
   void append(RowSpec& row, const char* key, const std::string& name);
   /// Adds the options that the user did not set, and records them in Desired::default_settings.
   void set_default_options(RowSpec& row, const TextMap& options);
@@ -52,6 +58,8 @@ class Expansion {
   std::optional<network::Model> model_;
   Span span_;
   SharedText origin_;
+  /// The names in each list that append() has changed.
+  std::map<std::pair<const RowSpec*, std::string_view>, std::set<std::string>> lists_;
 };
 
 void expand_bgp(Expansion& to);

@@ -48,6 +48,7 @@ std::optional<Ip> floating_ip_target(Expansion& to, const Ip& external, const st
 }  // namespace
 
 void expand_floating_ips(Expansion& to) {
+  RouterReach reach(to);
   for (const auto& [name, router] : to.rows(catalog::logical_router())) {
     FirstUse targets;
     for (const auto& [text, target] : std::get<TextMap>(router.at("floating-ips"))) {
@@ -62,7 +63,7 @@ void expand_floating_ips(Expansion& to) {
       const Ip external = valid_ip(text);
       const std::optional<Ip> internal = floating_ip_target(to, external, target, place);
       if (!internal) continue;
-      check_behind_router(to, router, *internal, place, true);
+      reach.check(router, *internal, place, true);
       if (const auto* first = targets.claim(internal->text(), external.text(), place))
         report_twice(to.diags(), "duplicate-ip", place,
                      fmt::format("{} has two floating IPs, so its outgoing traffic has no definite source",

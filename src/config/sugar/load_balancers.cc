@@ -77,7 +77,7 @@ void add_checked_backends(Expansion& to, const std::string& word, CheckedBackend
 class BalancerExpansion {
  public:
   BalancerExpansion(Expansion& to, const MonitorAddresses& monitors)
-      : to_(to), monitors_(monitors), nat_addresses_(nat_addresses(to.desired())) {}
+      : to_(to), reach_(to), monitors_(monitors), nat_addresses_(nat_addresses(to.desired())) {}
 
   void expand(RowSpec& balancer) {
     attach(balancer);
@@ -166,8 +166,8 @@ class BalancerExpansion {
         return valid_prefix(text).contains(valid_ip(vip.address.text));
       });
     };
-    check_behind_router(to_, *router, backend.ip, place,
-                        is_forward(balancer) || std::ranges::any_of(router->uplinks, is_in_uplink));
+    reach_.check(*router, backend.ip, place,
+                 is_forward(balancer) || std::ranges::any_of(router->uplinks, is_in_uplink));
   }
 
   std::vector<Backend> read_backends(const Endpoint& vip, const std::string& targets, const Span& place) {
@@ -259,6 +259,7 @@ class BalancerExpansion {
   }
 
   Expansion& to_;
+  RouterReach reach_;
   std::map<std::string, std::set<std::string>> inner_switches_;  ///< by router
   const MonitorAddresses& monitors_;
   std::set<Ip> nat_addresses_;

@@ -9,14 +9,17 @@
 #include <vector>
 
 #include "base/address_pool.h"
+#include "base/assert.h"
 #include "base/diag.h"
 #include "base/ip.h"
+#include "base/prefix_set.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/bgp.h"
 #include "model/row.h"
+#include "model/spec.h"
 
 // `peers` of a router: a direct link to another router, and routes to its networks. Peering is not
 // transitive.
@@ -42,25 +45,33 @@ class Peering {
     if (!add_destinations(one, other, place) || !add_destinations(other, one, place)) return;
     const std::optional<Ip> link =
         links_.allocate({{false, 0}, {false, kPeerLinks - 1}}, stable_number(one.name + '/' + other.name));
-    if (!link) {
-      to_.diags().error("expansion-too-large", place, "a configuration can have at most 8192 peerings").help =
-          "connect the routers through a shared switch";
-      return;
-    }
+    KILN_ASSERT(link.has_value());
     add_side(one, other, link->value, 0);
     add_side(other, one, link->value, 1);
   }
 
  private:
+  /// The networks that a router reaches.
+  struct Destinations {
+    std::vector<std::pair<Prefix, std::string>> owners;  ///< each with the router that has it
+    PrefixSet all;
+
+    void add(const std::set<Prefix>& networks, const std::string& owner) {
+      for (const Prefix& network : networks) {
+        owners.emplace_back(network, owner);
+        all.insert(network);
+      }
+    }
+  };
+
   /// Returns false if `router` already reaches one of the peer's networks in another way.
   bool add_destinations(const RowSpec& router, const RowSpec& peer, const Span& place) {
     const auto [known, is_new] = destinations_.try_emplace(router.name);
-    if (is_new)
-      for (const Prefix& network : networks_behind(to_.model(), to_.model().at(router)))
-        known->second.emplace_back(network, router.name);
+    if (is_new) known->second.add(networks_behind(to_.model(), to_.model().at(router)), router.name);
     const std::set<Prefix> networks = networks_behind(to_.model(), to_.model().at(peer));
-    for (const Prefix& network : networks)
-      for (const auto& [other, owner] : known->second)
+    for (const Prefix& network : networks) {
+      if (!known->second.all.overlaps(network)) continue;
+      for (const auto& [other, owner] : known->second.owners)
         if (other.contains(network.address) || network.contains(other.address)) {
           to_.diags()
               .error("bad-address", place,
@@ -69,7 +80,8 @@ class Peering {
               .help = "give the routers networks that do not overlap";
           return false;
         }
-    for (const Prefix& network : networks) known->second.emplace_back(network, peer.name);
+    }
+    known->second.add(networks, peer.name);
     return true;
   }
 
@@ -87,26 +99,41 @@ class Peering {
 
   Expansion& to_;
   AddressPool links_;
-  /// By router: each network that it reaches, and the router that has it.
-  std::map<std::string, std::vector<std::pair<Prefix, std::string>>> destinations_;
+  std::map<std::string, Destinations> destinations_;  ///< by router
 };
+
+/// Either router, or both, may name the other.
+std::map<std::pair<std::string, std::string>, Span> peerings_of(const Rows& routers) {
+  std::map<std::pair<std::string, std::string>, Span> pairs;
+  for (const auto& [name, router] : routers)
+    for (const std::string& peer : router.texts("peers"))
+      if (peer != name) pairs.emplace(std::minmax(name, peer), router.places.at("peers"));
+  return pairs;
+}
 
 }  // namespace
 
+bool check_peering_limit(const Desired& desired, Diags& diags) {
+  Number count = 0;
+  for (const auto& [names, place] : peerings_of(desired.rows_of(catalog::logical_router()))) {
+    ++count;
+    if (count > kPeerLinks)
+      diags.error("expansion-too-large", place, "a configuration can have at most 8192 peerings").help =
+          "connect the routers through a shared switch";
+  }
+  return count <= kPeerLinks;
+}
+
 void expand_peers(Expansion& to) {
   const Rows& routers = to.rows(catalog::logical_router());
-  // Either router, or both, may name the other.
-  std::map<std::pair<std::string, std::string>, Span> pairs;
   for (const auto& [name, router] : routers)
     for (const std::string& peer : router.texts("peers"))
       if (peer == name)
         to.diags()
             .error("bad-value", router.places.at("peers"), "router `" + name + "` names itself in `peers`")
             .help = "name another router";
-      else
-        pairs.emplace(std::minmax(name, peer), router.places.at("peers"));
   Peering peering(to);
-  for (const auto& [names, place] : pairs)
+  for (const auto& [names, place] : peerings_of(routers))
     peering.connect(routers.at(names.first), routers.at(names.second), place);
 }
 

@@ -13,6 +13,7 @@
 #include "base/address.h"
 #include "base/diag.h"
 #include "base/ip.h"
+#include "base/prefix_set.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/first_use.h"
@@ -184,13 +185,13 @@ class PhysnetUplink {
   /// The destinations that packets from outside may have. A virtual address in an inner network, or in that
   /// of a peer, stays private.
   std::set<Prefix> public_addresses() const {
-    std::set<Prefix> inside = networks_of_peers(to_.desired(), router_);
-    inside.insert(inner_.begin(), inner_.end());
+    PrefixSet inside;
+    for (const Prefix& network : networks_of_peers(to_.desired(), router_)) inside.insert(network);
+    for (const Prefix& network : inner_) inside.insert(network);
     std::set<Prefix> addresses;
     for (const std::string& text : spec_.inbound) addresses.insert(valid_prefix(text));
     for (const auto& [ip, place] : external_addresses())
-      if (std::ranges::none_of(inside, [&](const Prefix& network) { return network.contains(ip); }))
-        addresses.insert(Prefix::of(ip));
+      if (!inside.contains(ip)) addresses.insert(Prefix::of(ip));
     return addresses;
   }
 

@@ -68,6 +68,12 @@ class RouterDefaults {
       else if (!is_gateway_port(to.model(), *link.router_port))
         inner_.push_back(&link);
     for (const VirtualService& service : services_on(to.model(), router)) vips_.insert(service.address);
+    const auto is_physical = [&](const network::Link* each) {
+      return !to.model().localnets_of(*each->on).empty();
+    };
+    has_only_physical_networks_ =
+        std::ranges::all_of(inner_, is_physical) &&
+        to.model().children(row_, catalog::logical_router_port()).size() == inner_.size() + 1;
   }
 
   void add(const SwitchMtus& mtus) {
@@ -166,13 +172,7 @@ class RouterDefaults {
       if (maps(node, physnet)) macs.push_back(chassis_mac(node, physnet));
     const bool are_distinct = std::set(macs.begin(), macs.end()).size() == macs.size();
     if ((!nodes.empty() && are_distinct) || !row_.option("chassis").empty()) return;
-    const auto is_physical = [&](const network::Link* each) {
-      return !to_.model().localnets_of(*each->on).empty();
-    };
-    const bool has_only_physical_networks =
-        std::ranges::all_of(inner_, is_physical) &&
-        to_.model().children(row_, catalog::logical_router_port()).size() == inner_.size() + 1;
-    if (gateway_reaches(physnet) && has_only_physical_networks)
+    if (gateway_reaches(physnet) && has_only_physical_networks_)
       set_options(*link.router_port, physical_network_options());
     else if (link.router_port->option("reside-on-redirect-chassis").empty())
       to_.diags()
@@ -277,6 +277,7 @@ class RouterDefaults {
   const network::Link* uplink_ = nullptr;
   std::vector<const network::Link*> inner_;
   std::set<Ip> vips_;
+  bool has_only_physical_networks_ = false;
 };
 
 }  // namespace

@@ -105,23 +105,23 @@ std::string dhcp_reply_match(Expansion& to, const Members& members) {
   return terms.empty() ? "" : any_of_terms(terms);
 }
 
-std::string resolver_match(Expansion& to, const Members& members) {
+std::string resolver_match(Expansion& to, const VirtualServices& services, const Members& members) {
   std::set<Ip> resolvers = offered_addresses(to, members, "dns_server");
-  std::set<const RowSpec*> switches;
-  for (const RowSpec* port : members) switches.insert(&switch_of(to, *port));
-  for (const RowSpec* on : switches) {
+  std::set<const network::Row*> switches;
+  for (const RowSpec* port : members) switches.insert(&to.model().at(switch_of(to, *port)));
+  for (const network::Row* on : switches) {
     for (const std::string& text : on->texts("dns-servers")) resolvers.insert(valid_ip(text));
-    for (const network::Link& link : to.model().links_of(to.model().at(*on)))
+    for (const network::Link& link : to.model().links_of(*on))
       if (const std::optional<Ip> ip = Ip::parse(link.router_port->entry("ipv6-ra-configs", "rdnss")))
         resolvers.insert(*ip);
   }
   std::map<int, PeerAddresses> by_port;
   for (const Ip& ip : resolvers) by_port[kDnsPort].add(ip.v6, ip.text());
   // Egress rules see the backend of a load balancer.
-  for (const RowSpec* on : switches)
-    for (const VirtualService& service : services_on(to.model(), *on))
-      if (resolvers.contains(service.address) && (service.port == 0 || service.port == kDnsPort))
-        for (const auto& [ip, port] : service.backends)
+  for (const Ip& resolver : resolvers)
+    for (const VirtualService* service : services.find(Prefix::of(resolver), switches))
+      if (service->port == 0 || service->port == kDnsPort)
+        for (const auto& [ip, port] : service->backends)
           by_port[port == 0 ? kDnsPort : port].add(ip.v6, ip.text());
   std::vector<std::string> terms;
   terms.reserve(by_port.size());

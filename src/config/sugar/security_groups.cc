@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -94,12 +95,24 @@ Backends backends_of(const Desired& desired) {
   return backends;
 }
 
+/// What the security groups share.
+struct RuleInputs {
+  Backends backends;
+  VirtualServices services;
+  std::map<const RowSpec*, std::set<std::string_view>> ports = {};  ///< of port groups, filled on first use
+
+  bool has_member(const RowSpec& group, const RowSpec& port) {
+    const std::vector<std::string>& keys = group.texts("ports");
+    return ports.try_emplace(&group, keys.begin(), keys.end()).first->second.contains(port.key());
+  }
+};
+
 class GroupRules {
  public:
-  GroupRules(Expansion& to, const Backends& backends, const std::vector<SharedAddress>& shared,
+  GroupRules(Expansion& to, RuleInputs& inputs, const std::vector<SharedAddress>& shared,
              const SecurityGroupSpec& group)
       : to_(to),
-        backends_(backends),
+        inputs_(inputs),
         shared_(shared),
         group_(group),
         name_(port_group_name(group.name)),
@@ -121,9 +134,10 @@ class GroupRules {
     add_exception("egress", "dhcp", dhcp_request_match(to_, members_));
     add_exception("egress", "vrrp", vrrp_match(shared_, members_, false));
     if (group_.allow_dns != "none")
-      add_exception("egress", "dns",
-                    group_.allow_dns == "any" ? "udp.dst == 53" : resolver_match(to_, members_),
-                    "allow-related");
+      add_exception(
+          "egress", "dns",
+          group_.allow_dns == "any" ? "udp.dst == 53" : resolver_match(to_, inputs_.services, members_),
+          "allow-related");
     allow_health_checks();
     for (const SecurityRule& rule : group_.egress) add_rule("egress", rule);
   }
@@ -138,7 +152,7 @@ class GroupRules {
     PeerAddresses monitors;
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port))
-        if (const auto found = backends_.find(ip); found != backends_.end())
+        if (const auto found = inputs_.backends.find(ip); found != inputs_.backends.end())
           for (const Ip& source : found->second.monitors) monitors.add(source.v6, source.text());
     if (!monitors.empty()) add_exception("egress", "health-check", monitors.term("dst"));
   }
@@ -226,7 +240,11 @@ class GroupRules {
           .help = help;
       return false;
     }
-    const auto ports = ports_of(to_, text, place);
+    // OVN keeps the addresses of a group's ports, so only shared addresses need the ports.
+    const bool needs_no_ports =
+        selector.kind == Selector::Kind::group && shared_.empty() &&
+        to_.desired().find(catalog::port_group(), port_group_name(selector.name)) != nullptr;
+    const auto ports = needs_no_ports ? std::optional(Members()) : ports_of(to_, text, place);
     if (!ports) return false;
     std::set<Prefix> networks;
     if (selector.kind == Selector::Kind::group) {
@@ -280,29 +298,30 @@ class GroupRules {
 
   /// A backend that reaches itself through a load balancer sees another address as the source.
   void add_hairpin_sources(const SecurityRule& rule, PeerAddresses& peers) const {
-    if (backends_.empty()) return;
-    std::set<std::string> sources;
+    if (inputs_.backends.empty()) return;
+    std::vector<const RowSpec*> groups;
     std::vector<Prefix> networks;
     for (const std::string& text : rule.peers)
       if (const RowSpec* group = text.starts_with('@') ? to_.desired().find(catalog::port_group(),
                                                                             port_group_name(text.substr(1)))
                                                        : nullptr)
-        sources.insert(group->texts("ports").begin(), group->texts("ports").end());
+        groups.push_back(group);
     for (const std::set<std::string>& constants : peers.by_version)
       for (const std::string& constant : constants)
         if (const std::optional<Prefix> network = Prefix::parse(constant)) networks.push_back(*network);
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port)) {
-        const auto backend = backends_.find(ip);
-        if (backend == backends_.end()) continue;
-        if (sources.contains(port->key()) ||
+        const auto backend = inputs_.backends.find(ip);
+        if (backend == inputs_.backends.end()) continue;
+        if (std::ranges::any_of(groups,
+                                [&](const RowSpec* group) { return inputs_.has_member(*group, *port); }) ||
             std::ranges::any_of(networks, [&](const Prefix& network) { return network.contains(ip); }))
           for (const Ip& source : backend->second.hairpin) peers.add(source.v6, source.text());
       }
   }
 
   Expansion& to_;
-  const Backends& backends_;
+  RuleInputs& inputs_;
   const std::vector<SharedAddress>& shared_;
   const SecurityGroupSpec& group_;
   std::string name_;
@@ -355,9 +374,8 @@ void expand_group_members(Expansion& to) {
 
 void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared) {
   if (to.desired().security_groups.empty()) return;
-  const Backends backends = backends_of(to.desired());
-  for (const auto& [name, group] : to.desired().security_groups)
-    GroupRules(to, backends, shared, group).add();
+  RuleInputs inputs{.backends = backends_of(to.desired()), .services = VirtualServices(to.model())};
+  for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, inputs, shared, group).add();
 }
 
 }  // namespace kiln::config

@@ -71,7 +71,7 @@ class RoutingDomains {
 
 class GroupWarnings {
  public:
-  explicit GroupWarnings(Expansion& to) : to_(to), domains_(to.model()) {}
+  explicit GroupWarnings(Expansion& to) : to_(to), domains_(to.model()), services_(to.model()) {}
 
   void check(const SecurityGroupSpec& group) {
     const Members& members = members_of('@' + group.name);
@@ -87,7 +87,7 @@ class GroupWarnings {
         if (peer.starts_with('@')) check_sources(group, rule, peer, members);
     if (!group.filters_egress()) return;
     if (has_open_dns(group)) with_open_dns_.push_back(&group);
-    if (group.allow_dns == "dns-servers" && resolver_match(to_, members).empty())
+    if (group.allow_dns == "dns-servers" && resolver_match(to_, services_, members).empty())
       to_.diags()
           .warning("ignored-setting", group.places.at("allow-dns"),
                    fmt::format("security group `{}` allows no DNS, because its ports are offered no resolver",
@@ -180,10 +180,25 @@ class GroupWarnings {
            });
   }
 
+  /// Looks only at the VIPs that a rule names.
+  bool misses_any_backends(const SecurityGroupSpec& group, const std::set<std::string>& names) {
+    std::set<const network::Row*> switches;
+    for (const std::string& name : names) switches.insert(to_.model().find(catalog::logical_switch(), name));
+    for (const SecurityRule& rule : group.egress)
+      for (const std::string& peer : rule.peers)
+        for (const Prefix& network : networks_of(peer))
+          if (std::ranges::any_of(services_.find(network, switches), [&](const VirtualService* service) {
+                return misses_backends(group, rule, *service);
+              }))
+            return true;
+    return false;
+  }
+
   /// Egress rules apply after the load balancers of the switch.
   void check_virtual_addresses(const SecurityGroupSpec& group, const Members& members) {
     std::set<std::string> switches;
     for (const RowSpec* port : members) switches.insert(port->parent);
+    if (!misses_any_backends(group, switches)) return;
     std::set<const SecurityRule*> reported;
     for (const std::string& on : switches)
       for (const VirtualService& service :
@@ -274,6 +289,7 @@ class GroupWarnings {
 
   Expansion& to_;
   RoutingDomains domains_;
+  VirtualServices services_;
   std::vector<const SecurityGroupSpec*> with_open_dns_;
   std::set<std::string> with_open_egress_;
   std::map<std::string, Members> members_;  ///< by selector

@@ -65,6 +65,7 @@ bool uses_shorthands(const Desired& desired) {
 }
 
 void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags) {
+  if (!check_peering_limit(desired, diags)) return;
   auto unexpanded = std::make_shared<const Desired>(desired);
   // Rows are copied on their first change. Copying them now keeps pointers to them valid.
   for (const RowKind* kind : catalog::row_kinds()) desired.rows[kind->name].change();

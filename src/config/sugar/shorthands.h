@@ -52,6 +52,7 @@ struct CheckedBackends {
 CheckedBackends checked_backends(Desired& desired);
 
 // The steps of expand_shorthands(), in its order.
+bool check_peering_limit(const Desired& desired, Diags& diags);
 Subnets expand_subnets(Expansion& to, const KeptAddresses& kept);
 void expand_group_members(Expansion& to);
 MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const KeptAddresses& kept);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -45,6 +46,17 @@ void report_undefined_ports(Expansion& to, const std::string& text, const Span& 
   if (!meant.empty()) diag.help = "did you mean `" + meant.front() + "`?";
 }
 
+void add_services(const network::Row& balancer, std::vector<VirtualService>& services) {
+  for (const auto& [text, targets] : balancer.map("vips")) {
+    const std::optional<Endpoint> vip = Endpoint::parse(text);
+    if (!vip) continue;
+    services.push_back({&balancer, valid_ip(vip->address.text), vip->port, {}});
+    for (const std::string& word : split(targets, ','))
+      if (const auto backend = Endpoint::parse(word))
+        services.back().backends.emplace_back(valid_ip(backend->address.text), backend->port);
+  }
+}
+
 }  // namespace
 
 std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on) {
@@ -79,31 +91,48 @@ std::set<Ip> nat_addresses(const Desired& desired) {
 std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder) {
   std::vector<VirtualService> services;
   for (const network::Row* balancer : model.load_balancers_of(model.at(holder)))
-    for (const auto& [text, targets] : balancer->map("vips")) {
-      const std::optional<Endpoint> vip = Endpoint::parse(text);
-      if (!vip) continue;
-      services.push_back({balancer, valid_ip(vip->address.text), vip->port, {}});
-      for (const std::string& word : split(targets, ','))
-        if (const auto backend = Endpoint::parse(word))
-          services.back().backends.emplace_back(valid_ip(backend->address.text), backend->port);
-    }
+    add_services(*balancer, services);
   return services;
 }
 
-void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place,
-                         bool from_outside) {
-  if (router.flag("partly-managed")) return;
-  for (const RowSpec* port : to.desired().rows_in(router, catalog::logical_router_port()))
-    for (const Prefix& own : network::networks_of(*port))
-      if (own.contains(ip)) return;
-  bool is_behind_peer = false;
-  for (const RowSpec* route : to.desired().rows_in(router, catalog::static_route())) {
-    const Prefix prefix = valid_prefix(route->text("ip-prefix"));
-    if (prefix.length == 0 || !prefix.contains(ip)) continue;
-    if (!from_outside || !is_route_to_peer(*route)) return;
-    is_behind_peer = true;
+VirtualServices::VirtualServices(const network::Model& model) : holders_(model) {
+  std::vector<VirtualService> all;
+  for (const network::Row& balancer : model.all(catalog::load_balancer())) add_services(balancer, all);
+  for (VirtualService& service : all) {
+    const Ip address = service.address;
+    services_.emplace(address, std::move(service));
   }
-  to.diags()
+}
+
+std::vector<const VirtualService*> VirtualServices::find(
+    const Prefix& network, const std::set<const network::Row*>& switches) const {
+  std::vector<const VirtualService*> found;
+  for (auto at = services_.lower_bound(network.network().address);
+       at != services_.end() && network.contains(at->first); ++at)
+    if (std::ranges::any_of(switches,
+                            [&](const network::Row* on) { return holders_.holds(on, *at->second.balancer); }))
+      found.push_back(&at->second);
+  return found;
+}
+
+const RouterReach::Networks& RouterReach::networks_of(const RowSpec& router) {
+  const auto [known, is_new] = networks_.try_emplace(&router);
+  Networks& networks = known->second;
+  if (!is_new) return networks;
+  for (const RowSpec* port : to_.desired().rows_in(router, catalog::logical_router_port()))
+    for (const Prefix& own : network::networks_of(*port)) networks.own.insert(own);
+  for (const RowSpec* route : to_.desired().rows_in(router, catalog::static_route()))
+    if (const Prefix prefix = valid_prefix(route->text("ip-prefix")); prefix.length > 0)
+      (is_route_to_peer(*route) ? networks.of_peers : networks.own).insert(prefix);
+  return networks;
+}
+
+void RouterReach::check(const RowSpec& router, const Ip& ip, const Span& place, bool from_outside) {
+  if (router.flag("partly-managed")) return;
+  const Networks& networks = networks_of(router);
+  const bool is_behind_peer = networks.of_peers.contains(ip);
+  if (networks.own.contains(ip) || (is_behind_peer && !from_outside)) return;
+  to_.diags()
       .error(
           "bad-address", place,
           is_behind_peer

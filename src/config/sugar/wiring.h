@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -8,9 +9,11 @@
 
 #include "base/diag.h"
 #include "base/ip.h"
+#include "base/prefix_set.h"
 #include "config/sugar/expand.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/balancer_holders.h"
 #include "network/gateways.h"
 #include "network/ports.h"
 
@@ -27,10 +30,25 @@ std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on);
 /// The networks that the router reaches through `peers`.
 std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router);
 
-/// Reports an error at `place` unless a port or a route of the router, other than a default route, leads to
-/// `ip`. A peer does not count for traffic from outside, because it has no route for the replies.
-void check_behind_router(Expansion& to, const RowSpec& router, const Ip& ip, const Span& place,
-                         bool from_outside);
+/// The addresses that routers lead to. It reads the ports and routes of a router once, on first use.
+class RouterReach {
+ public:
+  explicit RouterReach(Expansion& to) : to_(to) {}
+
+  /// Reports an error at `place` unless a port or a route of the router, other than a default route, leads to
+  /// `ip`. A peer does not count for traffic from outside, because it has no route for the replies.
+  void check(const RowSpec& router, const Ip& ip, const Span& place, bool from_outside);
+
+ private:
+  struct Networks {
+    PrefixSet own;
+    PrefixSet of_peers;
+  };
+  const Networks& networks_of(const RowSpec& router);
+
+  Expansion& to_;
+  std::map<const RowSpec*, Networks> networks_;
+};
 
 /// The external addresses of NAT rules, floating IPs and uplinks.
 std::set<Ip> nat_addresses(const Desired& desired);
@@ -44,6 +62,20 @@ struct VirtualService {
 };
 /// Those that a switch or a router translates.
 std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder);
+
+/// The VIPs of all load balancers, by address.
+class VirtualServices {
+ public:
+  explicit VirtualServices(const network::Model& model);
+
+  /// Those in `network` that one of the switches translates.
+  std::vector<const VirtualService*> find(const Prefix& network,
+                                          const std::set<const network::Row*>& switches) const;
+
+ private:
+  network::BalancerHolders holders_;
+  std::multimap<Ip, VirtualService> services_;
+};
 
 /// The ports that `@group`, `switch/*` or `switch/port` names. If it names nothing that is defined, this
 /// reports an error at `place` and returns nothing.

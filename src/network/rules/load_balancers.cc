@@ -3,6 +3,7 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "network/balancer_holders.h"
 #include "network/rules.h"
 
 // Load balancers that are valid, but do nothing or do something else than intended.
@@ -76,12 +77,9 @@ void check_vips(Report& report) {
 }
 
 void check_load_balancers(Report& report) {
-  std::set<const Row*> attached;
-  for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
-    for (const Row& holder : report.model.all(*kind))
-      for (const Row* balancer : report.model.load_balancers_of(holder)) attached.insert(balancer);
+  const BalancerHolders holders(report.model);
   for (const Row& balancer : report.model.all(catalog::load_balancer())) {
-    if (!attached.contains(&balancer) && balancer.spec() != nullptr)
+    if (!holders.is_attached(balancer) && balancer.spec() != nullptr)
       report
           .warning("ignored-setting", balancer, "",
                    balancer.subject() + " is not attached to any switch or router in the configuration")

@@ -1,8 +1,9 @@
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 #include "base/address.h"
 #include "base/text.h"
+#include "network/balancer_holders.h"
 #include "network/rules.h"
 
 // The VIPs of load balancers, compared with each other and with the addresses of ports and NAT rules.
@@ -12,17 +13,17 @@ namespace {
 
 class VirtualAddresses {
  public:
-  explicit VirtualAddresses(Report& report) : report_(report), model_(report.model) {
-    for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_switch()})
-      for (const Row& holder : model_.all(*kind))
-        for (const Row* balancer : model_.load_balancers_of(holder)) holders_[balancer].insert(&holder);
+  explicit VirtualAddresses(Report& report) : report_(report), model_(report.model), holders_(model_) {
     std::vector<const Row*> balancers;
     for (const Row& balancer : model_.all(catalog::load_balancer())) balancers.push_back(&balancer);
     std::ranges::stable_sort(balancers, {}, [](const Row* balancer) { return balancer->place(); });
     for (const Row* balancer : balancers)
       for (const auto& [text, backends] : balancer->map("vips"))
-        if (const auto endpoint = Endpoint::parse(text))
-          vips_[*Ip::parse(endpoint->address.text)].push_back({balancer, text, endpoint->port, backends});
+        if (const auto endpoint = Endpoint::parse(text)) {
+          const Ip address = *Ip::parse(endpoint->address.text);
+          vips_[address].push_back({balancer, text, endpoint->port, backends});
+          if (endpoint->port == 0) without_port_.insert(address);
+        }
     if (model_.desired() != nullptr)
       for (const auto& [name, workload] : model_.desired()->workloads) with_workload_.insert(workload.port);
   }
@@ -31,14 +32,14 @@ class VirtualAddresses {
   void check_duplicates() {
     for (const auto& [address, vips] : vips_) {
       if (vips.size() < 2) continue;
-      std::map<std::tuple<const Row*, int, std::string>, const Vip*> used;
+      std::map<Service, int> uses;
+      for (const Vip& vip : vips) ++uses[vip.service()];
+      std::map<std::pair<const Row*, Service>, const Vip*> used;
       for (const Vip& vip : vips) {
-        const std::string& protocol = vip.balancer->text("protocol");
-        for (const Row* holder : holders_[vip.balancer]) {
-          const Vip& first =
-              *used.try_emplace({holder, vip.port, vip.port == 0 || protocol.empty() ? "tcp" : protocol},
-                                &vip)
-                   .first->second;
+        const Service service = vip.service();
+        if (uses.at(service) < 2) continue;
+        for (const Row* holder : holders_.all_of(*vip.balancer)) {
+          const Vip& first = *used.try_emplace({holder, service}, &vip).first->second;
           if (std::ranges::is_permutation(split(first.backends, ','), split(vip.backends, ','))) continue;
           report_
               .doubt("duplicate-ip", *vip.balancer, "vips." + vip.text,
@@ -56,14 +57,16 @@ class VirtualAddresses {
 
   void check_address(const Row& row, const char* key, const Ip& address) {
     const auto found = vips_.find(address);
-    if (found == vips_.end() || (row.kind == &catalog::logical_switch_port() && row.text("type") == "router"))
+    if (found == vips_.end()) return;
+    if (row.kind == &catalog::logical_switch_port() ? row.text("type") == "router"
+                                                    : !without_port_.contains(address))
       return;
     bool is_reported = false;
     for (const Vip& vip : found->second) {
       if ((vip.port != 0 && !is_in_use(row, *vip.balancer)) || !applies_to(vip, row)) continue;
       const bool is_harmed =
           row.manager() == Manager::configuration && vip.balancer->manager() != Manager::configuration &&
-          holders_[vip.balancer].contains(row.parent) && row.kind == &catalog::logical_switch_port();
+          holders_.holds(row.parent, *vip.balancer) && row.kind == &catalog::logical_switch_port();
       if (std::exchange(is_reported, true) && !is_harmed) continue;
       Finding& finding =
           report_
@@ -86,11 +89,18 @@ class VirtualAddresses {
   }
 
  private:
+  using Service = std::pair<int, std::string>;  ///< a port and a protocol
+
   struct Vip {
     const Row* balancer;
     std::string text;
     int port;
     std::string backends;
+
+    Service service() const {
+      const std::string& protocol = balancer->text("protocol");
+      return {port, port == 0 || protocol.empty() ? "tcp" : protocol};
+    }
   };
 
   /// A VIP with a port takes only that port of the address. That is the usual way to forward a port of a
@@ -105,17 +115,18 @@ class VirtualAddresses {
   }
 
   bool applies_to(const Vip& vip, const Row& row) {
-    const std::set<const Row*>& holders = holders_[vip.balancer];
-    return holders.contains(row.parent) ||
+    return holders_.holds(row.parent, *vip.balancer) ||
            (row.kind == &catalog::logical_switch_port() &&
-            std::ranges::any_of(model_.links_of(*row.parent),
-                                [&](const Link& link) { return holders.contains(&link.router()); }));
+            std::ranges::any_of(model_.links_of(*row.parent), [&](const Link& link) {
+              return holders_.holds(&link.router(), *vip.balancer);
+            }));
   }
 
   Report& report_;
   const Model& model_;
-  std::map<const Row*, std::set<const Row*>> holders_;  ///< by load balancer
+  BalancerHolders holders_;
   std::map<Ip, std::vector<Vip>> vips_;
+  std::set<Ip> without_port_;  ///< the VIPs that take all traffic of their address
   std::set<std::string> with_workload_;
 };
 
