@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
 
@@ -23,21 +24,28 @@ Octets octets_of(const IpAddress& address) {
 }  // namespace
 
 std::optional<IpAddress> IpAddress::parse(std::string_view text) {
+  // IPv4 is accepted only in its normal form.
+  if (const std::string_view start = text.substr(0, text.find('\0')); !start.contains(':'))
+    return Ip::parse(start) ? std::optional(IpAddress{.text = std::string(start), .v6 = false})
+                            : std::nullopt;
   const std::string copy(text);
   Octets octets{};
-  // inet_pton(3) takes no other form of IPv4 than the normal one.
-  if (inet_pton(AF_INET, copy.c_str(), octets.data()) == 1)
-    return IpAddress{.text = copy.c_str(), .v6 = false};
   if (inet_pton(AF_INET6, copy.c_str(), octets.data()) != 1) return std::nullopt;
   return from_octets({reinterpret_cast<const char*>(octets.data()), octets.size()});
 }
 
 std::optional<IpAddress> IpAddress::from_octets(std::string_view octets) {
   if (octets.size() != 4 && octets.size() != 16) return std::nullopt;
-  const bool v6 = octets.size() == 16;
   char normal[INET6_ADDRSTRLEN];
-  inet_ntop(v6 ? AF_INET6 : AF_INET, octets.data(), normal, sizeof normal);
-  return IpAddress{.text = normal, .v6 = v6};
+  if (octets.size() == 16)
+    return IpAddress{.text = inet_ntop(AF_INET6, octets.data(), normal, sizeof normal), .v6 = true};
+  // inet_ntop(3) uses sprintf(3), which takes ten times as long.
+  char* end = normal;
+  for (const char octet : octets) {
+    end = std::to_chars(end, end + 3, static_cast<unsigned char>(octet)).ptr;
+    *end++ = '.';
+  }
+  return IpAddress{.text = std::string(normal, end - 1), .v6 = false};
 }
 
 std::optional<IpInterface> IpInterface::parse(std::string_view text) {

@@ -1,7 +1,6 @@
 #include "base/ip.h"
 
 #include <arpa/inet.h>
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -11,9 +10,31 @@
 #include <string_view>
 
 #include "base/address.h"
+#include "base/hex_digit.h"
 #include "base/number.h"
 
 namespace kiln {
+namespace {
+
+constexpr std::string_view kHexadecimal = "0123456789abcdef";
+
+/// Four decimal octets without leading zeros, as inet_pton(3) reads them.
+std::optional<Ip> parse_ip4(std::string_view text) {
+  unsigned value = 0;
+  std::size_t at = 0;
+  for (int part = 0; part < 4; ++part) {
+    if (part > 0 && (at == text.size() || text[at++] != '.')) return std::nullopt;
+    const std::size_t start = at;
+    unsigned octet = 0;
+    for (; at < text.size() && at < start + 3 && text[at] >= '0' && text[at] <= '9'; ++at)
+      octet = octet * 10 + static_cast<unsigned>(text[at] - '0');
+    if (at == start || octet > 255 || (text[start] == '0' && at > start + 1)) return std::nullopt;
+    value = value << 8U | octet;
+  }
+  return at == text.size() || text[at] == '\0' ? std::optional(Ip{false, value}) : std::nullopt;
+}
+
+}  // namespace
 
 Number low_bits(int count) {
   return count >= 128 ? ~Number{0} : (Number{1} << count) - 1;
@@ -35,25 +56,28 @@ std::optional<Mac> parse_mac(std::string_view text) {
   if (text.size() != 17) return std::nullopt;
   Mac mac = 0;
   for (std::size_t at = 0; at < text.size(); at += 3) {
-    const auto octet = number_in<Mac>(text.substr(at, 2), 16);
-    if (!octet || (at > 0 && text[at - 1] != ':')) return std::nullopt;
-    mac = mac << 8 | *octet;
+    const int high = hex_digit(text[at]);
+    const int low = hex_digit(text[at + 1]);
+    if (high < 0 || low < 0 || (at > 0 && text[at - 1] != ':')) return std::nullopt;
+    mac = mac << 8 | static_cast<Mac>((high * 16) + low);
   }
   return mac;
 }
 
 std::string mac_text(Mac mac) {
-  std::string text;
-  for (const char byte : to_bytes(mac, 6)) text += fmt::format(":{:02x}", static_cast<unsigned char>(byte));
-  return text.substr(1);
+  std::string text(17, ':');
+  for (std::size_t octet = 0; octet < 6; ++octet) {
+    text[3 * octet] = kHexadecimal[mac >> (44 - 8 * octet) & 15U];
+    text[(3 * octet) + 1] = kHexadecimal[mac >> (40 - 8 * octet) & 15U];
+  }
+  return text;
 }
 
 std::optional<Ip> Ip::parse(std::string_view text) {
-  const bool is_v6 = text.contains(':');
+  if (!text.contains(':')) return parse_ip4(text);
   std::array<char, 16> bytes{};
-  if (::inet_pton(is_v6 ? AF_INET6 : AF_INET, std::string(text).c_str(), bytes.data()) != 1)
-    return std::nullopt;
-  return Ip{is_v6, from_bytes({bytes.data(), is_v6 ? std::size_t{16} : 4})};
+  if (::inet_pton(AF_INET6, std::string(text).c_str(), bytes.data()) != 1) return std::nullopt;
+  return Ip{true, from_bytes({bytes.data(), bytes.size()})};
 }
 
 std::string Ip::text() const {

@@ -102,7 +102,9 @@ std::string count_of(std::size_t count, std::string_view singular, std::string_v
 }
 
 bool natural_less(std::string_view left, std::string_view right) {
-  std::size_t at = 0;
+  // The parts before the one with the first difference are equal.
+  auto at = static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
+  while (at > 0 && is_digit(left[at - 1])) --at;
   while (at < left.size() && at < right.size()) {
     const std::string_view one = part_at(left, at);
     const std::string_view other = part_at(right, at);
@@ -116,10 +118,11 @@ bool natural_less(std::string_view left, std::string_view right) {
 
 std::string hexadecimal(std::string_view bytes) {
   constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
+  std::string text(2 * bytes.size(), '0');
+  auto at = text.begin();
   for (const char c : bytes) {
-    text += kDigits[(static_cast<unsigned char>(c) >> 4) & 15];
-    text += kDigits[static_cast<unsigned char>(c) & 15];
+    *at++ = kDigits[(static_cast<unsigned char>(c) >> 4) & 15];
+    *at++ = kDigits[static_cast<unsigned char>(c) & 15];
   }
   return text;
 }

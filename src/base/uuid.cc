@@ -2,23 +2,10 @@
 
 #include <cstring>
 
+#include "base/hex_digit.h"
+
 namespace kiln {
 namespace {
-
-/// The value of each character as a hexadecimal digit, or -1. Branches would be mispredicted for half of
-/// them.
-constexpr std::array<std::int8_t, 256> kHexDigits = [] {
-  std::array<std::int8_t, 256> values{};
-  values.fill(-1);
-  for (std::size_t digit = 0; digit < 16; ++digit)
-    for (const char* digits : {"0123456789abcdef", "0123456789ABCDEF"})
-      values[static_cast<unsigned char>(digits[digit])] = static_cast<std::int8_t>(digit);
-  return values;
-}();
-
-int hex_digit(char c) {
-  return kHexDigits[static_cast<unsigned char>(c)];
-}
 
 constexpr bool dash_before(std::size_t byte) {
   return byte == 4 || byte == 6 || byte == 8 || byte == 10;

@@ -43,8 +43,8 @@ std::uint32_t stable_number(const std::string& seed) {
 
 std::string stable_mac(const std::string& cluster, const std::string& port) {
   const std::string digits = pki::sha256(cluster + ':' + port);
-  std::string mac = "02";
-  for (std::size_t at = 0; at < 10; at += 2) mac += ':' + digits.substr(at, 2);
+  std::string mac = "02:00:00:00:00:00";
+  for (std::size_t at = 0; at < 10; ++at) mac[3 + at + (at / 2)] = digits[at];
   return mac;
 }
 

@@ -94,8 +94,8 @@ const Rows& Desired::rows_of(const RowKind& kind) const {
 std::vector<const RowSpec*> Desired::rows_in(const RowSpec& parent, const RowKind& kind) const {
   std::vector<const RowSpec*> found;
   const Rows& all = rows_of(kind);
-  for (auto at = all.lower_bound(parent.key() + '/'); at != all.end() && at->second.parent == parent.key();
-       ++at)
+  const std::string key = parent.key();
+  for (auto at = all.lower_bound(key + '/'); at != all.end() && at->second.parent == key; ++at)
     found.push_back(&at->second);
   return found;
 }

@@ -10,7 +10,9 @@
 namespace kiln::pki {
 
 Sha256::Sha256() : context_(EVP_MD_CTX_new(), EVP_MD_CTX_free) {
-  EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr);
+  // With EVP_sha256(), each digest searches the providers, which takes longer than hashing a name.
+  static const EVP_MD* const kFetched = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  EVP_DigestInit_ex(context_.get(), kFetched, nullptr);
 }
 
 void Sha256::add(std::string_view bytes) {
@@ -21,7 +23,7 @@ std::string Sha256::text() {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned int length = 0;
   EVP_DigestFinal_ex(context_.get(), digest.data(), &length);
-  return hexadecimal(std::string(digest.begin(), digest.begin() + length));
+  return hexadecimal({reinterpret_cast<const char*>(digest.data()), length});
 }
 
 std::string sha256(std::string_view bytes) {
