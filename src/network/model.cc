@@ -33,6 +33,12 @@ void prefetch(const ovsdb::Row* row) {
     for (const auto& column : *row) __builtin_prefetch(&column);
 }
 
+/// The keys that an ordinary port of a guest has.
+bool is_common_key(std::string_view key) {
+  return key == "addresses" || key == "port-security" || key == "ip" || key == "mac" ||
+         key == "security-groups" || key == "dhcpv4-options" || key == "dhcpv6-options" || key == "dns-name";
+}
+
 bool is_special(const Row& port) {
   bool has_mac = false;
   port.for_each("addresses", [&](const std::string& entry) { has_mac = has_mac || entry.contains(':'); });
@@ -40,7 +46,7 @@ bool is_special(const Row& port) {
   if (port.columns == nullptr)
     return std::ranges::any_of(port.spec()->values, [](const auto& set) {
       const std::string_view key = set.first->field.name;
-      return key != "addresses" && key != "port-security" && set.second != set.first->otherwise;
+      return !is_common_key(key) && set.second != set.first->otherwise;
     });
   return std::ranges::any_of(*port.columns, [](const auto& column) {
     const std::string_view name = column.first;
@@ -156,17 +162,22 @@ std::vector<const Row*> Model::references(const Row& row, std::string_view key) 
   std::vector<const Row*> found;
   if (is_complete_)
     for (const Uuid& uuid : row.value(key).as_uuids()) found.push_back(find(kind, uuid));
+  else if (const auto* names = std::get_if<std::vector<std::string>>(&row.spec()->at(key)))
+    for (const std::string& name : *names) found.push_back(find(kind, name));
   else
-    for (const std::string& name : rows::names_in(row.spec()->at(key))) found.push_back(find(kind, name));
+    found.push_back(reference(row, key));
   std::erase(found, nullptr);
   return found;
 }
 
 const Row* Model::reference(const Row& row, std::string_view key) const {
-  const RowKind& kind = row.kind->find_key(key)->refers_to();
-  if (!is_complete_) return row.text(key).empty() ? nullptr : find(kind, row.text(key));
-  const std::optional<Uuid> uuid = row.value(key).as_uuid();
-  return uuid ? find(kind, *uuid) : nullptr;
+  const RowKey& described = *row.kind->find_key(key);
+  if (!is_complete_) {
+    const auto& name = std::get<std::string>(row.spec()->at(described));
+    return name.empty() ? nullptr : find(described.refers_to(), name);
+  }
+  const std::optional<Uuid> uuid = row.column(described.column).as_uuid();
+  return uuid ? find(described.refers_to(), *uuid) : nullptr;
 }
 
 const Row* Model::find(const RowKind& kind, std::string_view key) const {

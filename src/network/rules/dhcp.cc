@@ -158,40 +158,61 @@ void report_outside_cidr(const Row& port, bool v6, bool serves_others, Report& r
       .advise("give the port an address in that network, or use an option set for the port's network");
 }
 
-/// Adds the option sets that ports use for this IP version to `used`.
-void check_dhcp_clients(bool v6, std::map<const Row*, std::optional<Prefix>>& used, Report& report) {
-  std::map<Span, DhcpClients> clients;
-  for (const Row& port : report.model.all(catalog::logical_switch_port())) {
-    const Row* set = report.model.reference(port, dhcp_key(v6));
-    if (set == nullptr) continue;
-    const auto [network, is_new] = used.try_emplace(set);
-    if (is_new) network->second = Prefix::parse(set->text("cidr"));
-    if (const std::string& hostname = port.option("hostname"); !v6 && !hostname.empty())
-      check_dhcp_value(port, *catalog::find_dhcp_option("hostname", false), false, hostname, report);
+/// The ports that use option sets of one IP version.
+class DhcpUsers {
+ public:
+  DhcpUsers(bool v6, Report& report) : v6_(v6), report_(report) {}
+
+  /// `network` is that of the port's option set.
+  void check(const Row& port, const std::optional<Prefix>& network) {
+    if (const std::string& hostname = port.option("hostname"); !v6_ && !hostname.empty())
+      check_dhcp_value(port, *catalog::find_dhcp_option("hostname", false), false, hostname, report_);
     const std::vector<Ip> ips = ips_of(port);
-    if (ips.empty() || is_dynamic(port) || !network->second) continue;
-    const bool is_inside = std::ranges::any_of(
-        ips, [&cidr = *network->second, v6](const Ip& ip) { return ip.v6 == v6 && cidr.contains(ip); });
-    if (report.model.is_complete()) {
+    if (ips.empty() || is_dynamic(port) || !network) return;
+    const bool is_inside =
+        std::ranges::any_of(ips, [&](const Ip& ip) { return ip.v6 == v6_ && network->contains(ip); });
+    if (report_.model.is_complete()) {
       if (!is_inside)
-        report_outside_cidr(port, v6, port.manager() == Manager::other && !first_ip(port, v6), report);
-      continue;
+        report_outside_cidr(port, v6_, port.manager() == Manager::other && !first_ip(port, v6_), report_);
+      return;
     }
-    DhcpClients& sharing = clients[port.place(dhcp_key(v6))];
+    DhcpClients& sharing = clients_[port.place(dhcp_key(v6_))];
     sharing.some_inside = sharing.some_inside || is_inside;
     if (!is_inside && sharing.first_outside == nullptr) sharing.first_outside = &port;
   }
-  for (const auto& [place, sharing] : clients)
-    if (sharing.first_outside != nullptr)
-      report_outside_cidr(*sharing.first_outside, v6, sharing.some_inside, report);
-}
+
+  void finish() const {
+    for (const auto& [place, sharing] : clients_)
+      if (sharing.first_outside != nullptr)
+        report_outside_cidr(*sharing.first_outside, v6_, sharing.some_inside, report_);
+  }
+
+ private:
+  bool v6_;
+  Report& report_;
+  std::map<Span, DhcpClients> clients_;
+};
 
 }  // namespace
 
 void check_dhcp(Report& report) {
   if (report.model.all(catalog::dhcp_options()).empty()) return;
   std::map<const Row*, std::optional<Prefix>> used;
-  for (const bool v6 : {false, true}) check_dhcp_clients(v6, used, report);
+  DhcpUsers of_ipv4(false, report);
+  std::vector<std::pair<const Row*, const Row*>> with_ipv6;  // each port with its option set
+  const auto network_of = [&](const Row* set) -> const std::optional<Prefix>& {
+    const auto [network, is_new] = used.try_emplace(set);
+    if (is_new) network->second = Prefix::parse(set->text("cidr"));
+    return network->second;
+  };
+  for (const Row& port : report.model.all(catalog::logical_switch_port())) {
+    if (const Row* set = report.model.reference(port, dhcp_key(false))) of_ipv4.check(port, network_of(set));
+    if (const Row* set = report.model.reference(port, dhcp_key(true))) with_ipv6.emplace_back(&port, set);
+  }
+  of_ipv4.finish();
+  DhcpUsers of_ipv6(true, report);
+  for (const auto& [port, set] : with_ipv6) of_ipv6.check(*port, network_of(set));
+  of_ipv6.finish();
   for (const Row& set : report.model.all(catalog::dhcp_options())) {
     const bool v6 = set.text("cidr").contains(':');
     check_dhcp_options(set, v6, report);

@@ -12,8 +12,8 @@ namespace kiln::network {
 namespace {
 
 /// OVN converts the name in a query to lower case and then compares it exactly.
-std::string name_as_queried(std::string name) {
-  name = lower_case(name);
+std::string name_as_queried(const std::string& written) {
+  std::string name = lower_case(written);
   while (name.ends_with('.')) name.pop_back();
   return name;
 }
@@ -26,27 +26,31 @@ bool is_address_list(std::string text) {
 }
 
 void check_dns_record(const Row& set, const std::string& name, const std::string& value, Report& report) {
-  const std::string key = "records." + name;
+  const auto key = [&] { return "records." + name; };
   const std::string queried = name_as_queried(name);
   if (queried != name)
     report
-        .error("bad-dns-record", set, key,
+        .error("bad-dns-record", set, key(),
                fmt::format("`{}` in DNS record set `{}` never matches a query; names must be in lower case, "
                            "without a final dot",
                            name, set.label()))
         .help = fmt::format("write \"{}\"", queried);
   else if (!name.ends_with(".in-addr.arpa") && !name.ends_with(".ip6.arpa") && !is_address_list(value))
     report
-        .error("bad-dns-record", set, key,
+        .error("bad-dns-record", set, key(),
                fmt::format("`{}` in DNS record set `{}` is `{}`; expected IP addresses", name, set.label(),
                            value))
         .help = "list the addresses, separated by spaces; OVN has no alias records";
   else if (const std::string ascii = is_ascii(name) ? "" : idna_name(name); !ascii.empty())
     report
-        .warning("ignored-setting", set, key,
+        .warning("ignored-setting", set, key(),
                  fmt::format("`{}` in DNS record set `{}` is not ASCII, but clients query its IDNA form",
                              name, set.label()))
         .help = fmt::format("write \"{}\"", ascii);
+}
+
+void check_dns_records(const Row& set, const TextMap& records, Report& report) {
+  for (const auto& [name, value] : records) check_dns_record(set, name, value, report);
 }
 
 }  // namespace
@@ -57,8 +61,10 @@ void check_dns(Report& report) {
     for (const Row* set : report.model.references(on, "dns-records")) attached.insert(set);
   for (const Row& set : report.model.all(catalog::dns())) {
     // The live records of a managed set are those that validation has checked.
-    if (!report.model.is_complete() || set.manager() != Manager::configuration)
-      for (const auto& [record, value] : set.map("records")) check_dns_record(set, record, value, report);
+    if (!report.model.is_complete())
+      check_dns_records(set, std::get<TextMap>(set.spec()->at("records")), report);
+    else if (set.manager() != Manager::configuration)
+      check_dns_records(set, set.map("records"), report);
     if (const RowSpec* spec = set.spec(); !attached.contains(&set) && spec != nullptr && spec->origin.empty())
       report
           .warning("ignored-setting", set, "",
