@@ -86,6 +86,9 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     Decoded decoded = decode(*document.root, loaded.diags);
     // Every key is known and every value has its normal form, or an error says so.
     Desired& desired = decoded.desired;
+    desired.chassis_digest = chassis_digest(*document.root);
+    desired.node_digests = node_digests(*document.root);
+    document.root.reset();  // the expansion can use its memory
     desired.defaults_version = defaults_version;
     if (!desired.ca.places.has("dir")) desired.ca.dir = absolute_path(desired.ca.dir, path);
     find_package_files(desired.packages, files, loaded.diags);
@@ -99,8 +102,6 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     if (!loaded.diags.has_errors() && !desired.provider.nodes.empty())
       desired.provider.files = provider_files(desired);
     // What keys stand for is there as rows and bridges.
-    desired.chassis_digest = chassis_digest(*document.root);
-    desired.node_digests = node_digests(*document.root);
     desired.files = document.files;
     desired.includes = document.includes;
     if (!desired.unexpanded && derives_macs(desired) && uses_shorthands(desired))

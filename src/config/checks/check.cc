@@ -14,6 +14,7 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   const bool readable = !diags.has_errors();
   Diags found;
   check_references(decoded, found);
+  decoded.references = std::vector<Reference>();  // the expansion can use their memory
   // The checks of rows need what shorthands stand for, and those can be expanded only from valid values.
   bool has_rows = !uses_shorthands(decoded.desired);
   if (!has_rows && readable && !found.has_errors()) {

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cstddef>
 #include <map>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -64,6 +67,7 @@ std::string as_dns_label(const std::string& name) {
 /// The label that the configuration's version of the defaults gives a name.
 std::string derived_label(Expansion& to, const std::string& name) {
   constexpr int kIdnaDefaults = 2;
+  if (is_ascii(name) && name.size() <= kLongestDnsLabel) return ascii_label(name);
   const std::string label = as_dns_label(name);
   return label == ascii_label(name) || to.has_defaults(kIdnaDefaults) ? label : ascii_label(name);
 }
@@ -141,25 +145,26 @@ class DnsZone {
 
   /// Reports an error and returns false if another port has the same `spelling` of the name.
   bool claim(const std::string& spelling, const Host& host) {
-    const Span place = host.port->places.at("dns-name");
-    const auto* first = names_.claim(spelling, host.port->key(), place);
-    if (first == nullptr) return true;
-    report_twice(diags_, "duplicate-entry", place,
-                 fmt::format("ports `{}` and `{}` would both have the DNS name {}", first->by,
+    const auto [known, is_new] = names_.try_emplace(spelling, host.port);
+    if (is_new) return true;
+    const FirstUse::Use first{.by = known->second->key(), .span = known->second->places.at("dns-name")};
+    report_twice(diags_, "duplicate-entry", host.port->places.at("dns-name"),
+                 fmt::format("ports `{}` and `{}` would both have the DNS name {}", first.by,
                              host.port->key(), host.name),
-                 *first)
+                 first)
         .help = "set `dns-name` on one of them";
     return false;
   }
 
   /// The first name of an address is its reverse name.
   void add_records(const std::string& name, const Host& host) {
-    std::vector<std::string> addresses;
+    std::string addresses;
     for (const Ip& ip : host.ips) {
-      addresses.push_back(ip.text());
+      if (!addresses.empty()) addresses += ' ';
+      addresses += ip.text();
       records_.emplace(reverse_dns_name(ip), name);
     }
-    records_[name] = join(addresses, " ");
+    records_[name] = std::move(addresses);
   }
 
   void warn_of_missing_name(const Host& host) {
@@ -175,7 +180,7 @@ class DnsZone {
 
   Diags& diags_;
   TextMap records_;
-  FirstUse names_;
+  std::unordered_map<std::string, const RowSpec*> names_;  ///< the first port with each spelling
   std::vector<Host> converted_;  ///< those whose name is missing or has an IDNA label
 };
 
@@ -184,7 +189,9 @@ void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSp
   for (const RowSpec* on : members) zone.add_ports(to, *on);
   const RowSpec& first = *members.front();
   to.at(first.places.at(first.places.has("dns-domain") ? "dns-domain" : "subnet"), "DNS names of ports");
-  RowSpec* row = to.add(catalog::dns(), key, {{"records", zone.take_records()}});
+  TextMap records = zone.take_records();
+  RowSpec* row = to.add(catalog::dns(), key);
+  if (row) (*row)["records"] = std::move(records);
   // Otherwise a query for the IP version that a port lacks gets no answer, and resolvers wait for both.
   if (row && std::ranges::all_of(members, [](const RowSpec* on) { return on->flag("dns-authoritative"); }))
     to.set_default_options(*row, {{"ovn-owned", "true"}});
@@ -197,9 +204,11 @@ std::string reverse_dns_name(const Ip& ip) {
   std::string name;
   for (int shift = 0; shift < ip.width(); shift += bits) {
     const auto part = static_cast<unsigned>(ip.value >> shift & low_bits(bits));
-    name += ip.v6 ? fmt::format("{:x}.", part) : fmt::format("{}.", part);
+    std::array<char, 3> digits{};
+    name.append(digits.data(), std::to_chars(digits.begin(), digits.end(), part, ip.v6 ? 16 : 10).ptr) += '.';
   }
-  return name + (ip.v6 ? "ip6.arpa" : "in-addr.arpa");
+  name += ip.v6 ? "ip6.arpa" : "in-addr.arpa";
+  return name;
 }
 
 std::string dns_domain_of(Expansion& to, const RowSpec& on) {

@@ -90,8 +90,9 @@ class SwitchAddresses {
   std::vector<Prefix> assign() && {
     read_pools();
     std::vector<RowSpec*> rows;
-    for (const RowSpec* port : to_.desired().rows_in(on_, catalog::logical_switch_port()))
-      rows.push_back(&to_.desired().row(*port->kind, port->key()));
+    Rows& all = to_.rows(catalog::logical_switch_port());
+    for (auto at = all.lower_bound(on_.name + '/'); at != all.end() && at->second.parent == on_.name; ++at)
+      rows.push_back(&at->second);
     for (RowSpec* port : rows) read_port(*port);
     reserve_routers_and_services();
     if (to_.desired().pins) check_pinned_macs(rows);
@@ -264,6 +265,7 @@ class SwitchAddresses {
   }
 
   void keep_live(AddressedPort& port) {
+    if (inputs_.kept.live().of_port.empty()) return;
     const auto live = inputs_.kept.live().of_port.find(port.row->key());
     if (live == inputs_.kept.live().of_port.end()) return;
     for (const Ip& ip : live->second) {
@@ -317,18 +319,16 @@ class SwitchAddresses {
 
   /// Returns false if the switch is full.
   bool allocate(AddressedPort& port, bool v6) {
-    if (port.has_version(v6)) return true;
-    bool is_served = false;
+    const auto serves = [v6](const IpRange& range) { return range.first.v6 == v6; };
+    if (port.has_version(v6) || std::ranges::none_of(ranges_, serves)) return true;
     const Number offset = stable_number(to_.desired().cluster.name + ':' + port.row->row_name());
     for (const IpRange& range : ranges_) {
-      if (range.first.v6 != v6) continue;
-      is_served = true;
+      if (!serves(range)) continue;
       if (const std::optional<Ip> ip = pool_.allocate(range, offset)) {
         port.take(*ip);
         return true;
       }
     }
-    if (!is_served) return true;
     const char* const key = on_.places.has("pool") ? "pool" : "subnet";
     to_.diags()
         .error("subnet-full", on_.places.at(key),
@@ -343,12 +343,16 @@ class SwitchAddresses {
 
   void write(AddressedPort& port) {
     RowSpec& row = *port.row;
-    const auto texts = [](std::vector<Ip> ips) {
-      std::ranges::stable_sort(ips, {}, &Ip::v6);
-      std::vector<std::string> words;
-      words.reserve(ips.size());
-      for (const Ip& ip : ips) words.push_back(ip.text());
-      return join(words, " ");
+    // Room for the addresses, the port security and a DHCP option set. Doubling would waste more than these
+    // need.
+    row.values.reserve(row.values.size() + 3);
+    row.places.keys.reserve(row.places.keys.size() + 2);
+    const auto texts = [](const std::vector<Ip>& ips) {
+      std::string words;
+      for (const bool v6 : {false, true})
+        for (const Ip& ip : ips)
+          if (ip.v6 == v6) words.append(words.empty() ? "" : " ").append(ip.text());
+      return words;
     };
     row["addresses"] = std::vector{port.ips.empty() ? port.mac : port.mac + ' ' + texts(port.ips)};
     const bool is_pinned = port.pin != nullptr && (row.derives_mac || !port.allocated.empty());
@@ -381,6 +385,23 @@ class SwitchAddresses {
 };
 
 }  // namespace
+
+bool may_allocate_addresses(const Desired& desired) {
+  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
+    if (balancer.flag("health-check")) return true;
+  const auto is_v6 = [](const std::string& text) { return text.contains(':'); };
+  for (const auto& [name, on] : desired.rows_of(catalog::logical_switch()))
+    for (const bool v6 : {false, true}) {
+      const auto needs_one = [&](const RowSpec* port) {
+        return std::ranges::count(port->texts("ip"), v6, is_v6) == 0 &&
+               network::address_entries(*port).empty();
+      };
+      if (std::ranges::count(on.texts("subnet"), v6, is_v6) > 0 &&
+          std::ranges::any_of(desired.rows_in(on, catalog::logical_switch_port()), needs_one))
+        return true;
+    }
+  return false;
+}
 
 MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const KeptAddresses& kept) {
   const AddressInputs inputs{.kept = kept,

@@ -21,7 +21,9 @@ void expand_rate_limits(Expansion& to) {
   // second, and at least a few packets of the largest size.
   constexpr std::uint32_t kBurstsPerSecond = 4;
   constexpr std::uint32_t kLeastBurstKilobits = 128;
-  for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
+  for (const auto& [key, port] : to.rows(catalog::logical_switch_port())) {
+    const auto is_limit = [](const auto& value) { return value.first->field.name.ends_with("rate-limit"); };
+    if (std::ranges::none_of(port.values, is_limit)) continue;
     for (const bool is_ingress : {true, false}) {
       const std::string side = is_ingress ? "ingress" : "egress";
       const std::string limit = port.places.has(side + "-rate-limit") ? side + "-rate-limit" : "rate-limit";
@@ -36,6 +38,7 @@ void expand_rate_limits(Expansion& to) {
                TextMap{{"rate", std::to_string(*rate)},
                        {"burst", std::to_string(std::max(*rate / kBurstsPerSecond, kLeastBurstKilobits))}}}});
     }
+  }
 }
 
 }  // namespace kiln::config

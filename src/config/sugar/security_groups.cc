@@ -356,9 +356,10 @@ void expand_group_members(Expansion& to) {
       continue;
     }
     to.at(group.places.self, "security group " + name);
-    RowSpec* row = to.add(catalog::port_group(), port_group_name(name),
-                          {{"ports", std::move(members[name])}, {"exclusive", group.exclusive}});
+    RowSpec* row = to.add(catalog::port_group(), port_group_name(name));
     if (row == nullptr) continue;
+    (*row)["ports"] = std::move(members[name]);
+    (*row)["exclusive"] = group.exclusive;
     row->protect = group.protect;
     if (group.moved == name || port_group_name(group.moved) != row->name)
       row->moved = port_group_name(group.moved);

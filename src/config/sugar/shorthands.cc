@@ -2,20 +2,32 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include "base/diag.h"
+#include "base/ip.h"
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/load.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "network/ports.h"
 
 namespace kiln::config {
 namespace {
+
+/// The type of each Desired::unexpanded.
+struct Unexpanded : Desired {
+  explicit Unexpanded(const Desired& desired) : Desired(desired) {}
+
+  /// Those of the expansion at load time. Nothing once the rows depend on live addresses.
+  std::optional<MonitorAddresses> monitors;
+};
 
 bool has_shorthand_key(const RowSpec& row) {
   return std::ranges::any_of(row.places.keys, [&](const auto& written) {
@@ -38,6 +50,33 @@ bool has_live_macs(const Desired& desired, const LiveAddresses& live) {
   });
 }
 
+bool is_in_use(const LiveAddresses& live, const std::string& on, const Ip& ip) {
+  const auto used = live.on_switch.find(on);
+  return used != live.on_switch.end() && used->second.contains(ip);
+}
+
+/// True if the port has the address already, or has none of that IP version and finds this one free.
+bool would_get(const LiveAddresses& live, const std::string& key, const RowSpec& port, const Ip& ip) {
+  if (const auto own = live.of_port.find(key); own != live.of_port.end())
+    if (const auto kept = std::ranges::find(own->second, ip.v6, &Ip::v6); kept != own->second.end())
+      return *kept == ip;
+  return !is_in_use(live, port.parent, ip);
+}
+
+/// True if an expansion with the live addresses would give the same rows as the one at load time. Live
+/// addresses only add to the reserved ones, so each choice stays the same as long as its address is free.
+bool has_live_addresses(const Desired& desired, const LiveAddresses& live) {
+  const auto& monitors = static_cast<const Unexpanded&>(*desired.unexpanded).monitors;
+  if (!monitors || live.overrides_pins || !live.macs.empty()) return false;
+  for (const auto& [on, sources] : *monitors)
+    for (const Prefix& source : sources)
+      if (is_in_use(live, on, source.address)) return false;
+  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
+    for (const std::string& text : split(network::allocation_of(port).ips, ' '))
+      if (!would_get(live, key, port, valid_ip(text))) return false;
+  return true;
+}
+
 /// Workloads take their addresses from their ports, so they change with the rows.
 void take_expanded_values(Desired& desired, const Desired& expanded) {
   for (auto& [kind, rows] : desired.rows)
@@ -45,6 +84,7 @@ void take_expanded_values(Desired& desired, const Desired& expanded) {
   for (auto& [name, workload] : desired.workloads)
     if (const auto fresh = expanded.workloads.find(name); fresh != expanded.workloads.end())
       workload = fresh->second;
+  if (desired.unexpanded) desired.unexpanded = std::make_shared<Unexpanded>(*desired.unexpanded);
 }
 
 }  // namespace
@@ -66,7 +106,7 @@ bool uses_shorthands(const Desired& desired) {
 
 void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags) {
   if (!check_peering_limit(desired, diags)) return;
-  auto unexpanded = std::make_shared<const Desired>(desired);
+  const auto unexpanded = may_allocate_addresses(desired) ? std::make_shared<Unexpanded>(desired) : nullptr;
   // Rows are copied on their first change. Copying them now keeps pointers to them valid.
   for (const RowKind* kind : catalog::row_kinds()) desired.rows[kind->name].change();
   Expansion to(desired, diags);
@@ -93,14 +133,16 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   if (const std::string& release = desired.packages.ovn; !release.empty() && !has_dns_options(release))
     warn_about_old_dns(desired, release, diags);
   expand_physnet_uplinks(to);
+  if (!unexpanded) return;
+  unexpanded->monitors = monitors;
   const bool reads_live_addresses =
       std::ranges::any_of(to.rows(catalog::logical_switch_port()),
                           [](const auto& port) { return !network::allocation_of(port.second).ips.empty(); });
-  if (reads_live_addresses || !monitors.empty()) desired.unexpanded = std::move(unexpanded);
+  if (reads_live_addresses || !monitors.empty()) desired.unexpanded = unexpanded;
 }
 
 void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags) {
-  if (!desired.unexpanded && has_live_macs(desired, live)) return;
+  if (desired.unexpanded ? has_live_addresses(desired, live) : has_live_macs(desired, live)) return;
   // Without shorthands, nothing depends on the MAC address of a router port.
   if (!desired.unexpanded && !desired.sources) {
     assign_router_macs(desired, live);

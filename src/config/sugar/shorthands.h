@@ -51,6 +51,9 @@ struct CheckedBackends {
 };
 CheckedBackends checked_backends(Desired& desired);
 
+/// False if the expansion is certain to allocate no address, to a port or to a health check.
+bool may_allocate_addresses(const Desired& desired);
+
 // The steps of expand_shorthands(), in its order.
 bool check_peering_limit(const Desired& desired, Diags& diags);
 Subnets expand_subnets(Expansion& to, const KeptAddresses& kept);
