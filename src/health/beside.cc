@@ -118,6 +118,12 @@ class Neighbours {
     return seen ? seen->rows() : kNone;
   }
 
+  const ovsdb::Table& rows_of(const RowKind& kind) {
+    const ovsdb::Table*& rows = tables_[&kind];
+    if (rows == nullptr) rows = &rows_of(look_of(kind));
+    return *rows;
+  }
+
   bool is_ours(const ovsdb::Table& rows, const Uuid& uuid) const {
     const auto row = rows.find(uuid);
     return row != rows.end() && is_of(row->second, cluster_);
@@ -170,7 +176,7 @@ class Neighbours {
   void add_columns(const ovsdb::Row& row, std::span<const Column> columns) {
     for (const Column& of : columns)
       for (const Uuid& uuid : column(row, of.name).as_uuids())
-        if (const ovsdb::Table& rows = rows_of(look_of(of.rows()));
+        if (const ovsdb::Table& rows = rows_of(of.rows());
             !is_ours(rows, uuid) && !(rows.contains(uuid) && is_of(rows.at(uuid), kApiOwner)))
           add(of.kind, "on " + row_name(row) + ": " + of.does, true,
               of.may_stop ? logical_switch_id(row_name(row)) : ResourceId{});
@@ -251,6 +257,7 @@ class Neighbours {
   }
 
   const Context& context_;
+  std::map<const RowKind*, const ovsdb::Table*> tables_;
   const std::string& cluster_;
   const network::Model& model_;
   std::map<const network::Row*, std::vector<const network::Row*>> acls_of_;  ///< by switch

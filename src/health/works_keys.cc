@@ -98,24 +98,28 @@ std::map<std::string, std::set<std::string>> chassis_of_ports(const Context& con
 }  // namespace
 
 void add_key_troubles(const Context& context, std::vector<Trouble>& troubles) {
-  const std::string& cluster = context.desired.cluster.name;
   if (const auto* rows = context.facts.seen<RowsSeen>(kCluster, switches_look()))
     for (const auto& [name, spec] : context.desired.rows_of(catalog::logical_switch()))
       for (const Uuid& uuid : rows->owned(context.mark(logical_switch_id(name))))
         judge_keys(rows->rows().at(uuid), spec, "other_config", keys_of_switches(),
                    "Logical_Switch " + uuid.text(), troubles);
   const auto* ports = context.facts.seen<RowsSeen>(kCluster, switch_ports_look());
-  if (!ports || std::ranges::all_of(ports->rows(),
-                                    [](const auto& row) { return column(row.second, "options").empty(); }))
-    return;
-  std::map<std::string, std::set<std::string>> chassis = chassis_of_ports(context);
+  if (!ports) return;
   const RowKind& port = catalog::logical_switch_port();
-  for (const auto& [name, uuid] : owned_names(*ports, cluster, port.name)) {
-    const ovsdb::Row& row = ports->rows().at(uuid);
+  const std::string prefix = context.mark({port.name, ""});
+  std::optional<std::map<std::string, std::set<std::string>>> chassis;
+  std::string_view last;
+  for (auto at = ports->marks().lower_bound(prefix);
+       at != ports->marks().end() && at->first.starts_with(prefix); ++at) {
+    if (std::exchange(last, at->first) == at->first) continue;  // a copied mark
+    const ovsdb::Row& row = *ports->marked_rows()[ports->marks().index_of(at)];
     if (column(row, "options").empty()) continue;
+    const std::string name(at->first.substr(prefix.size()));
+    const Uuid& uuid = at->second;
+    if (!chassis) chassis = chassis_of_ports(context);
     const RowSpec* spec = context.desired.find(port, name);
     judge_keys(row, spec ? *spec : RowSpec(port, name), "options", keys_of_ports(),
-               "Logical_Switch_Port " + uuid.text(), troubles, chassis[name]);
+               "Logical_Switch_Port " + uuid.text(), troubles, (*chassis)[name]);
   }
 }
 

@@ -90,7 +90,7 @@ Result<Value> read_map(dom::array pairs) {
     if (element.get(pair) != simdjson::SUCCESS || pair.size() != 2) return expected("a pair");
     KILN_TRY_ASSIGN(Atom key, read_atom(pair.at(0).value_unsafe()));
     KILN_TRY_ASSIGN(Atom content, read_atom(pair.at(1).value_unsafe()));
-    map.emplace(std::move(key), std::move(content));
+    map.emplace_hint(map.end(), std::move(key), std::move(content));  // a server sends them in order
   }
   return Value(std::move(map));
 }

@@ -80,10 +80,12 @@ struct AddFields {
 };
 
 void add_side(Canonical& to, const std::optional<AttributeValue>& side) {
-  if (side)
-    to.add(side->index() + 1).add(kiln::to_text(*side));
-  else
+  if (!side)
     to.add(0);
+  else if (const auto* text = std::get_if<std::string>(&*side))
+    to.add(side->index() + 1).add(*text);
+  else
+    to.add(side->index() + 1).add(kiln::to_text(*side));
 }
 
 }  // namespace
@@ -99,7 +101,9 @@ Canonical& Canonical::add(std::string_view text) {
 }
 
 Canonical& Canonical::add_number(long long number) {
-  return add(Digits(number).text());
+  if (number < 0 || number > 9) return add(Digits(number).text());
+  for (const char c : {'1', ':', static_cast<char>('0' + number)}) text_ += c;
+  return *this;
 }
 
 Canonical& Canonical::add(const ovsdb::Value& value) {

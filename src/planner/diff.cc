@@ -21,7 +21,7 @@ std::vector<AttributeChange> lost(const State& observed) {
 
 struct Compare {
   const resources::Resource& resource;
-  const std::optional<State> wanted;
+  std::optional<State> wanted;
   Change& change;
 
   void operator()(const Unknown& unknown) const {
@@ -34,10 +34,15 @@ struct Compare {
     change.why = foreign.why;
     change.reason = foreign.reason;
   }
-  void operator()(const Absent&) const {
+  void operator()(const Absent&) {
     if (!wanted) return;
     change.verb = Verb::create;
-    change.attributes = difference({}, *wanted);
+    change.attributes.reserve(wanted->size());
+    while (!wanted->empty()) {
+      auto node = wanted->extract(wanted->begin());
+      change.attributes.push_back(
+          {.path = std::move(node.key()), .from = std::nullopt, .to = std::move(node.mapped()), .span = {}});
+    }
     point_at_lines(resource, change);
   }
   void operator()(const State& observed) const {

@@ -1,6 +1,7 @@
 #include "planner/merge.h"
 
 #include <algorithm>
+#include <ranges>
 #include <unordered_map>
 
 #include "planner/canonical.h"
@@ -37,10 +38,13 @@ class Unions {
     const ovsdb::Mutation& mutation = mutate->mutations.front();
     if (mutation.mutator != "insert" && mutation.mutator != "delete") return false;
     const bool is_map = mutation.value.is_map();
-    if (!unions_.empty() && unions_.back().takes(*mutate)) {
-      unions_.back().add(mutation.value);
-      return true;
-    }
+    // Consecutive ports mostly join the same switch and the same few groups.
+    constexpr std::size_t kRecent = 4;
+    for (Union& recent : unions_ | std::views::reverse | std::views::take(kRecent))
+      if (recent.takes(*mutate)) {
+        recent.add(mutation.value);
+        return true;
+      }
     Canonical key;
     key.add(mutate->table).add(mutate->where).add(mutation.column).add(mutation.mutator).add(is_map);
     const auto [at, fresh] = places_.try_emplace(key.text(), unions_.size());

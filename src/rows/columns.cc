@@ -45,7 +45,8 @@ struct FromColumn {
   }
   std::optional<AttributeValue> operator()(const std::vector<std::string>& /*otherwise*/) const {
     std::set<std::string> texts;
-    for (const std::string& text : value.as_strings()) texts.insert(normal_words(text));
+    for (const ovsdb::Atom& atom : value.atoms())
+      if (const auto* text = std::get_if<std::string>(&atom)) texts.insert(normal_words(*text));
     return texts;
   }
   std::optional<AttributeValue> operator()(const TextMap& /*otherwise*/) const { return std::nullopt; }

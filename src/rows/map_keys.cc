@@ -10,7 +10,11 @@ namespace kiln::rows {
 namespace {
 
 std::string path_of(const RowKey& map, const std::string& key) {
-  return std::string(map.column) + ':' + key;
+  const std::string_view column = map.column;
+  std::string path;
+  path.reserve(column.size() + 1 + key.size());
+  path.append(column).append(1, ':').append(key);
+  return path;
 }
 
 bool is_in_note(const RowKey& map) {
@@ -23,7 +27,8 @@ State wanted_keys(const RowSpec& spec) {
   State keys;
   for (const RowKey& map : spec.kind->keys)
     if (map.is_map())
-      for (const auto& [key, value] : std::get<TextMap>(spec.at(map))) keys.emplace(path_of(map, key), value);
+      for (const auto& [key, value] : std::get<TextMap>(spec.at(map)))
+        keys.emplace_hint(keys.end(), path_of(map, key), value);
   return keys;
 }
 

@@ -61,15 +61,15 @@ void add_live_ips(const resources::Context& context, config::LiveAddresses& live
 /// other address in a row that is neither renamed nor adopted is drift.
 std::string kept_mac(const Desired& desired, const RowSpec& spec, const ovsdb::Row& columns,
                      bool has_own_mark) {
-  const network::Row row(*spec.kind, columns);
   const auto valid = [](const std::string& mac) { return config::is_normal(Format::mac, mac) ? mac : ""; };
-  if (const std::string* record = row.column("external_ids").find(network::kKeptMacKey))
+  if (const std::string* record = ovsdb::column(columns, "external_ids").find(network::kKeptMacKey))
     return valid(*record);
-  const bool is_settled = has_own_mark && row.name() == spec.row_name();
+  const std::string name = ovsdb::text_in(columns, "name");
+  const bool is_settled = has_own_mark && name == spec.row_name();
   if (is_settled && network::allocation_of(spec).mac.empty()) return "";
   if (is_settled || spec.kind == &catalog::logical_switch())
-    return config::derived_mac(desired.cluster.name, *spec.kind, row.name());
-  return valid(network::mac_of(row));
+    return config::derived_mac(desired.cluster.name, *spec.kind, name);
+  return valid(network::mac_of(network::Row(*spec.kind, columns)));
 }
 
 /// A router port that replaces another as the gateway of a switch takes over its MAC address, which the hosts

@@ -5,8 +5,6 @@
 #include "resources/ovs/plugged.h"
 #include "resources/rows/owned.h"
 
-#include <unordered_map>
-
 namespace kiln::resources {
 
 std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, const std::string& now,
@@ -31,10 +29,12 @@ std::string why_it_stays(const Context& context, const RowKind& kind, const std:
   return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
 }
 
-ovsdb::Transaction joins_of_new_row(const Context& context, const RowSpec& spec) {
+std::vector<Uuid> groups_of_new_row(const Context& context, const RowSpec& spec) {
   if (spec.kind != &catalog::logical_switch_port()) return {};
   struct FilteringGroups {
-    std::unordered_map<std::string, std::vector<Uuid>> of_port;
+    boost::unordered_flat_map<std::string_view, boost::container::small_vector<Uuid, 1>,
+                              std::hash<std::string_view>>
+        of_port;
   };
   const auto groups = context.cached<FilteringGroups>([&] {
     FilteringGroups found;
@@ -45,14 +45,9 @@ ovsdb::Transaction joins_of_new_row(const Context& context, const RowSpec& spec)
     }
     return found;
   });
-  ovsdb::Transaction joins;
   const auto own = groups->of_port.find(spec.key());
-  if (own == groups->of_port.end()) return joins;
-  const ovsdb::Value port(uuid_of(context, spec));
-  for (const Uuid& group : own->second)
-    joins.emplace_back(
-        ovsdb::Mutate{catalog::port_group().table, ovsdb::by_uuid(group), {{"ports", "insert", port}}});
-  return joins;
+  if (own == groups->of_port.end()) return {};
+  return {own->second.begin(), own->second.end()};
 }
 
 /// Before OVN 26.03.2, a port keeps its `tag`, and stays in the VLAN, when only `tag_request` is cleared.

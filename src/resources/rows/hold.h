@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/spec.h"
 #include "ovsdb/operation.h"
@@ -19,9 +20,9 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
 /// That it is there at all.
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name);
 
-/// Adds a new switch port to its port groups that have ACLs, so that it never exists without them
+/// The port groups with ACLs that a new switch port joins at once, so that it never exists without them
 /// (planner/security_order.h). Empty for other rows.
-ovsdb::Transaction joins_of_new_row(const Context& context, const RowSpec& spec);
+std::vector<Uuid> groups_of_new_row(const Context& context, const RowSpec& spec);
 
 /// The column that ovn-northd fills from `column` and does not clear with it, or null.
 const char* column_filled_from(const RowKind& kind, std::string_view column);

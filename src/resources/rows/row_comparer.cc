@@ -15,6 +15,20 @@
 namespace kiln::resources {
 namespace {
 
+/// True if each map holds the wanted strings and nothing else.
+bool has_only_wanted_keys(const RowSpec& spec, const ovsdb::Row& row) {
+  const auto is_same = [](const TextMap::value_type& wanted, const ovsdb::Map::value_type& seen) {
+    const auto* key = std::get_if<std::string>(&seen.first);
+    const auto* text = std::get_if<std::string>(&seen.second);
+    return key != nullptr && text != nullptr && *key == wanted.first && *text == wanted.second;
+  };
+  return std::ranges::all_of(spec.kind->keys, [&](const RowKey& key) {
+    const auto* wanted = std::get_if<TextMap>(&spec.at(key));
+    return wanted == nullptr || (std::ranges::equal(*wanted, column(row, key.column).pairs(), is_same) &&
+                                 (wanted->empty() || rows::manages(key, spec, row)));
+  });
+}
+
 /// Compares what kiln records in `external_ids` beside the mark, and the keys of maps.
 bool has_same_records(const RowSpec& spec, const ovsdb::Row& row, bool has_maps) {
   const ovsdb::Value& ids = column(row, "external_ids");
@@ -28,7 +42,8 @@ bool has_same_records(const RowSpec& spec, const ovsdb::Row& row, bool has_maps)
   const network::Allocation allocation = network::allocation_of(spec);
   return has_record(kAllocatedKey, allocation.ips) && has_record(kKeptMacKey, allocation.mac) &&
          rows::is_protected(row) == spec.protect && rows::seen_note(row) == rows::wanted_note(spec) &&
-         (!has_maps || rows::seen_keys(spec, row) == rows::wanted_keys(spec));
+         (!has_maps || has_only_wanted_keys(spec, row) ||
+          rows::seen_keys(spec, row) == rows::wanted_keys(spec));
 }
 
 bool holds_text(const ovsdb::Value& value, const std::string& text) {
@@ -82,12 +97,12 @@ bool RowComparer::is_held_by_parent(const OwnedRows::InPlace& own) {
 
 bool RowComparer::has_same_references(const RowKey& key, const RowSpec& spec,
                                       const ovsdb::Value& value) const {
+  const OwnedRows::ByKey& owned = rows_in(context_, key.refers_to()).wanted();
   std::vector<ovsdb::Atom> wanted;
   for (const std::string& name : rows::names_in(spec.at(key))) {
-    const RowSpec* const target = context_.desired.find(key.refers_to(), name);
-    const std::optional<Uuid> uuid = target != nullptr ? row_of(context_, *target) : std::nullopt;
-    if (!uuid) return false;
-    wanted.emplace_back(*uuid);
+    const auto target = owned.find(name);
+    if (target == owned.end()) return false;  // also a row that is yet to be adopted
+    wanted.emplace_back(target->second.front());
   }
   return ovsdb::Value::set(std::move(wanted)) == value;
 }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
-#include <bitset>
+#include <cstdint>
+#include <forward_list>
 #include <ranges>
 #include <set>
 #include <span>
@@ -34,17 +35,31 @@
 namespace kiln::resources {
 namespace {
 
+/// The other rows that a row is tied to. The ports of a switch mostly have the same, and then share them.
+struct Ties {
+  std::map<std::string_view, References> references;  ///< by column
+  std::vector<Uuid> groups;  ///< of a new row: the port groups that filter its traffic
+};
+
+void refer(const Context& context, const RowValue& names, References& references) {
+  const RowsSeen* rows = rows_seen(context.facts, *references.kind);
+  for (const std::string& each : rows::names_in(names))
+    if (const RowSpec* spec = context.desired.find(*references.kind, each)) {
+      const Uuid uuid = uuid_of(context, *spec);
+      references.keys.emplace(uuid, each);
+      if (rows && rows->rows().contains(uuid)) references.there.insert(uuid);
+    }
+}
+
 /// What few rows have.
 struct Rare {
-  std::map<std::string_view, References> references;  ///< by column
-  std::string elsewhere;                              ///< the parent that its row is taken from
-  ovsdb::Transaction taken;                           ///< which takes it
-  std::string keeps_name;                             ///< why, or ""
+  std::string elsewhere;     ///< the parent that its row is taken from
+  ovsdb::Transaction taken;  ///< which takes it
+  std::string keeps_name;    ///< why, or ""
   std::optional<Foreign> refused;
   UnmanagedAcls unmanaged_acls;
   ovsdb::Row required_children;         ///< of a new row: the columns that must not be empty
   ovsdb::Transaction children_inserts;  ///< the rows in those columns
-  ovsdb::Transaction joins;             ///< of a new row: adds it to the groups that filter its traffic
   std::vector<Need> named;
   bool made_with_parent = false;
 };
@@ -62,11 +77,11 @@ struct OfKind {
     for (const RowKey& key : kind.keys) {
       if (!key.refers_to) continue;
       referenced.push_back({&key, {kCluster, look_of(key.refers_to())}});
-      usual.references[key.column] = {.kind = &key.refers_to(),
-                                      .cluster = cluster,
-                                      .single = key.refers_to_one(),
-                                      .keys = {},
-                                      .there = {}};
+      no_ties.references[key.column] = {.kind = &key.refers_to(),
+                                        .cluster = cluster,
+                                        .single = key.refers_to_one(),
+                                        .keys = {},
+                                        .there = {}};
     }
   }
 
@@ -80,6 +95,26 @@ struct OfKind {
     return last_parent;
   }
 
+  /// The result lives as long as this object.
+  const Ties& ties_of(const Context& context, const RowSpec& spec, std::vector<Uuid> groups) const {
+    const auto refers_like = [&](const RowSpec* other) {
+      return std::ranges::all_of(referenced, [&](const auto& each) {
+        const RowKey& key = *each.first;
+        return spec.at(key) == (other ? other->at(key) : key.otherwise);
+      });
+    };
+    if (groups.empty() && refers_like(nullptr)) return no_ties;
+    if (last_tied && ties.front().groups == groups && refers_like(last_tied)) return ties.front();
+    last_tied = &spec;
+    Ties& own = ties.emplace_front(no_ties);
+    own.groups = std::move(groups);
+    for (const auto& [key, probe] : referenced)
+      if (spec.at(*key) != key->otherwise) refer(context, spec.at(*key), own.references.at(key->column));
+    return own;
+  }
+
+  mutable std::forward_list<Ties> ties;        ///< the newest first
+  mutable const RowSpec* last_tied = nullptr;  ///< the row that the newest ties were made for
   mutable std::string last_parent_key;
   mutable std::pair<const RowSpec*, Uuid> last_parent;
   SharedRows specs;
@@ -88,8 +123,15 @@ struct OfKind {
   std::vector<Probe> probes;
   std::vector<std::pair<const RowKey*, Probe>> referenced;
   std::vector<const RowKind*> required_children;
+  Ties no_ties;
   Rare usual;  ///< of a row that has none of it
 };
+
+ovsdb::Operation insert_into(const char* table, const Uuid& holder, const char* column, const Uuid& row) {
+  ovsdb::Mutate mutate{table, ovsdb::by_uuid(holder), {}};
+  mutate.mutations.push_back({column, "insert", ovsdb::Value(row)});
+  return mutate;
+}
 
 class WantedRow : public Resource {
  public:
@@ -98,12 +140,9 @@ class WantedRow : public Resource {
         common_(std::move(common)),
         spec_(spec),
         kind_(*spec.kind),
-        row_(row_of(context, spec)) {
-    const auto& wanted = rows_in(context, kind_).wanted();
-    const auto own = wanted.find(spec.key());
-    copied_ = own != wanted.end() && own->second.size() > 1;
-    for (const RowKey& key : kind_.keys)
-      if (key.refers_to && spec.at(key) != key.otherwise) refer(context, key);
+        row_(row_of(context, spec)),
+        ties_(
+            common_->ties_of(context, spec, row_ ? std::vector<Uuid>() : groups_of_new_row(context, spec))) {
     if (kind_.parent) {
       const auto& [on, uuid] = common_->parent_of(context, spec);
       parent_ = uuid;
@@ -116,10 +155,11 @@ class WantedRow : public Resource {
     if (!row_) {
       find_ignored_keys({});
       add_required_children(context);
-      if (ovsdb::Transaction joins = joins_of_new_row(context, spec); !joins.empty())
-        own_rare().joins = std::move(joins);
       return;
     }
+    const auto& wanted = rows_in(context, kind_).wanted();
+    const auto own = wanted.find(spec.key());
+    copied_ = own != wanted.end() && own->second.size() > 1;
     const ovsdb::Row& row = rows_seen(context.facts, kind_)->rows().at(*row_);
     find_ignored_keys(row);
     if (is_exclusive(spec)) own_rare().unmanaged_acls = unmanaged_acls(context, spec, row);
@@ -143,7 +183,7 @@ class WantedRow : public Resource {
   std::vector<Need> needs() const override {
     std::vector<Need> needs = rare().named;
     needs.push_back(need_of_container(spec_));
-    for (const auto& [name, references] : rare().references)
+    for (const auto& [name, references] : ties_.references)
       for (const auto& [uuid, key] : references.keys)
         needs.push_back(need_of_reference(*references.kind, key, references.there.contains(uuid)));
     return needs;
@@ -153,11 +193,11 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = own_name();
     for (const RowKey& key : kind_.keys) {
-      if (!is_compared(key) || (!row_ && is_silent_default(key))) continue;
+      if ((!row_ && is_silent_default(key)) || !is_compared(key)) continue;
       if (key.refers_to)
-        rare().references.at(key.column).show(rows::names_in(spec_.at(key)), key.column, state);
-      else if (const auto value = rows::column_attribute(key, rows::column_value(key, spec_)))
-        state[key.column] = *value;
+        ties_.references.at(key.column).show(rows::names_in(spec_.at(key)), key.column, state);
+      else if (auto value = rows::column_attribute(key, rows::column_value(key, spec_)))
+        state[key.column] = std::move(*value);
     }
     state.merge(rows::wanted_keys(spec_));
     if (notes_) state[kKeysKey] = rows::wanted_note(spec_);
@@ -227,7 +267,7 @@ class WantedRow : public Resource {
  private:
   const Rare& rare() const { return rare_ ? *rare_ : common_->usual; }
   Rare& own_rare() {
-    if (!rare_) rare_ = std::make_unique<Rare>(common_->usual);
+    if (!rare_) rare_ = std::make_unique<Rare>();
     return *rare_;
   }
   /// In the northbound; of one that has none its key.
@@ -237,7 +277,7 @@ class WantedRow : public Resource {
   bool has_label() const { return kind_.label_column[0] != '\0'; }
   std::string label() const { return rows::label_of(spec_); }
   bool is_ignored(const RowKey& key) const {
-    return ignored_[static_cast<std::size_t>(&key - kind_.keys.data())];
+    return (ignored_ >> static_cast<std::size_t>(&key - kind_.keys.data()) & 1U) != 0;
   }
   /// The name and the label are handled separately.
   bool is_compared(const RowKey& key) const {
@@ -274,14 +314,14 @@ class WantedRow : public Resource {
   }
 
   void find_ignored_keys(const ovsdb::Row& row) {
-    KILN_ASSERT(kind_.keys.size() <= ignored_.size());
+    KILN_ASSERT(kind_.keys.size() <= 32);
     for (std::size_t at = 0; at < kind_.keys.size(); ++at) {
       const RowKey& key = kind_.keys[at];
       const bool has_no_references =
           key.refers_to && spec_.at(key) == key.otherwise && column(row, key.column).empty();
-      const bool tells = std::ranges::count(kind_.telling, std::string_view(key.column)) > 0;
-      ignored_[at] =
-          (has_no_references && !tells) || spec_.empties(key.column) || !rows::manages(key, spec_, row);
+      if ((has_no_references && std::ranges::count(kind_.telling, std::string_view(key.column)) == 0) ||
+          spec_.empties(key.column) || !rows::manages(key, spec_, row))
+        ignored_ |= 1U << at;
     }
   }
 
@@ -312,17 +352,6 @@ class WantedRow : public Resource {
       }
       own_rare().required_children[below->held_in] = ovsdb::Value::set(std::move(uuids));
     }
-  }
-
-  void refer(const Context& context, const RowKey& key) {
-    References& references = own_rare().references.at(key.column);
-    const RowsSeen* rows = rows_seen(context.facts, *references.kind);
-    for (const std::string& each : rows::names_in(spec_.at(key)))
-      if (const RowSpec* spec = context.desired.find(*references.kind, each)) {
-        const Uuid uuid = uuid_of(context, *spec);
-        references.keys.emplace(uuid, each);
-        if (rows && rows->rows().contains(uuid)) references.there.insert(uuid);
-      }
   }
 
   /// The parent that has its row, if that is another than its own, and what takes it from there.
@@ -359,9 +388,8 @@ class WantedRow : public Resource {
       if (!is_compared(key)) continue;
       const ovsdb::Value& value = column(row, key.column);
       if (key.refers_to)
-        rare()
-            .references.at(key.column)
-            .show(rare().references.at(key.column).names(value, facts), key.column, state);
+        ties_.references.at(key.column)
+            .show(ties_.references.at(key.column).names(value, facts), key.column, state);
       else if (const auto attribute = rows::column_attribute(key, value))
         state[key.column] = *attribute;
     }
@@ -402,9 +430,9 @@ class WantedRow : public Resource {
     row.reserve(kind_.keys.size() + 2);  // the name, and external_ids
     if (has_name()) row.emplace(kind_.name_column, own_name());
     for (const RowKey& key : kind_.keys)
-      if (is_compared(key) && !(is_new && is_unused(key)))
-        row.emplace(key.column, key.refers_to ? rare().references.at(key.column).value()
-                                              : rows::column_value(key, spec_));
+      if (!(is_new && is_unused(key)) && is_compared(key))
+        row.emplace(key.column,
+                    key.refers_to ? ties_.references.at(key.column).value() : rows::column_value(key, spec_));
     if (has_label()) row.emplace(kind_.label_column, label().empty() ? ovsdb::Value() : label());
     return row;
   }
@@ -429,17 +457,18 @@ class WantedRow : public Resource {
     ovsdb::Insert insert = insertion(facts);
     const Uuid uuid = *insert.uuid;
     ovsdb::Transaction transaction = rare().children_inserts;
-    transaction.reserve(2);
+    transaction.reserve(2 + ties_.groups.size());
     transaction.push_back(std::move(insert));
     if (kind_.parent) transaction.push_back(give_to_parent(uuid));
-    transaction.insert(transaction.end(), rare().joins.begin(), rare().joins.end());
+    for (const Uuid& group : ties_.groups)
+      transaction.push_back(insert_into(catalog::port_group().table, group, "ports", uuid));
     return transaction;
   }
 
   ovsdb::Transaction update(const Change& change, const Facts& facts) const {
     ovsdb::Row changed;
     for (auto& [name, value] : columns())
-      if (change.touches(name) && !rare().references.contains(name)) changed.emplace(name, std::move(value));
+      if (change.touches(name) && !ties_.references.contains(name)) changed.emplace(name, std::move(value));
     for (const char* name : kind_.emptied)
       if (change.touches(name) && spec_.empties(name))
         changed.emplace(name, std::string_view(name) == "type" ? ovsdb::Value("") : ovsdb::Value::set({}));
@@ -453,7 +482,7 @@ class WantedRow : public Resource {
       transaction.push_back(ovsdb::Mutate{kind_.table, where, set_mark(change, own_mark())});
     if (!changed.empty()) transaction.push_back(ovsdb::Update{kind_.table, where, std::move(changed)});
     const ovsdb::Row& row = rows_seen(facts, kind_)->rows().at(*row_);
-    for (const auto& [name, references] : rare().references)
+    for (const auto& [name, references] : ties_.references)
       if (change.touches(std::string(name)) && !spec_.empties(name))
         for (ovsdb::Mutation& each :
              references.change(std::string(name), column(row, std::string(name)), facts))
@@ -483,18 +512,18 @@ class WantedRow : public Resource {
   }
 
   ovsdb::Operation give_to_parent(const Uuid& row) const {
-    return ovsdb::Mutate{
-        kind_.parent().table, ovsdb::by_uuid(parent_), {{kind_.held_in, "insert", ovsdb::Value(row)}}};
+    return insert_into(kind_.parent().table, parent_, kind_.held_in, row);
   }
 
   std::shared_ptr<const OfKind> common_;
   const RowSpec& spec_;
   const RowKind& kind_;
   std::optional<Uuid> row_;
-  bool copied_ = false;         ///< its mark is on several rows
-  bool marked_ = false;         ///< the row has its mark, and not an older one or none
-  bool notes_ = false;          ///< what the row notes of its keys is wrong, and no key is
-  std::bitset<32> ignored_;     ///< by position in RowKind::keys: there is nothing to compare or write
+  bool copied_ = false;        ///< its mark is on several rows
+  bool marked_ = false;        ///< the row has its mark, and not an older one or none
+  bool notes_ = false;         ///< what the row notes of its keys is wrong, and no key is
+  std::uint32_t ignored_ = 0;  ///< bits by position in RowKind::keys: there is nothing to compare or write
+  const Ties& ties_;
   Uuid parent_;                 ///< may be yet to come
   std::unique_ptr<Rare> rare_;  ///< or null
 };
