@@ -9,6 +9,7 @@
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/works_parts.h"
+#include "network/prefetch.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -200,11 +201,14 @@ class Neighbours {
   }
 
   void add_ports() {
-    for (const network::Row& port : model_.all(catalog::logical_switch_port()))
+    const std::span<const network::Row> ports = model_.all(catalog::logical_switch_port());
+    for (const network::Row& port : ports) {
+      prefetch_at(ports, port);
       if (is_ours(&port))
         add_columns(*port.columns, kOfPorts);
       else if (port.manager() != network::Manager::provider)
         add("logical switch port", port.name() + " on " + port.parent->name(), is_ours(port.parent));
+    }
   }
 
   void add_bridges(const NodeSpec& node) {

@@ -5,6 +5,7 @@
 
 #include "catalog/catalog.h"
 #include "network/ports.h"
+#include "network/prefetch.h"
 
 namespace kiln::network {
 namespace {
@@ -72,7 +73,9 @@ std::vector<AddressUse> address_owners(const Model& model, const Row& on) {
       routers.emplace(link.switch_port, &link.router());
       if (link.is_enabled()) uses.add_router(model, link);
     }
-    for (const Row& port : model.children(*each, catalog::logical_switch_port())) {
+    const std::span<const Row> ports = model.children(*each, catalog::logical_switch_port());
+    for (const Row& port : ports) {
+      prefetch_at(ports, port);
       const auto router = routers.find(&port);
       uses.add_port(port, router == routers.end() ? &port : router->second);
     }

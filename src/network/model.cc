@@ -9,6 +9,8 @@
 #include "catalog/catalog.h"
 #include "model/bgp.h"
 #include "network/ports.h"
+#include "network/prefetch.h"
+#include "ovsdb/prefetch.h"
 #include "rows/columns.h"
 
 namespace kiln::network {
@@ -25,12 +27,6 @@ template <typename Key, typename Found>
 Found* find_sorted(const std::vector<std::pair<Key, Found*>>& index, const Key& key) {
   const auto found = std::ranges::lower_bound(index, key, {}, &std::pair<Key, Found*>::first);
   return found != index.end() && found->first == key ? found->second : nullptr;
-}
-
-/// Rows lie all over the heap. Asking for many before reading one lets the waits for memory overlap.
-void prefetch(const ovsdb::Row* row) {
-  if (row != nullptr)
-    for (const auto& column : *row) __builtin_prefetch(&column);
 }
 
 /// The keys that an ordinary port of a guest has.
@@ -68,13 +64,6 @@ struct Model::Table {
   std::unordered_map<std::string, const Row*> names;
   bool has_keys = false;
   std::vector<const Row*> special_ports;
-
-  /// `rows` must have room. A second pass for the special ports would read each row from memory again.
-  const Row& add(const Row& row) {
-    rows.push_back(row);
-    if (row.kind == &catalog::logical_switch_port() && is_special(row)) special_ports.push_back(&rows.back());
-    return rows.back();
-  }
 };
 
 struct Model::Indexes {
@@ -106,6 +95,11 @@ Model::Table& Model::table(const RowKind& kind) const {
     while (end < read.rows.size() && read.rows[end].parent == read.rows[first].parent) ++end;
     read.children[read.rows[first].parent] = {first, end - first};
   }
+  if (&kind == &catalog::logical_switch_port())
+    for (const Row& port : read.rows) {
+      prefetch_at(read.rows, port);
+      if (is_special(port)) read.special_ports.push_back(&port);
+    }
   return read;
 }
 
@@ -121,7 +115,8 @@ void Model::read_configured(const RowKind& kind, Table& table) const {
       parent_key = &spec.parent;
       parent = find(kind.parent(), spec.parent);
     }
-    if (kind.parent == nullptr || parent != nullptr) table.keys.emplace_back(key, &table.add({spec, parent}));
+    if (kind.parent == nullptr || parent != nullptr)
+      table.keys.emplace_back(key, &table.rows.emplace_back(spec, parent));
   }
 }
 
@@ -140,8 +135,10 @@ void Model::read_live(const RowKind& kind, Table& table) const {
     std::vector<std::pair<Uuid, const ovsdb::Row*>> held;
     for (const Uuid& uuid : parent.column(kind.held_in).as_uuids())
       if (const ovsdb::Row* row = find_sorted(rows, uuid)) held.emplace_back(uuid, row);
-    for (const auto& [uuid, row] : held) prefetch(row);
-    for (const auto& [uuid, row] : held) table.add({kind, *row, uuid, &parent, desired_});
+    for (std::size_t at = 0; at < held.size(); ++at) {
+      ovsdb::prefetch_at(held, at, [](const auto& each) { return each.second; });
+      table.rows.emplace_back(kind, *held[at].second, held[at].first, &parent, desired_);
+    }
   }
 }
 
@@ -151,10 +148,7 @@ std::span<const Row> Model::all(const RowKind& kind) const {
 
 std::span<const Row> Model::children(const Row& parent, const RowKind& kind) const {
   const auto [first, count] = listed_for(table(kind).children, parent);
-  const std::span<const Row> held = all(kind).subspan(first, count);
-  if (&kind == &catalog::logical_switch_port())
-    for (const Row& port : held) prefetch(port.columns);
-  return held;
+  return all(kind).subspan(first, count);
 }
 
 std::vector<const Row*> Model::references(const Row& row, std::string_view key) const {

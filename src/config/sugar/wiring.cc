@@ -151,7 +151,13 @@ std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::st
   std::vector<const RowSpec*> ports;
   if (selector.kind == Selector::Kind::group) {
     if (const RowSpec* group = desired.find(catalog::port_group(), port_group_name(selector.name))) {
-      for (const std::string& key : group->texts("ports")) ports.push_back(desired.find(kind, key));
+      // Most members of a group follow each other.
+      const Rows& all = desired.rows_of(kind);
+      auto at = all.end();
+      for (const std::string& key : group->texts("ports")) {
+        if (at == all.end() || ++at == all.end() || at->first != key) at = all.find(key);
+        ports.push_back(at == all.end() ? nullptr : &at->second);
+      }
       return ports;
     }
   } else if (selector.kind == Selector::Kind::whole_switch) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,6 +23,7 @@
 #include "model/run_input.h"
 #include "network/model.h"
 #include "network/ports.h"
+#include "ovsdb/prefetch.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
@@ -93,11 +95,14 @@ std::string mac_of_replaced_gateway(const resources::Context& context, const Row
 
 void add_live_macs(const resources::Context& context, const RowKind& kind, config::LiveAddresses& live) {
   if (context.desired.defaults_version == kFirstDefaults) return;  // such a saved plan keeps no MAC address
-  std::span<const resources::OwnedRows::InPlace> in_place = resources::rows_in(context, kind).in_place;
+  const auto& in_place = resources::rows_in(context, kind).in_place;
+  std::size_t next = 0;
   for (const auto& [key, spec] : context.desired.rows_of(kind)) {
-    const ovsdb::Row* own =
-        !in_place.empty() && in_place.front().spec == &spec ? in_place.front().row : nullptr;
-    if (own != nullptr) in_place = in_place.subspan(1);
+    const ovsdb::Row* own = nullptr;
+    if (next < in_place.size() && in_place.at(next).spec == &spec) {
+      if (spec.derives_mac) ovsdb::prefetch_at(in_place, next, [](const auto& each) { return each.row; });
+      own = in_place.at(next++).row;
+    }
     if (!spec.derives_mac) continue;
     std::string mac;
     if (own != nullptr)

@@ -3,6 +3,7 @@
 #include <unordered_map>
 
 #include "network/address_owners.h"
+#include "network/prefetch.h"
 #include "network/rules.h"
 
 // The addresses on a switch, and the names of ports, must be unique.
@@ -257,8 +258,13 @@ void check_port_names(Report& report) {
                       "set another `name`");
   };
   if (report.model.all(kind).empty()) return;
-  for (const RowKind* each : {&catalog::logical_switch_port(), &kind})
-    for (const Row& port : report.model.all(*each)) check(port, report.model.named(kind, port.name()));
+  for (const RowKind* each : {&catalog::logical_switch_port(), &kind}) {
+    const std::span<const Row> ports = report.model.all(*each);
+    for (const Row& port : ports) {
+      prefetch_at(ports, port);
+      check(port, report.model.named(kind, port.name()));
+    }
+  }
 }
 
 }  // namespace kiln::network

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "catalog/dhcp_option_types.h"
 #include "match/lexer.h"
+#include "network/prefetch.h"
 #include "network/rules.h"
 
 // DHCP option sets and the ports that use them. One option that OVN cannot parse stops all replies for the
@@ -205,7 +206,9 @@ void check_dhcp(Report& report) {
     if (is_new) network->second = Prefix::parse(set->text("cidr"));
     return network->second;
   };
-  for (const Row& port : report.model.all(catalog::logical_switch_port())) {
+  const std::span<const Row> ports = report.model.all(catalog::logical_switch_port());
+  for (const Row& port : ports) {
+    prefetch_at(ports, port);
     if (const Row* set = report.model.reference(port, dhcp_key(false))) of_ipv4.check(port, network_of(set));
     if (const Row* set = report.model.reference(port, dhcp_key(true))) with_ipv6.emplace_back(&port, set);
   }

@@ -49,10 +49,6 @@ void check_dns_record(const Row& set, const std::string& name, const std::string
         .help = fmt::format("write \"{}\"", ascii);
 }
 
-void check_dns_records(const Row& set, const TextMap& records, Report& report) {
-  for (const auto& [name, value] : records) check_dns_record(set, name, value, report);
-}
-
 }  // namespace
 
 void check_dns(Report& report) {
@@ -60,11 +56,9 @@ void check_dns(Report& report) {
   for (const Row& on : report.model.all(catalog::logical_switch()))
     for (const Row* set : report.model.references(on, "dns-records")) attached.insert(set);
   for (const Row& set : report.model.all(catalog::dns())) {
-    // The live records of a managed set are those that validation has checked.
-    if (!report.model.is_complete())
-      check_dns_records(set, std::get<TextMap>(set.spec()->at("records")), report);
-    else if (set.manager() != Manager::configuration)
-      check_dns_records(set, set.map("records"), report);
+    // The live records of a managed set are those that validation has checked. Generated records are valid.
+    if (report.model.is_complete() ? set.manager() != Manager::configuration : set.spec()->origin.empty())
+      for (const auto& [record, value] : set.map("records")) check_dns_record(set, record, value, report);
     if (const RowSpec* spec = set.spec(); !attached.contains(&set) && spec != nullptr && spec->origin.empty())
       report
           .warning("ignored-setting", set, "",

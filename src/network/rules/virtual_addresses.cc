@@ -4,6 +4,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "network/balancer_holders.h"
+#include "network/prefetch.h"
 #include "network/rules.h"
 
 // The VIPs of load balancers, compared with each other and with the addresses of ports and NAT rules.
@@ -136,8 +137,11 @@ void check_virtual_addresses(Report& report) {
   if (report.model.all(catalog::load_balancer()).empty()) return;
   VirtualAddresses vips(report);
   vips.check_duplicates();
-  for (const Row& port : report.model.all(catalog::logical_switch_port()))
+  const std::span<const Row> ports = report.model.all(catalog::logical_switch_port());
+  for (const Row& port : ports) {
+    prefetch_at(ports, port);
     for (const Ip& ip : ips_of(port)) vips.check_address(port, "addresses", ip);
+  }
   for (const Row& rule : report.model.all(catalog::nat()))
     if (const auto ip = Ip::parse(rule.text("external-ip"))) vips.check_address(rule, "external-ip", *ip);
   for (const Row& port : report.model.all(catalog::logical_router_port()))

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <unordered_map>
 
+#include "ovsdb/prefetch.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/adoption.h"
@@ -182,6 +183,7 @@ OwnedRows::OwnedRows(const Context& context, const RowKind& kind)
   auto spec = specs.begin();  // specs and marks are both sorted by key
   for (auto at = rows->marks().lower_bound(prefix);
        at != rows->marks().end() && at->first.starts_with(prefix); ++at) {
+    ovsdb::prefetch_at(rows->marked_rows(), rows->marks().index_of(at), std::identity());
     const std::string_view key = at->first.substr(prefix.size());
     const ovsdb::Row& row = *rows->marked_rows()[rows->marks().index_of(at)];
     while (spec != specs.end() && spec->first < key) ++spec;

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "network/ports.h"
+#include "ovsdb/prefetch.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/adoption.h"
@@ -546,13 +547,15 @@ void make_rows(const Context& context, const RowKind& kind, Resources& resources
     std::span<const OwnedRows::InPlace> in_place;
     if (context.unchanged_rows) in_place = rows_in(context, kind).in_place;
     std::vector<const Rows::value_type*> unchanged;
+    std::size_t next = 0;
     for (const auto& entry : specs) {
-      const bool is_in_place = !in_place.empty() && in_place.front().spec == &entry.second;
-      if (is_in_place && comparer.is_unchanged(in_place.front()))
+      const bool is_in_place = next < in_place.size() && in_place[next].spec == &entry.second;
+      if (is_in_place) ovsdb::prefetch_at(in_place, next, [](const auto& own) { return own.row; });
+      if (is_in_place && comparer.is_unchanged(in_place[next]))
         unchanged.push_back(&entry);
       else
         resources.push_back(std::make_unique<WantedRow>(context, entry.second, common));
-      if (is_in_place) in_place = in_place.subspan(1);
+      if (is_in_place) ++next;
     }
     if (!unchanged.empty()) context.unchanged_rows->add(kind, common->specs, std::move(unchanged));
   }
