@@ -1,6 +1,8 @@
+#include <arpa/inet.h>
 #include <gtest/gtest.h>
 
 #include "base/address.h"
+#include "base/ip.h"
 #include "base/spelling_for_test.h"
 
 // What means the same has one normal form, and what means something else has another.
@@ -25,6 +27,24 @@ TEST(AddressProperty, ipv6_has_one_form_however_it_is_spelled) {
     const std::string other = speller.ipv6(speller.other_than(octets));
     EXPECT_NE(address, IpAddress::parse(other)) << one << " and " << other;
   }
+}
+
+TEST(AddressProperty, ipv4_is_read_as_inet_pton_reads_it) {
+  const std::vector<std::string> parts{"",    "0",    "00",  "01", "7",  "10", "255",
+                                       "256", "1000", "1.1", "-1", "1 ", "a"};
+  for (const std::string& a : parts)
+    for (const std::string& b : parts)
+      for (const std::string& text :
+           {a + '.' + b, a + ".2.3." + b, "1." + a + '.' + b + ".4", a + ".2." + b}) {
+        in_addr expected{};
+        const bool is_valid = inet_pton(AF_INET, text.c_str(), &expected) == 1;
+        const std::optional<Ip> ip = Ip::parse(text);
+        ASSERT_EQ(ip.has_value(), is_valid) << text;
+        EXPECT_EQ(IpAddress::parse(text).has_value(), is_valid) << text;
+        if (!is_valid) continue;
+        EXPECT_TRUE(ip->value == ntohl(expected.s_addr)) << text;
+        EXPECT_EQ(ip->text(), text);
+      }
 }
 
 TEST(AddressProperty, interfaces_differ_by_address_or_length_only) {

@@ -108,6 +108,44 @@ TEST(Shorthands, a_port_keeps_its_live_address_and_others_follow_it) {
   EXPECT_EQ(map_in(desired, catalog::dns(), "router.r", "records").at("a.web.internal"), wanted_by_b.text());
 }
 
+TEST(Shorthands, rows_are_expanded_again_only_if_a_live_address_changes_a_choice) {
+  const Desired loaded =
+      expanded(std::string(kWeb) +
+               "ports.a = {}\nports.b = {}\n[load-balancers.lb]\nrouter = 'r'\nhealth-check = true\n"
+               "vips.'10.0.9.1:80' = 'web/a'\n");
+  const Ip a = valid_ip(allocated(loaded, "web/a"));
+  const auto keeps_rows = [&](const LiveAddresses& live) {
+    Desired desired = loaded;
+    Diags diags;
+    keep_live_addresses(desired, live, diags);
+    return &desired.rows_of(catalog::dns()) == &loaded.rows_of(catalog::dns());
+  };
+  EXPECT_TRUE(keeps_rows({}));
+  EXPECT_TRUE(keeps_rows({.of_port = {{"web/a", {a}}}, .on_switch = {{"web", {a}}}}));
+  EXPECT_FALSE(keeps_rows({.on_switch = {{"web", {a}}}}));
+  EXPECT_FALSE(keeps_rows({.on_switch = {{"web", {valid_ip("10.0.1.254")}}}}))
+      << "the source of the health check";
+}
+
+TEST(Shorthands, a_new_port_gets_its_first_choice_when_that_is_free_again) {
+  Desired desired = expanded(std::string(kWeb) + "ports.a = {}\n");
+  const std::string first = allocated(desired, "web/a");
+  Diags diags;
+  keep_live_addresses(desired, {.on_switch = {{"web", {valid_ip(first)}}}}, diags);
+  EXPECT_NE(allocated(desired, "web/a"), first);
+  keep_live_addresses(desired, {}, diags);
+  EXPECT_EQ(allocated(desired, "web/a"), first);
+}
+
+TEST(Shorthands, too_many_peerings_are_refused) {
+  std::string tables = "[routers.hub]\n";
+  for (int number = 0; number <= 8192; ++number)
+    tables += "[routers.r" + std::to_string(number) + "]\npeers = 'hub'\n";
+  const Loaded loaded = in_memory::load_tables(tables);
+  ASSERT_EQ(loaded.diags.size(), 1U);
+  EXPECT_EQ(loaded.diags.all().front().slug, "expansion-too-large");
+}
+
 TEST(Shorthands, a_written_address_does_not_displace_an_allocated_one) {
   Desired desired = expanded(std::string(kWeb) + "ports.a = {}\nports.b.ip = '10.0.1.11'\n");
   Diags diags;
