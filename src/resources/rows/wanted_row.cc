@@ -194,7 +194,7 @@ class WantedRow : public Resource {
     State state;
     if (has_name()) state["name"] = own_name();
     for (const RowKey& key : kind_.keys) {
-      if ((!row_ && is_silent_default(key)) || !is_compared(key)) continue;
+      if ((key.is_map() && !key.derived) || (!row_ && is_silent_default(key)) || !is_compared(key)) continue;
       if (key.refers_to)
         ties_.references.at(key.column).show(rows::names_in(spec_.at(key)), key.column, state);
       else if (auto value = rows::column_attribute(key, rows::column_value(key, spec_)))
@@ -255,11 +255,11 @@ class WantedRow : public Resource {
     if (attribute == kOwnerKey) return spec_.places.at("moved");
     if (attribute == kUnmanagedAcls) return spec_.places.at("exclusive");
     const std::size_t colon = std::min(attribute.find(':'), attribute.size());  // "other_config:mcast_snoop"
-    const auto key = std::ranges::find(kind_.keys, attribute.substr(0, colon),
+    const auto key = std::ranges::find(kind_.keys, std::string_view(attribute).substr(0, colon),
                                        [](const RowKey& each) { return each.column; });
     if (key == kind_.keys.end()) return spec_.places.at(attribute);
     std::string written(key->field.name);
-    if (colon < attribute.size()) written += '.' + attribute.substr(colon + 1);
+    if (colon < attribute.size()) written.append(1, '.').append(attribute, colon + 1);
     return spec_.places.at(written);
   }
 
