@@ -23,7 +23,10 @@ std::optional<Ip> parse_ip4(std::string_view text) {
   unsigned value = 0;
   std::size_t at = 0;
   for (int part = 0; part < 4; ++part) {
-    if (part > 0 && (at == text.size() || text[at++] != '.')) return std::nullopt;
+    if (part > 0) {
+      if (at == text.size() || text[at] != '.') return std::nullopt;
+      ++at;
+    }
     const std::size_t start = at;
     unsigned octet = 0;
     for (; at < text.size() && at < start + 3 && text[at] >= '0' && text[at] <= '9'; ++at)

@@ -155,7 +155,8 @@ std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::st
       const Rows& all = desired.rows_of(kind);
       auto at = all.end();
       for (const std::string& key : group->texts("ports")) {
-        if (at == all.end() || ++at == all.end() || at->first != key) at = all.find(key);
+        if (at != all.end()) ++at;
+        if (at == all.end() || at->first != key) at = all.find(key);
         ports.push_back(at == all.end() ? nullptr : &at->second);
       }
       return ports;
