@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/heap.h"
 #include "catalog/catalog.h"
 #include "health/beside.h"
 #include "health/networks.h"
@@ -231,6 +232,9 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   add_warnings(plan, context, std::move(problems));
   std::ranges::move(of_pauses, std::back_inserter(plan.warnings));
   if (desired.options.purge) add_purge(plan, desired, facts);
+  // The graph leaves holes in the heap that are too small for the indexes of the health checks.
+  constexpr std::size_t kManyChanges = 5000;
+  if (plan.changes.size() >= kManyChanges) release_free_memory();
   plan.id = fingerprint(plan);
   // The id is that of the content: the same plan has it again.
   return plan;
