@@ -130,7 +130,11 @@ void Partition::add(const match::Leaf& leaf, const std::string& text) {
           {value << bits.low, (constant.mask ? number_of(*constant.mask) & all : all) << bits.low});
     if (!text.empty()) written.emplace_back(constant.range.in(text));
   }
-  add(patterns, leaf.bits ? "" : join(written, ", "));
+  constexpr std::size_t kMostNamed = 8;
+  const std::string name = written.size() > kMostNamed
+                               ? fmt::format("{} and {} more", written.front(), written.size() - 1)
+                               : join(written, ", ");
+  add(patterns, leaf.bits ? "" : name);
 }
 
 void Partition::add_below(Number limit, int low, int high) {

@@ -355,6 +355,7 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
         "the request was routed to " + interface + ", and kiln cannot know whether that host forwards it");
   if (!forwarding_.is_target(probe, {is_own ? port : nullptr, {frame.destination, frame.destination_port}})) {
     attempt.is_elsewhere = probe.via.has_value();
+    attempt.other_receiver = interface;
     if (frame.kind == FrameKind::request)
       end_with(attempt, false, "the request did not arrive, but went to " + interface);
     return;

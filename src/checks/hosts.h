@@ -29,6 +29,7 @@ struct Attempt : Sent {
   bool is_explained = false;
   bool is_elsewhere = false;  ///< the request reached another host than the target
   bool is_untranslated = false;
+  std::string other_receiver = {};  ///< with `is_elsewhere`
 
   bool succeeded() const { return reached == Reached::source_again; }
 };

@@ -31,7 +31,8 @@ constexpr std::size_t kMostChoices = 256;
 constexpr std::size_t kMostAssignments = 16;
 constexpr int kHighestTtl = 255;
 constexpr int kMostRepeats = 5;
-constexpr int kWaves = 4;
+/// Three for the open ways of a probe, and three for its other ways.
+constexpr int kWaves = 6;
 
 /// OVN picks backends and paths by a hash. After this many attempts, the chance that one of so many equal
 /// choices was never picked is below one in a million.
@@ -146,8 +147,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
   bool is_translated = !probe.to.translator;
   for (const Course& course : courses) {
     const bool has_one_balancer = !course.has_multipath && course.open.size() == course.choices && !probe.via;
-    Way& way = trial.ways.emplace_back(Way{course.hop, is_open(course), course.choices,
-                                           has_one_balancer ? course.choices : 0,
+    Way& way = trial.ways.emplace_back(Way{course.hop, is_open(course), course.choices, has_one_balancer,
                                            course.destinations.size() > 2, unsupported_.on(course, probe)});
     if (way.is_open && (course.is_cut_short || way.choices > kMostChoices))
       return without_packets(
@@ -196,13 +196,17 @@ void Prober::add_attempts(Trial& trial, int wave) {
         if (attempt.first_hop != number || attempt.claims != claims) continue;
         ++sent;
         has_arrived = has_arrived || attempt.reached >= Reached::target;
-        if (attempt.reached >= Reached::target) receivers.insert(attempt.receiver);
+        if (attempt.reached >= Reached::target)
+          receivers.insert(attempt.receiver);
+        else if (attempt.is_elsewhere)
+          receivers.insert(attempt.other_receiver);
       }
+      // Each choice has been tried once as many hosts have received the request.
+      if (sent > 0 && ((!way.is_open && !has_arrived) || receivers.size() == way.choices)) continue;
       std::size_t wanted = attempts_to_cover(std::min(way.choices, kMostChoices));
-      if (sent == 0) wanted = way.is_open ? std::min(wanted, kFirstAttempts * way.choices) : 1;
-      if (sent > 0 &&
-          ((!way.is_open && !has_arrived) || (way.backends > 0 && receivers.size() == way.backends)))
-        continue;
+      if (const std::size_t step = kFirstAttempts * way.choices; sent <= step)
+        wanted = std::min(wanted, sent + step);
+      if (sent == 0 && !way.is_open) wanted = 1;
       for (; sent < wanted; ++sent) {
         const bool has_other_ttl = varies_ttl(probe) && probe.header.ttl == Header().ttl;
         const int ttl = has_other_ttl ? std::min(probe.header.ttl + static_cast<int>(sent), kHighestTtl)
@@ -346,7 +350,7 @@ void Prober::list_attempts(const Trial& trial, Outcome& outcome) {
         seen.emplace(attempt.first_hop, attempt.claims, attempt.reached, attempt.receiver).second;
     const bool needs_witness = !attempt.is_explained && (way.is_open || attempt.reached >= Reached::target);
     // Only a trace tells the lost requests of several backends or paths apart.
-    if (is_new || (needs_witness && attempt.receiver.empty()) || (way.backends == 0 && way.choices > 1))
+    if (is_new || (needs_witness && attempt.receiver.empty()) || (!way.has_one_balancer && way.choices > 1))
       outcome.attempts.push_back(attempt);
     if (is_new && needs_witness && outcome.verdict == Verdict::deny) outcome.unexplained.push_back(attempt);
   }

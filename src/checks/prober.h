@@ -36,7 +36,7 @@ class Prober {
     FirstHop hop;
     bool is_open = true;  ///< false if the rows show that the request cannot arrive
     std::size_t choices = 1;
-    std::size_t backends = 0;  ///< once so many have answered, all choices are covered; 0 if that is not so
+    bool has_one_balancer = false;  ///< each choice leads to another target
     bool has_backends = false;
     std::string doubt = {};  ///< why its result may not hold on the hosts
   };
