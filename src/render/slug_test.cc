@@ -28,6 +28,10 @@ std::string file_of(const SlugPage& page) {
 
 config::Loaded load_example(const SlugPage& page) {
   std::map<std::string, std::string> sources{{"kiln.toml", file_of(page)}};
+  for (int router = 2; page.slug == "crowded-physical-network" && router <= 49; ++router)
+    sources["kiln.toml"] += fmt::format(
+        "[[routers.r{0}.uplink]]\nphysnet = 'public'\naddress = '2001:db8::1:{0}/64'\nnodes = ['gateway']\n",
+        router);
   if (const std::size_t pins = page.example.find(kPinsHeading); pins != std::string_view::npos)
     sources["kiln.pins"] = page.example.substr(pins);
   return config::load("kiln.toml", config::SourceFiles(sources));

@@ -63,6 +63,25 @@ std::string match_of(const std::string& lines, const std::string& key, const Row
   return acl == nullptr ? "" : acl->text("match");
 }
 
+TEST(Uplinks, many_on_one_physical_network_drop_the_arp_requests_for_each_other) {
+  const auto uplinks = [](int count) {
+    std::string lines;
+    for (int number = 1; number <= count; ++number)
+      lines += "routers.r" + std::to_string(number) +
+               ".uplink = [{ physnet = 'pub-1', address = '203.0.113." + std::to_string(number) +
+               "/24', nodes = ['g'] }]\n";
+    return lines;
+  };
+  const RowKind& kind = catalog::switch_acl();
+  EXPECT_EQ(match_of(uplinks(48), "uplink.r7/arp.others", kind), "");
+  EXPECT_THAT(match_of(uplinks(49), "uplink.r7/arp.others", kind), HasSubstr("arp.tpa == $uplinks_pub_1_0"));
+  EXPECT_THAT(match_of(uplinks(49), "uplink.r7/arp.own", kind), HasSubstr("arp.tpa == 203.0.113.7"));
+  EXPECT_EQ(
+      expanded(uplinks(49)).rows_of(catalog::address_set()).at("uplinks_pub_1_0").texts("addresses").size(),
+      49U);
+  EXPECT_THAT(slugs_of(uplinks(129)), ElementsAre("crowded-physical-network"));
+}
+
 TEST(RouterDefaults, the_uplink_has_the_least_mtu_that_is_known) {
   const std::string jumbo = "switches.b = { subnet = '10.0.2.0/24', router = 'r', mtu = 9000 }\n";
   EXPECT_EQ(mtu_of(with_uplink(jumbo)), "1400");

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -30,15 +31,73 @@
 namespace kiln::config {
 namespace {
 
+/// The uplinks of one physical network and VLAN, each with the IPv4 addresses that it answers ARP for.
+using Segment = std::vector<std::pair<const RowSpec*, std::vector<std::string>>>;
+using Segments = std::map<std::pair<std::string, int>, Segment>;
+
+std::string uplink_name(const RowSpec& router) {
+  return "uplink." + router.name;
+}
+
+void add_inbound_acl(Expansion& to, const RowSpec& router, const std::string& name, int priority,
+                     const std::string& match, const char* action) {
+  const std::string on = uplink_name(router);
+  to.add(catalog::switch_acl(), on + '/' + name,
+         {{"direction", "from-lport"},
+          {"priority", std::optional(priority)},
+          {"match", "inport == " + match_string(on + "-localnet") + " && " + match},
+          {"action", action}});
+}
+
+/// Open vSwitch stops flooding a frame after 4,096 table lookups, and an ARP request takes about 65 in each
+/// uplink. Where that limit is near, an uplink drops the requests for the other uplinks early.
+void filter_arp(Expansion& to, const Segment& segment) {
+  constexpr std::size_t kMostUnfiltered = 48;
+  constexpr std::size_t kMostFiltered = 128;
+  if (segment.size() <= kMostUnfiltered) return;
+  const UplinkSpec& last = segment.back().first->uplinks.front();
+  const bool has_ip6 = std::ranges::any_of(segment, [](const auto& each) {
+    return std::ranges::any_of(each.first->uplinks.front().addresses,
+                               [](const std::string& text) { return text.contains(':'); });
+  });
+  // No ACL applies to neighbour discovery.
+  if (has_ip6 || segment.size() > kMostFiltered)
+    to.diags()
+        .warning(
+            "crowded-physical-network", last.places.at("physnet"),
+            fmt::format(
+                "{} uplinks share physical network `{}`, so Open vSwitch may not flood {} to all of them",
+                segment.size(), last.physnet, has_ip6 ? "neighbour solicitations" : "ARP requests"))
+        .help = fmt::format("give each `vlan` or physical network at most {} uplinks",
+                            has_ip6 ? kMostUnfiltered : kMostFiltered);
+  if (!to.has_defaults(2)) return;
+  const auto at = [&](const RowSpec& router) {
+    to.at(router.uplinks.front().places.at("physnet"), "uplink of router " + router.name);
+  };
+  std::string set = fmt::format("uplinks_{}_{}", last.physnet, last.vlan.value_or(0));
+  std::ranges::replace_if(
+      set, [](char each) { return std::isalnum(static_cast<unsigned char>(each)) == 0; }, '_');
+  std::vector<std::string> all;
+  for (const auto& [router, own] : segment) {
+    all.insert(all.end(), own.begin(), own.end());
+    at(*router);
+    if (!own.empty()) add_inbound_acl(to, *router, "arp.own", 1011, "arp.tpa == " + match_set(own), "allow");
+    add_inbound_acl(to, *router, "arp.others", 1010, "arp.tpa == $" + set, "drop");
+  }
+  at(*segment.front().first);
+  to.add(catalog::address_set(), set, {{"addresses", all}});
+}
+
 class PhysnetUplink {
  public:
   /// `claimed`: the addresses that other routers have on physical networks.
-  PhysnetUplink(Expansion& to, const RowSpec& router, FirstUse& claimed)
+  PhysnetUplink(Expansion& to, const RowSpec& router, FirstUse& claimed, Segments& segments)
       : to_(to),
         claimed_(claimed),
+        segments_(segments),
         router_(router),
         spec_(router.uplinks.front()),
-        name_("uplink." + router.name),
+        name_(uplink_name(router)),
         inner_(networks_behind(to.model(), to.model().at(router))) {}
 
   void add() {
@@ -157,10 +216,14 @@ class PhysnetUplink {
   }
 
   void check_external_addresses() {
+    auto& answered = segments_[{spec_.physnet, spec_.vlan.value_or(0)}]
+                         .emplace_back(&router_, std::vector<std::string>())
+                         .second;
     for (const auto& [ip, place] : external_addresses()) {
       if (std::ranges::none_of(spec_.addresses,
                                [&](const std::string& own) { return valid_prefix(own).contains(ip); }))
         continue;
+      if (!ip.v6) answered.push_back(ip.text());
       const std::string key = fmt::format("{} {} {}", spec_.physnet, spec_.vlan.value_or(0), ip.text());
       if (std::ranges::count(spec_.gateways, ip, valid_ip) > 0)
         to_.diags()
@@ -199,16 +262,7 @@ class PhysnetUplink {
   /// DNAT. OVN tracks no connections on a localnet port, so the filter is stateless.
   void add_inbound_filter() {
     at("inbound");
-    const std::string from_outside = "inport == " + match_string(name_ + "-localnet");
-    const auto add_acl = [&](const std::string& name, int priority, const std::string& match,
-                             const char* action) {
-      to_.add(catalog::switch_acl(), name_ + '/' + name,
-              {{"direction", "from-lport"},
-               {"priority", std::optional(priority)},
-               {"match", from_outside + " && " + match},
-               {"action", action}});
-    };
-    add_acl("inbound.drop", 1000, "ip", "drop");
+    add_inbound_acl(to_, router_, "inbound.drop", 1000, "ip", "drop");
     const std::set<Prefix> open = public_addresses();
     for (const bool v6 : {false, true}) {
       const std::string version = v6 ? "ip6" : "ip4";
@@ -216,7 +270,8 @@ class PhysnetUplink {
       for (const Prefix& address : open)
         if (address.address.v6 == v6) constants.push_back(address.text());
       if (!constants.empty())
-        add_acl("inbound." + version, 1001, version + ".dst == " + match_set(constants), "allow");
+        add_inbound_acl(to_, router_, "inbound." + version, 1001, version + ".dst == " + match_set(constants),
+                        "allow");
     }
   }
 
@@ -235,6 +290,7 @@ class PhysnetUplink {
 
   Expansion& to_;
   FirstUse& claimed_;
+  Segments& segments_;
   const RowSpec& router_;
   const UplinkSpec& spec_;
   std::string name_;  ///< of its switch and its HA chassis group
@@ -245,9 +301,11 @@ class PhysnetUplink {
 
 void expand_physnet_uplinks(Expansion& to) {
   FirstUse claimed;
+  Segments segments;
   for (const auto& [name, router] : to.rows(catalog::logical_router()))
     if (router.uplinks.size() == 1 && !router.uplinks.front().uses_bgp())
-      PhysnetUplink(to, router, claimed).add();
+      PhysnetUplink(to, router, claimed, segments).add();
+  for (const auto& [physical_network, segment] : segments) filter_arp(to, segment);
 }
 
 }  // namespace kiln::config
