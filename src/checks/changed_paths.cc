@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -73,6 +74,57 @@ void add_holders(const Network& network, std::set<Uuid>& rows) {
   }
 }
 
+/// True if the rows are equal apart from these columns.
+bool differ_only_in(ovsdb::Row one, ovsdb::Row other, std::initializer_list<const char*> columns) {
+  for (const char* const name : columns) one[name] = other[name] = {};
+  return one == other;
+}
+
+/// True if a port of the first switch is not on the second, although the second's network has it.
+bool has_moved_port(const ovsdb::Row& one, const ovsdb::Row& other, const Network& of_other) {
+  const std::vector<Uuid> listed = ovsdb::column(other, "ports").as_uuids();
+  const std::set<Uuid> kept(listed.begin(), listed.end());
+  return std::ranges::any_of(ovsdb::column(one, "ports").as_uuids(), [&](const Uuid& port) {
+    return !kept.contains(port) && of_other.table("Logical_Switch_Port").contains(port);
+  });
+}
+
+/// True if the port has no effect on packets that are neither from nor for one of its addresses.
+bool keeps_to_itself(const Port& port, const Network& network) {
+  const network::Row& row = *network.model().find(catalog::logical_switch_port(), port.uuid);
+  const Switch& on = network.switches().at(port.on);
+  const auto shares_mac = [&](const Port* other) {
+    return other != &port &&
+           std::ranges::any_of(port.macs, [&](Mac mac) { return other->macs.contains(mac); });
+  };
+  return row.text("type").empty() && !row.is_set("parent-name") && port.is_secured &&
+         port.allowed.size() == port.derived.size() && on.localnets.empty() &&
+         std::ranges::count(address_entries(row), "unknown") == 0 &&
+         std::ranges::none_of(on.hosts, shares_mac) &&
+         std::ranges::none_of(port.macs, [&](Mac mac) { return network.is_router_mac(mac); });
+}
+
+/// The ports of `one` that keep to themselves, also in `other` if they are there.
+std::map<Uuid, const Port*> plain_ports(const Network& one, const Network& other,
+                                        const std::set<Uuid>& among) {
+  std::map<Uuid, const Port*> found;
+  for (const auto& [label, port] : one.ports()) {
+    if (!among.contains(port.uuid) || !keeps_to_itself(port, one)) continue;
+    const auto same = other.ports().find(label);
+    if (same == other.ports().end() ? !other.table("Logical_Switch_Port").contains(port.uuid)
+                                    : same->second.uuid == port.uuid && keeps_to_itself(same->second, other))
+      found[port.uuid] = &port;
+  }
+  return found;
+}
+
+/// True if a load balancer has the same VIPs, and only their backends differ.
+bool has_only_other_backends(const ovsdb::Row& one, const ovsdb::Row& other) {
+  return differ_only_in(one, other, {"vips", "ip_port_mappings"}) &&
+         std::ranges::equal(std::views::keys(ovsdb::column(one, "vips").as_string_map()),
+                            std::views::keys(ovsdb::column(other, "vips").as_string_map()));
+}
+
 std::map<Uuid, std::set<Uuid>> acls_of_switches(const Network& network) {
   std::map<Uuid, std::set<Uuid>> found;
   for (const auto& [on, acls] : acls_by_switch(network.model()))
@@ -123,6 +175,8 @@ ChangedPaths::ChangedPaths(const Versions<const Analysis*>& analyses, const std:
     add_hosts(one->network, other->network);
     add_rules(*one, *other);
   }
+  add_containers(analyses.before->network);
+  add_containers(analyses.after->network);
   // A switch answers ARP for the addresses of its routers.
   const std::set<Uuid> changed = datapaths_;
   for (const Analysis* const analysis : {analyses.before, analyses.after})
@@ -132,26 +186,54 @@ ChangedPaths::ChangedPaths(const Versions<const Analysis*>& analyses, const std:
         datapaths_.insert(uuid);
 }
 
+void ChangedPaths::add_address(const Ip& ip) {
+  addresses_.emplace(ip.value, ~Number{0});
+}
+
+/// Takes out of `changed` the ports and load balancers that matter only for their own addresses.
+void ChangedPaths::add_rows_by_address(const Network& one, const Network& other, std::set<Uuid>& changed) {
+  for (const auto& [uuid, port] : plain_ports(one, other, changed)) {
+    changed.erase(uuid);
+    by_address_.insert(port->on);
+    for (const HostAddress& address : port->addresses) add_address(address.ip);
+    for (const HostAddress& address : port->derived) add_address(address.ip);
+    if (port->link_local) add_address(*port->link_local);
+  }
+  const ovsdb::Table& balancers = other.table("Load_Balancer");
+  std::set<Uuid> with_other_backends;
+  for (const auto& [uuid, row] : one.table("Load_Balancer"))
+    if (changed.contains(uuid) && balancers.contains(uuid) &&
+        has_only_other_backends(row, balancers.at(uuid)) && option_in(row, "template").empty())
+      with_other_backends.insert(uuid);
+  for (const Translation& translation : one.translations()) {
+    if (!with_other_backends.contains(translation.row->uuid)) continue;
+    changed.erase(translation.row->uuid);
+    by_address_.insert(translation.datapaths.begin(), translation.datapaths.end());
+    add_address(translation.outer.ip);
+    for (const Via& inner : translation.inner) add_address(inner.ip);
+  }
+}
+
 void ChangedPaths::add_rows(const Network& one, const Network& other) {
   std::set<Uuid> changed = regrouped_ports(one, other);
   for (const auto& [name, table] : one.tables())
     for (const auto& [uuid, row] : table) {
       // No probe of a connection is a DNS query.
       if (name == "NB_Global" || name == "DNS") continue;
+      // A port that is added or removed is a change of its own.
       if (const auto same = other.table(name).find(uuid);
-          same != other.table(name).end() && same->second == row)
+          same != other.table(name).end() &&
+          (same->second == row || (name == "Logical_Switch" && differ_only_in(same->second, row, {"ports"}) &&
+                                   !has_moved_port(row, same->second, other))))
         continue;
       changed.insert(uuid);
       everything_ = everything_ || std::ranges::count(kLocalTables, name) == 0;
     }
+  add_rows_by_address(one, other, changed);
   std::map<Uuid, std::set<Uuid>> acls = acls_of_switches(other);
   for (const auto& [on, own] : acls_of_switches(one))
     if (own != acls[on] || std::ranges::any_of(own, [&](const Uuid& acl) { return changed.contains(acl); }))
       datapaths_.insert(on);
-  // The address sets of a group also have the addresses of its ports that are no hosts.
-  for (const auto& [uuid, each] : one.switches())
-    for (const RouterLink& link : each.routers)
-      everything_ = everything_ || (changed.contains(link.port.uuid) && !link.port.groups.empty());
   add_holders(one, changed);
   for (const char* const table : {"Logical_Switch", "Logical_Router"})
     for (const auto& [uuid, row] : one.table(table))
@@ -161,13 +243,27 @@ void ChangedPaths::add_rows(const Network& one, const Network& other) {
 void ChangedPaths::add_hosts(const Network& one, const Network& other) {
   for (const auto& [label, port] : one.ports()) {
     const auto same = other.ports().find(label);
-    if (same != other.ports().end() && port.has_same_host(same->second) &&
-        port.groups == same->second.groups && port.workload == same->second.workload &&
-        one.table("Logical_Switch_Port").at(port.uuid) ==
-            other.table("Logical_Switch_Port").at(same->second.uuid))
-      continue;
-    datapaths_.insert(port.on);
-    changed_ports_.insert(label);
+    const bool remains = same != other.ports().end();
+    // add_rows() has dealt with a port whose row is added, removed or changed.
+    const bool has_same_row =
+        other.table("Logical_Switch_Port").contains(port.uuid) &&
+        one.table("Logical_Switch_Port").at(port.uuid) == other.table("Logical_Switch_Port").at(port.uuid);
+    const bool has_same_host = remains && port.has_same_host(same->second);
+    if (has_same_row && !has_same_host) datapaths_.insert(port.on);
+    if (!has_same_row || !has_same_host || port.groups != same->second.groups ||
+        port.workload != same->second.workload)
+      changed_ports_.insert(label);
+  }
+}
+
+/// A container is bound where its parent is, which is often on another switch.
+void ChangedPaths::add_containers(const Network& network) {
+  const network::Model& model = network.model();
+  for (const auto& [label, port] : network.ports()) {
+    const std::string& name = model.find(catalog::logical_switch_port(), port.uuid)->text("parent-name");
+    if (const network::Row* const parent = model.named(catalog::logical_switch_port(), name);
+        parent != nullptr && changed_ports_.contains(network.name_of(parent->kind->table, parent->uuid).name))
+      datapaths_.insert(port.on);
   }
 }
 
@@ -190,8 +286,7 @@ void ChangedPaths::add_rules(const Analysis& one, const Analysis& other) {
         if (constant.kind != Kind::address_set && constant.kind != Kind::port_group) continue;
         const bool is_new = exists(constant, one.network) != exists(constant, other.network);
         if (!is_new && (constant.kind == Kind::port_group || !differs(constant.name))) continue;
-        (is_new || !(tests_address(leaf) || leaf.field == "arp.tpa") || leaf.bits ? datapaths_
-                                                                                  : with_changed_sets_)
+        (is_new || !(tests_address(leaf) || leaf.field == "arp.tpa") || leaf.bits ? datapaths_ : by_address_)
             .insert(rule.datapaths.begin(), rule.datapaths.end());
       }
 }
@@ -205,14 +300,25 @@ bool ChangedPaths::touches(const Course& course) const {
                                [&](const auto& one) { return (ip.value & one.second) == one.first; });
   };
   return course.is_cut_short || passes(datapaths_) ||
-         (passes(with_changed_sets_) && (std::ranges::any_of(course.sources, has_changed) ||
-                                         std::ranges::any_of(course.neighbours, has_changed) ||
-                                         std::ranges::any_of(course.destinations, has_changed, &Via::ip)));
+         (passes(by_address_) && (std::ranges::any_of(course.sources, has_changed) ||
+                                  std::ranges::any_of(course.neighbours, has_changed) ||
+                                  std::ranges::any_of(course.destinations, has_changed, &Via::ip)));
 }
 
-/// A path need not reach the switch of its target.
+/// A path need not reach the rows that make its target what it is.
 bool ChangedPaths::has_changed_end(const Probe& probe) const {
-  return changed_ports_.contains(probe.from.port) || changed_ports_.contains(probe.to.port);
+  const Network& before = analyses_.before->network;
+  const Network& after = analyses_.after->network;
+  const auto is_same = [](const Translation* one, const Translation* other) {
+    return one->row->uuid == other->row->uuid && one->outer == other->outer &&
+           one->protocol == other->protocol;
+  };
+  const auto has_changed = [&](const End& end) {
+    if (!end.port.empty()) return changed_ports_.contains(end.port);
+    return before.is_outside(end.ip) != after.is_outside(end.ip) ||
+           !std::ranges::equal(before.translations_of(end.ip), after.translations_of(end.ip), is_same);
+  };
+  return has_changed(probe.from) || has_changed(probe.to) || (probe.via && has_changed({"", probe.via->ip}));
 }
 
 bool ChangedPaths::has(const PairPath& before, const PairPath& after) const {
@@ -239,6 +345,7 @@ bool ChangedPaths::has(const PairPath& before) const {
 bool ChangedPaths::is_near(const EndVersions& host) const {
   const auto has_changed = [&](const std::optional<End>& end, const Network& network) {
     if (!end || end->port.empty()) return !datapaths_.empty();
+    if (changed_ports_.contains(end->port)) return true;
     return datapaths_.contains(network.ports().at(end->port).on);
   };
   return everything_ || !addresses_.empty() || has_changed(host.before, analyses_.before->network) ||

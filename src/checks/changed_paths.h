@@ -28,8 +28,11 @@ class ChangedPaths {
   bool is_near(const EndVersions& host) const;
 
  private:
+  void add_address(const Ip& ip);
+  void add_rows_by_address(const Network& one, const Network& other, std::set<Uuid>& changed);
   void add_rows(const Network& one, const Network& other);
   void add_hosts(const Network& one, const Network& other);
+  void add_containers(const Network& network);
   void add_rules(const Analysis& one, const Analysis& other);
   bool has_changed_end(const Probe& probe) const;
   bool touches(const Course& course) const;
@@ -38,8 +41,8 @@ class ChangedPaths {
   bool everything_;
   std::set<Uuid> datapaths_;
   std::set<std::string> changed_ports_;
-  std::set<Uuid> with_changed_sets_;               ///< those that differ only for `addresses_`
-  std::set<std::pair<Number, Number>> addresses_;  ///< value and mask; added to a set, or removed from one
+  std::set<Uuid> by_address_;                      ///< those that differ only for `addresses_`
+  std::set<std::pair<Number, Number>> addresses_;  ///< the value and the mask of each that has changed
 };
 
 }  // namespace kiln::checks

@@ -51,8 +51,9 @@ Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& tes
   ExpansionContext context{analysis_, distinctions_, port_classes_,
                            sampler_,  checks.size(), testbed.is_exhaustive()};
   for (std::size_t at = 0; at < checks.size() && !sampler_.is_full(); ++at) {
-    testbed.progress()(
-        {fmt::format("chose the probes for {} of {} checks", at, checks.size()), at, checks.size()});
+    (later == nullptr ? testbed : later->testbed)
+        .progress()(
+            {fmt::format("chose the probes for {} of {} checks", at, checks.size()), at, checks.size()});
     context.only = changed && later->passed[at] ? &*changed : nullptr;
     expansions_.push_back(expand(traffic_of(checks[at]), context));
     ends_.push_back(sampler_.size());

@@ -46,7 +46,7 @@ class CheckPlan {
   Analysis analysis_;
   Distinctions distinctions_;
   PortClasses port_classes_{distinctions_};
-  Sampler sampler_{analysis_, port_classes_};
+  Sampler sampler_{analysis_, distinctions_};
   std::vector<Expansion> expansions_;
   std::vector<std::size_t> ends_;  ///< for each check, the number after that of its last probe
 };

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cstddef>
+#include <cstdint>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -69,6 +72,7 @@ std::string port_traits(const Network& network, const Port& port, const Ip& ip) 
                   : security == addresses ? "secured"
                                           : port.label,
                   address->subnet ? address->subnet->text() : "", address->mtu.value_or(0));
+  traits += ' ' + text_in(row, "parent_name");
   if (!port.allowed.empty() || address->routes) traits += port.allowed.empty() ? " routes" : ' ' + port.label;
   for (const HostRoute& route : address->routes.value_or(std::vector<HostRoute>()))
     traits += ' ' + route.prefix.text() + ' ' + route.gateway.value_or(Ip{}).text();
@@ -88,8 +92,9 @@ std::string port_traits(const Network& network, const Port& port, const Ip& ip) 
 }  // namespace
 
 Number number_of(const match::Bits& bits) {
-  const match::Bits low_half(~0ULL);
-  return Number{(bits >> 64).to_ullong()} << 64 | (bits & low_half).to_ullong();
+  // Shifting a bitset is slow. It keeps its lowest word first.
+  const auto words = std::bit_cast<std::array<std::uint64_t, 2>>(bits);
+  return Number{words[1]} << 64U | words[0];
 }
 
 std::optional<AddressPattern> parse_address_pattern(const std::string& text) {
@@ -320,13 +325,13 @@ void Distinctions::add_rows(const Network& network) {
 
 /// An outside host can have the address of a group's member that is behind another router.
 void Distinctions::add_group_addresses(const Network& network) {
-  std::map<std::string, std::vector<std::string>> sets;
-  for (const auto& [label, port] : network.ports())
-    for (const std::string& group : port.groups)
-      for (const HostAddress& address : port.addresses)
-        if (const std::string name = group + (address.ip.v6 ? "_ip6" : "_ip4"); named_sets_.contains(name))
-          sets[name].push_back(address.ip.text());
-  for (const auto& [name, members] : sets) add_addresses(members, '$' + name);
+  for (const std::string& name : named_sets_) {
+    if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) continue;
+    std::vector<std::string> members;
+    for (const Ip& ip : network.group_addresses(name.substr(0, name.rfind('_'))))
+      if (ip.v6 == name.ends_with('6')) members.push_back(ip.text());
+    add_addresses(members, '$' + name);
+  }
 }
 
 void Distinctions::add_translations(const Network& network) {

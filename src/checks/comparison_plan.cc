@@ -40,9 +40,9 @@ ComparisonPlan::ComparisonPlan(const Versions<const Network*>& networks, Options
       distinctions_({networks.after, networks.before}),
       ports_(match_ports(networks)),
       classes_(end_classes(networks, ports_, distinctions_)),
-      after_(*networks.after, port_classes_) {
+      after_(*networks.after, distinctions_) {
   if (networks.before == networks.after) return;
-  before_.emplace(*networks.before, port_classes_);
+  before_.emplace(*networks.before, distinctions_);
   changed_.emplace(Versions<const Analysis*>{&before_->analysis, &after_.analysis}, options_.down,
                    options_.is_exhaustive);
 }
@@ -53,8 +53,9 @@ std::set<std::size_t> ComparisonPlan::overlapping_for(const EndClass& each) cons
   if (each.sample().is_outside || each.sample().ip.is_link_local()) return found;
   std::vector<std::pair<OutsideHosts, End>> versions;
   const auto& [before, after] = each.members.front();
-  if (before && before_) versions.emplace_back(OutsideHosts(before_->analysis.forwarding), *before);
-  if (after) versions.emplace_back(OutsideHosts(after_.analysis.forwarding), *after);
+  if (before && before_)
+    versions.emplace_back(OutsideHosts(before_->analysis.forwarding, options_.is_exhaustive), *before);
+  if (after) versions.emplace_back(OutsideHosts(after_.analysis.forwarding, options_.is_exhaustive), *after);
   std::set<std::string> seen;
   for (std::size_t at = 0; at < classes_.sources; ++at) {
     const End host = classes_.all[at].sample();

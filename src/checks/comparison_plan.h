@@ -30,8 +30,8 @@ class ComparisonPlan {
   };
   /// One version of the network.
   struct Version {
-    Version(const Network& network, PortClasses& port_classes)
-        : analysis(network), sampler(analysis, port_classes) {}
+    Version(const Network& network, const Distinctions& distinctions)
+        : analysis(network), sampler(analysis, distinctions) {}
 
     Analysis analysis;
     Sampler sampler;

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/changed_paths.h"
+#include "checks/check_plan.h"
 #include "checks/expand.h"
 #include "checks/load_rows.h"
 #include "checks/run.h"
@@ -78,7 +79,8 @@ Result<std::vector<CheckResult>> run_on_copy(const Desired& desired,
       is_same_network(*passed.network, testbed->network()))
     return results;
   passed = {};
-  KILN_TRY_ASSIGN(results, run_checks(checks, *testbed, Explain::failures));
+  KILN_TRY_ASSIGN(std::unique_ptr<CheckPlan> plan, CheckPlan::make(checks, *testbed));
+  KILN_TRY_ASSIGN(results, run_checks(checks, *testbed, Explain::failures, std::move(plan)));
   passed = {testbed->shared_network(), ovn.version, {}};
   for (std::size_t at = 0; at < checks.size(); ++at)
     if (results[at].passed()) passed.results.emplace(engine::digest_of_check(checks[at]), results[at]);

@@ -13,14 +13,18 @@
 namespace kiln::checks {
 namespace {
 
-/// The ports that a selector may name. A port's label needs no search.
-auto ports_to_search(const Selector& selector, const Network& network) {
+/// The ports that a selector may name, by their labels.
+std::vector<const Port*> ports_to_search(const Selector& selector, const Network& network) {
   const std::map<std::string, Port>& ports = network.ports();
-  const auto [first, last] =
-      selector.kind == Selector::Kind::port && network.unmanaged_ports(selector).empty()
-          ? ports.equal_range(selector.name)
-          : std::pair(ports.begin(), ports.end());
-  return std::ranges::subrange(first, last);
+  const bool is_managed = network.unmanaged_ports(selector).empty();
+  if (is_managed && (selector.kind == Selector::Kind::group || selector.kind == Selector::Kind::whole_switch))
+    return network.members_of(selector);
+  const auto [first, last] = is_managed && selector.kind == Selector::Kind::port
+                                 ? ports.equal_range(selector.name)
+                                 : std::pair(ports.begin(), ports.end());
+  std::vector<const Port*> found;
+  for (const auto& [label, port] : std::ranges::subrange(first, last)) found.push_back(&port);
+  return found;
 }
 
 /// The parents of a virtual port use its addresses.
@@ -92,11 +96,11 @@ bool Side::remove(const Selector& selector, const Network& network) {
         }))
       named.insert({"", translation->outer.ip});
   }
-  for (const auto& [label, port] : ports_to_search(selector, network))
-    for (const HostAddress& address : port.parents.empty() || !selects(selector, network, port)
+  for (const Port* const port : ports_to_search(selector, network))
+    for (const HostAddress& address : port->parents.empty() || !selects(selector, network, *port)
                                           ? std::vector<HostAddress>()
-                                          : port.addresses)
-      for (End& end : ends_of(port, address.ip)) named.insert(std::move(end));
+                                          : port->addresses)
+      for (End& end : ends_of(*port, address.ip)) named.insert(std::move(end));
   // The address of a port stands for its host, whose other addresses follow from that one.
   std::set<std::string> hosts;
   for (const End& end : ends)
@@ -141,12 +145,13 @@ bool Endpoints::add_ports(const Selector& selector, Side& side) const {
   const std::optional<Prefix> prefix = prefix_in(selector);
   const bool is_by_name = selector.kind == Selector::Kind::port || selector.kind == Selector::Kind::workload;
   bool found = false;
-  for (const auto& [label, port] : ports_to_search(selector, network_)) {
+  for (const Port* const candidate : ports_to_search(selector, network_)) {
+    const Port& port = *candidate;
     // kiln does not see the hosts behind these ports, so it cannot promise that they work.
     const bool leads_elsewhere = port.is_remote || port.is_gateway;
     if (leads_elsewhere && !is_by_name && (!is_denial_ || port.addresses.empty())) continue;
     const bool is_named = selects(selector, network_, port);
-    if (is_named && port.addresses.empty()) side.without_address.insert(label);
+    if (is_named && port.addresses.empty()) side.without_address.insert(port.label);
     found = found || is_named;
     std::vector<Ip> ips;
     for (const HostAddress& address : port.addresses) ips.push_back(address.ip);

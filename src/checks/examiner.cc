@@ -23,10 +23,8 @@ bool is_witness(const Outcome& traced) {
 
 }  // namespace
 
-Examiner::Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports,
-                   std::string network_name)
+Examiner::Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports)
     : testbed_(testbed),
-      network_name_(std::move(network_name)),
       forwarding_(analysis.forwarding),
       prober_(testbed, forwarding_, analysis.unsupported, std::move(source_ports)),
       explainer_(testbed, prober_, forwarding_),
@@ -94,9 +92,7 @@ Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
 
 Result<std::vector<Outcome>> Examiner::decide(const std::vector<Probe>& probes) {
   KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober_.run(probes, [&](std::size_t sent) {
-    const std::string where = network_name_.empty() ? "" : " through the " + network_name_ + " network";
-    testbed_.progress()(
-        {fmt::format("sent {} of {} probes{}", sent, probes.size(), where), sent, probes.size()});
+    testbed_.progress()({fmt::format("sent {} of {} probes", sent, probes.size()), sent, probes.size()});
   }));
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Outcome& outcome = outcomes[at];

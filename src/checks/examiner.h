@@ -36,9 +36,7 @@ struct Examination : ProbeResult {
 class Examiner {
  public:
   /// `analysis` is that of the testbed's network, and must outlive this object.
-  /// `network_name` completes the progress: "sent 5 of 9 probes through the new network".
-  Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports,
-           std::string network_name = "");
+  Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports);
 
   Result<std::vector<Outcome>> decide(const std::vector<Probe>& probes);
   Result<std::vector<Examination>> decide_with_variants(const std::vector<Probe>& probes);
@@ -51,7 +49,6 @@ class Examiner {
   bool is_closed_for(Probe probe, const Sent& sent) const;
 
   Testbed& testbed_;
-  std::string network_name_;
   const Forwarding& forwarding_;
   Prober prober_;
   Explainer explainer_;

@@ -34,7 +34,7 @@ namespace {
 /// A check of at most so many connections, without `*`, probes each of them.
 std::size_t most_probed_singly(const ExpansionContext& context) {
   constexpr std::size_t kForCheck = 256;
-  constexpr std::size_t kForRun = 4096;
+  constexpr std::size_t kForRun = 2048;
   return context.is_exhaustive ? kForCheck : std::clamp<std::size_t>(kForRun / context.checks, 1, kForCheck);
 }
 
@@ -244,7 +244,7 @@ class ConnectionProbes {
       : traffic_(traffic),
         context_(context),
         network_(context.analysis.network),
-        outside_(context.analysis.forwarding),
+        outside_(context.analysis.forwarding, context.is_exhaustive),
         services_(services_of(traffic, context.port_classes, [](Protocol) { return PortTests::unknown(); })),
         first_probe_(context.sampler.size()),
         expansion_(expansion) {

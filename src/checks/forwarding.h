@@ -53,8 +53,9 @@ struct Course {
   const Rule* drop = nullptr;        ///< a rule that is certain to drop it on one of its ways
   std::set<const Port*> hosts = {};  ///< that may receive the request or the reply
   std::set<Uuid> datapaths = {};
-  std::set<const network::Row*> rows = {};  ///< that it passes before a certain drop
-  std::set<Ip> sources = {};                ///< the request's source before and after NAT
+  std::set<const network::Row*> rows = {};        ///< that it passes before a certain drop
+  std::vector<const network::Row*> inports = {};  ///< by which the request enters a switch or router
+  std::set<Ip> sources = {};                      ///< the request's source before and after NAT
   std::set<Via> destinations = {};
   std::vector<Ip> neighbours = {};            ///< the addresses that may be resolved on the way
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
@@ -70,6 +71,9 @@ struct Course {
   bool is_closed() const { return open.empty() && !is_cut_short && !unassigned; }
 };
 
+/// True if the router answers ARP or neighbour discovery for the address on this link.
+bool answers_for(const RouterLink& link, const Ip& ip, const Network& network);
+
 class Forwarding {
  public:
   /// The rules must outlive this object.
@@ -77,6 +81,8 @@ class Forwarding {
 
   const Rules& rules() const { return rules_; }
   const Network& network() const { return rules_.network(); }
+
+  const RoutingTable& routing_table(const network::Row& router) const;
 
   /// One for each of first_hops().
   std::vector<Course> follow(const Probe& probe, Packets packets = Packets::of_probe) const;
@@ -103,7 +109,6 @@ class Forwarding {
   class Walk;
 
   Leg leg_of(const Probe& probe, bool is_request) const;
-  const RoutingTable& routing_table(const network::Row& router) const;
   bool exposes(const Localnet& localnet, const RouterLink& link, const Ip& destination) const;
 
   const Rules& rules_;

@@ -136,11 +136,8 @@ const std::vector<Pattern>& Matcher::address_set(const std::string& name) const 
       if (const auto parsed = parse_address_pattern(text)) patterns.push_back(parsed->pattern);
   }
   if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) return patterns;
-  const std::string group = name.substr(0, name.rfind('_'));
-  for (const auto& [label, port] : network_.ports())
-    for (const HostAddress& address : port.addresses)
-      if (address.ip.v6 == name.ends_with('6') && port.groups.contains(group))
-        patterns.push_back({address.ip.value, ~Number{0}});
+  for (const Ip& ip : network_.group_addresses(name.substr(0, name.rfind('_'))))
+    if (ip.v6 == name.ends_with('6')) patterns.push_back({ip.value, ~Number{0}});
   return patterns;
 }
 

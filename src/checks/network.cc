@@ -158,6 +158,8 @@ void Network::read_ports() {
   for (const auto& [label, port] : ports_) {
     Switch& on = switches_.at(port.on);
     on.hosts.push_back(&port);
+    members_[{Selector::Kind::whole_switch, on.label}].push_back(&port);
+    for (const std::string& group : port.groups) members_[{Selector::Kind::group, group}].push_back(&port);
     if (!port.allowed.empty() && port.parents.empty()) on.sharing.push_back(&port);
     if (!port.is_secured && port.parents.empty() && port.is_enabled) on.unsecured = &port;
     if (port.is_gateway &&
@@ -247,6 +249,20 @@ const std::set<Uuid>& Network::unmanaged_ports(const Selector& selector) const {
          ports_named_by(model_, selector).value_or(std::vector<const network::Row*>()))
       known->second.insert(port->uuid);
   return known->second;
+}
+
+const std::vector<const Port*>& Network::members_of(const Selector& selector) const {
+  static const std::vector<const Port*> kNone;
+  const auto found = members_.find({selector.kind, selector.name});
+  return found == members_.end() ? kNone : found->second;
+}
+
+std::vector<Ip> Network::group_addresses(const std::string& group) const {
+  std::vector<Ip> ips;
+  if (const network::Row* const row = model_.named(catalog::port_group(), group))
+    for (const network::Row* member : model_.references(*row, "ports"))
+      std::ranges::copy(ips_of(*member), std::back_inserter(ips));
+  return ips;
 }
 
 std::vector<const Port*> Network::owners(const Ip& ip) const {

@@ -100,6 +100,10 @@ class Network {
 
   /// The ports that an endpoint names, if the configuration does not define that name.
   const std::set<Uuid>& unmanaged_ports(const Selector& selector) const;
+  /// The ports of the group or switch that an endpoint names, by their labels.
+  const std::vector<const Port*>& members_of(const Selector& selector) const;
+  /// The addresses in the sets that OVN derives from a port group. They lack those that only a host knows.
+  std::vector<Ip> group_addresses(const std::string& group) const;
   std::vector<const Port*> owners(const Ip& ip) const;
   /// The ports of a switch that can answer for an address which none of them is assigned.
   std::vector<const Port*> holders(const Uuid& on, const Ip& ip) const;
@@ -168,6 +172,7 @@ class Network {
   std::set<std::string> protocol_ports_;        ///< ports of routing daemons, which are not endpoints
   std::map<std::string, std::size_t> aliases_;  ///< how many ports have each alias
   mutable std::map<std::pair<Selector::Kind, std::string>, std::set<Uuid>> selected_;
+  std::map<std::pair<Selector::Kind, std::string>, std::vector<const Port*>> members_;
   std::multimap<Ip, std::string> owners_;
   std::multimap<Ip, std::size_t> by_outer_;
   std::multimap<Ip, std::size_t> by_inner_;

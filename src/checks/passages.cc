@@ -57,7 +57,8 @@ std::string rows_on(const Uuid& datapath, const Course& course, const Network& n
     });
   };
   for (const network::Row* const row : course.rows)
-    if (is_applied_here(row)) rows.append(row->uuid.bytes.begin(), row->uuid.bytes.end());
+    if (is_applied_here(row))
+      rows += row->uuid.text() + (std::ranges::count(course.inports, row) > 0 ? "in" : "");
   return rows;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <deque>
+#include <future>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -76,13 +77,17 @@ class Evaluation {
   explicit Evaluation(ComparisonPlan& plan)
       : plan_(plan), networks_(plan.networks()), classes_(plan.classes()), cells_(plan.cells()) {}
 
-  Result<Reachability> run(Testbed* before, Testbed& after, bool with_matrix) {
+  Result<Reachability> run(Testbed* before, Testbed& after, bool with_matrix,
+                           const std::function<Result<>()>& meanwhile) {
     Reachability result;
-    ComparisonPlan::Version* const earlier = plan_.before();
+    std::future<Result<Findings>> earlier = std::async(std::launch::async, [&]() -> Result<Findings> {
+      return plan_.before() == nullptr ? Findings()
+                                       : examine(*plan_.before(), *before, &Versions<Access>::before);
+    });
+    KILN_TRY(meanwhile());
     KILN_TRY_ASSIGN(findings_.after, examine(plan_.after(), after, &Versions<Access>::after));
-    if (earlier != nullptr) {
-      KILN_TRY_ASSIGN(findings_.before, examine(*earlier, *before, &Versions<Access>::before));
-    }
+    if (plan_.before() != nullptr) after.progress()("waiting for the probes through the old network");
+    KILN_TRY_ASSIGN(findings_.before, earlier.get());
     result.probes = std::max(findings_.before.size(), findings_.after.size());
     for (Cell& cell : cells_)
       if (!cell.may_differ) cell.access.before = cell.access.after;
@@ -100,8 +105,7 @@ class Evaluation {
   Result<Findings> examine(ComparisonPlan::Version& version, Testbed& testbed,
                            Access Versions<Access>::* access) {
     const bool is_old = access == &Versions<Access>::before;
-    const char* const name = plan_.before() == nullptr ? "" : is_old ? "old" : "new";
-    Examiner examiner(testbed, version.analysis, plan_.distinctions().source_ports(), name);
+    Examiner examiner(testbed, version.analysis, plan_.distinctions().source_ports());
     KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));
     for (std::size_t number = 0; number < version.cells.size(); ++number)
       if (version.sampler.assumed(number) == Sampler::Assumed::allowed)
@@ -299,11 +303,14 @@ Result<Comparison> Comparison::prepare(Testbed* before, Testbed& after, bool wit
   return comparison;
 }
 
-Result<Reachability> Comparison::run() {
-  if (before_ != nullptr) KILN_TRY(before_->start());
+Result<Reachability> Comparison::run(const std::function<Result<>()>& meanwhile) {
+  std::future<Result<>> earlier = std::async(std::launch::async, [&] {
+    return before_ == nullptr || before_ == after_ ? Result<>() : before_->start();
+  });
   KILN_TRY(after_->start());
+  KILN_TRY(earlier.get());
   KILN_TRY(make_plan());
-  return Evaluation(*std::exchange(plan_, nullptr)).run(before_, *after_, with_matrix_);
+  return Evaluation(*std::exchange(plan_, nullptr)).run(before_, *after_, with_matrix_, meanwhile);
 }
 
 }  // namespace kiln::checks

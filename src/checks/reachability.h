@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -61,12 +62,13 @@ struct Reachability {
 class ComparisonPlan;
 
 /// Compares two testbeds. Without `before`, there is only the matrix of `after`. They may be one testbed,
-/// which has then not changed.
+/// which has then not changed. `before` must not share its progress with `after`.
 class Comparison {
  public:
   /// Starts no testbed, and fails if the comparison exceeds a limit.
   static Result<Comparison> prepare(Testbed* before, Testbed& after, bool with_matrix);
-  Result<Reachability> run();
+  /// `meanwhile` may use `after`, while another thread uses `before`.
+  Result<Reachability> run(const std::function<Result<>()>& meanwhile);
 
  private:
   Comparison(Testbed* before, Testbed& after, bool with_matrix)

@@ -27,6 +27,11 @@ Rule::Effect effect_of_action(const std::string& action) {
   return action.starts_with("allow") ? Rule::Effect::allows : Rule::Effect::other;
 }
 
+bool tests_service(const match::Leaf& leaf) {
+  return leaf.field.starts_with("tcp") || leaf.field.starts_with("udp") || leaf.field.starts_with("icmp") ||
+         leaf.field == "ip.proto";
+}
+
 }  // namespace
 
 Packet plain_packet(const Probe& probe, bool is_request) {
@@ -108,6 +113,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
     if (rule == rules_.end()) return;
     rule->second.datapaths.push_back(datapath);
     by_datapath_[datapath].push_back(&rule->second);
+    if (std::ranges::any_of(rule->second.leaves, tests_service)) testing_services_.insert(datapath);
     if (!rule->second.pipeline.empty()) pipelines_[datapath][rule->second.pipeline].push_back(&rule->second);
   };
   for (const auto& [on, acls] : acls_by_switch(network.model()))

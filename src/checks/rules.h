@@ -50,6 +50,11 @@ struct Leg {
 /// The headers of a probe's request or reply that do not depend on its ends.
 Packet plain_packet(const Probe& probe, bool is_request);
 
+/// Adds possible values of the source or the destination. `end` is ".src" or ".dst".
+void set_addresses(Packet& packet, const char* end, const auto& addresses) {
+  for (const Ip& ip : addresses) packet.values[std::string(ip.v6 ? "ip6" : "ip4") + end].push_back(ip.value);
+}
+
 /// Leaves open the fields that a sender chooses, that change within a connection, or that mark a fragment.
 void allow_any_header(Packet& packet);
 
@@ -72,6 +77,8 @@ class Rules {
   const std::map<Uuid, Rule>& all() const { return rules_; }
 
   const std::vector<const Rule*>& on(const Uuid& datapath) const;
+  /// False if the rules of the datapath treat all services alike.
+  bool tests_services(const Uuid& datapath) const { return testing_services_.contains(datapath); }
   /// The comparisons of IP addresses in the rules of a datapath, and in its NAT rules' lists of senders.
   const std::vector<match::Leaf>& address_tests(const Uuid& datapath) const;
   /// The ACLs or policies of a datapath by pipeline, in the order of evaluation.
@@ -92,6 +99,7 @@ class Rules {
   std::map<Uuid, Rule> rules_;
   std::map<Uuid, Pipelines> pipelines_;
   std::map<Uuid, std::vector<const Rule*>> by_datapath_;
+  std::set<Uuid> testing_services_;
   mutable std::map<Uuid, std::vector<match::Leaf>> address_tests_;
 };
 

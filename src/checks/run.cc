@@ -147,8 +147,7 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
 }  // namespace
 
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
-                                            Explain explain) {
-  KILN_TRY_ASSIGN(std::unique_ptr<CheckPlan> plan, CheckPlan::make(checks, testbed));
+                                            Explain explain, std::unique_ptr<CheckPlan> plan) {
   KILN_TRY(testbed.start());
   if (&plan->analysis().network != &testbed.network()) {
     KILN_TRY_ASSIGN(plan, CheckPlan::make(checks, testbed));

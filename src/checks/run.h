@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -46,9 +47,11 @@ inline constexpr std::size_t kFewProbes = 32;
 
 enum class Explain { nothing, failures, all_if_few, all };
 
-/// Starts the testbed once the checks are known to be within the limits.
+class CheckPlan;
+
+/// Starts the testbed. `plan` is that of the checks, and is made again if the sandbox has other rows.
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
-                                            Explain explain);
+                                            Explain explain, std::unique_ptr<CheckPlan> plan);
 
 /// A line for each check that passes on only one of two networks, unless its endpoints are new. `results` are
 /// those on `after`.

@@ -24,10 +24,10 @@ bool has_not_arrived(const ProbeResult& result) {
 }  // namespace
 
 Cover::Fact Sampler::fact(Kind kind, std::size_t first, std::size_t second, std::size_t third) {
-  return facts_
-      .try_emplace({static_cast<std::size_t>(kind), first, second, third},
-                   static_cast<Cover::Fact>(facts_.size()))
-      .first->second;
+  const auto [known, is_new] = facts_.try_emplace({static_cast<std::size_t>(kind), first, second, third},
+                                                  static_cast<Cover::Fact>(facts_.size()));
+  if (is_new) kinds_.push_back(kind);
+  return known->second;
 }
 
 std::uint32_t Sampler::number_of(const End& end) {
@@ -36,14 +36,14 @@ std::uint32_t Sampler::number_of(const End& end) {
   return known->second;
 }
 
-/// Equal for the services of one protocol whose classes on their paths begin with the same port.
+/// Equal for the services of one protocol whose classes on their paths begin with the same port. Never 0.
 std::size_t Sampler::service_class(const Service& service, const PairPath& path) {
   std::size_t first = 0;
   for (const PortClass& each : port_classes_.of(service.protocol, path.port_tests(service.protocol)))
     for (const PortRange& range : each.ranges)
       if (range.first <= service.port && service.port <= range.last)
         first = static_cast<std::size_t>(each.sample);
-  return first << 2U | static_cast<std::size_t>(service.protocol);
+  return 1 + (first << 2U | static_cast<std::size_t>(service.protocol));
 }
 
 /// Returns nothing if the request may arrive, or if the result may be undecided.
@@ -54,21 +54,24 @@ std::optional<std::vector<Sampler::Facts>> Sampler::endings_by_first_hop(const P
   const auto number_of_ending = [&](const Ending& ending) {
     return endings_.try_emplace(ending, endings_.size()).first->second;
   };
-  const auto has_rules = [&](const Uuid& datapath) { return !analysis_.rules.on(datapath).empty(); };
+  const auto tests_services = [&](const Uuid& datapath) { return analysis_.rules.tests_services(datapath); };
   std::vector<Facts> all(path.courses().size());
   for (std::size_t at = 0; at < all.size(); ++at) {
     const Course& of_any_service = path.courses()[at];
     // A rule may drop the packet before it reaches the dead end, so each source and service tries it.
     if (!path.may_arrive(at)) {
-      const std::size_t tried = std::ranges::any_of(of_any_service.datapaths, has_rules) ? service : 0;
+      const std::size_t tried = std::ranges::any_of(of_any_service.datapaths, tests_services) ? service : 0;
       for (const Ending& ending : of_any_service.endings)
         all[at].push_back(fact(Kind::dead_end, number_of_ending(ending), source, tried));
       continue;
     }
     const Course course = analysis_.forwarding.follow(probe, of_any_service.hop, Packets::with_any_header);
     if (!course.is_closed() || !analysis_.unsupported.on(course, probe).empty()) return std::nullopt;
+    // A load balancer can depend on the service too.
+    const bool is_alike = of_any_service.destinations.size() == 1;
     for (const Ending& ending : course.endings)
-      all[at].push_back(fact(Kind::drop, number_of_ending(ending), service, probe.from.ip.v6 ? 6 : 4));
+      all[at].push_back(fact(Kind::drop, number_of_ending(ending),
+                             is_alike && !tests_services(ending.on) ? 0 : service, probe.from.ip.v6 ? 6 : 4));
   }
   return all;
 }
@@ -137,27 +140,56 @@ Probe Sampler::narrowed(const Cover::Choice& choice) {
   return probe;
 }
 
-void Sampler::learn(const Cover::Choice& choice, const Examination& result) {
+/// OVN may ignore a rule, or read it differently, while another rule drops this one probe. So a rule that
+/// kiln has not generated stands for other probes only after a trace has shown it at work.
+Result<bool> Sampler::shows_its_drops(const Examination& result, bool may_trace, Examiner& examiner) {
+  const std::vector<Course> courses = analysis_.forwarding.follow(result.probe, Packets::with_any_header);
+  for (std::size_t at = 0; at < courses.size(); ++at)
+    for (const Ending& ending : courses[at].endings) {
+      const auto rule = analysis_.rules.all().find(ending.row);
+      if (rule == analysis_.rules.all().end() || seen_dropping_.contains({ending.on, ending.row})) continue;
+      const Hop named = analysis_.network.name_of(rule->second.table, ending.row);
+      if (!named.origin.empty()) continue;
+      if (!may_trace) return false;
+      Outcome traced = result.outcome;
+      traced.first_hop = at;
+      traced.path.reset();
+      KILN_TRY(examiner.explain(result.probe, traced));
+      if (traced.path.value_or(Path{}).decided_by.value_or(Hop{}).resource != named.resource) return false;
+      seen_dropping_.emplace(ending.on, ending.row);
+    }
+  return true;
+}
+
+Result<> Sampler::learn(const Cover::Choice& choice, const Examination& result, Examiner& examiner) {
   const Probe& probe = result.probe;
   if (probe.first_hops.empty()) cover_.finish(choice.item);
   if (assumed(choice.item) == Assumed::allowed && works_entirely(result)) cover_.confirm(choice.facts);
-  if (assumed(choice.item) != Assumed::denied) return;
+  if (assumed(choice.item) != Assumed::denied) return {};
   if (!has_not_arrived(result) || !std::ranges::all_of(result.variants, has_not_arrived)) {
     cover_.finish(choice.item);
     const Probe whole = probe_at(choice.item);
     for (const Facts& facts :
          endings_by_first_hop(whole, PairPath(analysis_, whole)).value_or(std::vector<Facts>()))
       cover_.refute(facts);
-    return;
+    return {};
   }
   // A request that was never sent shows nothing about the switches and routers behind the first.
   const auto ends_at_once = [&](const Course& course) {
     return result.outcome.reached == Reached::source &&
            std::ranges::count(course.endings, course.hop.on, &Ending::on) == std::ssize(course.endings);
   };
-  if (result.outcome.reached == Reached::network ||
-      std::ranges::all_of(analysis_.forwarding.follow(probe), ends_at_once))
-    cover_.confirm(choice.facts);
+  if (result.outcome.reached != Reached::network &&
+      !std::ranges::all_of(analysis_.forwarding.follow(probe), ends_at_once))
+    return {};
+  const auto is_drop = [&](Cover::Fact one) { return kinds_[one] == Kind::drop; };
+  Facts shown = choice.facts;
+  if (std::ranges::any_of(shown, is_drop)) {
+    KILN_TRY_ASSIGN(const bool is_shown, shows_its_drops(result, !choice.is_whole, examiner));
+    if (!is_shown) std::erase_if(shown, is_drop);
+  }
+  cover_.confirm(shown);
+  return {};
 }
 
 bool Sampler::is_full() const {
@@ -185,7 +217,7 @@ Result<std::map<std::size_t, Examination>> Sampler::run(Examiner& examiner) {
     for (const Cover::Choice& choice : choices_) probes.push_back(narrowed(choice));
     KILN_TRY_ASSIGN(std::vector<Examination> examined, examiner.decide_with_variants(probes));
     for (std::size_t at = 0; at < choices_.size(); ++at) {
-      learn(choices_[at], examined[at]);
+      KILN_TRY(learn(choices_[at], examined[at], examiner));
       results.insert_or_assign(choices_[at].item, std::move(examined[at]));
     }
   }

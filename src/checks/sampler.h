@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/error.h"
@@ -34,8 +36,8 @@ class Sampler {
   enum class Assumed : std::uint8_t { nothing, denied, allowed };
 
   /// Both must outlive this object.
-  Sampler(const Analysis& analysis, PortClasses& port_classes)
-      : analysis_(analysis), port_classes_(port_classes) {}
+  Sampler(const Analysis& analysis, const Distinctions& distinctions)
+      : analysis_(analysis), port_classes_(distinctions) {}
 
   /// Probes are numbered from 0. This adds one that is always sent.
   void add(const Probe& probe);
@@ -83,10 +85,11 @@ class Sampler {
   Facts facts_of_denial(const Probe& probe, const PairPath& path, std::size_t group);
   Facts facts_of_success(const Probe& probe);
   Probe narrowed(const Cover::Choice& choice);
-  void learn(const Cover::Choice& choice, const Examination& result);
+  Result<bool> shows_its_drops(const Examination& result, bool may_trace, Examiner& examiner);
+  Result<> learn(const Cover::Choice& choice, const Examination& result, Examiner& examiner);
 
   const Analysis& analysis_;
-  PortClasses& port_classes_;
+  PortClasses port_classes_;
   Cover cover_;
   std::vector<Cover::Choice> choices_;
   std::vector<Entry> entries_;
@@ -94,8 +97,10 @@ class Sampler {
   std::map<End, std::uint32_t> end_numbers_;
   std::vector<const End*> ends_;
   std::map<Ending, std::size_t> endings_;
+  std::set<std::pair<Uuid, Uuid>> seen_dropping_;  ///< a datapath, and a rule that a trace has shown there
   std::map<std::string, std::size_t> passages_;
   std::map<std::array<std::size_t, 4>, Cover::Fact> facts_;
+  std::vector<Kind> kinds_;  ///< by fact
 };
 
 }  // namespace kiln::checks

@@ -30,6 +30,10 @@ struct TestbedOptions {
   std::set<std::string> down = {};  ///< chassis that are stopped
   Progress progress = [](const Stage&) {};
   bool is_exhaustive = false;  ///< every pair of classes is probed with every class of port
+
+  TestbedOptions without_progress() const {
+    return {.ovn = ovn, .environment = environment, .down = down, .is_exhaustive = is_exhaustive};
+  }
 };
 
 /// The rows of a testbed.

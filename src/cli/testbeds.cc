@@ -63,12 +63,15 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
   KILN_TRY_ASSIGN(
       const checks::TestbedOptions options,
       testbed_options(live.release.empty() ? desired.packages.ovn : live.release, arguments, world, screen));
-  KILN_TRY_ASSIGN(const auto before, checks::Testbed::prepare({desired, &live, false}, options));
+  KILN_TRY_ASSIGN(auto before, checks::Testbed::prepare({desired, &live, false}, options.without_progress()));
   KILN_TRY_ASSIGN(auto after, checks::Testbed::prepare({desired, &live, true}, options));
-  if (checks::have_same_rows(before->network().tables(), after->network().tables())) after.reset();
+  if (checks::have_same_rows(before->network().tables(), after->network().tables())) {
+    before.reset();
+    KILN_TRY_ASSIGN(after, checks::Testbed::prepare({desired, &live, false}, options));
+  }
   KILN_TRY_ASSIGN(checks::Comparison comparison,
-                  checks::Comparison::prepare(before.get(), after ? *after : *before, with_matrix));
-  return comparison.run();
+                  checks::Comparison::prepare(before ? before.get() : after.get(), *after, with_matrix));
+  return comparison.run([] { return Result<>(); });
 }
 
 Result<> check_down(const Arguments& arguments, const checks::Network& network) {

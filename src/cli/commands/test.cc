@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "checks/check_plan.h"
 #include "checks/expand.h"
 #include "checks/reachability.h"
 #include "checks/run.h"
@@ -85,17 +86,20 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
   std::unique_ptr<checks::Testbed> before;
   if (earlier) {
     run.since = arguments.since;
-    KILN_TRY_ASSIGN(before, checks::Testbed::prepare({*earlier}, options));
+    KILN_TRY_ASSIGN(before, checks::Testbed::prepare({*earlier}, options.without_progress()));
   }
-  std::optional<checks::Comparison> comparison;
+  KILN_TRY_ASSIGN(std::unique_ptr<checks::CheckPlan> plan, checks::CheckPlan::make(selected, *testbed));
+  const auto run_checks = [&]() -> Result<> {
+    KILN_TRY_ASSIGN(run.checks, checks::run_checks(selected, *testbed, explain, std::move(plan)));
+    run.failover = testbed->failover();
+    KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
+    return {};
+  };
   if (const bool with_matrix = arguments.format == "html"; before || with_matrix) {
-    KILN_TRY_ASSIGN(comparison, checks::Comparison::prepare(before.get(), *testbed, with_matrix));
-  }
-  KILN_TRY_ASSIGN(run.checks, checks::run_checks(selected, *testbed, explain));
-  run.failover = testbed->failover();
-  KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
-  if (comparison) {
-    KILN_TRY_ASSIGN(run.reachability, comparison->run());
+    KILN_TRY_ASSIGN(auto comparison, checks::Comparison::prepare(before.get(), *testbed, with_matrix));
+    KILN_TRY_ASSIGN(run.reachability, comparison.run(run_checks));
+  } else {
+    KILN_TRY(run_checks());
   }
   if (before && run.reachability && !run.checks.empty()) {
     KILN_TRY_ASSIGN(run.reachability->changed_checks,

@@ -1,0 +1,144 @@
+#!/usr/bin/env bats
+# One probe stands for others. That must keep large networks small, and must never hide traffic.
+# shellcheck disable=SC2016,SC2154 # matches contain `$`; sandbox.bash sets $file
+
+load sandbox
+load two_subnets
+
+setup() { own_directory; }
+
+commit() { git init -q && git add "$file" && git -c user.name=test -c user.email=test@example.org commit -qm "Before"; }
+
+# shape NAME TENANTS: a network of bench/shapes.py, with its checks.
+shape() {
+  PYTHONPATH=$root/bench python3 -B -c 'import shapes, sys
+shape = shapes.SHAPES[sys.argv[1]](int(sys.argv[2]))
+print(shape.network + shape.checks)' "$@" > "$file"
+}
+
+probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
+
+@test "the probes of isolation checks grow with the tenants, not with their pairs" {
+  for name in tiers hub; do
+    shape "$name" 8
+    few=$(probes)
+    shape "$name" 24
+    many=$(probes)
+    echo "$name: $few and $many probes"
+    ((few > 0 && many <= 3 * few + 10))
+  done
+}
+
+@test "one tenant among many that reaches another's database fails the check" {
+  shape hub 12
+  sed -i 's|{ from = "@t5app", tcp = 5432 }|&, { from = "@t9web", tcp = 6000 }|' "$file"
+  run -1 kiln test
+  shows "t9web/web1*t5db/db1*tcp/6000*35 checks passed, 1 failed"
+}
+
+@test "a floating IP among 50 subnets with ports of their own is compared" {
+  add 'cluster.name = "lab"' "$uplink"
+  for n in {1..50}; do
+    add "switches.s$n = { subnet = '10.0.$n.0/24', router = 'r', ports.'p[1-5]' = { security-groups = 'g$n' } }" \
+      "security-groups.g$n.ingress = [{ tcp = $((8000 + n)) }]"
+  done
+  commit
+  add 'routers.r.floating-ips."203.0.113.11" = "s7/p1"'
+  run -0 kiln test --since HEAD
+  shows "outside*203.0.113.11: tcp/8007"
+}
+
+@test "a run past a limit is refused before a sandbox is needed, and 300 tenants are within the limits" {
+  # No sandbox can start without its directory.
+  shape tiers 300
+  TMPDIR=/nonexistent run -1 kiln test
+  shows "cannot create"
+  shape tiers 900
+  TMPDIR=/nonexistent run -1 kiln test
+  shows "the checks need more than 2000000 pairs of endpoints*--check"
+  TMPDIR=/nonexistent run -1 kiln test --check t7db --format=html
+  shows "classes of endpoints need more than 2000000 pairs"
+}
+
+@test "--check selects checks by a part of their name, or by a pattern" {
+  shape tiers 3
+  run -0 kiln test --check "@t2db on" --check '@t?web reaches * on tcp/8003'
+  shows "3 checks passed"
+  run -64 kiln test --check t2db --check t4db
+  shows 'no check has a name that contains or matches `t4db`'
+}
+
+@test "a rule that OVN does not apply stands for no probe, although another rule drops the first" {
+  two_subnets > "$file"
+  add 'switches.a.ports.a2.ip = "10.0.1.12"' 'switches.b.ports.b2.ip = "10.0.2.12"'
+  acl b untracked to-lport 100 'outport == "b-b2" && ip4 && !ct.est' drop
+  acl b other to-lport 91 'outport == "b-b1" && ip4' drop
+  acl b some to-lport 90 'ip4.src == {10.0.1.11, 10.0.1.12, 10.0.2.11}' drop
+  commit
+  sed -i 's/10.0.1.12, //' "$file"
+  add 'checks = [{ from = "*", to = "b/*", tcp = 22, expect = "deny" }]'
+  run -1 kiln test --since HEAD
+  shows "a/a2 (10.0.1.12)*b/b2 (10.0.2.12) tcp/22*+ a/a2*b/b2: all tcp"
+}
+
+@test "the address set of a group lacks an address that only a workload has" {
+  add 'cluster.name = "lab"' 'ca.passphrase = { env = "KILN_CA_PASSPHRASE" }' 'nodes.n1.address = "192.0.2.11"' \
+    'switches.s.ports.vm.addresses = ["02:00:00:00:00:02"]' 'switches.s.ports.db.addresses = ["02:00:00:00:00:04 10.0.1.14"]' \
+    'switches.s.ports.other.addresses = ["02:00:00:00:00:03 10.0.1.13"]' \
+    'workloads.vm = { node = "n1", port = "s/vm", ip = "10.0.1.12/24" }' 'port-groups.guests.ports = ["s/vm", "s/other"]' \
+    'checks = [{ from = "s/vm", to = "s/db", tcp = "1-65535", expect = "deny" }]'
+  acl s ssh to-lport 100 'ip4.src != $guests_ip4 && tcp.dst == 22' allow-related
+  acl s rest to-lport 90 ip drop
+  run -1 kiln test
+  shows "tcp/22*allowed by ACL s/ssh"
+}
+
+@test "a container is probed and compared apart from other ports, with the chassis of its parent" {
+  add 'cluster.name = "lab"' 'ca.passphrase = { env = "KILN_CA_PASSPHRASE" }' 'nodes.n1.address = "192.0.2.11"' \
+    'nodes.n2.address = "192.0.2.12"' 'switches.a = { subnet = "10.0.1.0/24", ports.vm.options.requested-chassis = "n2" }' \
+    'switches.b.subnet = "10.0.2.0/24"' 'switches.b.ports."p[1-20]" = {}' \
+    'switches.b.ports.z = { parent-name = "a-vm", tag-request = 5 }' 'checks = [{ from = "b/*", to = "b/*", tcp = 22 }]'
+  commit
+  sed -i 's/chassis = "n2"/chassis = "n1"/' "$file"
+  run -1 kiln test --since HEAD --down n1
+  shows "Traffic newly denied*b/z*no longer passes: b/"
+}
+
+@test "a connection in one direction does not stand for the other in the matrix" {
+  add 'cluster.name = "lab"' 'global.options.default_acl_drop = "true"'
+  for n in 1 2 3; do add "switches.s.ports.p$n.addresses = ['02:00:00:00:00:0$n 10.0.1.$n']" "port-groups.g$n.ports = ['s/p$n']"; done
+  acl s out from-lport 100 'ip || arp' allow-related
+  add 'switches.s.acls.late = { direction = "from-lport", priority = 100, match = "ip || arp", action = "allow-related", options.apply-after-lb = "true" }'
+  acl s arp to-lport 90 arp allow
+  acl s first to-lport 100 'inport == @g1 && ip4' allow-related
+  acl s second to-lport 101 'inport == @g2 && outport == @g3 && ip4' allow-related
+  acl s third to-lport 102 'inport == @g3 && outport == @g1 && ip4' allow-related
+  run -0 kiln test --format=html
+  shows '@g3</th><td>all</td><td><small>none</small></td>'
+}
+
+@test "a check that passes because an unreachable VIP is gone is listed as changed" {
+  two_subnets > "$file"
+  add 'routers.q.options.chassis = "sandbox"' 'switches.t = {}' 'routers.r.ports.t = { networks = ["10.0.9.1/24"], switch = "t" }' \
+    'routers.q.ports.t = { networks = ["10.0.9.2/24"], switch = "t" }' \
+    'routers.r.routes.b = { ip-prefix = "10.0.2.0/24", nexthop = "10.0.9.2" }' \
+    'routers.q.routes.a = { ip-prefix = "10.0.1.0/24", nexthop = "10.0.9.1" }' \
+    'load-balancers.shop = { router = "q", vips = { "10.9.9.9:80" = "10.0.2.11:80", "10.0.2.100:80" = "10.0.2.11:80" } }' \
+    'checks = [{ from = "a/a1", to = "load-balancer/shop", tcp = 80 }]'
+  sed -i 's/b.router = "r"/b.router = "q"/' "$file"
+  commit
+  sed -i 's/"10.9.9.9:80" = "10.0.2.11:80", //' "$file"
+  run -0 kiln test --since HEAD
+  shows "now passes: a/a1 reaches load-balancer/shop"
+}
+
+@test "each of 70 uplinks on one physical network answers ARP for its floating IP" {
+  add 'cluster.name = "lab"'
+  for n in {1..70}; do
+    add "switches.s$n = { subnet = '10.0.$n.0/24', router = 'r$n', ports.p = {} }" "routers.r$n.floating-ips.'198.18.2.$n' = 's$n/p'" \
+      "routers.r$n.uplink = [{ physnet = 'public', address = '198.18.1.$n/16', gateway = '198.18.0.1', nodes = ['sandbox'] }]"
+  done
+  add "checks = [{ from = '198.18.0.9', to = [$(printf '"198.18.2.%s", ' {1..70})], icmp = true }]"
+  run -0 kiln test
+  shows "70 probes"
+}
