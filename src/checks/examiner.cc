@@ -111,6 +111,7 @@ Result<std::vector<Outcome>> Examiner::decide(const std::vector<Probe>& probes) 
   }
   for (Outcome& outcome : outcomes)
     if (outcome.verdict == Verdict::deny) outcome.attempts = std::vector<Sent>();
+  KILN_TRY(prober_.release_claims());
   return outcomes;
 }
 
@@ -146,7 +147,7 @@ Result<std::vector<Examination>> Examiner::decide_with_variants(const std::vecto
 Result<> Examiner::explain(const Probe& probe, Outcome& outcome) {
   if (!outcome.path) KILN_TRY(explainer_.explain(probe, outcome));
   name_lost_gateways(testbed_.failover(), testbed_.network(), probe, outcome);
-  return {};
+  return prober_.release_claims();
 }
 
 }  // namespace kiln::checks

@@ -46,6 +46,8 @@ class Hosts {
 
   /// Runs attempts that have the same claims at the same time.
   Result<> play(const std::vector<Attempt*>& attempts, const AfterPacket& after_packet = {});
+  /// Gives each shared address back to its first holder, as other users of the testbed expect.
+  Result<> release_claims() { return take({}); }
   /// True if a router was told a neighbour's address in the last play(). It loses or delays packets then.
   bool router_was_learning() const { return router_is_learning_; }
   /// True if one router has asked for the address of another since the last call. No host sees the answer.

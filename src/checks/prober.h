@@ -29,6 +29,7 @@ class Prober {
                                    const std::function<void(std::size_t)>& on_progress);
   /// Repeats one attempt, packet by packet, and returns how far it got.
   Result<Reached> replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet);
+  Result<> release_claims() { return hosts_.release_claims(); }
 
  private:
   /// A first hop of a probe, as the rows describe it.

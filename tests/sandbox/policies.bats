@@ -24,6 +24,11 @@ setup() { own_directory; }
   KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 25.03 2 4
 }
 
+# bats test_tags=extended
+@test "the checks on the old network do not depend on who had a shared address in the comparison" {
+  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 23.03 11 1
+}
+
 @test "on generated networks, opposite claims, wildcards and comparisons agree with each other" {
   KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/properties.py" 25.03 9 2
 }
