@@ -331,8 +331,7 @@ Result<std::vector<std::string>> Explainer::dump_flows() {
   KILN_TRY_ASSIGN(const std::string dump, testbed_.vswitchd().call("dpctl/dump-flows"));
   std::vector<std::string> flows = split(dump, '\n');
   std::erase_if(flows, [](const std::string& flow) {
-    return !flow.contains("actions:") || flow.contains("eth_type(0x88b5)") ||
-           flow.contains(mac_text(kControlMac));
+    return !flow.contains("actions:") || flow.contains(mac_text(kControlMac));
   });
   return flows;
 }

@@ -237,7 +237,6 @@ std::string encode(const Frame& frame) {
     destination =
         frame.source.v6 ? 0x3333ff000000 | static_cast<Mac>(frame.destination.value & 0xffffff) : kBroadcast;
   const std::string bytes = link_header(frame.source_mac, destination, frame.vlan);
-  if (frame.kind == Kind::marker) return bytes + two_bytes(kMarkerType) + two_bytes(frame.id);
   const bool resolves = frame.kind == Kind::solicitation || frame.kind == Kind::advertisement;
   return bytes + (resolves ? neighbour_packet(frame) : data_packet(frame));
 }
@@ -257,10 +256,9 @@ std::optional<Frame> decode(std::string_view bytes) {
     frame.vlan = in.port() & 0xfff;
     type = in.number(2);
   }
-  if (type == kMarkerType) frame.id = in.id();
   frame.bytes = bytes;
   const bool known =
-      type == kMarkerType || (type == ETHERTYPE_ARP && read_arp(in, frame)) ||
+      (type == ETHERTYPE_ARP && read_arp(in, frame)) ||
       ((type == ETHERTYPE_IP || type == ETHERTYPE_IPV6) && read_ip(in, type == ETHERTYPE_IPV6, frame));
   return known && in.whole() ? std::optional(frame) : std::nullopt;
 }

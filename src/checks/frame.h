@@ -12,13 +12,10 @@
 
 namespace kiln::checks {
 
-/// IEEE 802 reserves this EtherType for local experiments.
-inline constexpr int kMarkerType = 0x88b5;
 inline constexpr Mac kBroadcast = 0xffffffffffff;
 
 struct Frame {
   enum class Kind {
-    marker,           ///< The switch sends it straight back.
     solicitation,     ///< An ARP request or a neighbour solicitation for `destination`.
     advertisement,    ///< The answer of `source` to a solicitation.
     request,          ///< A TCP SYN, a UDP datagram, an echo request or a router solicitation.
@@ -29,7 +26,7 @@ struct Frame {
     refusal,          ///< A TCP RST or an ICMP error. It is only received.
   };
 
-  Kind kind = Kind::marker;
+  Kind kind = Kind::solicitation;
   Mac source_mac = 0;
   Mac destination_mac = 0;  ///< ignored in a solicitation, which has its own
   int vlan = 0;

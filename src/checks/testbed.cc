@@ -37,7 +37,6 @@ namespace {
 
 constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
 constexpr const char* kLoopInterface = "kiln test loop";
-constexpr int kLanes = 12;
 constexpr int kLargestMtu = 9216;
 constexpr const char* kIntegrationBridge = "br-int";
 
@@ -133,7 +132,7 @@ Result<> Testbed::connect() {
   KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box(), "ovn-northd"));
   KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box(), "ovn-controller"));
   KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box(), "ovs-vswitchd"));
-  wire_.emplace(box());
+  wire_.emplace(*vswitchd_);
   // Otherwise only the first of several bad rows is logged.
   KILN_TRY(northd.call("vlog/disable-rate-limit"));
   KILN_TRY(controller.call("vlog/disable-rate-limit"));
@@ -228,31 +227,31 @@ std::string Testbed::why_unbound(const Port& port) const {
   return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
 }
 
-std::string Testbed::capture_file(const std::string& device) const {
-  return box().directory + '/' + device + ".pcap";
+std::string Testbed::management_socket(const std::string& bridge) const {
+  return box().directory + '/' + bridge + ".mgmt";
 }
 
-std::string Testbed::add_interface(const std::string& bridge, const std::string& iface_id,
-                                   ovsdb::Transaction& changes) {
-  std::string name = fmt::format("p{}", ++interfaces_);
+Wire::Device Testbed::add_interface(const std::string& bridge, const std::string& iface_id,
+                                    ovsdb::Transaction& changes) {
+  const std::string name = fmt::format("p{}", ++interfaces_);
+  Wire::Device device{name, management_socket(bridge), box().directory + '/' + name + ".pcap"};
   ovsdb::Row interface{{"name", name},
                        {"type", "dummy"},
                        {"mtu_request", kLargestMtu},
-                       {"options", ovsdb::Value::string_map({{"tx_pcap", capture_file(name)}})}};
+                       {"options", ovsdb::Value::string_map({{"tx_pcap", device.capture}})}};
   if (!iface_id.empty()) interface["external_ids"] = ovsdb::Value::string_map({{"iface-id", iface_id}});
   changes.emplace_back(ovsdb::Insert{"Interface", std::move(interface), {}, name + "i"});
   changes.emplace_back(
       ovsdb::Insert{"Port", {{"name", name}, {"interfaces", ovsdb::NamedUuid{name + "i"}}}, {}, name});
   changes.emplace_back(
       ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
-  return name;
+  return device;
 }
 
 /// Adds the control port, and a bridge with one outside host for each physical network.
-void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& devices) {
-  bridges_ = {kIntegrationBridge};
+void Testbed::add_chassis_ports(ovsdb::Transaction& changes, Devices& devices) {
   devices[kControlInterface] = add_interface(kIntegrationBridge, kControlInterface, changes);
-  devices[kLoopInterface] = loop_name_ = add_interface(kIntegrationBridge, "", changes);
+  loop_name_ = (devices[kLoopInterface] = add_interface(kIntegrationBridge, "", changes)).name;
   std::set<std::string> physnets;
   for (const auto& [uuid, each] : network().switches())
     for (const Localnet& localnet : each.localnets)
@@ -260,13 +259,11 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
         physnets.insert(localnet.physnet);
   std::vector<std::string> mappings;
   for (const std::string& physnet : physnets) {
-    const std::string bridge = bridges_.emplace_back(fmt::format("physnet{}", bridges_.size()));
+    const std::string bridge = fmt::format("physnet{}", mappings.size() + 1);
     changes.emplace_back(ovsdb::Insert{"Bridge", {{"name", bridge}, {"datapath_type", "dummy"}}, {}, bridge});
     changes.emplace_back(
         ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
     devices[outside_interface(physnet)] = add_interface(bridge, "", changes);
-    for (int lane = 0; lane < kLanes; ++lane)
-      lanes_.push_back({outside_interface(physnet), bridge, add_interface(bridge, "", changes)});
     mappings.push_back(physnet + ':' + bridge);
   }
   const ovsdb::Value settings = ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}});
@@ -275,9 +272,9 @@ void Testbed::add_chassis_ports(ovsdb::Transaction& changes, std::map<std::strin
 }
 
 Result<> Testbed::plug(const std::set<std::string>& labels) {
-  const bool is_first = bridges_.empty();
+  const bool is_first = interfaces_ == 0;
   ovsdb::Transaction changes;
-  std::map<std::string, std::string> devices;
+  Devices devices;
   if (is_first) add_chassis_ports(changes, devices);
   std::set<Uuid> covered;
   const auto attach = [&](const Port& port) {
@@ -309,59 +306,59 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
   KILN_TRY(wait_for_vswitchd());
 
   KILN_TRY(settle());
-  KILN_TRY(edit_flows(is_first));
-  for (const auto& [interface, device] : devices)
-    KILN_TRY(wire_->connect(interface, device, capture_file(device)));
-  wire_->reflect(kLoopInterface);
-  if (is_first) KILN_TRY(connect_lanes(devices));
+  KILN_TRY(edit_groups());
+  KILN_TRY(connect_wire(std::move(devices)));
   KILN_TRY(forget_flows());
   return wire_->drain([](const std::string&, const Frame&) {});
 }
 
-Result<> Testbed::connect_lanes(const std::map<std::string, std::string>& devices) {
-  std::map<std::string, std::string> flows;  // by bridge
-  for (const auto& [interface, bridge, device] : lanes_) {
-    flows[bridge] += fmt::format("priority=65000,in_port={},actions=set_field:{}->in_port,normal\n", device,
-                                 devices.at(interface));
-    KILN_TRY(wire_->add_lane(interface, device, capture_file(device)));
+Result<> Testbed::connect_wire(Devices devices) {
+  KILN_TRY_ASSIGN(const auto rows,
+                  select_rows(*local_, "Open_vSwitch", {"Interface", {}, {"name", "ofport"}}));
+  std::map<std::string, std::int64_t> ofports;
+  for (const ovsdb::Row& row : rows)
+    ofports[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
+  for (auto& [interface, device] : devices) {
+    if (ofports[device.name] <= 0)
+      return fail(ErrorCode::failed, "the sandbox's switch did not add an interface for " + interface);
+    device.ofport = static_cast<std::uint32_t>(ofports[device.name]);
+    KILN_TRY(wire_->connect(interface, device));
   }
-  for (const auto& [bridge, text] : flows) KILN_TRY(ofctl("add-flows", bridge, "-", text));
+  wire_->reflect(kLoopInterface);
   return {};
 }
 
-Result<std::string> Testbed::ofctl(const std::string& command, const std::string& bridge,
-                                   const std::string& argument, const std::string& input) const {
+Result<std::string> Testbed::ofctl(const std::string& command, const std::string& argument,
+                                   const std::string& input) const {
   std::vector<std::string> words{options_.ovn.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
-                                 "unix:" + box().directory + '/' + bridge + ".mgmt"};
+                                 "unix:" + management_socket(kIntegrationBridge)};
   if (!argument.empty()) words.push_back(argument);
   KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
   if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
   return std::move(ended.output);
 }
 
-/// The bridges send markers back, and the groups choose by a hash that the attempts control.
-Result<> Testbed::edit_flows(bool is_first) const {
-  for (const std::string& bridge : is_first ? bridges_ : std::vector<std::string>())
-    KILN_TRY(
-        ofctl("add-flow", bridge, fmt::format("priority=65535,dl_type={:#x},actions=in_port", kMarkerType)));
-  KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", kIntegrationBridge, ""));
+/// The groups choose by a hash that the attempts control.
+Result<> Testbed::edit_groups() const {
+  KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", ""));
   if (const std::string groups = groups_with_own_hash(dumped); !groups.empty())
-    KILN_TRY(ofctl("mod-group", kIntegrationBridge, "-", groups));
+    KILN_TRY(ofctl("mod-group", "-", groups));
   return {};
 }
 
 Result<> Testbed::split_paths(bool split) {
   if (std::exchange(is_split_, split) == split) return {};
   if (split) {
-    KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-flows", kIntegrationBridge, "table=65"));
-    KILN_TRY(ofctl("add-flows", kIntegrationBridge, "-", looped_patch_flows(dumped, loop_name_)));
+    KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-flows", "table=65"));
+    KILN_TRY(ofctl("add-flows", "-", looped_patch_flows(dumped, loop_name_)));
   } else {
-    KILN_TRY(ofctl("del-flows", kIntegrationBridge, fmt::format("cookie={}/-1", kLoopCookie)));
+    KILN_TRY(ofctl("del-flows", fmt::format("cookie={}/-1", kLoopCookie)));
   }
   return forget_flows();
 }
 
 Result<> Testbed::use_exact_flows(bool exact) {
+  wire_->use_datapath(exact);
   if (std::exchange(has_exact_flows_, exact) != exact)
     KILN_TRY(vswitchd_->call(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows"));
   return {};

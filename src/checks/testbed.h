@@ -92,12 +92,7 @@ class Testbed {
   Result<> check() const { return box().check(); }
 
  private:
-  /// See Wire::add_lane().
-  struct Lane {
-    std::string interface;
-    std::string bridge;
-    std::string device;
-  };
+  using Devices = std::map<std::string, Wire::Device>;  ///< by the name of the interface on the wire
 
   Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected);
 
@@ -106,15 +101,15 @@ class Testbed {
   Result<> signal_northd(int signal) const;
   Result<> load();
   Result<> compile(ovsdb::Tables& tables);
-  void add_chassis_ports(ovsdb::Transaction& changes, std::map<std::string, std::string>& devices);
-  /// Returns its name in Open vSwitch.
-  std::string add_interface(const std::string& bridge, const std::string& iface_id,
-                            ovsdb::Transaction& changes);
-  std::string capture_file(const std::string& device) const;
-  Result<std::string> ofctl(const std::string& command, const std::string& bridge,
-                            const std::string& argument, const std::string& input = "") const;
-  Result<> connect_lanes(const std::map<std::string, std::string>& devices);
-  Result<> edit_flows(bool is_first) const;
+  void add_chassis_ports(ovsdb::Transaction& changes, Devices& devices);
+  Wire::Device add_interface(const std::string& bridge, const std::string& iface_id,
+                             ovsdb::Transaction& changes);
+  std::string management_socket(const std::string& bridge) const;
+  /// Runs ovs-ofctl for the integration bridge.
+  Result<std::string> ofctl(const std::string& command, const std::string& argument,
+                            const std::string& input = "") const;
+  Result<> connect_wire(Devices devices);
+  Result<> edit_groups() const;
   Result<> wait_for_northd();
   Result<> wait_for_vswitchd();
   Result<> wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const;
@@ -132,9 +127,7 @@ class Testbed {
   std::vector<health::RejectedRow> not_applied_;
   Failover failover_;
   std::optional<Wire> wire_;
-  std::vector<std::string> bridges_;  ///< empty until the first plug()
-  std::set<std::string> to_bind_;     ///< the plugged ports that the chassis must bind
-  std::vector<Lane> lanes_;
+  std::set<std::string> to_bind_;  ///< the plugged ports that the chassis must bind
   int interfaces_ = 0;
   std::string loop_name_;  ///< of the loop interface in Open vSwitch
   std::string recirculation_drops_ = "0\n";
