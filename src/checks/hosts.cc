@@ -109,9 +109,14 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
   router_is_learning_ = false;
   is_stepwise_ = after_packet != nullptr;
   for (Attempt* const attempt : attempts) {
+    if (attempt->arrivals != nullptr)
+      std::erase_if(*attempt->arrivals, [&](const auto& first) {
+        return first.second == std::pair(attempt->source_port, attempt->ttl);
+      });
     *attempt = {{attempt->first_hop, attempt->source_port, attempt->ttl, attempt->claims},
                 attempt->probe,
-                attempt->hop};
+                attempt->hop,
+                attempt->arrivals};
     last_id_ = static_cast<std::uint16_t>((last_id_ % 0xffff) + 1);
     Conversation& conversation = conversations_[last_id_] = {attempt, first_frame(*attempt, last_id_)};
     send({attempt->hop, conversation.request}, conversation);
@@ -136,7 +141,7 @@ Result<> Hosts::run_until_quiet() {
   };
   const auto must_wait = [&] {
     return !wire.has_queued() && held_.empty() && std::ranges::any_of(conversations_, [](const auto& each) {
-      return !each.second.attempt->succeeded();
+      return each.second.attempt->is_lost();
     });
   };
   while (wire.has_queued()) {
@@ -266,7 +271,7 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
                             return each.second.attempt->probe->exchange == Exchange::router_solicitation &&
                                    each.second.attempt->hop.interface == interface;
                           });
-  if (talk == conversations_.end() || talk->second.attempt->succeeded()) return;
+  if (talk == conversations_.end() || !talk->second.attempt->is_lost()) return;
   Conversation& conversation = talk->second;
   if (port == nullptr && forward(frame, conversation)) return;
   if (frame.kind == FrameKind::refusal) return on_refusal(frame, conversation);
@@ -366,6 +371,13 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
                                 frame.size, interface));
   attempt.is_elsewhere = false;
   if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
+  if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
+    const std::pair own(attempt.source_port, attempt.ttl);
+    const auto first =
+        attempt.arrivals->try_emplace({interface, {frame.destination, frame.destination_port}}, own).first;
+    attempt.is_duplicate = first->second != own;
+    if (attempt.is_duplicate) return;
+  }
   attempt.receiver = interface;
   answer(interface, is_own ? port : nullptr, frame, conversation);
 }

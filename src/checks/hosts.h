@@ -18,10 +18,16 @@
 
 namespace kiln::checks {
 
+/// For each host and address that a way of a probe has led to, the source port and TTL of the first attempt.
+using FirstArrivals = std::map<std::pair<std::string, Via>, std::pair<int, int>>;
+
 /// One conversation of a probe, and what became of it.
 struct Attempt : Sent {
   const Probe* probe = nullptr;
   FirstHop hop = {};
+  /// If it is set, the attempt ends as a duplicate at a host that another has reached.
+  FirstArrivals* arrivals = nullptr;
+  bool is_duplicate = false;
   std::string reason = {};
   std::string answer = {};
   bool is_undecided = false;
@@ -32,6 +38,7 @@ struct Attempt : Sent {
   std::string other_receiver = {};  ///< with `is_elsewhere`
 
   bool succeeded() const { return reached == Reached::source_again; }
+  bool is_lost() const { return !succeeded() && !is_duplicate; }
 };
 
 /// Plays every host of a testbed, and the physical routers: it resolves next hops, answers ARP and neighbour
@@ -50,7 +57,9 @@ class Hosts {
   Result<> release_claims() { return take({}); }
   /// True if a router was told a neighbour's address in the last play(). It loses or delays packets then.
   bool router_was_learning() const { return router_is_learning_; }
-  /// True if one router has asked for the address of another since the last call. No host sees the answer.
+  /// True if one router has asked for the address of another since that was last taken. No host sees the
+  /// answer.
+  bool has_questions_between_routers() const { return router_asked_router_; }
   bool take_questions_between_routers() { return std::exchange(router_asked_router_, false); }
 
  private:

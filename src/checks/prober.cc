@@ -31,8 +31,6 @@ constexpr std::size_t kMostChoices = 256;
 constexpr std::size_t kMostAssignments = 16;
 constexpr int kHighestTtl = 255;
 constexpr int kMostRepeats = 5;
-/// Three for the open ways of a probe, and three for its other ways.
-constexpr int kWaves = 6;
 
 /// OVN picks backends and paths by a hash. After this many attempts, the chance that one of so many equal
 /// choices was never picked is below one in a million.
@@ -134,7 +132,7 @@ bool Prober::is_open(const Course& course) const {
 }
 
 /// Returns the outcome if no packet is needed for it. Otherwise it adds the ports to plug to `labels`.
-std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labels) const {
+std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labels) {
   const Probe& probe = *trial.probe;
   if (std::optional<Outcome> known = outcome_without_packets(probe)) return known;
   const std::vector<Course> courses = forwarding_.follow(probe);
@@ -162,6 +160,8 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
     for (const Port* const host : course.hosts) labels.insert(host->label);
     shared.insert(course.shared.begin(), course.shared.end());
+    for (const auto& neighbour : course.physical_neighbours)
+      if (way.is_open && resolved_.insert(neighbour).second) trial.teaches = true;
     if (course.unassigned) trial.unassigned = course.unassigned;
     is_translated = is_translated ||
                     std::ranges::count(course.rows, probe.to.translator, &network::Row::uuid) > 0 ||
@@ -180,21 +180,25 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
 
 /// The first attempts of a way are enough where the rows leave no choice, or if they reach every backend. An
 /// outside host tries the routers that cannot lead to the target only if the others fail.
-void Prober::add_attempts(Trial& trial, int wave) {
-  constexpr std::size_t kFirstAttempts = 3;
+void Prober::add_attempts(Trial& trial) const {
+  const bool may_spare = !testbed_.is_exhaustive();
   const Probe& probe = *trial.probe;
-  const bool can_wait = probe.from.is_outside && std::ranges::any_of(trial.ways, &Way::is_open) &&
-                        (wave == 0 || std::ranges::all_of(trial.attempts, &Attempt::succeeded));
+  const bool can_wait = may_spare && probe.from.is_outside &&
+                        std::ranges::any_of(trial.ways, &Way::is_open) &&
+                        std::ranges::none_of(trial.attempts, &Attempt::is_lost);
   for (std::size_t number = 0; number < trial.ways.size(); ++number)
     for (const std::vector<Claim>& claims : trial.claims) {
-      const Way& way = trial.ways[number];
+      Way& way = trial.ways[number];
       if (can_wait && !way.is_open) continue;
       std::size_t sent = 0;
       std::set<std::string> receivers;
       bool has_arrived = false;
+      bool may_stop = may_spare;
       for (const Attempt& attempt : trial.attempts) {
         if (attempt.first_hop != number || attempt.claims != claims) continue;
         ++sent;
+        // NAT may give its repeat another port, and so another backend.
+        if (attempt.reached >= Reached::target && !attempt.succeeded()) may_stop = false;
         has_arrived = has_arrived || attempt.reached >= Reached::target;
         if (attempt.reached >= Reached::target)
           receivers.insert(attempt.receiver);
@@ -202,37 +206,48 @@ void Prober::add_attempts(Trial& trial, int wave) {
           receivers.insert(attempt.other_receiver);
       }
       // Each choice has been tried once as many hosts have received the request.
-      if (sent > 0 && ((!way.is_open && !has_arrived) || receivers.size() == way.choices)) continue;
-      std::size_t wanted = attempts_to_cover(std::min(way.choices, kMostChoices));
-      if (const std::size_t step = kFirstAttempts * way.choices; sent <= step)
-        wanted = std::min(wanted, sent + step);
+      if (sent > 0 && ((!way.is_open && !has_arrived) || (may_stop && receivers.size() == way.choices)))
+        continue;
+      const std::size_t choices = std::min(way.choices, kMostChoices);
+      std::size_t wanted = std::clamp(sent + 1 + (sent / 4), choices, attempts_to_cover(choices));
       if (sent == 0 && !way.is_open) wanted = 1;
+      FirstArrivals* const arrivals =
+          may_stop && way.has_one_balancer && way.choices > 1 && trial.claims.size() == 1 ? &way.arrivals
+                                                                                          : nullptr;
       for (; sent < wanted; ++sent) {
         const bool has_other_ttl = varies_ttl(probe) && probe.header.ttl == Header().ttl;
         const int ttl = has_other_ttl ? std::min(probe.header.ttl + static_cast<int>(sent), kHighestTtl)
                                       : probe.header.ttl;
-        trial.attempts.push_back({{number, 0, ttl, claims}, &probe, way.hop});
+        trial.attempts.push_back({{number, 0, ttl, claims}, &probe, way.hop, arrivals});
       }
     }
 }
 
 Result<> Prober::decide(std::span<Trial> trials) {
-  for (int number = 0; number < kWaves; ++number) {
+  for (;;) {
     std::vector<Attempt*> wave;
     for (Trial& trial : trials) {
       const std::size_t before = trial.attempts.size();
-      add_attempts(trial, number);
+      add_attempts(trial);
       for (Attempt& attempt : std::span(trial.attempts).subspan(before)) wave.push_back(&attempt);
     }
+    if (wave.empty()) break;
     KILN_TRY(send(wave));
+    if (hosts_.has_questions_between_routers()) KILN_TRY(repeat_lost(trials));
   }
-  // Further repeats follow only if a packet met the limit of the datapath, or routers were still learning
-  // each other.
+  KILN_TRY(repeat_lost(trials));
+  for (Trial& trial : trials) std::erase_if(trial.attempts, std::mem_fn(&Attempt::is_duplicate));
+  return {};
+}
+
+/// Further repeats follow only if a packet met the limit of the datapath, or routers were still learning
+/// each other.
+Result<> Prober::repeat_lost(std::span<Trial> trials) {
   for (int repeat = 0; repeat < kMostRepeats; ++repeat) {
     std::vector<Attempt*> lost;
     for (Trial& trial : trials)
       for (Attempt& attempt : trial.attempts)
-        if (!attempt.succeeded() && !attempt.is_explained && !attempt.is_undecided &&
+        if (attempt.is_lost() && !attempt.is_explained && !attempt.is_undecided &&
             (trial.ways[attempt.first_hop].is_open || attempt.reached >= Reached::target ||
              trial.probe->exchange != Exchange::connection))
           lost.push_back(&attempt);
@@ -323,6 +338,8 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
     else
       trials.push_back(std::move(trial));
   }
+  // A round in which a router learns a neighbour is slow, so those probes share the first rounds.
+  std::ranges::stable_partition(trials, &Trial::teaches);
   KILN_TRY(testbed_.plug(labels));
   KILN_TRY(testbed_.use_exact_flows(false));
   on_progress(0);
@@ -395,7 +412,7 @@ Result<> Prober::send_round(std::vector<Attempt*> attempts, const Hosts::AfterPa
     KILN_TRY(hosts_.play(attempts, after_packet));
     // A packet that ovn-controller has held back leaves no flows to trace.
     if (after_packet == nullptr)
-      std::erase_if(attempts, [](const Attempt* attempt) { return attempt->succeeded(); });
+      std::erase_if(attempts, [](const Attempt* attempt) { return !attempt->is_lost(); });
     if (attempts.empty() || !hosts_.router_was_learning()) return {};
     if (deadline.left() == Duration{0}) break;
     std::this_thread::sleep_for(pause);

@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/error.h"
@@ -40,6 +41,7 @@ class Prober {
     bool has_one_balancer = false;  ///< each choice leads to another target
     bool has_backends = false;
     std::string doubt = {};  ///< why its result may not hold on the hosts
+    FirstArrivals arrivals = {};
   };
   struct Trial {
     std::size_t position = 0;  ///< of the probe
@@ -48,13 +50,15 @@ class Prober {
     std::vector<std::vector<Claim>> claims = {};  ///< each assignment of the shared addresses on its ways
     std::optional<Claim> unassigned = {};
     std::vector<Attempt> attempts = {};
+    bool teaches = false;  ///< it is the first for one of Course::physical_neighbours
   };
 
   std::optional<Outcome> outcome_without_packets(const Probe& probe) const;
-  std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels) const;
+  std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
   bool is_open(const Course& course) const;
-  static void add_attempts(Trial& trial, int wave);
+  void add_attempts(Trial& trial) const;
   Result<> decide(std::span<Trial> trials);
+  Result<> repeat_lost(std::span<Trial> trials);
   static Outcome combine(const Trial& trial);
   static void list_attempts(const Trial& trial, Outcome& outcome);
 
@@ -67,6 +71,7 @@ class Prober {
   Hosts hosts_;
   const UnsupportedSettings& unsupported_;
   std::vector<int> source_ports_;
+  std::set<std::pair<Uuid, Ip>> resolved_;  ///< Course::physical_neighbours of all probes so far
   std::size_t used_ports_ = 0;
   bool had_fixed_ports_ = false;  ///< in the last round
 };
