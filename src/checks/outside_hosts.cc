@@ -10,9 +10,9 @@ namespace {
 
 std::string results_on(const Uuid& datapath, const Ip& ip, const Rules& rules) {
   std::string results;
-  for (const match::Leaf& leaf : rules.address_tests(datapath))
-    if (!leaf.field.starts_with(ip.v6 ? "ip4" : "ip6"))
-      results += rules.matcher().holds(leaf, ip.value) ? '1' : '0';
+  for (const match::Leaf* const leaf : rules.address_tests(datapath))
+    if (!leaf->field.starts_with(ip.v6 ? "ip4" : "ip6"))
+      results += rules.matcher().holds(*leaf, ip.value) ? '1' : '0';
   return results;
 }
 

@@ -28,9 +28,9 @@ std::string results_on(const Uuid& datapath, const Probe& probe, const Course& c
     for (const bool holds : translated) results += holds ? 'y' : 'n';
   };
   const Via destination = probe.destination();
-  for (const match::Leaf& leaf : rules.address_tests(datapath)) {
-    add(leaf, probe.from.ip.value, course.sources, [](const Ip& ip) { return ip.value; });
-    add(leaf, destination.ip.value, course.destinations, [](const Via& via) { return via.ip.value; });
+  for (const match::Leaf* const leaf : rules.address_tests(datapath)) {
+    add(*leaf, probe.from.ip.value, course.sources, [](const Ip& ip) { return ip.value; });
+    add(*leaf, destination.ip.value, course.destinations, [](const Via& via) { return via.ip.value; });
   }
   for (const Rule* const rule : rules.on(datapath))
     for (const match::Leaf& leaf : rule->leaves) {

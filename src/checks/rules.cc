@@ -135,17 +135,18 @@ const std::vector<const Rule*>& Rules::on(const Uuid& datapath) const {
   return found == by_datapath_.end() ? kNone : found->second;
 }
 
-const std::vector<match::Leaf>& Rules::address_tests(const Uuid& datapath) const {
+const std::vector<const match::Leaf*>& Rules::address_tests(const Uuid& datapath) const {
   const auto [known, is_new] = address_tests_.try_emplace(datapath);
   if (!is_new) return known->second;
   for (const Rule* const rule : on(datapath))
-    std::ranges::copy_if(rule->leaves, std::back_inserter(known->second), tests_address);
+    for (const match::Leaf& leaf : rule->leaves)
+      if (tests_address(leaf)) known->second.push_back(&leaf);
   const network::Model& model = network_.model();
   if (const network::Row* router = model.find(catalog::logical_router(), datapath))
     for (const network::Row& rule : model.children(*router, catalog::nat()))
       for (const char* const key : {"allowed-ext-ips", "exempted-ext-ips"})
         if (const network::Row* set = model.reference(rule, key))
-          known->second.push_back(is_in_set(set->name()));
+          known->second.push_back(&set_tests_.try_emplace(set->name(), is_in_set(set->name())).first->second);
   return known->second;
 }
 

@@ -80,7 +80,7 @@ class Rules {
   /// False if the rules of the datapath treat all services alike.
   bool tests_services(const Uuid& datapath) const { return testing_services_.contains(datapath); }
   /// The comparisons of IP addresses in the rules of a datapath, and in its NAT rules' lists of senders.
-  const std::vector<match::Leaf>& address_tests(const Uuid& datapath) const;
+  const std::vector<const match::Leaf*>& address_tests(const Uuid& datapath) const;
   /// The ACLs or policies of a datapath by pipeline, in the order of evaluation.
   using Pipelines = std::map<std::string, std::vector<const Rule*>>;
   const Pipelines& pipelines_of(const Uuid& datapath) const;
@@ -100,7 +100,8 @@ class Rules {
   std::map<Uuid, Pipelines> pipelines_;
   std::map<Uuid, std::vector<const Rule*>> by_datapath_;
   std::set<Uuid> testing_services_;
-  mutable std::map<Uuid, std::vector<match::Leaf>> address_tests_;
+  mutable std::map<Uuid, std::vector<const match::Leaf*>> address_tests_;
+  mutable std::map<std::string, match::Leaf> set_tests_;  ///< by the name of an address set
 };
 
 }  // namespace kiln::checks
