@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "checks/expand.h"
@@ -12,6 +14,17 @@
 
 namespace kiln::checks {
 namespace {
+
+/// The paths of so many pairs are in memory at a time.
+constexpr std::size_t kPairsAtOnce = 32;
+
+/// These select one of the Versions.
+struct Earlier {
+  const auto& operator()(const auto& versions) const { return versions.before; }
+};
+struct Later {
+  const auto& operator()(const auto& versions) const { return versions.after; }
+};
 
 Probe with_service(Probe probe, const Cell& cell) {
   probe.service = {cell.protocol, cell.ports->empty() ? 0 : cell.ports->front().first};
@@ -47,26 +60,46 @@ ComparisonPlan::ComparisonPlan(const Versions<const Network*>& networks, Options
                    options_.is_exhaustive);
 }
 
+/// Each version has a thread, because only one may use its analysis. `work` gets that, and Earlier or Later.
+/// The result for the old version is empty if there is none.
+template <typename Value, typename Work>
+Versions<Value> ComparisonPlan::in_both_versions(const Work& work) const {
+  std::future<Value> earlier;
+  if (before_) earlier = std::async(std::launch::async, [&] { return work(before_->analysis, Earlier()); });
+  Value later = work(after_.analysis, Later());
+  return {before_ ? earlier.get() : Value(), std::move(later)};
+}
+
 /// The overlapping outside hosts that the rows on the way of this class tell from the other outside hosts.
 std::set<std::size_t> ComparisonPlan::overlapping_for(const EndClass& each) const {
   std::set<std::size_t> found;
   if (each.sample().is_outside || each.sample().ip.is_link_local()) return found;
-  std::vector<std::pair<OutsideHosts, End>> versions;
-  const auto& [before, after] = each.members.front();
-  if (before && before_)
-    versions.emplace_back(OutsideHosts(before_->analysis.forwarding, options_.is_exhaustive), *before);
-  if (after) versions.emplace_back(OutsideHosts(after_.analysis.forwarding, options_.is_exhaustive), *after);
-  std::set<std::string> seen;
-  for (std::size_t at = 0; at < classes_.sources; ++at) {
-    const End host = classes_.all[at].sample();
-    if (!host.is_outside || host.ip.v6 != each.sample().ip.v6 || host.ip.is_link_local()) continue;
-    std::string signature;
-    for (const auto& [outside, end] : versions) signature += outside.signature(host.ip, end) + ' ';
-    const auto may_have = [&](const auto& version) {
-      return version.first.may_have(host.ip, version.second);
-    };
-    if (seen.contains(signature) || !std::ranges::all_of(versions, may_have)) continue;
-    seen.insert(std::move(signature));
+  std::vector<std::pair<std::size_t, Ip>> hosts;
+  for (std::size_t at = 0; at < classes_.sources; ++at)
+    if (const End host = classes_.all[at].sample();
+        host.is_outside && host.ip.v6 == each.sample().ip.v6 && !host.ip.is_link_local())
+      hosts.emplace_back(at, host.ip);
+  const EndVersions& ends = each.members.front();
+  auto signatures = in_both_versions<std::vector<std::string>>([&](const Analysis& analysis, auto version) {
+    const OutsideHosts outside(analysis.forwarding, options_.is_exhaustive);
+    std::vector<std::string> texts;
+    texts.reserve(hosts.size());
+    for (const auto& [at, ip] : hosts)
+      texts.push_back(version(ends) ? outside.signature(ip, *version(ends)) : "");
+    return texts;
+  });
+  signatures.before.resize(hosts.size());
+  const auto may_have = [](const Version& version, const Ip& ip, const std::optional<End>& end) {
+    return !end || OutsideHosts(version.analysis.forwarding).may_have(ip, *end);
+  };
+  std::set<Versions<std::string_view>> seen;
+  for (std::size_t number = 0; number < hosts.size(); ++number) {
+    const auto& [at, ip] = hosts[number];
+    const Versions<std::string_view> signature{signatures.before[number], signatures.after[number]};
+    if (seen.contains(signature) || (before_ && !may_have(*before_, ip, ends.before)) ||
+        !may_have(after_, ip, ends.after))
+      continue;
+    seen.insert(signature);
     if (at >= classes_.first_overlapping) found.insert(at);
   }
   return found;
@@ -87,10 +120,14 @@ Result<> ComparisonPlan::fill(const Progress& progress) {
     progress({fmt::format("chose the probes from {} of {} classes of endpoints", from, classes_.sources),
               from, classes_.sources});
     const bool is_outside = all[from].sample().is_outside;
+    std::vector<Pair> pairs;
     for (std::size_t to = 0; to < all.size(); ++to)
       if (!(is_outside && !all[to].via && all[to].sample().is_outside) && is_needed(from, to) &&
           is_needed(to, from))
-        add_cells_of_pair(from, to);
+        if (Probes probes = probes_between(all[from], all[to]); probes.before || probes.after)
+          pairs.push_back({from, to, std::move(probes)});
+    for (std::size_t first = 0; first < pairs.size(); first += kPairsAtOnce)
+      add_cells_of_pairs(std::span(pairs).subspan(first, std::min(kPairsAtOnce, pairs.size() - first)));
   }
   if (before_) KILN_TRY(before_->sampler.choose());
   return after_.sampler.choose();
@@ -129,13 +166,22 @@ ComparisonPlan::Probes ComparisonPlan::probes_of(const Cell& cell) const {
   return {before.transform(complete), after.transform(complete)};
 }
 
-void ComparisonPlan::add_cells_of_pair(std::size_t from, std::size_t to) {
-  const EndClass& target = classes_.all[to];
-  const Probes pair = probes_between(classes_.all[from], target);
-  if (!pair.before && !pair.after) return;
-  Versions<std::optional<PairPath>> paths;
-  if (pair.before && before_) paths.before.emplace(before_->analysis, *pair.before);
-  if (pair.after) paths.after.emplace(after_.analysis, *pair.after);
+void ComparisonPlan::add_cells_of_pairs(std::span<const Pair> pairs) {
+  using Some = std::vector<std::optional<PairPath>>;
+  Versions<Some> paths = in_both_versions<Some>([&](const Analysis& analysis, auto version) {
+    Some some(pairs.size());
+    for (std::size_t at = 0; at < pairs.size(); ++at)
+      if (const std::optional<Probe>& probe = version(pairs[at].probes)) some[at].emplace(analysis, *probe);
+    return some;
+  });
+  paths.before.resize(pairs.size());
+  for (std::size_t at = 0; at < pairs.size(); ++at)
+    add_cells_of_pair(pairs[at], {std::move(paths.before[at]), std::move(paths.after[at])});
+}
+
+void ComparisonPlan::add_cells_of_pair(const Pair& ends, Versions<std::optional<PairPath>> paths) {
+  const EndClass& target = classes_.all[ends.to];
+  const Probes& pair = ends.probes;
   const bool may_differ =
       changed_ && (target.via || !paths.before || !paths.after || changed_->has(*paths.before, *paths.after));
   if (!may_differ && !options_.with_matrix) return;
@@ -145,7 +191,7 @@ void ComparisonPlan::add_cells_of_pair(std::size_t from, std::size_t to) {
                                    : may_differ           ? Sampler::Accepts::denial
                                                           : Sampler::Accepts::any_result;
   const auto add = [&](Protocol protocol, const std::vector<PortRange>& ports) {
-    const Cell& cell = cells_.emplace_back(Cell{from, to, &ports, protocol, may_differ});
+    const Cell& cell = cells_.emplace_back(Cell{ends.from, ends.to, &ports, protocol, may_differ});
     const auto add_to = [&](Version& version, const Probe& probe, const PairPath& path) {
       version.sampler.add(with_service(probe, cell), path, accepts);
       version.cells.push_back(static_cast<std::uint32_t>(cells_.size() - 1));

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "base/error.h"
@@ -59,12 +60,21 @@ class ComparisonPlan {
 
  private:
   using Probes = Versions<std::optional<Probe>>;
+  /// Two classes of endpoints.
+  struct Pair {
+    std::size_t from = 0;
+    std::size_t to = 0;
+    Probes probes;
+  };
 
+  template <typename Value, typename Work>
+  Versions<Value> in_both_versions(const Work& work) const;
   Result<> fill(const Progress& progress);
   bool is_needed(std::size_t host, std::size_t other);
   std::set<std::size_t> overlapping_for(const EndClass& each) const;
   Probes probes_between(const EndClass& sources, const EndClass& targets) const;
-  void add_cells_of_pair(std::size_t from, std::size_t to);
+  void add_cells_of_pairs(std::span<const Pair> pairs);
+  void add_cells_of_pair(const Pair& ends, Versions<std::optional<PairPath>> paths);
 
   Versions<const Network*> networks_;
   Options options_;
