@@ -125,6 +125,19 @@ bool has_only_other_backends(const ovsdb::Row& one, const ovsdb::Row& other) {
                             std::views::keys(ovsdb::column(other, "vips").as_string_map()));
 }
 
+/// True if the VIP has this backend in the other network too, with the same port for its health check.
+bool has_same_backend(const Network& other, const Translation& vip, const Via& backend) {
+  const auto mapping_in = [&](const Translation& translation) {
+    const std::string ip = backend.ip.text();
+    const ovsdb::Value& mappings = ovsdb::column(*translation.row->columns, "ip_port_mappings");
+    return std::pair(mappings.at(ip), mappings.at('[' + ip + ']'));
+  };
+  return std::ranges::any_of(other.translations_to(backend.ip), [&](const Translation* same) {
+    return same->row->uuid == vip.row->uuid && same->outer == vip.outer &&
+           std::ranges::count(same->inner, backend) > 0 && mapping_in(*same) == mapping_in(vip);
+  });
+}
+
 std::map<Uuid, std::set<Uuid>> acls_of_switches(const Network& network) {
   std::map<Uuid, std::set<Uuid>> found;
   for (const auto& [on, acls] : acls_by_switch(network.model()))
@@ -210,7 +223,8 @@ void ChangedPaths::add_rows_by_address(const Network& one, const Network& other,
     changed.erase(translation.row->uuid);
     by_address_.insert(translation.datapaths.begin(), translation.datapaths.end());
     add_address(translation.outer.ip);
-    for (const Via& inner : translation.inner) add_address(inner.ip);
+    for (const Via& inner : translation.inner)
+      if (!has_same_backend(other, translation, inner)) add_address(inner.ip);
   }
 }
 
