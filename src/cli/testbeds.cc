@@ -25,8 +25,11 @@ checks::Progress occasional_progress(const World& world, Screen& screen) {
   const auto times = std::make_shared<Times>(world.clock.monotonic(), world.clock.monotonic());
   return [times, kInterval, &world, &screen](const checks::Stage& stage) {
     const Duration now = world.clock.monotonic();
-    if (stage.total > 0 && stage.done == 0) times->stage_start = now;
-    if (screen.progress_mode() == render::ProgressMode::quiet || now - times->last_line < kInterval) return;
+    const bool is_start = stage.total > 0 && stage.done == 0;
+    if (is_start) times->stage_start = now;
+    if (is_start || screen.progress_mode() == render::ProgressMode::quiet ||
+        now - times->last_line < kInterval)
+      return;
     times->last_line = now;
     const std::optional<Duration> left = checks::time_left(stage, now - times->stage_start);
     screen.talk(stage.text + (left ? "; about " + render::duration_text(*left) + " left" : "") + '\n');
