@@ -397,6 +397,7 @@ struct Assumption {
 };
 
 struct Pins;
+struct Unexpanded;
 
 /// The configuration, and the files that it was read from.
 struct Desired {
@@ -428,7 +429,7 @@ struct Desired {
   std::map<std::string, SecurityGroupSpec> security_groups;
   /// The configuration before its shorthands were expanded, if kiln allocates addresses for it. Otherwise
   /// null.
-  std::shared_ptr<const Desired> unexpanded;
+  std::shared_ptr<const Unexpanded> unexpanded;
   /// The texts of `files`, if shorthands derive MAC addresses but allocate nothing. They need less memory
   /// than `unexpanded`, and are decoded again only after a rename.
   std::shared_ptr<const TextMap> sources;

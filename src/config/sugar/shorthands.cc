@@ -18,16 +18,18 @@
 #include "model/spec.h"
 #include "network/ports.h"
 
+namespace kiln {
+
+struct Unexpanded {
+  Desired desired;
+  /// Those of the expansion at load time. Nothing once the rows depend on live addresses.
+  std::optional<config::MonitorAddresses> monitors = {};
+};
+
+}  // namespace kiln
+
 namespace kiln::config {
 namespace {
-
-/// The type of each Desired::unexpanded.
-struct Unexpanded : Desired {
-  explicit Unexpanded(const Desired& desired) : Desired(desired) {}
-
-  /// Those of the expansion at load time. Nothing once the rows depend on live addresses.
-  std::optional<MonitorAddresses> monitors;
-};
 
 bool has_shorthand_key(const RowSpec& row) {
   return std::ranges::any_of(row.places.keys, [&](const auto& written) {
@@ -66,7 +68,7 @@ bool would_get(const LiveAddresses& live, const std::string& key, const RowSpec&
 /// True if an expansion with the live addresses would give the same rows as the one at load time. Live
 /// addresses only add to the reserved ones, so each choice stays the same as long as its address is free.
 bool has_live_addresses(const Desired& desired, const LiveAddresses& live) {
-  const auto& monitors = static_cast<const Unexpanded&>(*desired.unexpanded).monitors;
+  const auto& monitors = desired.unexpanded->monitors;
   if (!monitors || live.overrides_pins || !live.macs.empty()) return false;
   for (const auto& [on, sources] : *monitors)
     for (const Prefix& source : sources)
@@ -84,7 +86,7 @@ void take_expanded_values(Desired& desired, const Desired& expanded) {
   for (auto& [name, workload] : desired.workloads)
     if (const auto fresh = expanded.workloads.find(name); fresh != expanded.workloads.end())
       workload = fresh->second;
-  if (desired.unexpanded) desired.unexpanded = std::make_shared<Unexpanded>(*desired.unexpanded);
+  if (desired.unexpanded) desired.unexpanded = std::make_shared<Unexpanded>(desired.unexpanded->desired);
 }
 
 }  // namespace
@@ -148,7 +150,7 @@ void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& dia
     assign_router_macs(desired, live);
     return;
   }
-  Desired expanded = desired.unexpanded ? *desired.unexpanded : decode_again(desired);
+  Desired expanded = desired.unexpanded ? desired.unexpanded->desired : decode_again(desired);
   Diags found;
   expand_shorthands(expanded, live, found);
   if (!found.has_errors()) expand(expanded, live, found);
