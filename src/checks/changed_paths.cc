@@ -151,9 +151,9 @@ bool exists(const match::Constant& constant, const Network& network) {
   const std::string& name = constant.name;
   if (constant.kind == match::Constant::Kind::port_group)
     return model.named(catalog::port_group(), name) != nullptr;
+  const std::optional<match::GroupSet> set = match::group_set_named(name);
   return model.named(catalog::address_set(), name) != nullptr ||
-         ((name.ends_with("_ip4") || name.ends_with("_ip6")) &&
-          model.named(catalog::port_group(), name.substr(0, name.rfind('_'))) != nullptr);
+         (set && model.named(catalog::port_group(), set->group) != nullptr);
 }
 
 std::set<std::pair<Number, Number>> elements_of(const std::string& set, const Analysis& analysis) {

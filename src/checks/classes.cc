@@ -326,10 +326,11 @@ void Distinctions::add_rows(const Network& network) {
 /// An outside host can have the address of a group's member that is behind another router.
 void Distinctions::add_group_addresses(const Network& network) {
   for (const std::string& name : named_sets_) {
-    if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) continue;
+    const std::optional<match::GroupSet> set = match::group_set_named(name);
+    if (!set) continue;
     std::vector<std::string> members;
-    for (const Ip& ip : network.group_addresses(name.substr(0, name.rfind('_'))))
-      if (ip.v6 == name.ends_with('6')) members.push_back(ip.text());
+    for (const Ip& ip : network.group_addresses(set->group))
+      if (ip.v6 == set->v6) members.push_back(ip.text());
     add_addresses(members, '$' + name);
   }
 }

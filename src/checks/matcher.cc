@@ -135,9 +135,9 @@ const std::vector<Pattern>& Matcher::address_set(const std::string& name) const 
     for (const std::string& text : network::address_entries({catalog::address_set(), row}))
       if (const auto parsed = parse_address_pattern(text)) patterns.push_back(parsed->pattern);
   }
-  if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) return patterns;
-  for (const Ip& ip : network_.group_addresses(name.substr(0, name.rfind('_'))))
-    if (ip.v6 == name.ends_with('6')) patterns.push_back({ip.value, ~Number{0}});
+  if (const auto set = match::group_set_named(name))
+    for (const Ip& ip : network_.group_addresses(set->group))
+      if (ip.v6 == set->v6) patterns.push_back({ip.value, ~Number{0}});
   return patterns;
 }
 

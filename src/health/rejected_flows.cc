@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "health/rejected_rows.h"
+#include "match/expression.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
@@ -56,9 +58,9 @@ std::set<std::string> switches_of_group(const RowSpec& group) {
 bool defines_set(const Desired& desired, const RowSpec& row, std::string_view token) {
   const std::string name(token.substr(1));
   if (token.starts_with('$')) {
-    const bool of_group = name.ends_with("_ip4") || name.ends_with("_ip6");
+    const std::optional<match::GroupSet> set = match::group_set_named(name);
     return desired.find(catalog::address_set(), name) != nullptr ||
-           (of_group && desired.find(catalog::port_group(), name.substr(0, name.size() - 4)) != nullptr);
+           (set && desired.find(catalog::port_group(), set->group) != nullptr);
   }
   const RowSpec* group = desired.find(catalog::port_group(), name);
   if (group == nullptr || row.kind == &catalog::router_policy()) return false;

@@ -106,4 +106,9 @@ std::vector<Leaf> leaves(const Expression& expression) {
   return found;
 }
 
+std::optional<GroupSet> group_set_named(const std::string& name) {
+  if (!name.ends_with("_ip4") && !name.ends_with("_ip6")) return std::nullopt;
+  return GroupSet{name.substr(0, name.rfind('_')), name.ends_with('6')};
+}
+
 }  // namespace kiln::match

@@ -124,4 +124,12 @@ struct Leaf : Comparison {
 /// Lists the leaves from left to right.
 std::vector<Leaf> leaves(const Expression& expression);
 
+/// OVN keeps the addresses of each port group in the sets NAME_ip4 and NAME_ip6.
+struct GroupSet {
+  std::string group;
+  bool v6 = false;
+};
+/// Nothing if no port group can have a set of this name.
+std::optional<GroupSet> group_set_named(const std::string& name);
+
 }  // namespace kiln::match

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "match/expression.h"
 #include "match/lexer.h"
 #include "network/rules.h"
 
@@ -29,8 +30,8 @@ std::set<const Row*> used_rows(const Model& model) {
           used.insert(model.named(catalog::port_group(), name));
         if (token.constant.kind != match::Constant::Kind::address_set) continue;
         used.insert(model.named(catalog::address_set(), name));
-        if (name.ends_with("_ip4") || name.ends_with("_ip6"))
-          used.insert(model.named(catalog::port_group(), name.substr(0, name.size() - 4)));
+        if (const auto set = match::group_set_named(name))
+          used.insert(model.named(catalog::port_group(), set->group));
       }
     }
   }
