@@ -66,6 +66,9 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   shows "3 checks passed"
   run -64 kiln test --check t2db --check t4db
   shows 'no check has a name that contains or matches `t4db`'
+  sed -i 's/t2web/t2-web/g' "$file"
+  run -0 kiln test --check @t2-web
+  shows "1 check passed"
 }
 
 @test "a rule that OVN does not apply stands for no probe, although another rule drops the first" {

@@ -1,5 +1,6 @@
 #include <fnmatch.h>
 
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -47,6 +48,13 @@ std::string take_check(Arguments& arguments, const std::string& value) {
   return value.empty() ? "the pattern is empty" : "";
 }
 
+/// A title has the name of a group as OVN spells it, with `_` for `-`.
+bool selects(std::string pattern, std::string title) {
+  std::ranges::replace(pattern, '_', '-');
+  std::ranges::replace(title, '_', '-');
+  return title.contains(pattern) || ::fnmatch(pattern.c_str(), title.c_str(), 0) == 0;
+}
+
 /// The checks whose title has a match for one of the patterns of --check. Each pattern must select one.
 Result<std::vector<CheckSpec>> selected_checks(const Desired& desired,
                                                const std::vector<std::string>& patterns) {
@@ -57,7 +65,7 @@ Result<std::vector<CheckSpec>> selected_checks(const Desired& desired,
     const std::string title = checks::traffic_of(check).title();
     bool is_selected = false;
     for (const std::string& pattern : patterns) {
-      if (!title.contains(pattern) && ::fnmatch(pattern.c_str(), title.c_str(), 0) != 0) continue;
+      if (!selects(pattern, title)) continue;
       is_selected = true;
       unused.erase(pattern);
     }
