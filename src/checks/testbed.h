@@ -57,6 +57,7 @@ class Testbed {
   std::shared_ptr<const Network> shared_network() const { return network_; }
   const std::string& version() const { return options_.ovn.version; }
   const Progress& progress() const { return options_.progress; }
+  void set_progress(Progress progress) { options_.progress = std::move(progress); }
   const std::set<std::string>& down() const { return options_.down; }
   bool is_exhaustive() const { return options_.is_exhaustive; }
   const Chassis& chassis() const { return chassis_; }

@@ -69,8 +69,8 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
   KILN_TRY_ASSIGN(auto before, checks::Testbed::prepare({desired, &live, false}, options.without_progress()));
   KILN_TRY_ASSIGN(auto after, checks::Testbed::prepare({desired, &live, true}, options));
   if (checks::have_same_rows(before->network().tables(), after->network().tables())) {
-    before.reset();
-    KILN_TRY_ASSIGN(after, checks::Testbed::prepare({desired, &live, false}, options));
+    after = std::exchange(before, nullptr);
+    after->set_progress(options.progress);
   }
   KILN_TRY_ASSIGN(checks::Comparison comparison,
                   checks::Comparison::prepare(before ? before.get() : after.get(), *after, with_matrix));
