@@ -58,7 +58,7 @@ struct Course {
   std::set<Ip> sources = {};                      ///< the request's source before and after NAT
   std::set<Via> destinations = {};
   std::vector<Ip> neighbours = {};  ///< the addresses that may be resolved on the way
-  /// By switch: those that are resolved on a physical network before a certain drop.
+  /// By switch: those that the request resolves on a physical network before a certain drop.
   std::vector<std::pair<Uuid, Ip>> physical_neighbours = {};
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
   /// An address that the request is sent to on a switch, and that only a port without port security can take.

@@ -302,7 +302,8 @@ class Forwarding::Walk {
     if (localnet.physnet.empty() && network_.ports().contains(localnet.interface))
       course_.hosts.insert(&network_.ports().at(localnet.interface));
     filter(inport.on, "to-lport", &inport, &localnet.port, state);
-    if (!next.mac && !state.is_dropped) course_.physical_neighbours.emplace_back(inport.on, next.ip);
+    if (!next.mac && !state.is_dropped && !is_reply_)
+      course_.physical_neighbours.emplace_back(inport.on, next.ip);
     if (!next.mac) enter_owners(localnet, next, state, &inport.on);
     if (next.mac ? !network_.is_outside_mac(*next.mac)
                  : !network_.outside_answers(localnet.interface, localnet.vlan, next.ip))
