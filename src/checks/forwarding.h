@@ -63,11 +63,12 @@ struct Course {
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
   /// An address that the request is sent to on a switch, and that only a port without port security can take.
   std::optional<Claim> unassigned = {};
-  std::size_t choices = 1;     ///< no combination of backends and paths is rarer than one in so many
-  bool has_multipath = false;  ///< a choice is one between routes
-  bool leaves = false;         ///< it may reach the outside
-  bool stays_inside = false;   ///< it may end on a switch that has no way to the outside
-  bool is_cut_short = false;   ///< there were too many ways to follow
+  std::size_t choices = 1;            ///< no combination of backends and paths is rarer than one in so many
+  bool has_multipath = false;         ///< a choice is one between routes
+  bool chooses_only_backend = false;  ///< one translation makes all choices, and no other applies
+  bool leaves = false;                ///< it may reach the outside
+  bool stays_inside = false;          ///< it may end on a switch that has no way to the outside
+  bool is_cut_short = false;          ///< there were too many ways to follow
 
   /// True if the request cannot reach its target.
   bool is_closed() const { return open.empty() && !is_cut_short && !unassigned; }

@@ -144,7 +144,8 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
   std::set<std::pair<Uuid, Ip>> shared;
   bool is_translated = !probe.to.translator;
   for (const Course& course : courses) {
-    const bool has_one_balancer = !course.has_multipath && course.open.size() == course.choices && !probe.via;
+    const bool has_one_balancer =
+        course.chooses_only_backend && course.open.size() == course.choices && !probe.via;
     Way& way = trial.ways.emplace_back(Way{course.hop, is_open(course), course.choices, has_one_balancer,
                                            course.destinations.size() > 2, unsupported_.on(course, probe)});
     if (way.is_open && (course.is_cut_short || way.choices > kMostChoices))

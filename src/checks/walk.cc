@@ -51,6 +51,8 @@ class Forwarding::Walk {
     if (course_.open.empty()) return;
     const std::size_t request_choices = std::exchange(course_.choices, 1);
     follow_replies();
+    course_.chooses_only_backend =
+        translations_.size() == 1 && !course_.has_multipath && course_.choices == 1;
     course_.choices = std::min(course_.choices * request_choices, kMostWalkChoices);
   }
 
@@ -194,6 +196,7 @@ class Forwarding::Walk {
     for (const Translation* const translation : translations_for(state)) {
       if (!translation->datapaths.contains(datapath)) continue;
       note(translation->row, state);
+      translations_.insert(translation);
       for (const Via& inner : translation->inner) {
         State translated = state.one_of(translation->inner.size());
         translated.destination = {inner.ip, inner.port == 0 ? state.destination.port : inner.port};
@@ -454,6 +457,7 @@ class Forwarding::Walk {
   bool is_reply_ = false;
   std::size_t steps_ = 0;
   int depth_ = 0;
+  std::set<const Translation*> translations_;
   std::set<Place> active_;  ///< on the present way, which ends where it loops
   std::set<std::tuple<Place, std::vector<Ip>, std::size_t>> seen_;
   std::set<const network::Row*>
