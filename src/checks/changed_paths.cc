@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/adapt.h"
 #include "network/ports.h"
@@ -125,17 +126,43 @@ bool has_only_other_backends(const ovsdb::Row& one, const ovsdb::Row& other) {
                             std::views::keys(ovsdb::column(other, "vips").as_string_map()));
 }
 
-/// True if the VIP has this backend in the other network too, with the same port for its health check.
 bool has_same_backend(const Network& other, const Translation& vip, const Via& backend) {
-  const auto mapping_in = [&](const Translation& translation) {
-    const std::string ip = backend.ip.text();
-    const ovsdb::Value& mappings = ovsdb::column(*translation.row->columns, "ip_port_mappings");
-    return std::pair(mappings.at(ip), mappings.at('[' + ip + ']'));
-  };
   return std::ranges::any_of(other.translations_to(backend.ip), [&](const Translation* same) {
     return same->row->uuid == vip.row->uuid && same->outer == vip.outer &&
-           std::ranges::count(same->inner, backend) > 0 && mapping_in(*same) == mapping_in(vip);
+           std::ranges::count(same->inner, backend) > 0;
   });
+}
+
+/// Adds the rows that name one of these ports. They depend on whether it exists, and where it is bound.
+void add_rows_naming(const Network& network, const std::set<std::string>& ports, std::set<Uuid>& rows) {
+  const auto add = [&](const char* table, const auto& names_in) {
+    for (const auto& [uuid, row] : network.table(table))
+      for (const std::string& name : names_in(row))
+        if (ports.contains(name)) rows.insert(uuid);
+  };
+  add("NAT", [](const ovsdb::Row& row) { return ovsdb::column(row, "logical_port").as_strings(); });
+  add("Forwarding_Group",
+      [](const ovsdb::Row& row) { return ovsdb::column(row, "child_port").as_strings(); });
+  add("Logical_Switch_Port",
+      [](const ovsdb::Row& row) { return split(option_in(row, "virtual-parents"), ','); });
+  add("Load_Balancer", [](const ovsdb::Row& row) {
+    std::vector<std::string> names;
+    for (const auto& [backend, text] : ovsdb::column(row, "ip_port_mappings").as_string_map())
+      names.push_back(network::read_backend_mapping(text).port);
+    return names;
+  });
+}
+
+/// The names of the switch ports that are added, removed or changed.
+std::set<std::string> names_of_changed_ports(const Network& one, const Network& other) {
+  std::set<std::string> names;
+  for (const auto& [first, second] : {std::pair(&one, &other), std::pair(&other, &one)}) {
+    const ovsdb::Table& others = second->table("Logical_Switch_Port");
+    for (const auto& [uuid, row] : first->table("Logical_Switch_Port"))
+      if (const auto same = others.find(uuid); same == others.end() || same->second != row)
+        names.insert(text_in(row, "name"));
+  }
+  return names;
 }
 
 std::map<Uuid, std::set<Uuid>> acls_of_switches(const Network& network) {
@@ -145,15 +172,29 @@ std::map<Uuid, std::set<Uuid>> acls_of_switches(const Network& network) {
   return found;
 }
 
-/// OVN ignores a rule that names a missing group or set.
-bool exists(const match::Constant& constant, const Network& network) {
+/// What decides whether OVN accepts a rule that names this group or set, and does not ignore all of it.
+struct Definition {
+  bool exists = false;
+  std::set<Uuid> switches = {};  ///< a group exists only where it has a port
+  std::set<int> widths = {};     ///< of the elements of a set, which must fit the field; 0 for an invalid one
+};
+
+Definition definition_of(const match::Constant& constant, const Network& network) {
   const network::Model& model = network.model();
-  const std::string& name = constant.name;
-  if (constant.kind == match::Constant::Kind::port_group)
-    return model.named(catalog::port_group(), name) != nullptr;
-  const std::optional<match::GroupSet> set = match::group_set_named(name);
-  return model.named(catalog::address_set(), name) != nullptr ||
-         (set && model.named(catalog::port_group(), set->group) != nullptr);
+  Definition found;
+  if (constant.kind == match::Constant::Kind::port_group) {
+    const network::Row* const group = model.named(catalog::port_group(), constant.name);
+    if (group == nullptr) return found;
+    for (const network::Row* const on : model.switches_of(*group)) found.switches.insert(on->uuid);
+  } else if (const network::Row* const set = model.named(catalog::address_set(), constant.name)) {
+    for (const std::string& text : network::address_entries(*set))
+      found.widths.insert(parse_address_pattern(text).value_or(AddressPattern{}).width);
+  } else if (const auto of_group = match::group_set_named(constant.name);
+             !of_group || model.named(catalog::port_group(), of_group->group) == nullptr) {
+    return found;
+  }
+  found.exists = true;
+  return found;
 }
 
 std::set<std::pair<Number, Number>> elements_of(const std::string& set, const Analysis& analysis) {
@@ -228,6 +269,27 @@ void ChangedPaths::add_rows_by_address(const Network& one, const Network& other,
   }
 }
 
+/// The switch of a monitored backend answers ARP for the source address of the health check.
+void ChangedPaths::add_monitors(const Network& one, const Network& other, std::set<Uuid> changed) {
+  add_holders(one, changed);
+  const network::Model& model = one.model();
+  for (const Translation& vip : one.translations()) {
+    const auto is_applied_alike = [&](const Translation* same) {
+      return same->row->uuid == vip.row->uuid && same->datapaths == vip.datapaths;
+    };
+    if (vip.is_nat() || (!changed.contains(vip.row->uuid) &&
+                         std::ranges::any_of(other.translations_of(vip.outer.ip), is_applied_alike)))
+      continue;
+    for (const auto& [backend, text] : ovsdb::column(*vip.row->columns, "ip_port_mappings").as_string_map()) {
+      const network::BackendMapping mapping = network::read_backend_mapping(text);
+      const network::Row* const port = model.named(catalog::logical_switch_port(), mapping.port);
+      if (port == nullptr || !mapping.source) continue;
+      by_address_.insert(port->parent->uuid);
+      add_address(*mapping.source);
+    }
+  }
+}
+
 void ChangedPaths::add_rows(const Network& one, const Network& other) {
   std::set<Uuid> changed = regrouped_ports(one, other);
   for (const auto& [name, table] : one.tables())
@@ -243,6 +305,8 @@ void ChangedPaths::add_rows(const Network& one, const Network& other) {
       changed.insert(uuid);
       everything_ = everything_ || std::ranges::count(kLocalTables, name) == 0;
     }
+  add_rows_naming(one, names_of_changed_ports(one, other), changed);
+  add_monitors(one, other, changed);
   add_rows_by_address(one, other, changed);
   std::map<Uuid, std::set<Uuid>> acls = acls_of_switches(other);
   for (const auto& [on, own] : acls_of_switches(one))
@@ -294,15 +358,29 @@ void ChangedPaths::add_rules(const Analysis& one, const Analysis& other) {
     addresses_.insert(differing.begin(), differing.end());
     return known->second = !differing.empty();
   };
-  for (const auto& [uuid, rule] : one.rules.all())
+  std::map<std::pair<Kind, std::string>, Versions<Definition>> definitions;
+  const auto add_constant = [&](const Rule& rule, const match::Leaf& leaf, const match::Constant& constant) {
+    const auto [known, is_new] = definitions.try_emplace({constant.kind, constant.name});
+    if (is_new)
+      known->second = {definition_of(constant, one.network), definition_of(constant, other.network)};
+    const auto& [own, others] = known->second;
+    for (const Uuid& on : rule.datapaths)
+      if (own.exists != others.exists || own.widths != others.widths ||
+          own.switches.contains(on) != others.switches.contains(on))
+        datapaths_.insert(on);
+    if (constant.kind == Kind::address_set && differs(constant.name))
+      (!(tests_address(leaf) || leaf.field == "arp.tpa") || leaf.bits ? datapaths_ : by_address_)
+          .insert(rule.datapaths.begin(), rule.datapaths.end());
+  };
+  for (const auto& [uuid, rule] : one.rules.all()) {
+    // That depends on where a port is bound, which many rows decide.
+    if (text_in(one.network.table(rule.table).at(uuid), "match").contains("is_chassis_resident"))
+      datapaths_.insert(rule.datapaths.begin(), rule.datapaths.end());
     for (const match::Leaf& leaf : rule.leaves)
-      for (const match::Constant& constant : leaf.constants) {
-        if (constant.kind != Kind::address_set && constant.kind != Kind::port_group) continue;
-        const bool is_new = exists(constant, one.network) != exists(constant, other.network);
-        if (!is_new && (constant.kind == Kind::port_group || !differs(constant.name))) continue;
-        (is_new || !(tests_address(leaf) || leaf.field == "arp.tpa") || leaf.bits ? datapaths_ : by_address_)
-            .insert(rule.datapaths.begin(), rule.datapaths.end());
-      }
+      for (const match::Constant& constant : leaf.constants)
+        if (constant.kind == Kind::address_set || constant.kind == Kind::port_group)
+          add_constant(rule, leaf, constant);
+  }
 }
 
 bool ChangedPaths::touches(const Course& course) const {

@@ -30,6 +30,7 @@ class ChangedPaths {
  private:
   void add_address(const Ip& ip);
   void add_rows_by_address(const Network& one, const Network& other, std::set<Uuid>& changed);
+  void add_monitors(const Network& one, const Network& other, std::set<Uuid> changed);
   void add_rows(const Network& one, const Network& other);
   void add_hosts(const Network& one, const Network& other);
   void add_containers(const Network& network);

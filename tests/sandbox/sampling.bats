@@ -145,3 +145,43 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   run -0 kiln test
   shows "70 probes"
 }
+
+@test "the first connection to a backend does not stand for its other ways back" {
+  add 'cluster.name = "lab"' 'switches.a = { subnet = "10.0.1.0/24", router = "r", ports."a[1-4]" = {} }' \
+    'switches.f = { subnet = "10.0.3.0/24", router = "r", ports.fw.ip = "10.0.3.11" }' \
+    'routers.q.ports.b = { networks = ["10.0.2.2/24"], switch = "b" }' \
+    'routers.r = { options.chassis = "sandbox", routes.default = { ip-prefix = "0.0.0.0/0", nexthop = "10.0.3.11" } }' \
+    'load-balancers.l = { router = "r", vips = { "10.9.9.9:80" = "10.0.2.11:80" } }' \
+    'checks = [{ from = "a/a1", to = "10.9.9.9", tcp = 80 }, { from = "a/a2", to = "10.9.9.9", tcp = 80 },' \
+    '  { from = "a/a3", to = "10.9.9.9", tcp = 80 }, { from = "a/a4", to = "10.9.9.9", tcp = 80 }]' \
+    '[switches.b]' 'subnet = "10.0.2.0/24"' 'router = "r"' 'ports.b1.ip = "10.0.2.11"' \
+    'dhcp-options.classless_static_route = ["0.0.0.0/0, 10.0.2.1", "0.0.0.0/0, 10.0.2.2"]'
+  run -1 --separate-stderr kiln test --json
+  jq -e '[.checks[].probes[].verdict] == [range(4) | "partial"]' <<< "$output"
+}
+
+@test "a rule that OVN begins or ceases to accept changes all traffic of its switch" {
+  two_subnets > "$file"
+  add 'switches.b.ports.b2.ip = "10.0.2.12"' 'port-groups.g.ports = ["a/a1"]' 'address-sets.bad.addresses = ["10.0.9.9"]'
+  acl b group to-lport 10 '(outport == @g && ip4) || tcp.dst == 22' drop
+  acl a set to-lport 10 'ip4.src == $bad || tcp.dst == 23' drop
+  commit
+  sed -i 's|g.ports = \["a/a1"|&, "b/b2"|' "$file"
+  run kiln test --since HEAD
+  shows "- a/a1 → b/b1: tcp/22"
+  git checkout -q "$file"
+  sed -i 's/10.0.9.9/fd00::9/' "$file"
+  run kiln test --since HEAD
+  shows "+ b/\\* → a/a1: tcp/23"
+}
+
+@test "a new source address of a health check takes the traffic of the port that has it" {
+  two_subnets > "$file"
+  add 'switches.b.ports.b2.ip = "10.0.2.12"' 'switches.b.ports.b3.ip = "10.0.2.13"' 'routers.r.options.chassis = "sandbox"' \
+    '[load-balancers.l]' 'router = "r"' 'vips = { "10.9.9.9:80" = "10.0.2.11:80" }' 'health-checks.h.vip = "10.9.9.9:80"' \
+    'ip-port-mappings = { "10.0.2.11" = "b-b1:10.0.2.250" }'
+  commit
+  sed -i 's/10.0.2.250/10.0.2.13/' "$file"
+  run kiln test --since HEAD
+  shows "- *b/b2 → b/b3: *udp"
+}
