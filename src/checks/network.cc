@@ -220,6 +220,9 @@ void Network::index_addresses() {
     for (const RouterLink& link : each.routers)
       for (const Prefix& network : link.networks)
         if (each.localnets.empty()) inner_subnets_.insert(network.network());
+  for (const network::Row& port : model_.all(catalog::logical_router_port()))
+    if (model_.named(catalog::logical_router_port(), peer_of(port)) != nullptr)
+      for (const Prefix& link : networks_of(port)) inner_subnets_.insert(link.network());
   for (const auto& [label, port] : ports_)
     if (port.link_local && port.parents.empty()) owners_.emplace(*port.link_local, label);
   for (const auto& [label, port] : ports_)
