@@ -8,6 +8,10 @@ void share_one_heap() {
   ::mallopt(M_ARENA_MAX, 1);
 }
 
+void allow_second_heap() {
+  ::mallopt(M_ARENA_MAX, 2);
+}
+
 void release_free_memory() {
   ::malloc_trim(0);
 }
