@@ -117,8 +117,10 @@ Result<> ComparisonPlan::fill(const Progress& progress) {
   const std::vector<EndClass>& all = classes_.all;
   const auto is_full = [&] { return after_.sampler.is_full() || (before_ && before_->sampler.is_full()); };
   for (std::size_t from = 0; from < classes_.sources && !is_full(); ++from) {
-    progress({fmt::format("chose the probes from {} of {} classes of endpoints", from, classes_.sources),
-              from, classes_.sources});
+    // The overlapping outside hosts are many, but few of them have a partner.
+    if (const std::size_t total = classes_.first_overlapping; from < total)
+      progress(
+          {fmt::format("chose the probes from {} of {} classes of endpoints", from, total), from, total});
     const bool is_outside = all[from].sample().is_outside;
     std::vector<Pair> pairs;
     for (std::size_t to = 0; to < all.size(); ++to)
@@ -138,7 +140,8 @@ Result<> ComparisonPlan::add_cells(const Progress& progress) {
   if (filled) return {};
   return fail(ErrorCode::failed,
               fmt::format("the {} classes of endpoints need {}: use [[checks]] for the traffic that matters",
-                          classes_.all.size(), filled.error().text()));
+                          classes_.all.size() - (classes_.sources - classes_.first_overlapping),
+                          filled.error().text()));
 }
 
 ComparisonPlan::Probes ComparisonPlan::probes_between(const EndClass& sources,
