@@ -221,7 +221,7 @@ void Network::index_addresses() {
       for (const Prefix& network : link.networks)
         if (each.localnets.empty()) inner_subnets_.insert(network.network());
   for (const network::Row& port : model_.all(catalog::logical_router_port()))
-    if (model_.named(catalog::logical_router_port(), peer_of(port)) != nullptr)
+    if (!peer_of(port).empty() && port.spec() != nullptr && port.spec()->generated)
       for (const Prefix& link : networks_of(port)) inner_subnets_.insert(link.network());
   for (const auto& [label, port] : ports_)
     if (port.link_local && port.parents.empty()) owners_.emplace(*port.link_local, label);

@@ -93,7 +93,8 @@ class Network {
   const std::vector<std::pair<Uuid, const Switch*>>& physical_switches() const { return physical_switches_; }
   const std::vector<Translation>& translations() const { return translations_; }
   const std::vector<Route>& routes() const { return routes_; }
-  /// The subnets of the switches that have no localnet port, and of the links between routers.
+  /// The subnets of the switches that have no localnet port, and of the links that kiln generates between
+  /// routers.
   const std::set<Prefix>& inner_subnets() const { return inner_subnets_; }
   /// The addresses of ports, router ports, NAT rules and load balancers.
   const std::set<Ip>& own_addresses() const { return own_addresses_; }
