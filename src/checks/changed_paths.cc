@@ -179,8 +179,8 @@ struct Definition {
   std::set<int> widths = {};     ///< of the elements of a set, which must fit the field; 0 for an invalid one
 };
 
-Definition definition_of(const match::Constant& constant, const Network& network) {
-  const network::Model& model = network.model();
+Definition definition_of(const match::Constant& constant, const Analysis& analysis) {
+  const network::Model& model = analysis.network.model();
   Definition found;
   if (constant.kind == match::Constant::Kind::port_group) {
     const network::Row* const group = model.named(catalog::port_group(), constant.name);
@@ -189,9 +189,11 @@ Definition definition_of(const match::Constant& constant, const Network& network
   } else if (const network::Row* const set = model.named(catalog::address_set(), constant.name)) {
     for (const std::string& text : network::address_entries(*set))
       found.widths.insert(parse_address_pattern(text).value_or(AddressPattern{}).width);
-  } else if (const auto of_group = match::group_set_named(constant.name);
-             !of_group || model.named(catalog::port_group(), of_group->group) == nullptr) {
-    return found;
+  } else {
+    const std::optional<match::GroupSet> of_group = match::group_set_named(constant.name);
+    if (!of_group || model.named(catalog::port_group(), of_group->group) == nullptr) return found;
+    if (!analysis.rules.matcher().address_set(constant.name).empty())
+      found.widths = {Ip{of_group->v6}.width()};
   }
   found.exists = true;
   return found;
@@ -361,8 +363,7 @@ void ChangedPaths::add_rules(const Analysis& one, const Analysis& other) {
   std::map<std::pair<Kind, std::string>, Versions<Definition>> definitions;
   const auto add_constant = [&](const Rule& rule, const match::Leaf& leaf, const match::Constant& constant) {
     const auto [known, is_new] = definitions.try_emplace({constant.kind, constant.name});
-    if (is_new)
-      known->second = {definition_of(constant, one.network), definition_of(constant, other.network)};
+    if (is_new) known->second = {definition_of(constant, one), definition_of(constant, other)};
     const auto& [own, others] = known->second;
     for (const Uuid& on : rule.datapaths)
       if (own.exists != others.exists || own.widths != others.widths ||

@@ -92,6 +92,12 @@ bool Matcher::may_hold(const match::Comparison& comparison, const Packet& packet
                                [&](const Port* port) { return names_port(comparison, *port); }) ||
            (choice.link && std::ranges::any_of(comparison.constants, is_link));
   }
+  // OVN replaces a comparison with no values by a constant, which has no prerequisites.
+  const auto is_empty_set = [&](const Constant& constant) {
+    return constant.kind == Constant::Kind::address_set && address_set(constant.name).empty();
+  };
+  if (!comparison.constants.empty() && std::ranges::all_of(comparison.constants, is_empty_set))
+    return (comparison.op == Operator::not_equal) != negated;
   const auto fits = [&](Number value) { return holds(comparison, value) != negated; };
   // The prerequisites of a field also apply under a negation. Those of a predicate are negated with it.
   if ((field->protocols & packet.protocols) == 0) return field->type == Type::predicate && fits(0);

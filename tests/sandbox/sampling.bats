@@ -183,5 +183,30 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   commit
   sed -i 's/10.0.2.250/10.0.2.13/' "$file"
   run kiln test --since HEAD
-  shows "- *b/b2 → b/b3: *udp"
+  shows "newly denied*- b/b2*→*b/b3: *udp"
+}
+
+@test "a rule that excludes an empty set of IPv4 addresses also matches IPv6" {
+  add 'cluster.name = "lab"' 'switches.b.subnet = "fd00:1::/64"' 'switches.b.ports."b[1-20]" = {}' \
+    'switches.c = { subnet = "10.0.3.0/24", ports.c1 = {} }' 'port-groups.g.ports = ["b/b1"]' \
+    'checks = [{ from = "b/*", to = "b/*", tcp = 80, expect = "deny" }]'
+  acl b rest to-lport 10 'ip6 && tcp' drop
+  acl b pair to-lport 20 'ip4.src != $g_ip4 && inport == {"b-b7", "b-b15"} && outport == {"b-b7", "b-b15"}' allow
+  run -1 kiln test
+  shows "b/b7*b/b15*allowed by ACL b/pair"
+  commit
+  sed -i 's|g.ports = \["b/b1"|&, "c/c1"|' "$file"
+  run -0 kiln test --since HEAD
+  shows "- *b/b7*b/b15*: all tcp"
+}
+
+@test "an outside backend may have an address that two other routers use for their link" {
+  two_subnets > "$file"
+  add 'routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]' \
+    'load-balancers.l = { router = "r", vips = { "10.9.9.9:80" = "172.16.0.50:80" } }' \
+    'routers.p.ports.pq = { networks = ["172.16.0.1/24"], peer = "q/qp" }' \
+    'routers.q.ports.qp = { networks = ["172.16.0.2/24"], peer = "p/pq" }' \
+    'checks = [{ from = "a/a1", to = "10.9.9.9", tcp = 80, expect = "deny" }]'
+  run -1 kiln test
+  shows "allowed by load balancer l"
 }
