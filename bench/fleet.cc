@@ -149,7 +149,7 @@ int run(std::span<char*> words) {
 }  // namespace kiln::bench
 
 int main(int count, char** words) try {
-  kiln::share_one_heap();  // as kiln does
+  kiln::use_two_heaps();  // as kiln does
   return kiln::bench::run(std::span(words, static_cast<std::size_t>(count)).subspan(1));
 } catch (const std::exception& error) {
   static_cast<void>(std::fputs(error.what(), stderr));

@@ -204,7 +204,7 @@ int main(const std::vector<std::size_t>& sizes) {
 }  // namespace kiln::bench
 
 int main(int count, char** words) {
-  kiln::share_one_heap();  // as the program does
+  kiln::use_two_heaps();  // as the program does
   std::vector<std::size_t> sizes;
   for (int i = 1; i < count; ++i) sizes.push_back(std::strtoull(words[i], nullptr, 10));
   if (sizes.empty()) sizes = {2000, 20000};

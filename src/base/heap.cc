@@ -4,11 +4,7 @@
 
 namespace kiln {
 
-void share_one_heap() {
-  ::mallopt(M_ARENA_MAX, 1);
-}
-
-void allow_second_heap() {
+void use_two_heaps() {
   ::mallopt(M_ARENA_MAX, 2);
 }
 

@@ -2,6 +2,6 @@
 #include "cli/program.h"
 
 int main(int argc, char** argv) {
-  kiln::share_one_heap();
+  kiln::use_two_heaps();
   return kiln::cli::program(argc, argv);
 }

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/heap.h"
 #include "checks/check_plan.h"
 #include "checks/expand.h"
 #include "checks/reachability.h"
@@ -119,7 +118,6 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
 }
 
 ExitCode run_test(const Arguments& arguments, World& world, Screen& screen) {
-  if (!arguments.since.empty()) allow_second_heap();
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   const auto stop = [&](const std::string& text, ExitCode code) {
