@@ -15,9 +15,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <sstream>
 #include <tuple>
 
+#include "base/parallel.h"
 #include "config/syntax/chunks.h"
 #include "config/syntax/scan.h"
 #include "config/syntax/syntax_error.h"
@@ -148,13 +150,17 @@ std::optional<Value> parse_whole(const std::string& file, std::string_view text,
 }  // namespace
 
 std::optional<Value> read_in_chunks(const std::string& file, std::string_view text, std::size_t size) {
-  const SharedText name = file;
-  std::vector<Value> tables;
-  for (const Chunk& chunk : split_at_headers(text, size)) {
-    toml::parse_result parsed = toml::parse(chunk.text);
-    if (!parsed) return std::nullopt;
-    tables.push_back(convert_root(name, parsed.table(), chunk.lines_before));
-  }
+  const std::vector<Chunk> chunks = split_at_headers(text, size);
+  std::vector<Value> tables(chunks.size());
+  std::atomic<bool> is_valid = true;
+  parallel_for(chunks.size(), 1, [&](std::size_t at) {
+    const SharedText name = file;  // threads that count references to the same copy slow each other down
+    if (toml::parse_result parsed = toml::parse(chunks[at].text))
+      tables[at] = convert_root(name, parsed.table(), chunks[at].lines_before);
+    else
+      is_valid = false;
+  });
+  if (!is_valid) return std::nullopt;
   return join_chunks(std::move(tables));
 }
 
