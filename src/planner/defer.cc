@@ -1,5 +1,12 @@
 #include "planner/defer.h"
 
+#include <algorithm>
+#include <optional>
+#include <span>
+
+#include "base/parallel.h"
+#include "catalog/catalog.h"
+
 namespace kiln::planner {
 namespace {
 
@@ -8,6 +15,10 @@ void defer_behind(Change& change, const Change& needed) {
   defer(change,
         {needed.reason, needed.waits ? needed.why : "waits for " + needed.id.text() + ": " + needed.why});
   change.waits = true;
+}
+
+bool creates_row(const Change& change) {
+  return change.verb == Verb::create && catalog::find_row_kind(change.id.kind) != nullptr;
 }
 
 const Change* deferred_need(const std::vector<Edge>& needs, const Changes& changes) {
@@ -44,18 +55,27 @@ void defer(Change& change, Hindrance hindrance) {
 StepsOfResources ask_for_steps(ResourceGraph& graph, const Facts& facts, Random& random, Changes& changes) {
   StepsOfResources steps(graph.resources.size());
   RowRuns runs(graph, changes, steps);
-  for (const std::size_t at : graph.order) {
-    Change& change = changes[at];
-    if (change.verb == Verb::none || change.verb == Verb::defer) continue;
-    if (const Change* needed = deferred_need(graph.needs[at], changes)) {
-      defer_behind(change, *needed);
-      continue;
+  const auto ask = [&](std::size_t at) { return graph.resources[at]->steps(changes[at], facts, random); };
+  // The step of a new row depends on no other change, so it can be made ahead. Such steps take much more
+  // room until they are merged, which limits the window.
+  constexpr std::size_t kWindow = 4 * kResourcesPerGrain;
+  for (std::size_t first = 0; first < graph.order.size(); first += kWindow) {
+    const auto window = std::span(graph.order).subspan(first, std::min(kWindow, graph.order.size() - first));
+    std::vector<std::optional<resources::Steps>> ahead(window.size());
+    parallel_for(window.size(), kResourcesPerGrain, [&](std::size_t place) {
+      if (creates_row(changes[window[place]])) ahead[place] = ask(window[place]);
+    });
+    for (std::size_t place = 0; place < window.size(); ++place) {
+      const std::size_t at = window[place];
+      Change& change = changes[at];
+      if (change.verb == Verb::none || change.verb == Verb::defer) continue;
+      if (const Change* needed = deferred_need(graph.needs[at], changes))
+        defer_behind(change, *needed);
+      else if (resources::Steps asked = ahead[place] ? std::move(*ahead[place]) : ask(at))
+        runs.add(at, std::move(*asked));
+      else
+        defer(change, std::move(asked).error());
     }
-    resources::Steps asked = graph.resources[at]->steps(change, facts, random);
-    if (asked)
-      runs.add(at, std::move(*asked));
-    else
-      defer(change, std::move(asked).error());
   }
   runs.end_run();
   take_back(graph, changes, steps);

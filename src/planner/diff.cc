@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/parallel.h"
 #include "planner/changes.h"
 #include "planner/defer.h"
 #include "planner/planner.h"
@@ -76,9 +77,12 @@ Change change_of(const resources::Resource& resource, const Facts& facts) {
 }  // namespace
 
 Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph.resources.size()) {
-  changes_.reserve(size() + 1);
+  changes_.resize(size() + 1);
+  parallel_for(size(), kResourcesPerGrain,
+               [&](std::size_t at) { changes_[at + 1] = change_of(*graph.resources[at], facts); });
+  std::uint32_t kept = 1;
   for (std::size_t at = 0; at < size(); ++at) {
-    Change change = change_of(*graph.resources[at], facts);
+    Change change = std::move(changes_[at + 1]);
     if (std::ranges::binary_search(graph.duplicates, at))
       defer(change, {Reason::not_possible, "two resources have the id " + change.id.text() +
                                                "; neither is changed until only one is left"});
@@ -87,9 +91,10 @@ Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph
       defer(change,
             {Reason::not_possible, "no safe order exists in the current state: " + cycle->second.text() +
                                        "; plan again when the hosts are stable"});
-    places_[at] = static_cast<std::uint32_t>(changes_.size());
-    changes_.push_back(std::move(change));
+    places_[at] = kept;
+    changes_[kept++] = std::move(change);
   }
+  changes_.resize(kept);
 }
 
 std::vector<Change> Changes::take() && {

@@ -43,6 +43,7 @@ using Steps = std::expected<std::vector<Step>, Hindrance>;
 
 /// One wanted thing (or, for removal, one thing no longer wanted). Immutable. A kind of resource is one file
 /// in host/, central/, ovs/ or nb/ and an entry in kinds.cc; one of rows is a value in catalog/.
+/// The planner may compare two resources, or ask two new rows for their steps, at the same time.
 class Resource {
  public:
   Resource(ResourceId id, HostName host, Span span)
