@@ -19,15 +19,25 @@ std::optional<std::size_t> find(const ResourceGraph& graph, const ResourceId& id
 
 void add_needs(ResourceGraph& graph) {
   graph.needs.resize(graph.resources.size());
-  std::set<SharedText> reasons;   // of many ports it is the same
-  std::optional<std::size_t> to;  // and so is what they need
-  for (std::size_t at = 0; at < graph.resources.size(); ++at)
-    for (resources::Need& need : graph.resources[at]->needs()) {
-      if (!to || graph.resources[*to]->id() != need.resource) to = find(graph, need.resource);
-      if (to)
-        graph.needs[at].push_back({*to, *reasons.emplace(std::move(need.reason)).first, need.order_only,
-                                   std::move(need.step), std::move(need.until), need.mutual});
+  std::set<SharedText> reasons;
+  for (std::size_t at = 0; at < graph.resources.size(); ++at) {
+    std::vector<resources::Need> needs = graph.resources[at]->needs();
+    std::vector<Edge>& edges = graph.needs[at];
+    edges.reserve(needs.size());
+    for (resources::Need& need : needs) {
+      // Consecutive ports mostly have the same needs.
+      const Edge* const like =
+          at > 0 && edges.size() < graph.needs[at - 1].size() ? &graph.needs[at - 1][edges.size()] : nullptr;
+      const std::optional<std::size_t> to =
+          like && graph.resources[like->to]->id() == need.resource ? like->to : find(graph, need.resource);
+      if (!to) continue;
+      const SharedText& reason = like && like->reason.text() == need.reason
+                                     ? like->reason
+                                     : *reasons.emplace(std::move(need.reason)).first;
+      edges.push_back(
+          {*to, reason, need.order_only, std::move(need.step), std::move(need.until), need.mutual});
     }
+  }
 }
 
 /// Depth first with a stack of its own: a chain may be as long as there are resources.
