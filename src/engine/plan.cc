@@ -12,6 +12,7 @@
 #include "health/host_checks.h"
 #include "health/live_network.h"
 #include "health/networks.h"
+#include "planner/fingerprint.h"
 #include "planner/impacts.h"
 #include "planner/planner.h"
 #include "resources/resources.h"
@@ -61,18 +62,23 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
     placement = resources::place(planned.desired, planned.facts, unplaced);
     return planner::findings_of(context.emplace(planned.desired, placement, planned.facts));
   };
-  auto checks = std::async(launch_of_checks(planned.desired), [&] {
+  const std::launch launch = launch_of_checks(planned.desired);
+  auto checks = std::async(launch, [&] {
     health::check_against_hosts(planned.desired, planned.facts, planned.diags);
     return find();
   });
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
-  KILN_TRY_ASSIGN(planned.plan, source ? source(planned.desired)
-                                       : planner::make_plan(planned.desired, planned.facts, seams.random));
+  KILN_TRY_ASSIGN(planned.plan,
+                  source ? source(planned.desired)
+                         : planner::make_plan_without_id(planned.desired, planned.facts, seams.random));
   planner::Findings findings = checks.get();
   if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
   if (source) findings.unchecked.clear();  // a saved plan keeps its warnings and its id
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts, std::move(findings));
+  // The checks change only the plan's troubles, which its id does not cover.
+  auto id = std::async(launch, [&] { return source ? planned.plan.id : planner::fingerprint(planned.plan); });
   planned.confirmed = health::check_planned_rows(*context, planned.plan, planned.diags);
+  planned.plan.id = id.get();
   planned.diags.sort();
   return planned;
 }

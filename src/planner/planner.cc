@@ -235,15 +235,19 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   // The graph leaves holes in the heap that are too small for the indexes of the health checks.
   constexpr std::size_t kManyChanges = 5000;
   if (plan.changes.size() >= kManyChanges) release_free_memory();
-  plan.id = fingerprint(plan);
-  // The id is that of the content: the same plan has it again.
   return plan;
 }
 
 }  // namespace
 
-Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random) {
+Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random) {
   return plan_holding(desired, facts, random, {});
+}
+
+Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random) {
+  KILN_TRY_ASSIGN(Plan plan, make_plan_without_id(desired, facts, random));
+  plan.id = fingerprint(plan);
+  return plan;
 }
 
 Findings findings_of(const resources::Context& context) {
@@ -256,6 +260,7 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   std::vector<std::string> problems;  // the plan has them
   const resources::Placement placement = resources::place(desired, facts, problems);
   add_what_is_not_done(plan, desired, facts, findings_of({desired, placement, facts}));
+  plan.id = fingerprint(plan);
 }
 
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings) {
@@ -263,7 +268,6 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
   std::ranges::move(findings.unchecked, std::back_inserter(plan.warnings));
-  if (!findings.unchecked.empty()) plan.id = fingerprint(plan);
   plan.later = forecast(plan, desired, facts);
   plan.beside = std::move(findings.beside);
   plan.impacts = impacts_of(plan, context);

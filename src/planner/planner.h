@@ -27,6 +27,8 @@ std::vector<Change> diff(const resources::Resources& resources, const Facts& fac
 /// cannot be planned are deferred, and so is whatever needs them; the rest goes on. Changes whose needs form
 /// a cycle are deferred too.
 Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random);
+/// For a caller that adds warnings, and so must compute the id afterwards (planner/fingerprint.h).
+Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random);
 
 /// Hosts whose databases are put off: PlanningState::staying for whoever makes the plan's resources again.
 std::set<std::string> staying(const Plan& plan);
@@ -43,6 +45,7 @@ struct Findings {
   std::vector<std::string> unchecked;  ///< warnings
 };
 Findings findings_of(const resources::Context& context);
+/// Leaves the id to the caller.
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings);
 
 /// Rows of nb and sb that are written in one transaction at most.
