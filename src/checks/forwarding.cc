@@ -105,7 +105,10 @@ bool Forwarding::is_target(const Probe& probe, const Arrival& arrival) const {
   if (probe.to.is_outside)
     return is_there({probe.to.ip, probe.service.port}) &&
            (port == nullptr || !port->is_assigned(destination.ip));
-  if (!is_its_own && !network().is_outside(destination.ip)) return false;
+  // An outside backend may have a free address of a subnet that is not on the request's way.
+  const bool may_be_outside = port == nullptr && destination.ip != probe.destination().ip &&
+                              !network().own_addresses().contains(destination.ip);
+  if (!is_its_own && !may_be_outside && !network().is_outside(destination.ip)) return false;
   if (!probe.via) return true;
   return std::ranges::any_of(
       network().translated_from({probe.to.ip, probe.service.port}, probe.service.protocol), is_there);

@@ -96,7 +96,7 @@ class Forwarding {
   /// The request or the reply of a probe that takes these courses.
   Leg leg_of(const Probe& probe, const std::vector<Course>& courses, bool is_request) const;
 
-  /// True if a request that arrives like this has reached the probe's target.
+  /// True if a request that arrives like this may have reached the probe's target.
   bool is_target(const Probe& probe, const Arrival& arrival) const;
   /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,
   /// a public one of a NAT rule or a VIP, or one in a network that a router neither translates nor filters.

@@ -365,6 +365,11 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
       end_with(attempt, false, "the request did not arrive, but went to " + interface);
     return;
   }
+  if (!is_own && !is_for_outside)
+    return end_with(attempt, true,
+                    fmt::format("the request for {} left through {}, but that is a free address of a logical "
+                                "subnet, and kiln cannot know whether an outside host has it",
+                                frame.destination.text(), interface));
   if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
     return end_with(attempt, false,
                     fmt::format("a packet of {} bytes exceeds the MTU of {}, and its sender is not told",

@@ -210,3 +210,20 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   run -1 kiln test
   shows "allowed by load balancer l"
 }
+
+@test "a backend that leaves OVN with a free address of an unrelated subnet is undecided" {
+  two_subnets > "$file"
+  add 'routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]' \
+    'load-balancers.l = { router = "r", vips = { "10.9.9.9:80" = "10.0.2.11:80" } }' \
+    'switches.z = { subnet = "172.16.0.0/24", ports.z1.ip = "172.16.0.11" }'
+  commit
+  sed -i 's/"10.0.2.11:80"/"10.0.2.11:80,172.16.0.50:80"/' "$file"
+  run kiln test --since HEAD
+  shows "+ *a/a1* → *172.16.0.50 via 10.9.9.9 port 80"
+  sed -i 's/10.0.2.11:80,//' "$file"
+  add 'checks = [{ from = "a/a1", to = "10.9.9.9", tcp = 80, expect = "deny" }]'
+  run -1 kiln test
+  shows "172.16.0.50 left through physical network public*whether an outside host has it"
+  sed -i 's/172.16.0.50/172.16.0.11/' "$file"
+  run -0 kiln test
+}
