@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/adapt.h"
+#include "checks/host.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
@@ -143,8 +144,9 @@ void add_rows_naming(const Network& network, const std::set<std::string>& ports,
   add("NAT", [](const ovsdb::Row& row) { return ovsdb::column(row, "logical_port").as_strings(); });
   add("Forwarding_Group",
       [](const ovsdb::Row& row) { return ovsdb::column(row, "child_port").as_strings(); });
-  add("Logical_Switch_Port",
-      [](const ovsdb::Row& row) { return split(option_in(row, "virtual-parents"), ','); });
+  for (const network::Row& port : network.model().all(catalog::logical_switch_port()))
+    for (const network::Row* const parent : virtual_parents(network.model(), port))
+      if (ports.contains(parent->name())) rows.insert(port.uuid);
   add("Load_Balancer", [](const ovsdb::Row& row) {
     std::vector<std::string> names;
     for (const auto& [backend, text] : ovsdb::column(row, "ip_port_mappings").as_string_map())
