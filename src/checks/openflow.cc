@@ -4,7 +4,6 @@
 
 #include "base/ip.h"
 #include "base/text.h"
-
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {

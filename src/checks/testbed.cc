@@ -358,9 +358,9 @@ Result<> Testbed::split_paths(bool split) {
 }
 
 Result<> Testbed::use_exact_flows(bool exact) {
+  if (wire_->uses_datapath() == exact) return {};
   wire_->use_datapath(exact);
-  if (std::exchange(has_exact_flows_, exact) != exact)
-    KILN_TRY(vswitchd_->call(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows"));
+  KILN_TRY(vswitchd_->call(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows"));
   return {};
 }
 

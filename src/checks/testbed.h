@@ -133,7 +133,6 @@ class Testbed {
   std::string loop_name_;  ///< of the loop interface in Open vSwitch
   std::string recirculation_drops_ = "0\n";
   bool is_split_ = false;
-  bool has_exact_flows_ = false;
   int sequence_ = 2;  ///< `nb_cfg`; the sandbox starts with 1
 };
 

@@ -52,6 +52,7 @@ class Wire {
   /// Lets the datapath receive the frames. That is slow, but leaves a flow there for each, which can be
   /// traced.
   void use_datapath(bool use) { uses_datapath_ = use; }
+  bool uses_datapath() const { return uses_datapath_; }
   bool has_queued() const { return !queued_.empty(); }
   /// Sends the queued frames, and receives all that the switch made of them. `receive` may queue more.
   Result<> flush(const Receive& receive);
