@@ -37,7 +37,7 @@ void add_changed_backends(const Versions<const Network*>& networks, const std::v
             routers.insert(network.name_of("Logical_Router", uuid).name);
         for (auto [at, last] = by_address.equal_range(inner.ip); at != last; ++at)
           found.emplace(translation.outer, translation.protocol, inner.port, *at->second, routers);
-        if (const End outside = End::outside(inner.ip); !network.own_addresses().contains(inner.ip))
+        if (const End outside = End::outside(inner.ip); network.is_outside(inner.ip))
           found.emplace(translation.outer, translation.protocol, inner.port, EndVersions{outside, outside},
                         routers);
       }

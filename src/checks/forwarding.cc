@@ -92,6 +92,26 @@ Leg Forwarding::leg_of(const Probe& probe, const std::vector<Course>& courses, b
   return leg;
 }
 
+/// True if a port has the backend's address, and the VIP applies at a place from which a way leads to that
+/// port. Otherwise the address may mean an outside host, although an unrelated logical network uses it too.
+bool Forwarding::has_inner_backend(const Ip& vip, const Ip& backend) const {
+  const auto [known, is_new] = inner_backends_.try_emplace({vip, backend});
+  if (!is_new) return known->second;
+  const auto reaches = [&](const End& host, const Port* port) {
+    return host.port == port->label ||
+           std::ranges::any_of(follow({host, {port->label, backend}, {}}),
+                               [&](const Course& course) { return course.hosts.contains(port); });
+  };
+  for (const Translation* const translation : network().translations_to(backend)) {
+    if (translation->outer.ip != vip) continue;
+    for (const Uuid& datapath : translation->datapaths)
+      if (const std::optional<End> host = host_at(datapath, backend.v6, network()))
+        for (const Port* const port : network().users(backend))
+          if (reaches(*host, port)) return known->second = true;
+  }
+  return false;
+}
+
 bool Forwarding::is_target(const Probe& probe, const Arrival& arrival) const {
   const auto& [port, destination] = arrival;
   const bool is_icmp = probe.service.protocol == Protocol::icmp;
@@ -105,10 +125,10 @@ bool Forwarding::is_target(const Probe& probe, const Arrival& arrival) const {
   if (probe.to.is_outside)
     return is_there({probe.to.ip, probe.service.port}) &&
            (port == nullptr || !port->is_assigned(destination.ip));
-  // An outside backend may have a free address of a subnet that is not on the request's way.
-  const bool may_be_outside = port == nullptr && destination.ip != probe.destination().ip &&
-                              !network().own_addresses().contains(destination.ip);
-  if (!is_its_own && !may_be_outside && !network().is_outside(destination.ip)) return false;
+  if (!is_its_own && !network().is_outside(destination.ip) &&
+      (port != nullptr || destination.ip == probe.destination().ip ||
+       has_inner_backend(probe.destination().ip, destination.ip)))
+    return false;
   if (!probe.via) return true;
   return std::ranges::any_of(
       network().translated_from({probe.to.ip, probe.service.port}, probe.service.protocol), is_there);

@@ -112,6 +112,7 @@ class Forwarding {
   class Walk;
 
   Leg leg_of(const Probe& probe, bool is_request) const;
+  bool has_inner_backend(const Ip& vip, const Ip& backend) const;
   bool exposes(const Localnet& localnet, const RouterLink& link, const Ip& destination) const;
 
   const Rules& rules_;
@@ -119,6 +120,7 @@ class Forwarding {
   mutable std::map<const network::Row*, RoutingTable> routing_tables_;
   mutable std::map<Ip, std::vector<FirstHop>> physical_routes_;
   mutable std::map<Ip, bool> translates_to_outside_;
+  mutable std::map<std::pair<Ip, Ip>, bool> inner_backends_;
   mutable std::optional<std::pair<Probe, std::vector<Course>>> last_;  ///< for leg_of()
 };
 

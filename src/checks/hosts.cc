@@ -49,6 +49,7 @@ void end_with(Attempt& attempt, bool is_undecided, std::string reason) {
 void complete(Attempt& attempt) {
   attempt.reached = Reached::source_again;
   if (!attempt.is_undecided) attempt.reason.clear();
+  if (!attempt.doubt.empty()) end_with(attempt, true, attempt.doubt);
 }
 
 /// The link-local address of a port contains its MAC address, so a sender does not depend on its answer.
@@ -366,10 +367,10 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
     return;
   }
   if (!is_own && !is_for_outside)
-    return end_with(attempt, true,
-                    fmt::format("the request for {} left through {}, but that is a free address of a logical "
-                                "subnet, and kiln cannot know whether an outside host has it",
-                                frame.destination.text(), interface));
+    attempt.doubt = fmt::format(
+        "the request for {} left through {}, although a logical network uses that address, and kiln cannot "
+        "know whether an outside host has it",
+        frame.destination.text(), interface);
   if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
     return end_with(attempt, false,
                     fmt::format("a packet of {} bytes exceeds the MTU of {}, and its sender is not told",

@@ -31,6 +31,7 @@ struct Attempt : Sent {
   std::string reason = {};
   std::string answer = {};
   bool is_undecided = false;
+  std::string doubt = {};  ///< why the attempt is undecided if it succeeds
   /// It failed, and something besides the loss shows why: a refusal, or its arrival at another host.
   bool is_explained = false;
   bool is_elsewhere = false;  ///< the request reached another host than the target

@@ -211,19 +211,39 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   shows "allowed by load balancer l"
 }
 
-@test "a backend that leaves OVN with a free address of an unrelated subnet is undecided" {
+# A VIP of router r with this backend, and a network that r does not reach.
+backend_beside_unrelated_network() {
   two_subnets > "$file"
   add 'routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]' \
-    'load-balancers.l = { router = "r", vips = { "10.9.9.9:80" = "10.0.2.11:80" } }' \
-    'switches.z = { subnet = "172.16.0.0/24", ports.z1.ip = "172.16.0.11" }'
-  commit
-  sed -i 's/"10.0.2.11:80"/"10.0.2.11:80,172.16.0.50:80"/' "$file"
-  run kiln test --since HEAD
-  shows "+ *a/a1* → *172.16.0.50 via 10.9.9.9 port 80"
-  sed -i 's/10.0.2.11:80,//' "$file"
-  add 'checks = [{ from = "a/a1", to = "10.9.9.9", tcp = 80, expect = "deny" }]'
-  run -1 kiln test
-  shows "172.16.0.50 left through physical network public*whether an outside host has it"
-  sed -i 's/172.16.0.50/172.16.0.11/' "$file"
+    "load-balancers.l = { router = 'r', vips = { '10.9.9.9:80' = '$1' } }" \
+    'switches.z = { subnet = "172.16.0.0/24", router = "q", ports.z1.ip = "172.16.0.11" }' 'routers.q.enabled = true' \
+    'load-balancers.m = { router = "q", vips = { "192.168.5.5:80" = "172.16.0.11:80" } }' \
+    'checks = [{ from = "a/a1", to = "10.9.9.9", tcp = 80, expect = "deny" }]'
+}
+
+@test "a backend that leaves OVN with an address of an unrelated network is undecided, if its reply would arrive" {
+  for backend in 172.16.0.50 172.16.0.1 172.16.0.11 192.168.5.5; do
+    backend_beside_unrelated_network "$backend:80"
+    run -1 kiln test
+    shows "$backend left through physical network public*whether an outside host has it"
+  done
+  add 'routers.r.policies.x = { priority = 100, match = "ip4.dst == 10.0.1.0/24", action = "drop" }'
   run -0 kiln test
+  shows "only the reply fails"
+}
+
+@test "a comparison shows a new backend that may be an outside host" {
+  backend_beside_unrelated_network 10.0.2.11:80
+  commit
+  backend_beside_unrelated_network 10.0.2.11:80,172.16.0.11:80
+  run -1 kiln test --since HEAD
+  shows "[?] *a/a1* → 10.9.9.9: tcp/80"
+}
+
+@test "a VIP of two isolated networks is denied in the one that lacks its backend" {
+  backend_beside_unrelated_network 172.16.0.11:80
+  sed -i "s/{ router = 'r', vips/{ vips/; s/^routers.q.enabled.*/routers.q.load-balancers = ['l']/" "$file"
+  add "routers.r.load-balancers = ['l']"
+  run -0 kiln test -v
+  shows "did not arrive, but went to physical network public"
 }
