@@ -62,9 +62,11 @@ StepsOfResources ask_for_steps(ResourceGraph& graph, const Facts& facts, Random&
   for (std::size_t first = 0; first < graph.order.size(); first += kWindow) {
     const auto window = std::span(graph.order).subspan(first, std::min(kWindow, graph.order.size() - first));
     std::vector<std::optional<resources::Steps>> ahead(window.size());
-    parallel_for(window.size(), kResourcesPerGrain, [&](std::size_t place) {
-      if (creates_row(changes[window[place]])) ahead[place] = ask(window[place]);
-    });
+    std::vector<std::size_t> new_rows;
+    for (std::size_t place = 0; place < window.size(); ++place)
+      if (creates_row(changes[window[place]])) new_rows.push_back(place);
+    parallel_for(new_rows.size(), kResourcesPerGrain,
+                 [&](std::size_t at) { ahead[new_rows[at]] = ask(window[new_rows[at]]); });
     for (std::size_t place = 0; place < window.size(); ++place) {
       const std::size_t at = window[place];
       Change& change = changes[at];

@@ -152,7 +152,7 @@ LaterRounds forecast(const Plan& plan, const RunInput& desired, const Facts& fac
   std::set<ResourceId> deferred = deferred_resources(plan);
   ForecastRandom random;
   for (int round = 2; round <= kMostRounds && !deferred.empty(); ++round) {
-    const Result<Plan> next = make_plan(desired, projection.facts(), random);
+    const Result<Plan> next = make_plan_without_id(desired, projection.facts(), random);
     if (!next) return {.steps = std::move(later.steps), .incomplete = true};
     // Other steps of that plan repeat work of an earlier round whose effect is not projected.
     for (const Step& step : next->steps) {

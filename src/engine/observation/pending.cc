@@ -61,7 +61,7 @@ Pending pending(const RunInput& desired, const Facts& facts, Random& random, con
   for (const Diag& diag : desired.network_errors)
     pending.errors.push_back(diag.message + place_suffix(diag.span));
   health::check_against_hosts(desired, facts, diags);
-  Result<Plan> plan = planner::make_plan(desired, facts, random);
+  Result<Plan> plan = planner::make_plan_without_id(desired, facts, random);
   if (plan && (!plan->steps.empty() || !desired.assumptions.empty())) {
     std::vector<std::string> unplaced;  // the plan has them
     const resources::Placement placement = resources::place(desired, facts, unplaced);
