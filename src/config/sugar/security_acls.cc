@@ -77,8 +77,10 @@ std::string PeerAddresses::term(const char* field) const {
   return is_everything || terms.empty() ? "ip" : any_of_terms(terms);
 }
 
-std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleServices& services) {
-  const std::string match = peers.term(is_ingress ? "src" : "dst");
+std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleServices& services,
+                       const std::string& other_peers) {
+  std::string match = peers.term(is_ingress ? "src" : "dst");
+  if (!other_peers.empty()) match = any_of_terms({match, other_peers});
   return services.terms.empty() ? match : match + " && " + any_of_terms(services.terms);
 }
 

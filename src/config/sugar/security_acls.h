@@ -56,8 +56,9 @@ struct PeerAddresses {
   std::string term(const char* field) const;
 };
 
-/// The traffic that a rule allows.
-std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleServices& services);
+/// The traffic that a rule allows. `other_peers` is a term for peers that their address alone does not admit.
+std::string rule_match(bool is_ingress, const PeerAddresses& peers, const RuleServices& services,
+                       const std::string& other_peers = "");
 
 /// An ACL in the stage of the security groups' ingress or egress rules.
 RowValues filter_acl(bool is_ingress, int priority, const std::string& match, const char* action);

@@ -31,6 +31,7 @@
 #include "model/security_group.h"
 #include "model/spec.h"
 #include "model/traffic.h"
+#include "network/hairpin.h"
 
 // `[security-groups]`: a port group with its own default drop and one ACL for each rule.
 
@@ -68,9 +69,7 @@ using Backends = std::map<Ip, BackendSources>;
 
 /// A source that other hosts also get from NAT is left out, because allowing it would allow them.
 std::optional<Ip> hairpin_source(const RowSpec& balancer, const Ip& vip, const std::set<Ip>& nat_sources) {
-  Ip source = vip;
-  for (const std::string& word : split(network::Row(balancer).entry("options", "hairpin_snat_ip"), ' '))
-    if (const std::optional<Ip> ip = Ip::parse(word); ip && ip->v6 == vip.v6) source = *ip;
+  const Ip source = network::hairpin_source(network::Row(balancer), vip);
   return nat_sources.contains(source) ? std::nullopt : std::optional(source);
 }
 
@@ -209,8 +208,8 @@ class GroupRules {
     PeerAddresses peers{.is_everything = rule.peers.empty(), .by_version = {}};
     for (const std::string& text : rule.peers)
       if (!read_peer(text, rule.places.at(is_ingress ? "from" : "to"), peers)) return;
-    if (is_ingress) add_hairpin_sources(rule, peers);
-    const std::string match = rule_match(is_ingress, peers, services);
+    const std::string hairpin = is_ingress ? admit_hairpins(rule, peers) : "";
+    const std::string match = rule_match(is_ingress, peers, services, hairpin);
     to_.at(rule.places.self, origin());
     if (RowSpec* acl = add_acl(side, name, kRulePriority, match, "allow-related"); acl && rule.log)
       log(*acl, "info");
@@ -296,9 +295,10 @@ class GroupRules {
     return first.has_value();
   }
 
-  /// A backend that reaches itself through a load balancer sees another address as the source.
-  void add_hairpin_sources(const SecurityRule& rule, PeerAddresses& peers) const {
-    if (inputs_.backends.empty()) return;
+  /// A backend that reaches itself through a load balancer sees another address as the source. Returns a term
+  /// that admits this address only from the members' own ports, because any outside host could forge it.
+  std::string admit_hairpins(const SecurityRule& rule, PeerAddresses& peers) const {
+    if (inputs_.backends.empty() || peers.is_everything) return "";
     std::vector<const RowSpec*> groups;
     std::vector<Prefix> networks;
     for (const std::string& text : rule.peers)
@@ -309,15 +309,21 @@ class GroupRules {
     for (const std::set<std::string>& constants : peers.by_version)
       for (const std::string& constant : constants)
         if (const std::optional<Prefix> network = Prefix::parse(constant)) networks.push_back(*network);
+    const auto is_in_network = [&](const Ip& ip) {
+      return std::ranges::any_of(networks, [&](const Prefix& network) { return network.contains(ip); });
+    };
+    PeerAddresses own;
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port)) {
         const auto backend = inputs_.backends.find(ip);
         if (backend == inputs_.backends.end()) continue;
         if (std::ranges::any_of(groups,
                                 [&](const RowSpec* group) { return inputs_.has_member(*group, *port); }) ||
-            std::ranges::any_of(networks, [&](const Prefix& network) { return network.contains(ip); }))
-          for (const Ip& source : backend->second.hairpin) peers.add(source.v6, source.text());
+            is_in_network(ip))
+          for (const Ip& source : backend->second.hairpin)
+            (is_in_network(source) || !to_.has_defaults(2) ? peers : own).add(source.v6, source.text());
       }
+    return own.empty() ? "" : fmt::format("inport == @{} && {}", name_, own.term("src"));
   }
 
   Expansion& to_;
