@@ -186,7 +186,9 @@ Result<ProbeResult> trace(const std::string& from, const std::string& to, const 
 std::string short_cause_text(const Outcome& outcome) {
   if (!outcome.path || !outcome.path->decided_by) return "";
   const Hop& hop = *outcome.path->decided_by;
-  const char* const verb = outcome.reached == Reached::source_again    ? "allowed by"
+  const char* const passing =
+      outcome.verdict == Verdict::unknown ? "in the sandbox, it passed" : "allowed by";
+  const char* const verb = outcome.reached == Reached::source_again    ? passing
                            : hop.drops                                 ? "dropped by"
                            : outcome.reached == Reached::wrong_address ? "translated by"
                                                                        : "last seen at";
