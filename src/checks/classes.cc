@@ -22,6 +22,7 @@
 #include "checks/network.h"
 #include "match/expression.h"
 #include "match/parse.h"
+#include "network/hairpin.h"
 #include "network/ports.h"
 #include "ovsdb/value.h"
 
@@ -52,6 +53,15 @@ std::optional<Number> first_in_cube(const Pattern& cube, Number least, int width
   const Number filled = least | cube.mask | low_bits(bit + 1);
   if (filled == low_bits(width)) return std::nullopt;
   return ((filled + 1) & ~cube.mask) | cube.value;
+}
+
+/// The addresses in `hairpin_snat_ip`.
+std::set<Ip> hairpin_sources(const Network& network) {
+  std::set<Ip> sources;
+  for (const Translation& vip : network.translations())
+    if (const Ip source = network::hairpin_source(*vip.row, vip.outer.ip); source != vip.outer.ip)
+      sources.insert(source);
+  return sources;
 }
 
 /// The columns and options of a port that can change what happens to its packets.
@@ -320,6 +330,7 @@ void Distinctions::add_rows(const Network& network) {
     if (prefix.length > 0) add(prefix);
   std::vector<std::string> taken;
   for (const Ip& ip : network.own_addresses()) taken.push_back(ip.text());
+  for (const Ip& ip : hairpin_sources(network)) taken.push_back(ip.text());
   add_addresses(taken, "");
 }
 
@@ -385,8 +396,9 @@ const std::optional<std::vector<Number>>& Distinctions::samples(bool v6) const {
 }
 
 std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const Ip&)>& is_wanted) const {
-  std::set<Ip> unusable;  // the first and last address of a subnet
+  std::set<Ip> unusable;  // the first and last address of a subnet, and those that stand for a backend
   for (const Network* const network : networks_) {
+    unusable.merge(hairpin_sources(*network));
     std::set<Prefix> subnets = network->inner_subnets();
     for (const auto& [uuid, each] : network->switches())
       for (const RouterLink& link : each.routers) subnets.insert(link.networks.begin(), link.networks.end());

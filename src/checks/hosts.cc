@@ -10,6 +10,7 @@
 
 #include "checks/adapt.h"
 #include "checks/setup_messages.h"
+#include "checks/uncertain_replies.h"
 #include "config/sugar/subnet_options.h"
 #include "ovsdb/deadline.h"
 
@@ -369,13 +370,23 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
   if (!is_own && !is_for_outside)
     attempt.doubt = fmt::format(
         "the request for {} left through {}, although a logical network uses that address, and kiln cannot "
-        "know whether an outside host has it",
+        "know whether an outside host has it; connect the router to that network, or use another address",
         frame.destination.text(), interface);
   if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
     return end_with(attempt, false,
                     fmt::format("a packet of {} bytes exceeds the MTU of {}, and its sender is not told",
                                 frame.size, interface));
   attempt.is_elsewhere = false;
+  if (is_own && frame.kind == FrameKind::request) {
+    std::string doubt = reply_depends_on_hairpin(probe, frame, *port, network_);
+    if (doubt.empty() && testbed_.chassis().several_may_be_up())
+      doubt = reply_depends_on_chassis(probe, frame, forwarding_);
+    if (!doubt.empty()) {
+      attempt.reached = Reached::target;
+      attempt.receiver = interface;
+      return end_with(attempt, true, std::move(doubt));
+    }
+  }
   if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
   if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
     const std::pair own(attempt.source_port, attempt.ttl);

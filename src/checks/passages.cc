@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checks/forwarding.h"
+#include "checks/uncertain_replies.h"
 
 namespace kiln::checks {
 namespace {
@@ -62,6 +63,19 @@ std::string rows_on(const Uuid& datapath, const Course& course, const Network& n
   return rows;
 }
 
+bool may_depend_on_hairpin(const Probe& probe, const Course& course, const Network& network) {
+  for (const auto& [target, destination] : course.open)
+    for (const Ip& source : course.sources) {
+      const Frame request{.source = source,
+                          .destination = destination.ip,
+                          .protocol = probe.service.protocol,
+                          .destination_port = destination.port};
+      if (target != nullptr && !reply_depends_on_hairpin(probe, request, *target, network).empty())
+        return true;
+    }
+  return false;
+}
+
 }  // namespace
 
 std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysis) {
@@ -71,7 +85,7 @@ std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysi
   const Course& course = courses.front();
   if (course.open.empty() || course.is_cut_short || course.drop != nullptr || !course.shared.empty() ||
       !course.hosts.contains(&analysis.network.ports().at(probe.from.port)) ||
-      analysis.unsupported.may_be_on(course, probe))
+      analysis.unsupported.may_be_on(course, probe) || may_depend_on_hairpin(probe, course, analysis.network))
     return {};
   std::vector<std::string> passages;
   for (const Uuid& datapath : course.datapaths) {

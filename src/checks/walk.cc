@@ -6,6 +6,7 @@
 #include "checks/forwarding.h"
 #include "match/fields.h"
 #include "network/gateways.h"
+#include "network/hairpin.h"
 #include "network/ports.h"
 
 // Follows a request and its reply from one first hop.
@@ -222,9 +223,7 @@ class Forwarding::Walk {
       if (!inport.address(translated.destination.ip) || inport.label.empty())
         return switch_frame(inport, next, translated);
       State hairpin = translated;
-      hairpin.add_source(translation.outer.ip);
-      for (const Prefix& source : addresses_in_option(translation.row->option("hairpin_snat_ip")))
-        hairpin.add_source(source.address);
+      hairpin.add_source(network::hairpin_source(*translation.row, translation.outer.ip));
       deliver(inport, inport, hairpin);
       if (!inport.is_assigned(translated.destination.ip)) switch_frame(inport, next, translated);
     });

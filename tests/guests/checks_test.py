@@ -31,6 +31,38 @@ class GeneratedNetworks(unittest.TestCase):
         self.assertTrue(tally.is_good(), tally)
 
 
+class UncertainReplies(unittest.TestCase):
+    """Where kiln does not decide, guests have both results."""
+
+    releases = ("25.03",)
+    NETWORK = """
+cluster.name = "uncertain"
+switches.a = { subnet = "10.0.1.0/24", router = "r", load-balancers = ["own"] }
+load-balancers.own.vips."203.0.113.2:8080" = "10.0.1.14:80"
+[routers.r]
+uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]
+floating-ips = { "203.0.113.12" = "a/p2", "203.0.113.13" = "a/p3", "203.0.113.14" = "a/p4" }
+forwards."203.0.113.2:8443" = "10.0.1.14:443"
+policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action = "drop" }
+"""
+
+    def test_the_node_and_an_earlier_hairpin_decide(self):
+        configuration = tomllib.loads(self.NETWORK)
+        configuration["switches"]["a"]["ports"] = {f"p{number}": {"ip": f"10.0.1.1{number}"} for number in range(1, 5)}
+        bed = self.enterContext(Testbed(configuration))
+        bed.apply()
+        client, _, _, backend = bed.boot("a/p1", "a/p2", "a/p3", "a/p4", chassis=["n2", "n1", "n2", "n2"])
+        addresses = ["203.0.113.12", "203.0.113.13", "203.0.113.14"]
+        on_gateway, elsewhere, to_backend = (Connection(client, address, "tcp", 80) for address in addresses)
+
+        self.assertEqual(bed.failures([on_gateway, to_backend]), [])
+        self.assertEqual(bed.failures([Connection(backend, "203.0.113.2", "tcp", 8080)]), [])
+        self.assertFalse(any(bed.attempt([elsewhere, to_backend], timeout=1.5)))
+        checks = [{"from": "a/p1", "to": address, "tcp": 80} for address in addresses]
+        results = start_test(configuration, checks, bed.release, bed.directory)()["checks"]
+        self.assertEqual([each["result"] for each in results], ["undecided"] * 3)
+
+
 class Guard(unittest.TestCase):
     releases = ("25.03",)
 

@@ -1,0 +1,114 @@
+#include "checks/uncertain_replies.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "catalog/catalog.h"
+#include "model/trouble.h"
+#include "network/hairpin.h"
+
+namespace kiln::checks {
+namespace {
+
+std::string title_of(const network::Row& row, const Network& network) {
+  const Hop hop = network.name_of(row.kind->table, row.uuid);
+  return hop.title() + place_suffix(hop.place);
+}
+
+bool leads_to_target(const Translation& translation, const Frame& request) {
+  return std::ranges::any_of(translation.inner, [&](const Via& inner) {
+    return inner.ip == request.destination && (inner.port == 0 || (translation.protocol == request.protocol &&
+                                                                   inner.port == request.destination_port));
+  });
+}
+
+/// The reply to the request, with this source.
+Leg reply_from(const Via& source, Leg reply, const Frame& request) {
+  const std::string family = source.ip.v6 ? "ip6" : "ip4";
+  reply.packet.values[family + ".src"] = {source.ip.value};
+  reply.packet.values[family + ".dst"] = {request.source.value};
+  if (request.protocol != Protocol::icmp)
+    reply.packet.values[std::string(to_string(request.protocol)) + ".src"] = {
+        static_cast<Number>(source.port == 0 ? request.destination_port : source.port)};
+  return reply;
+}
+
+/// Names a policy of the router that may treat the two forms of a reply differently, or returns "".
+std::string policy_between(const Leg& one, const Leg& other, const Uuid& router, const Rules& rules) {
+  const Rule* differing = nullptr;
+  bool may_divert = false;
+  for (const auto& [chain, policies] : rules.pipelines_of(router))
+    for (const Rule* const policy : policies) {
+      if (!rules.may_apply(*policy, one) && !rules.may_apply(*policy, other)) continue;
+      may_divert = may_divert || policy->effect != Rule::Effect::allows;
+      if (differing == nullptr &&
+          (rules.may_apply_only(*policy, one, other) || rules.may_apply_only(*policy, other, one)))
+        differing = policy;
+    }
+  return differing != nullptr && may_divert ? rules.text(*differing) : "";
+}
+
+/// Names a source route that may win for only one form of the reply, or returns "".
+std::string route_between(const Ip& outer, const Frame& request, const RoutingTable& table,
+                          const Network& network) {
+  const std::vector<const RoutingTable::Entry*> best = table.lookup(request.source, {}, "").front();
+  for (const RoutingTable::Entry& entry : table.entries())
+    if (entry.is_by_source && entry.prefix.contains(outer) != entry.prefix.contains(request.destination) &&
+        (best.empty() || entry.prefix.length > best.front()->prefix.length))
+      return title_of(*entry.row, network);
+  return "";
+}
+
+}  // namespace
+
+std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, const Port& target,
+                                     const Network& network) {
+  if (probe.from.port == target.label) return "";
+  for (const Translation* const vip : network.translations_to(request.destination))
+    if (vip->datapaths.contains(target.on) && leads_to_target(*vip, request) &&
+        network::hairpin_source(*vip->row, vip->outer.ip) == request.source)
+      return fmt::format(
+          "the request arrives from {}, but once {} has reached itself through {}, OVN turns back its "
+          "replies "
+          "to that address; set `hairpin_snat_ip` to an address that nothing else has",
+          request.source.text(), target.label, title_of(*vip->row, network));
+  return "";
+}
+
+std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Forwarding& forwarding) {
+  const Network& network = forwarding.network();
+  const std::vector<const Translation*> vips = network.translations_of(request.source);
+  if (vips.empty() || request.destination == probe.destination().ip) return "";
+  const Leg reply = forwarding.reply_of(probe);
+  const std::vector<Number>& servers = reply.packet.values.at(request.source.v6 ? "ip6.src" : "ip4.src");
+  for (const Translation* const translation : network.translations_to(request.destination)) {
+    if (!leads_to_target(*translation, request) ||
+        std::ranges::count(servers, translation->outer.ip.value) == 0)
+      continue;
+    for (const Uuid& uuid : translation->datapaths) {
+      const network::Row* const router = network.model().find(catalog::logical_router(), uuid);
+      const auto is_here = [&](const Translation* vip) {
+        return !vip->is_nat() && vip->datapaths.contains(uuid);
+      };
+      if (router == nullptr || !router->option("chassis").empty() || std::ranges::none_of(vips, is_here))
+        continue;
+      std::string row =
+          policy_between(reply_from({request.destination}, reply, request),
+                         reply_from(translation->outer, reply, request), uuid, forwarding.rules());
+      if (row.empty())
+        row = route_between(translation->outer.ip, request, forwarding.routing_table(*router), network);
+      if (!row.empty())
+        return fmt::format(
+            "the result depends on the target's node: {} sees the reply come from {} on the gateway, and "
+            "from "
+            "{} on other nodes; give the VIPs on {} an address that SNAT does not use",
+            row, translation->outer.ip.text(), request.destination.text(), request.source.text());
+    }
+  }
+  return "";
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,84 @@
+#!/usr/bin/env bats
+# Replies whose fate depends on the target's node, or on the connections that it has made before.
+# shellcheck disable=SC2154 # sandbox.bash sets $file
+
+load sandbox
+load two_subnets
+
+setup() {
+  own_directory
+  two_subnets > "$file"
+  add "$uplink"
+}
+
+commit() { git init -q && git add "$file" && git -c user.name=test -c user.email=test@example.org commit -qm "Before"; }
+
+floating='routers.r.floating-ips."203.0.113.11" = "b/b1"'
+forward='routers.r.forwards."203.0.113.2:8443" = "10.0.2.11:443"'
+through_floating_ip='checks = [{ from = "a/a1", to = "203.0.113.11", tcp = 443 }]'
+policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = '${2:-drop}' }"; }
+
+# bats test_tags=each-release
+@test "a policy on the source of a reply to a VIP's address is undecided" {
+  add "$floating" "$through_floating_ip"
+  policy 'ip4.src == 10.0.2.11 && tcp'
+  run -1 kiln test
+  shows "dropped by policy r/p"
+  commit
+  add "$forward"
+  run -1 kiln test --since HEAD
+  shows "depends on the target's node: policy r/p*203.0.113.11 on the gateway*10.0.2.11 on other nodes"
+  shows "[?] *a/a1* → 203.0.113.11: all tcp"
+}
+
+@test "a policy that treats both forms of that reply alike is decided" {
+  add "$floating" "$forward" "$through_floating_ip"
+  cp "$file" plain
+  for match in 'ip4.src == 10.0.2.11 && udp' 'ip4.src == 10.0.2.11 && ip4.dst == 10.0.9.0/24' 'tcp.src == 22'; do
+    cp plain "$file"
+    policy "$match"
+    run -0 kiln test
+  done
+  cp plain "$file"
+  policy 'ip4.src == 10.0.2.11' allow
+  run -0 kiln test
+}
+
+@test "a source route makes that reply undecided only if it is the longest match" {
+  add "$floating" "$forward" "$through_floating_ip" \
+    'routers.r.routes.s = { ip-prefix = "10.0.2.0/24", nexthop = "203.0.113.9", policy = "src-ip" }'
+  run -0 kiln test
+  sed -i 's|ip-prefix = "10.0.2.0/24"|ip-prefix = "10.0.2.0/28"|' "$file"
+  run -1 kiln test
+  shows "depends on the target's node: route r/s"
+}
+
+# bats test_tags=each-release
+@test "a source that a backend's hairpin also has is undecided, whatever else is probed" {
+  add "$floating" 'load-balancers.l.vips."203.0.113.2:8443" = "10.0.2.11:443"' 'switches.b.load-balancers = ["l"]'
+  cp "$file" plain
+  for other in "" '{ from = "b/b1", to = "203.0.113.2", tcp = 8443 }'; do
+    cp plain "$file"
+    add "checks = [{ from = 'a/a1', to = '203.0.113.11', tcp = 443 }, { from = 'a/a1', to = '203.0.113.11', tcp = 22 }, $other]"
+    run -1 kiln test
+    shows "once b/b1 has reached itself through load balancer l*hairpin_snat_ip* passed, 1 failed, 1 of them undecided"
+  done
+  add 'load-balancers.l.options.hairpin_snat_ip = "192.0.0.8"'
+  run -0 kiln test
+}
+
+# bats test_tags=each-release
+@test "a security group admits the source of a hairpin only from its own ports" {
+  add "$forward" 'switches.b.ports.b1.security-groups = "web"' 'security-groups.web.ingress = [{ from = "@web", tcp = 443 }]'
+  run kiln trace 192.0.0.8 203.0.113.2 tcp/8443
+  shows "dropped by ACL web/ingress.drop"
+  add 'checks = [{ from = "b/b1", to = "203.0.113.2", tcp = 8443 }]'
+  run -0 kiln test
+}
+
+@test "no outside host stands for the source of a hairpin" {
+  add "$forward" 'switches.b.ports.b1.security-groups = "web"' \
+    'security-groups.web.ingress = [{ from = "@web", tcp = 7946 }, { tcp = 443 }]' \
+    'checks = [{ from = "192.0.0.0/24", to = "203.0.113.2", tcp = 8443 }, { from = "b/b1", to = "203.0.113.2", tcp = 8443 }]'
+  run -0 kiln test
+}
