@@ -79,12 +79,14 @@ Names matrix_groups(const EndClass& each, const Network& network) {
 MatrixCell summarise(const std::vector<const Cell*>& cells) {
   std::map<Protocol, Ranges> allowed;  // for some pair
   std::map<Protocol, Ranges> denied;
+  std::map<Protocol, Ranges> undecided;
   std::map<Protocol, Ranges> newly_allowed;
   std::map<Protocol, Ranges> newly_denied;
   for (const Cell* const cell : cells) {
     const auto [before, after] = cell->access;
     if (after == Access::some || after == Access::all) append(allowed[cell->protocol], *cell);
     if (after != Access::all) append(denied[cell->protocol], *cell);
+    if (after == Access::unknown) append(undecided[cell->protocol], *cell);
     if (before != after && before != Access::unknown && after != Access::unknown)
       append((after > before ? newly_allowed : newly_denied)[cell->protocol], *cell);
   }
@@ -103,6 +105,8 @@ MatrixCell summarise(const std::vector<const Cell*>& cells) {
                      !cells.empty()};
   if (summary.allowed == std::vector<std::string>{"all tcp", "all udp", "icmp"}) summary.allowed = {"all"};
   for (std::string& text : service_texts(for_some, " (some)")) summary.allowed.push_back(std::move(text));
+  for (std::string& text : service_texts(undecided, " (undecided)"))
+    summary.allowed.push_back(std::move(text));
   return summary;
 }
 

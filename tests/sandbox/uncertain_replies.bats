@@ -29,6 +29,8 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   run -1 kiln test --since HEAD
   shows "depends on the target's node: policy r/p*203.0.113.11 on the gateway*10.0.2.11 on other nodes"
   shows "[?] *a/a1* → 203.0.113.11: all tcp"
+  run -1 kiln test --format=html
+  shows "<td>all udp<br>icmp<br>all tcp (undecided)</td>"
 }
 
 @test "a policy that treats both forms of that reply alike is decided" {
