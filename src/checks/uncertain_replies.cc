@@ -71,10 +71,11 @@ std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, c
     if (vip->datapaths.contains(target.on) && leads_to_target(*vip, request) &&
         network::hairpin_source(*vip->row, vip->outer.ip) == request.source)
       return fmt::format(
-          "the request arrives from {}, but once {} has reached itself through {}, OVN turns back its "
-          "replies "
-          "to that address; set `hairpin_snat_ip` to an address that nothing else has",
-          request.source.text(), target.label, title_of(*vip->row, network));
+          "the request arrives from {}, but once {} has reached itself through {}, OVN takes its replies to "
+          "that address for hairpin replies, which no client gets; set `options.hairpin_snat_ip` of the load "
+          "balancer to an unused address, such as {}",
+          request.source.text(), target.label, title_of(*vip->row, network),
+          request.source.v6 ? "fd6b:696c:6e02:ffff::1" : "192.0.0.8");
   return "";
 }
 
@@ -90,11 +91,9 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
       continue;
     for (const Uuid& uuid : translation->datapaths) {
       const network::Row* const router = network.model().find(catalog::logical_router(), uuid);
-      const auto is_here = [&](const Translation* vip) {
-        return !vip->is_nat() && vip->datapaths.contains(uuid);
-      };
-      if (router == nullptr || !router->option("chassis").empty() || std::ranges::none_of(vips, is_here))
-        continue;
+      const auto vip = std::ranges::find_if(
+          vips, [&](const Translation* each) { return !each->is_nat() && each->datapaths.contains(uuid); });
+      if (router == nullptr || !router->option("chassis").empty() || vip == vips.end()) continue;
       std::string row =
           policy_between(reply_from({request.destination}, reply, request),
                          reply_from(translation->outer, reply, request), uuid, forwarding.rules());
@@ -104,8 +103,10 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
         return fmt::format(
             "the result depends on the target's node: {} sees the reply come from {} on the gateway, and "
             "from "
-            "{} on other nodes; give the VIPs on {} an address that SNAT does not use",
-            row, translation->outer.ip.text(), request.destination.text(), request.source.text());
+            "{} on other nodes; make it treat both alike, or move {} from {} to an address that SNAT does "
+            "not use",
+            row, translation->outer.ip.text(), request.destination.text(), title_of(*(*vip)->row, network),
+            request.source.text());
     }
   }
   return "";
