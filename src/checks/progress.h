@@ -25,7 +25,7 @@ struct Stage {
 
 /// In whole seconds, if the stage goes on as it has for `elapsed`. Nothing if that is not known.
 inline std::optional<Duration> time_left(const Stage& stage, Duration elapsed) {
-  if (stage.done == 0 || stage.done >= stage.total) return std::nullopt;
+  if (stage.done == 0 || stage.done >= stage.total || elapsed == Duration{0}) return std::nullopt;
   const auto done = static_cast<Duration::rep>(stage.done);
   return std::chrono::ceil<std::chrono::seconds>(elapsed * (static_cast<Duration::rep>(stage.total) - done) /
                                                  done);

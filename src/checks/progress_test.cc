@@ -17,6 +17,7 @@ TEST(Progress, TheTimeLeftFollowsFromThePaceSoFar) {
 
 TEST(Progress, ItIsUnknownAtTheStartAndWithoutATotal) {
   EXPECT_EQ(time_left({"", 0, 400}, seconds(10)), std::nullopt);
+  EXPECT_EQ(time_left({"", 1, 400}, seconds(0)), std::nullopt);
   EXPECT_EQ(time_left("waiting", seconds(10)), std::nullopt);
 }
 
