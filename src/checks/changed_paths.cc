@@ -213,7 +213,7 @@ std::set<std::pair<Number, Number>> elements_of(const std::string& set, const An
 bool have_other_chassis(const Versions<const Network*>& networks, const std::set<std::string>& down) {
   const Chassis before(networks.before->desired(), down);
   const Chassis after(networks.after->desired(), down);
-  return (!down.empty() && before.several_may_be_up() != after.several_may_be_up()) ||
+  return before.several_may_be_up() != after.several_may_be_up() ||
          std::ranges::any_of(chassis_named_in(networks.after->tables()), [&](const std::string& name) {
            return !name.empty() && (before.is_up(name) != after.is_up(name) ||
                                     before.is_unknown(name) != after.is_unknown(name));
