@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
+#include <cstdint>
 #include <vector>
 
 #include "catalog/catalog.h"
@@ -25,6 +25,15 @@ bool leads_to_target(const Translation& translation, const Frame& request) {
   });
 }
 
+/// The VIP whose hairpin arrives like this request, or null.
+const Translation* hairpin_like(const Frame& request, const Port& target, const Network& network) {
+  for (const Translation* const vip : network.translations_to(request.destination))
+    if (vip->datapaths.contains(target.on) && leads_to_target(*vip, request) &&
+        network::hairpin_source(*vip->row, vip->outer.ip) == request.source)
+      return vip;
+  return nullptr;
+}
+
 /// The reply to the request, with this source.
 Leg reply_from(const Via& source, Leg reply, const Frame& request) {
   const std::string family = source.ip.v6 ? "ip6" : "ip4";
@@ -40,14 +49,20 @@ Leg reply_from(const Via& source, Leg reply, const Frame& request) {
 std::string policy_between(const Leg& one, const Leg& other, const Uuid& router, const Rules& rules) {
   const Rule* differing = nullptr;
   bool may_divert = false;
-  for (const auto& [chain, policies] : rules.pipelines_of(router))
+  for (const auto& [chain, policies] : rules.pipelines_of(router)) {
+    std::int64_t least_priority = 0;
     for (const Rule* const policy : policies) {
+      if (policy->priority < least_priority) break;
       if (!rules.may_apply(*policy, one) && !rules.may_apply(*policy, other)) continue;
+      if (rules.matcher().must_match(policy->match, one.packet) &&
+          rules.matcher().must_match(policy->match, other.packet))
+        least_priority = policy->priority;
       may_divert = may_divert || policy->effect != Rule::Effect::allows;
       if (differing == nullptr &&
           (rules.may_apply_only(*policy, one, other) || rules.may_apply_only(*policy, other, one)))
         differing = policy;
     }
+  }
   return differing != nullptr && may_divert ? rules.text(*differing) : "";
 }
 
@@ -66,23 +81,24 @@ std::string route_between(const Ip& outer, const Frame& request, const RoutingTa
 
 std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, const Port& target,
                                      const Network& network) {
-  if (probe.from.port == target.label) return "";
-  for (const Translation* const vip : network.translations_to(request.destination))
-    if (vip->datapaths.contains(target.on) && leads_to_target(*vip, request) &&
-        network::hairpin_source(*vip->row, vip->outer.ip) == request.source)
-      return fmt::format(
-          "the request arrives from {}, but once {} has reached itself through {}, OVN takes its replies to "
-          "that address for hairpin replies, which no client gets; set `options.hairpin_snat_ip` of the load "
-          "balancer to an unused address, such as {}",
-          request.source.text(), target.label, title_of(*vip->row, network),
-          request.source.v6 ? "fd6b:696c:6e02:ffff::1" : "192.0.0.8");
-  return "";
+  const Translation* const vip = hairpin_like(request, target, network);
+  if (vip == nullptr || probe.from.port == target.label) return "";
+  return fmt::format(
+      "the request arrives from {}, but once {} has reached itself through {}, OVN takes its replies to that "
+      "address for hairpin replies, which no client gets; set `options.hairpin_snat_ip` of the load balancer "
+      "to an unused address, such as {}",
+      request.source.text(), target.label, title_of(*vip->row, network),
+      request.source.v6 ? "fd6b:696c:6e02:ffff::1" : "192.0.0.8");
 }
 
-std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Forwarding& forwarding) {
+std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Port& target,
+                                     const Forwarding& forwarding) {
   const Network& network = forwarding.network();
   const std::vector<const Translation*> vips = network.translations_of(request.source);
-  if (vips.empty() || request.destination == probe.destination().ip) return "";
+  // The reply of a hairpin passes no router.
+  if (vips.empty() || request.destination == probe.destination().ip ||
+      hairpin_like(request, target, network) != nullptr)
+    return "";
   const Leg reply = forwarding.reply_of(probe);
   const std::vector<Number>& servers = reply.packet.values.at(request.source.v6 ? "ip6.src" : "ip4.src");
   for (const Translation* const translation : network.translations_to(request.destination)) {

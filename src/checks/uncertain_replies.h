@@ -18,6 +18,7 @@ std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, c
 
 /// A router reverses its DNAT before it routes a reply if the reply goes to the address of a VIP
 /// (`lr_in_defrag`). Only the gateway chassis knows the connection, so the others route by the inner address.
-std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Forwarding& forwarding);
+std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Port& target,
+                                     const Forwarding& forwarding);
 
 }  // namespace kiln::checks

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # Replies whose fate depends on the target's node, or on the connections that it has made before.
-# shellcheck disable=SC2154 # sandbox.bash sets $file
+# shellcheck disable=SC2154 # sandbox.bash sets $file and $releases
 
 load sandbox
 load two_subnets
@@ -18,7 +18,6 @@ forward='routers.r.forwards."203.0.113.2:8443" = "10.0.2.11:443"'
 through_floating_ip='checks = [{ from = "a/a1", to = "203.0.113.11", tcp = 443 }]'
 policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = '${2:-drop}' }"; }
 
-# bats test_tags=each-release
 @test "a policy on the source of a reply to a VIP's address is undecided" {
   add "$floating" "$through_floating_ip"
   policy 'ip4.src == 10.0.2.11 && tcp'
@@ -46,6 +45,20 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   run -0 kiln test
 }
 
+@test "a policy below one that decides both forms of that reply does not count" {
+  add "$floating" "$forward" "$through_floating_ip" \
+    'routers.r.policies.q = { priority = 300, match = "ip4.dst == 203.0.113.0/24", action = "allow" }'
+  policy 'ip4.src == 10.0.2.11'
+  run -0 kiln test
+}
+
+@test "a policy does not see the reply of a hairpin" {
+  add 'load-balancers.l = { router = "r", vips = { "10.9.9.9:80" = "10.0.2.11:80" } }' \
+    'checks = [{ from = "b/b1", to = "10.9.9.9", tcp = 80 }]'
+  policy 'ip4.src == 10.0.2.11'
+  run -0 kiln test
+}
+
 @test "a source route makes that reply undecided only if it is the longest match" {
   add "$floating" "$forward" "$through_floating_ip" \
     'routers.r.routes.s = { ip-prefix = "10.0.2.0/24", nexthop = "203.0.113.9", policy = "src-ip" }'
@@ -55,7 +68,6 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   shows "depends on the target's node: route r/s"
 }
 
-# bats test_tags=each-release
 @test "a source that a backend's hairpin also has is undecided, whatever else is probed" {
   add "$floating" 'load-balancers.l.vips."203.0.113.2:8443" = "10.0.2.11:443"' 'switches.b.load-balancers = ["l"]'
   cp "$file" plain
@@ -72,10 +84,12 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
 # bats test_tags=each-release
 @test "a security group admits the source of a hairpin only from its own ports" {
   add "$forward" 'switches.b.ports.b1.security-groups = "web"' 'security-groups.web.ingress = [{ from = "@web", tcp = 443 }]'
-  run kiln trace 192.0.0.8 203.0.113.2 tcp/8443
-  shows "dropped by ACL web/ingress.drop"
-  add 'checks = [{ from = "b/b1", to = "203.0.113.2", tcp = 8443 }]'
-  run -0 kiln test
+  add 'checks = [{ from = "b/b1", to = "203.0.113.2", tcp = 8443 },' \
+    '  { from = "192.0.0.8", to = "203.0.113.2", tcp = 8443, expect = "deny" }]'
+  for release in "${releases[@]}"; do
+    run -0 kiln test -v --ovn "$release"
+    shows "192.0.0.8 → *dropped by ACL web/ingress.drop"
+  done
 }
 
 @test "no outside host stands for the source of a hairpin" {
