@@ -380,13 +380,22 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
   if (is_own && frame.kind == FrameKind::request) {
     std::string doubt = reply_depends_on_hairpin(probe, frame, *port, network_);
     if (doubt.empty() && testbed_.chassis().several_may_be_up())
-      doubt = reply_depends_on_chassis(probe, frame, forwarding_);
+      doubt = reply_depends_on_chassis(probe, frame, *port, forwarding_);
     if (!doubt.empty()) {
       attempt.reached = Reached::target;
       attempt.receiver = interface;
       return end_with(attempt, true, std::move(doubt));
     }
   }
+  const Via client{frame.source, frame.source_port};
+  if (frame.kind == FrameKind::request) conversation.client = client;
+  if (client != conversation.client && !attempt.doubt.empty()) return end_with(attempt, true, attempt.doubt);
+  if (client != conversation.client)
+    return end_with(
+        attempt, false,
+        fmt::format("the SYN came from {} port {}, but a later segment from {} port {}, so the target "
+                    "resets the connection",
+                    conversation.client.ip.text(), conversation.client.port, client.ip.text(), client.port));
   if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
   if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
     const std::pair own(attempt.source_port, attempt.ttl);

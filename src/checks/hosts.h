@@ -72,6 +72,7 @@ class Hosts {
     Attempt* attempt = nullptr;
     Frame request = {};
     Packet last = {};  ///< the latest that one of its ends has sent
+    Via client = {};   ///< the source of the request, as its target saw it
     int corrections = 0;
     int forwardings = 0;
   };
