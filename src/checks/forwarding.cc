@@ -92,24 +92,27 @@ Leg Forwarding::leg_of(const Probe& probe, const std::vector<Course>& courses, b
   return leg;
 }
 
-/// True if a port has the backend's address, and the VIP applies at a place from which a way leads to that
-/// port. Otherwise the address may mean an outside host, although an unrelated logical network uses it too.
+/// True if a port has the backend's address, and each translation of the VIP to it applies at a place from
+/// which a way leads to such a port. Otherwise the address may mean an outside host, although an unrelated
+/// logical network uses it too.
 bool Forwarding::has_inner_backend(const Ip& vip, const Ip& backend) const {
   const auto [known, is_new] = inner_backends_.try_emplace({vip, backend});
   if (!is_new) return known->second;
-  const auto reaches = [&](const End& host, const Port* port) {
-    return host.port == port->label ||
-           std::ranges::any_of(follow({host, {port->label, backend}, {}}),
-                               [&](const Course& course) { return course.hosts.contains(port); });
+  const auto reaches_port = [&](const Uuid& datapath) {
+    const std::optional<End> host = host_at(datapath, backend.v6, network());
+    return host && std::ranges::any_of(network().users(backend), [&](const Port* port) {
+             return host->port == port->label ||
+                    std::ranges::any_of(follow({*host, {port->label, backend}, {}}),
+                                        [&](const Course& course) { return course.hosts.contains(port); });
+           });
   };
-  for (const Translation* const translation : network().translations_to(backend)) {
-    if (translation->outer.ip != vip) continue;
-    for (const Uuid& datapath : translation->datapaths)
-      if (const std::optional<End> host = host_at(datapath, backend.v6, network()))
-        for (const Port* const port : network().users(backend))
-          if (reaches(*host, port)) return known->second = true;
-  }
-  return false;
+  std::vector<const Translation*> translations = network().translations_to(backend);
+  std::erase_if(translations,
+                [&](const Translation* each) { return each->outer.ip != vip || each->datapaths.empty(); });
+  return known->second =
+             !translations.empty() && std::ranges::all_of(translations, [&](const Translation* each) {
+               return std::ranges::any_of(each->datapaths, reaches_port);
+             });
 }
 
 bool Forwarding::is_target(const Probe& probe, const Arrival& arrival) const {

@@ -203,10 +203,10 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
 @test "an outside backend may have an address that two other routers use for their link" {
   two_subnets > "$file"
   add 'routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]' \
-    'load-balancers.l = { router = "r", vips = { "10.9.9.9:80" = "172.16.0.50:80" } }' \
+    'load-balancers.l = { router = "r", protocol = "udp", vips = { "10.9.9.9:80" = "172.16.0.50:80" } }' \
     'routers.p.ports.pq = { networks = ["172.16.0.1/24"], peer = "q/qp" }' \
     'routers.q.ports.qp = { networks = ["172.16.0.2/24"], peer = "p/pq" }' \
-    'checks = [{ from = "a/a1", to = "10.9.9.9", tcp = 80, expect = "deny" }]'
+    'checks = [{ from = "a/a1", to = "10.9.9.9", udp = 80, expect = "deny" }]'
   run -1 kiln test
   shows "allowed by load balancer l"
 }
@@ -230,6 +230,13 @@ backend_beside_unrelated_network() {
   add 'routers.r.policies.x = { priority = 100, match = "ip4.dst == 10.0.1.0/24", action = "drop" }'
   run -0 kiln test
   shows "only the reply fails"
+}
+
+@test "another load balancer with the same VIP does not make that backend an inner one" {
+  backend_beside_unrelated_network 172.16.0.11:80
+  sed -i 's/192.168.5.5:80/10.9.9.9:8080/' "$file"
+  run -1 kiln test
+  shows "whether an outside host has it"
 }
 
 @test "a comparison shows a new backend that may be an outside host" {
