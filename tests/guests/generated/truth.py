@@ -145,8 +145,9 @@ class World:
         return found
 
     def is_unique(self, address):
-        hosts = [port["ip"] + read.further_addresses(port) for port in read.ports(self.configuration).values()] + OUTSIDE
-        return sum(address in own for own in hosts) <= 1
+        """The outside also has the hosts that confirms() has added, for any network."""
+        hosts = [port["ip"] + read.further_addresses(port) for port in read.ports(self.configuration).values()]
+        return sum(address in own for own in [*hosts, self.bed.outside.hosts]) <= 1
 
     def ways_to(self, address, protocol, port):
         return [way for outer, kind, number, backends in read.translations(self.configuration) if kind == protocol and (address, port) in backends
