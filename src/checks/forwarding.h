@@ -63,6 +63,9 @@ struct Course {
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
   /// An address that the request is sent to on a switch, and that only a port without port security can take.
   std::optional<Claim> unassigned = {};
+  /// A load balancer that translates the request only if the source is on the gateway chassis of its router.
+  const network::Row* gateway_balancer = nullptr;
+  bool is_open_from_other_nodes = false;  ///< from which the request reaches it by way of the gateway port
   std::size_t choices = 1;            ///< no combination of backends and paths is rarer than one in so many
   bool has_multipath = false;         ///< a choice is one between routes
   bool chooses_only_backend = false;  ///< one translation makes all choices, and no other applies

@@ -84,6 +84,7 @@ std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysi
   if (courses.size() != 1) return {};
   const Course& course = courses.front();
   if (course.open.empty() || course.is_cut_short || course.drop != nullptr || !course.shared.empty() ||
+      course.gateway_balancer != nullptr ||
       !course.hosts.contains(&analysis.network.ports().at(probe.from.port)) ||
       analysis.unsupported.may_be_on(course, probe) || may_depend_on_hairpin(probe, course, analysis.network))
     return {};

@@ -20,6 +20,7 @@
 #include "base/text.h"
 #include "checks/first_hop.h"
 #include "checks/rounds.h"
+#include "model/trouble.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
@@ -54,7 +55,8 @@ std::string backend_hint(const Probe& probe, const Network& network) {
   for (const Translation* const translation : translations) {
     if (translation->inner.empty()) return "; the VIP has no backends";
     for (const Via& inner : translation->inner)
-      if (network.users(inner.ip).empty() && !network.is_outside(inner.ip))
+      if (network.users(inner.ip).empty() && !network.is_outside(inner.ip) &&
+          !network.is_translated(inner.ip))
         return "; no port has the backend address " + inner.ip.text();
   }
   return "";
@@ -84,6 +86,15 @@ std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std:
   }
   for (std::vector<Claim>& claims : assignments) std::ranges::sort(claims);
   return assignments;
+}
+
+std::string gateway_balancer_text(const network::Row& balancer, const Network& network) {
+  const Hop hop = network.name_of(balancer.kind->table, balancer.uuid);
+  return fmt::format(
+      "the result depends on the source's node: a router applies {}{} only on its gateway; set `router` in "
+      "the "
+      "load balancer, or attach it to the source's switch",
+      hop.title(), place_suffix(hop.place));
 }
 
 Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
@@ -158,6 +169,10 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
       way.doubt = fmt::format(
           "without other source ports, kiln cannot reach all {} combinations of backends and paths",
           way.choices);
+    if (course.gateway_balancer != nullptr && way.doubt.empty() && testbed_.chassis().several_may_be_up()) {
+      way.doubt = gateway_balancer_text(*course.gateway_balancer, network_);
+      way.doubts_denial = course.is_open_from_other_nodes;
+    }
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
     for (const Port* const host : course.hosts) labels.insert(host->label);
     shared.insert(course.shared.begin(), course.shared.end());
@@ -269,7 +284,8 @@ Outcome Prober::combine(const Trial& trial) {
     Outcome outcome = outcome_of(attempt, attempt.is_undecided ? Verdict::unknown : verdict);
     for (std::size_t at = 0; at < trial.ways.size(); ++at)
       if (const std::string& doubt = trial.ways[at].doubt;
-          !doubt.empty() && (verdict == Verdict::deny || at == attempt.first_hop)) {
+          !doubt.empty() &&
+          (verdict == Verdict::deny ? trial.ways[at].doubts_denial : at == attempt.first_hop)) {
         outcome.verdict = Verdict::unknown;
         outcome.reason = doubt;
       }

@@ -40,7 +40,8 @@ class Prober {
     std::size_t choices = 1;
     bool has_one_balancer = false;  ///< each choice leads to another target
     bool has_backends = false;
-    std::string doubt = {};  ///< why its result may not hold on the hosts
+    std::string doubt = {};     ///< why its result may not hold on the hosts
+    bool doubts_denial = true;  ///< false if only a success may not
     FirstArrivals arrivals = {};
   };
   struct Trial {

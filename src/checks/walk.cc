@@ -64,6 +64,7 @@ class Forwarding::Walk {
     bool is_dropped = false;
     std::size_t choices = 1;
     Uuid route = {};
+    bool has_passed_balancer = false;  ///< Course::gateway_balancer, without a translation
 
     State one_of(std::size_t count) const {
       State chosen = *this;
@@ -296,6 +297,7 @@ class Forwarding::Walk {
     if (!may_forward && !may_be_backend && !forwarding_.is_target(probe_, arrival))
       return end_at({outport.on, state.route, outport.uuid}, state);
     course_.open.insert(arrival);
+    course_.is_open_from_other_nodes = course_.is_open_from_other_nodes || state.has_passed_balancer;
     ++ended_ways_;
   }
 
@@ -318,13 +320,13 @@ class Forwarding::Walk {
       return arrive({nullptr, state.destination}, localnet.port, state);
     }
     for (const FirstHop& hop : hops)
-      if (hop.on != inport.on) enter(hop, state);
+      if (hop.on != inport.on || state.has_passed_balancer) enter(hop, state);
   }
 
   void enter_router(const network::Row& router, const network::Row* inport, const State& state) {
     const auto place = std::tuple(&router, inport, state.destination, state.is_dropped);
     if (!router.flag("enabled") || !may_continue(state) || !active_.insert(place).second) return;
-    if (seen_.emplace(place, state.sources, state.choices).second) {
+    if (seen_.emplace(place, state.sources, state.choices, state.has_passed_balancer).second) {
       course_.datapaths.insert(router.uuid);
       note(&router, state);
       note_inport(inport, state);
@@ -336,6 +338,7 @@ class Forwarding::Walk {
                            translated);
         route(router, inport, translated);
       });
+      pass_gateway_balancer(router, inport, state);
       if (is_own_address(router, state.destination.ip))
         answer_for_router(state);
       else
@@ -345,6 +348,38 @@ class Forwarding::Walk {
       if (ended_ways_ == ended_before) end_at({router.uuid}, state);
     }
     active_.erase(place);
+  }
+
+  /// True if the packets that enter a router by this port may be on another chassis than its gateway.
+  bool is_distributed(const network::Row& inport) const {
+    const auto is_gateway = [&](const network::Row& port) { return network::is_gateway_port(model_, port); };
+    return inport.parent->option("chassis").empty() && !is_gateway(inport) &&
+           inport.option("reside-on-redirect-chassis") != "true" &&
+           std::ranges::any_of(model_.children(*inport.parent, catalog::logical_router_port()), is_gateway);
+  }
+
+  /// Other chassis route a request for a router's VIP as it is. It comes back to the gateway if the VIP is a
+  /// NAT address, and may do so through a next hop. The router does not answer its own ARP for the VIP.
+  void pass_gateway_balancer(const network::Row& router, const network::Row* inport, const State& state) {
+    if (is_reply_ || state.is_dropped || inport == nullptr) return;
+    const std::vector<const Translation*> vips = translations_for(state);
+    const auto is_translated_by_switch = [&](const Translation* vip) {
+      return state.destination == probe_.destination() &&
+             std::ranges::any_of(vips, [&](const Translation* same) {
+               return same->datapaths.contains(course_.hop.on) &&
+                      same->covers({vip->protocol, vip->outer.port});
+             });
+    };
+    const auto vip = std::ranges::find_if(vips, [&](const Translation* each) {
+      return !each->is_nat() && each->datapaths.contains(router.uuid) && !is_translated_by_switch(each);
+    });
+    if (vip == vips.end() || !is_distributed(*inport)) return;
+    course_.gateway_balancer = (*vip)->row;
+    State passed = state;
+    passed.has_passed_balancer = true;
+    const Ip& ip = state.destination.ip;
+    if (model_.nat_of(router).contains(ip) || forwarding_.routing_table(router).port_for(ip) == nullptr)
+      route(router, inport, passed);
   }
 
   bool is_own_address(const network::Row& router, const Ip& ip) const {
@@ -458,7 +493,7 @@ class Forwarding::Walk {
   int depth_ = 0;
   std::set<const Translation*> translations_;
   std::set<Place> active_;  ///< on the present way, which ends where it loops
-  std::set<std::tuple<Place, std::vector<Ip>, std::size_t>> seen_;
+  std::set<std::tuple<Place, std::vector<Ip>, std::size_t, bool>> seen_;
   std::set<const network::Row*>
       return_routers_;  ///< those that may translate the request, or send it outside
 };

@@ -62,6 +62,22 @@ policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action 
         results = start_test(configuration, checks, bed.release, bed.directory)()["checks"]
         self.assertEqual([each["result"] for each in results], ["undecided"] * 3)
 
+    def test_a_router_balances_only_on_its_gateway(self):
+        configuration = tomllib.loads(NETWORK.split("checks = ")[0])
+        configuration["switches"]["a"]["ports"]["a2"] = {"ip": "10.0.1.12"}
+        configuration["security-groups"]["db"]["ingress"] = [{"from": "203.0.113.0/24"}]
+        configuration["routers"]["r"]["load-balancers"] = ["l"]
+        configuration["load-balancers"] = {"l": {"vips": {"203.0.113.2:80": "10.0.2.11:80"}}}
+        bed = self.enterContext(Testbed(configuration))
+        bed.apply()
+        clients = bed.boot("a/a1", "a/a2", "b/b1", chassis=["n1", "n2", "n2"])[:2]
+        on_gateway, elsewhere = (Connection(client, "203.0.113.2", "tcp", 80) for client in clients)
+
+        self.assertEqual(bed.failures([elsewhere]), [])
+        self.assertFalse(any(bed.attempt([on_gateway], timeout=1.5)))
+        check = {"from": "a/a2", "to": "203.0.113.2", "tcp": 80, "expect": "deny"}
+        self.assertEqual(start_test(configuration, [check], bed.release, bed.directory)()["checks"][0]["result"], "undecided")
+
 
 class Guard(unittest.TestCase):
     releases = ("25.03",)

@@ -1,0 +1,57 @@
+#!/usr/bin/env bats
+# A router applies its load balancers only on the gateway chassis, which the sandbox is.
+# shellcheck disable=SC2154 # sandbox.bash sets $file
+
+load sandbox
+load two_subnets
+
+setup() { own_directory; }
+
+# balance VIP BACKEND
+balance() {
+  two_subnets > "$file"
+  add "$uplink" 'routers.r.load-balancers = ["l"]' "load-balancers.l.vips.'$1:443' = '$2:443'"
+}
+check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]"; }
+
+@test "a denial is undecided if the request of another node comes back to the gateway" {
+  for vip in 203.0.113.2 198.18.0.80; do
+    balance "$vip" 10.0.2.11
+    acl b x to-lport 100 'ip4.src == 10.0.1.0/24' drop
+    check 'a/*' b/b1 deny
+    run -1 kiln test
+    shows "via $vip*depends on the source's node: a router applies load balancer l"
+    add 'switches.a.load-balancers = ["l"]'
+    run -0 kiln test
+  done
+}
+
+@test "a denial is decided if that request does not come back, or a rule drops it in every form" {
+  for vip in 203.0.113.80 10.9.9.9; do
+    balance "$vip" 10.0.2.11
+    check a/a1 "$vip" deny
+    run -0 kiln test
+  done
+  balance 203.0.113.2 10.0.2.11
+  acl b x to-lport 100 'tcp.dst == 443' drop
+  check '*' b/b1 deny
+  run -0 kiln test
+}
+
+@test "a connection whose later segments leave without SNAT is partly allowed" {
+  two_subnets > "$file"
+  add "$uplink" 'load-balancers.l = { router = "r", vips = { "10.9.9.9:443" = "198.51.100.9:443" } }'
+  check a/a1 10.9.9.9 allow
+  run -1 kiln test --ovn 25.03
+  shows "partly allowed: the SYN came from 203.0.113.2 port*a later segment from 10.0.1.11"
+}
+
+@test "a connection that works from the gateway is undecided, unless it comes from outside" {
+  balance 203.0.113.80 198.51.100.9
+  add 'load-balancers.l.protocol = "udp"' 'checks = [{ from = "a/a1", to = "203.0.113.80", udp = 443 }]'
+  run -1 kiln test
+  shows "depends on the source's node"
+  balance 203.0.113.80 10.0.2.11
+  check 198.51.100.7 203.0.113.80 allow
+  run -0 kiln test
+}
