@@ -28,6 +28,13 @@ void warn_about_old_dns(const Desired& desired, const std::string& release, Diag
     if (slow == nullptr && on.texts("dns-servers").empty() && !on.text("router").empty()) slow = &on;
   }
   const std::string ovn = release.empty() ? "OVN before 24.03" : "OVN " + release;
+  if (named != nullptr && !desired.security_groups.empty())
+    diags
+        .warning("old-dns-responder", named->places.at("subnet"),
+                 ovn +
+                     " lets UDP from source port 53 pass all security groups on a switch with DNS names "
+                     "(CVE-2025-0650)")
+        .help = "upgrade to OVN 24.03.5, 24.09.2 or later, or set dns = false on the switches";
   if (slow != nullptr)
     diags
         .warning("old-dns-responder", slow->places.at("subnet"),
