@@ -129,7 +129,11 @@ std::optional<Outcome> Prober::outcome_without_packets(const Probe& probe) const
       return without_packets(may_exist ? Verdict::unknown : Verdict::deny, std::move(why));
     }
   }
-  if (probe.from.ip == probe.destination().ip)
+  const auto switch_of = [&](const End& end) { return network_.ports().at(end.port).on; };
+  const bool share_address = probe.from.ip == probe.to.ip && !probe.from.port.empty() &&
+                             !probe.to.port.empty() && probe.from.port != probe.to.port &&
+                             switch_of(probe.from) == switch_of(probe.to);
+  if (share_address || probe.from.ip == probe.destination().ip)
     return without_packets(Verdict::deny,
                            "both ends have the same address, so the request never leaves the source");
   return std::nullopt;
