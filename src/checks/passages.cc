@@ -63,6 +63,21 @@ std::string rows_on(const Uuid& datapath, const Course& course, const Network& n
   return rows;
 }
 
+/// A router tracks the packets of its backends, also those of connections to no VIP.
+std::string backends_on(const Uuid& datapath, const Course& course, const Network& network) {
+  std::string rows;
+  const auto add = [&](const Via& end) {
+    for (const Translation* const vip : network.translations_to(end.ip))
+      if (!vip->is_nat() && vip->datapaths.contains(datapath) &&
+          (std::ranges::count(vip->inner, end) > 0 || std::ranges::count(vip->inner, Via{end.ip}) > 0))
+        rows += vip->row->uuid.text();
+  };
+  if (!network.table("Logical_Router").contains(datapath)) return rows;
+  for (const Ip& source : course.sources) add({source});
+  for (const Via& destination : course.destinations) add(destination);
+  return rows;
+}
+
 bool may_depend_on_hairpin(const Probe& probe, const Course& course, const Network& network) {
   for (const auto& [target, destination] : course.open)
     for (const Ip& source : course.sources) {
@@ -92,10 +107,10 @@ std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysi
   for (const Uuid& datapath : course.datapaths) {
     for (const Rule* const rule : analysis.rules.on(datapath))
       if (std::ranges::any_of(rule->leaves, depends_on_neighbour, &match::Leaf::field)) return {};
-    passages.push_back(fmt::format("{} {} {} {} {} {}", datapath.text(), probe.from.ip.v6,
-                                   to_string(probe.service.protocol), course.sources.size(),
-                                   results_on(datapath, probe, course, analysis.rules),
-                                   rows_on(datapath, course, analysis.network)));
+    passages.push_back(fmt::format(
+        "{} {} {} {} {} {} {}", datapath.text(), probe.from.ip.v6, to_string(probe.service.protocol),
+        course.sources.size(), results_on(datapath, probe, course, analysis.rules),
+        rows_on(datapath, course, analysis.network), backends_on(datapath, course, analysis.network)));
   }
   return passages;
 }

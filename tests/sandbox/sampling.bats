@@ -247,6 +247,14 @@ backend_beside_unrelated_network() {
   shows "[?] *a/a1* → 10.9.9.9: tcp/80"
 }
 
+@test "a connection to a backend's address does not pass because others have passed its router" {
+  two_subnets > "$file"
+  add "$uplink" 'routers.r.floating-ips."203.0.113.11" = "b/b1"' \
+    'load-balancers.l = { router = "r", vips = { "10.9.9.9:443" = "203.0.113.11:22" } }'
+  run -0 kiln test --format=html
+  shows "other ports of a</th>*tcp/22 (some)*other ports of b</th>"
+}
+
 @test "a VIP of two isolated networks is denied in the one that lacks its backend" {
   backend_beside_unrelated_network 172.16.0.11:80
   sed -i "s/{ router = 'r', vips/{ vips/; s/^routers.q.enabled.*/routers.q.load-balancers = ['l']/" "$file"
