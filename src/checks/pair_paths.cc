@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "checks/dns_responder.h"
 #include "checks/port_ranges.h"
 
 namespace kiln::checks {
@@ -11,6 +12,7 @@ namespace kiln::checks {
 void PortTests::add(const PortTests& other) {
   leaves.insert(other.leaves.begin(), other.leaves.end());
   translated.insert(other.translated.begin(), other.translated.end());
+  varies_dns_source = varies_dns_source || other.varies_dns_source;
   is_complete = is_complete && other.is_complete;
 }
 
@@ -27,19 +29,29 @@ void PairPath::add_rules(Protocol protocol, bool is_request, PortTests& tests) c
   const std::string field = std::string(to_string(protocol)) + (is_request ? ".dst" : ".src");
   const Rules& rules = analysis_->rules;
   std::optional<Packet> packet;
+  const auto may_match = [&](const Rule& rule, bool is_to_dns_port) {
+    if (!packet) {
+      const Probe any_port{probe_.from, probe_.to, {protocol}, probe_.via};
+      packet = analysis_->forwarding.leg_of(any_port, courses_, is_request).packet;
+      allow_any_header(*packet);
+    }
+    if (is_to_dns_port) packet->values[field] = {kDnsPort};
+    const bool may = rules.matcher().may_match(rule.match, *packet);
+    if (is_to_dns_port) packet->values.erase(field);
+    return may;
+  };
   for (const Course& course : courses_)
     for (const Uuid& datapath : course.datapaths)
-      for (const Rule* const rule : rules.on(datapath))
+      for (const Rule* const rule : rules.on(datapath)) {
         for (const match::Leaf& leaf : rule->leaves) {
           if (leaf.field != field) continue;
-          if (!packet) {
-            const Probe any_port{probe_.from, probe_.to, {protocol}, probe_.via};
-            packet = analysis_->forwarding.leg_of(any_port, courses_, is_request).packet;
-            allow_any_header(*packet);
-          }
-          if (!rules.matcher().may_match(rule->match, *packet)) break;
+          if (!may_match(*rule, false)) break;
           tests.leaves.insert(&leaf);
         }
+        if (protocol == Protocol::udp && is_request &&
+            std::ranges::count(rule->leaves, "udp.src", &match::Leaf::field) > 0 && may_match(*rule, true))
+          tests.varies_dns_source = true;
+      }
 }
 
 void PairPath::add_translations(Protocol protocol, PortTests& tests) const {
@@ -75,7 +87,9 @@ const std::vector<PortClass>& PortClasses::of(Protocol protocol, const PortTests
   constexpr int kWidth = 16;
   Partition partition(kWidth);
   for (const match::Leaf* const leaf : tests.leaves) partition.add(*leaf);
-  for (const int port : tests.translated)
+  std::set<int> singled_out = tests.translated;
+  if (tests.varies_dns_source) singled_out.insert(kDnsPort);
+  for (const int port : singled_out)
     partition.add(std::vector<Pattern>{{static_cast<Number>(port), low_bits(kWidth)}});
   return known->second = partition.port_classes({kAllPorts});
 }

@@ -16,7 +16,10 @@ namespace kiln::checks {
 struct PortTests {
   std::set<const match::Leaf*> leaves = {};
   std::set<int> translated = {};  ///< the ports of VIPs and of their backends
-  bool is_complete = true;        ///< false if a path was too long to follow
+  /// A rule makes kiln vary the source port of UDP to the DNS port. That may pass a drop which the rows make
+  /// certain (dns_responder.h).
+  bool varies_dns_source = false;
+  bool is_complete = true;  ///< false if a path was too long to follow
 
   /// Stands for the tests of the whole network.
   static PortTests unknown() { return {.is_complete = false}; }

@@ -16,6 +16,7 @@
 #include "checks/adapt.h"
 #include "checks/check_plan.h"
 #include "checks/classes.h"
+#include "checks/dns_responder.h"
 #include "checks/expand.h"
 #include "checks/host_setup.h"
 #include "model/trouble.h"
@@ -67,6 +68,15 @@ void note_path_mtu(CheckResult& check) {
       add_once(check.notes,
                fmt::format("the packets are limited to an MTU of {}, which their senders know or are told",
                            outcome.mtu));
+}
+
+void note_dns_exemption(const Testbed& testbed, CheckResult& check) {
+  if (check.traffic.expects_allow()) return;
+  const bool covers_dns_port = std::ranges::any_of(check.traffic.udp, [](const PortRange& range) {
+    return range.first <= kDnsPort && kDnsPort <= range.last;
+  });
+  for (const ProbeResult& result : check.probes)
+    add_once(check.notes, dns_exemption(result.probe, covers_dns_port, testbed.version(), testbed.network()));
 }
 
 /// The variants of a probe count if the probe itself went as expected.
@@ -124,6 +134,7 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
       check.problems.push_back("the gateway chassis `" + unknown_gateway +
                                "` is not a node, so kiln cannot know what it forwards");
     add_results(examined[at], plan.analysis().forwarding, check);
+    note_dns_exemption(testbed, check);
     total += check.probes.size();
   }
   const bool explains_all =

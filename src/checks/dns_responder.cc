@@ -1,0 +1,60 @@
+#include "checks/dns_responder.h"
+
+#include <algorithm>
+#include <ranges>
+#include <vector>
+
+#include "base/version.h"
+#include "catalog/catalog.h"
+
+namespace kiln::checks {
+namespace {
+
+/// True for the releases that take any packet from port 53 for an answer (CVE-2025-0650).
+bool exempts_every_port(const std::string& version) {
+  const auto is_from = [&](const char* first) { return version_numbers(version) >= version_numbers(first); };
+  return !(is_from("24.09.2") || (is_from("24.03.5") && !is_from("24.09")));
+}
+
+}  // namespace
+
+std::optional<Probe> probe_without_lookup(const Probe& probe, const Forwarding& forwarding) {
+  constexpr int kOtherPort = kDnsPort + 1;
+  if (probe.service.protocol != Protocol::udp || probe.service.port != kDnsPort ||
+      probe.destination().port != kDnsPort)
+    return std::nullopt;
+  Probe other = probe;
+  other.service.port = kOtherPort;
+  if (other.via) other.via->port = kOtherPort;
+  if (!std::ranges::equal(forwarding.follow(probe), forwarding.follow(other), {}, &Course::rows,
+                          &Course::rows))
+    return std::nullopt;
+  const Rules& rules = forwarding.rules();
+  const auto differ = [&](const Leg& one, const Leg& another) {
+    return std::ranges::any_of(std::views::values(rules.all()), [&](const Rule& rule) {
+      return rules.may_apply_only(rule, one, another) || rules.may_apply_only(rule, another, one);
+    });
+  };
+  if (differ(forwarding.request_of(probe), forwarding.request_of(other)) ||
+      differ(forwarding.reply_of(probe), forwarding.reply_of(other)))
+    return std::nullopt;
+  return other;
+}
+
+std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,
+                          const Network& network) {
+  const auto target = network.ports().find(probe.to.port);
+  if (probe.service.protocol != Protocol::udp || target == network.ports().end()) return "";
+  const network::Row& on = *network.model().find(catalog::logical_switch(), target->second.on);
+  if (network.model().references(on, "dns-records").empty()) return "";
+  if (exempts_every_port(ovn_version))
+    return "OVN " + ovn_version +
+           " lets all UDP from source port 53 pass the ingress rules of a switch with DNS records "
+           "(CVE-2025-0650); upgrade OVN, or set dns = false";
+  return covers_dns_port
+             ? "OVN can let UDP from port 53 to port 53 pass the ingress rules of a switch with DNS "
+               "records; dns = false prevents that"
+             : "";
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "checks/forwarding.h"
+#include "checks/probe.h"
+
+/// On a switch with DNS records, UDP to port 53 passes through ovn-controller. OVN's answers skip the
+/// `to-lport` ACLs, and so do the other packets from port 53 that it takes for such answers.
+
+namespace kiln::checks {
+
+inline constexpr int kDnsPort = 53;
+
+/// A trace ends where a packet goes to ovn-controller. Returns a probe to another port that the rows treat
+/// alike, if this one goes to the DNS port.
+std::optional<Probe> probe_without_lookup(const Probe& probe, const Forwarding& forwarding);
+
+/// Says which datagrams pass the ACLs of the probe's target although it was denied, or returns "".
+std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,
+                          const Network& network);
+
+}  // namespace kiln::checks

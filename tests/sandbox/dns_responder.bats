@@ -1,0 +1,59 @@
+#!/usr/bin/env bats
+# What OVN's DNS responder does to UDP that is no query of a guest.
+# shellcheck disable=SC2154 # sandbox.bash sets $file and $releases
+
+load sandbox
+load two_subnets
+
+setup() {
+  own_directory
+  two_subnets > "$file"
+  add 'switches.b.ports.b1.security-groups = "db"'
+}
+
+deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]"; }
+
+# bats test_tags=each-release
+@test "a denial of UDP names the datagrams from port 53 that pass, exactly where they do" {
+  add 'security-groups.db.ingress = []' 'switches.b.ports.b2.ip = "10.0.2.12"'
+  cp "$file" plain
+  for release in "${releases[@]}"; do
+    for port in 53 5000; do
+      cp plain "$file"
+      deny b/b2 b/b1 "$port"
+      run -0 kiln test --ovn "$release"
+      noted=$(grep -c 'note: .*port 53 pass the ingress rules' <<< "$output" || true)
+      # This rule only makes kiln try the source port.
+      acl b other from-lport 5 'udp.src == 53' allow
+      run "-$noted" kiln test --ovn "$release"
+      [[ $noted == 1 || ($release != 23.03 && $port == 5000) ]]
+      add 'switches.b.dns = false' 'switches.a.dns = false'
+      run -0 kiln test --ovn "$release"
+      [[ $output != *note:* ]]
+    done
+  done
+}
+
+@test "a large check finds that datagram wherever a small one does" {
+  add 'security-groups.db.ingress = []' 'switches.b.ports.b2.ip = "10.0.2.12"'
+  acl b other from-lport 5 'udp.src == 53' allow
+  deny '*' b/b1 1-65535
+  run -1 kiln test
+  shows "b/b2 (10.0.2.12) → b/b1 (10.0.2.11) udp/53 with udp.src 53"
+}
+
+@test "a loss behind the lookup is explained by another port that the rows treat alike" {
+  add 'security-groups.db.ingress = [{}]' 'routers.r.floating-ips."203.0.113.11" = "b/b1"' "${uplink/, snat = \"auto\"/}"
+  deny a/a1 203.0.113.11 53
+  run -0 kiln test
+  shows "only the reply fails"
+  acl a other from-lport 5 'udp.dst == 54' drop
+  run -1 kiln test
+  shows "undecided"
+}
+
+@test "an old release beside security groups is a warning" {
+  add 'security-groups.db.ingress = []' 'packages.ovn = "23.03"'
+  run -0 kiln validate
+  shows "OVN 23.03 lets UDP from source port 53 pass all security groups"
+}
