@@ -6,7 +6,7 @@ kiln_layer(checks RANK 9
     reachability_groups.cc resolution.cc rounds.cc routing_table.cc rules.cc run.cc sampler.cc setup_messages.cc
     testbed.cc traced_packet.cc uncertain_replies.cc uncompared.cc variants.cc walk.cc wire.cc workloads.cc
   DEPENDS base ovsdb pki model match catalog rows network resources planner transport config health sandbox engine
-  TESTS classes_test.cc cover_test.cc frame_test.cc matcher_test.cc port_ranges_test.cc progress_test.cc
-    setup_messages_test.cc)
+  TESTS classes_test.cc cover_test.cc flow_edits_test.cc frame_test.cc matcher_test.cc port_ranges_test.cc
+    progress_test.cc setup_messages_test.cc)
 kiln_page(checks probe_pl "${CMAKE_CURRENT_SOURCE_DIR}/probe.pl")
 kiln_page(checks columns_txt "${CMAKE_CURRENT_SOURCE_DIR}/columns.txt")

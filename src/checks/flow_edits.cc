@@ -10,15 +10,16 @@ namespace kiln::checks {
 
 std::string groups_with_own_hash(std::string_view dumped_groups) {
   std::string groups;
-  int basis = 0;
   for (const std::string& line : split(dumped_groups, '\n')) {
     const std::size_t type = line.find(",type=select");
     const std::size_t buckets = line.find(",bucket=");
     if (type == std::string::npos || buckets == std::string::npos) continue;
+    // The basis is the group's id, so a connection keeps its backend when more groups appear.
+    const std::string_view group = trim(std::string_view(line).substr(0, type));
     groups += fmt::format(
         "{},type=select,selection_method=hash,selection_method_param={},fields(ip_src,ip_dst,ipv6_src,ipv6_"
         "dst,nw_ttl,tcp_src,tcp_dst,udp_src,udp_dst){}\n",
-        trim(line.substr(0, type)), ++basis, line.substr(buckets));
+        group, group.substr(group.find('=') + 1), line.substr(buckets));
   }
   return groups;
 }
