@@ -4,6 +4,7 @@
 Both must give the same checks, changes and matrix. Even seeds are networks of similar tenants, where most probes stand for
 others. PYTHONPATH must have tests/guests.
 """
+import itertools
 import json
 import os
 import random
@@ -77,7 +78,19 @@ def edited(configuration, directory, dice):
     """The configuration without one of its rules, ports, memberships or other parts."""
     parts = [path for path in places(configuration) if len(path) > 2]
     dice.shuffle(parts)
-    return next(smaller for path in parts if (smaller := without(configuration, path)) and is_valid(smaller, directory))
+    return next(smaller for path in parts
+                if (smaller := without(configuration, path)) and ports(smaller) and is_valid(smaller, directory))
+
+
+def undecided_ports(flows):
+    """The first and last port of each range, by pair. The reason is that of the probe which stood for them, so it can differ."""
+    ports_by_pair = {}
+    for flow in flows:
+        numbers = {number for each in flow["ports"] for number in range(each["first"], each["last"] + 1)}
+        for pair in itertools.product(flow["sources"], flow["targets"], flow["ip_versions"], [flow["protocol"]]):
+            ports_by_pair.setdefault(pair, set()).update(numbers)
+    return {pair: sorted(number for number in numbers if not {number - 1, number + 1} <= numbers)
+            for pair, numbers in ports_by_pair.items()}
 
 
 def results(release, directory, *options):
@@ -86,7 +99,8 @@ def results(release, directory, *options):
                            *options], cwd=directory, text=True, capture_output=True, check=False)
     assert "matrix" in done.stdout, done.stderr
     result = json.loads(Path(directory, "out.json").read_text())
-    found = {key: result[key] for key in ("newly_allowed", "newly_denied", "undecided", "changed_checks")}
+    found = {key: result[key] for key in ("newly_allowed", "newly_denied", "changed_checks")}
+    found["undecided"] = undecided_ports(result["undecided"])
     found["not compared"] = [line for line in result["not_compared"] if "in both versions" not in line]
     found |= {f"matrix row {row[:80]}": row for row in re.findall(r'<tr><th scope="row">.*', done.stdout)}
     for number, check in enumerate(result["checks"]):
