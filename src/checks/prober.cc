@@ -261,8 +261,9 @@ Result<> Prober::decide(std::span<Trial> trials) {
 }
 
 /// Further repeats follow only if a packet met the limit of the datapath, or routers were still learning
-/// each other.
+/// each other. The packets that they held back meanwhile can disturb one more repeat.
 Result<> Prober::repeat_lost(std::span<Trial> trials) {
+  bool was_learning = false;
   for (int repeat = 0; repeat < kMostRepeats; ++repeat) {
     std::vector<Attempt*> lost;
     for (Trial& trial : trials)
@@ -272,8 +273,8 @@ Result<> Prober::repeat_lost(std::span<Trial> trials) {
              trial.probe->exchange != Exchange::connection))
           lost.push_back(&attempt);
     KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
-    const bool was_learning = hosts_.take_questions_between_routers();
-    if (lost.empty() || (repeat > 0 && !is_too_long && !was_learning)) break;
+    const bool has_learned = std::exchange(was_learning, hosts_.take_questions_between_routers());
+    if (lost.empty() || (repeat > 0 && !is_too_long && !was_learning && !has_learned)) break;
     if (is_too_long) KILN_TRY(testbed_.split_paths(true));
     KILN_TRY(testbed_.settle());
     KILN_TRY(testbed_.forget_flows());
