@@ -91,9 +91,8 @@ std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std:
 std::string gateway_balancer_text(const network::Row& balancer, const Network& network) {
   const Hop hop = network.name_of(balancer.kind->table, balancer.uuid);
   return fmt::format(
-      "the result depends on the source's node: a router applies {}{} only on its gateway; set `router` in "
-      "the "
-      "load balancer, or attach it to the source's switch",
+      "the result depends on the source's node: a router applies {}{} only on its gateway; attach it to the "
+      "source's switch too, with `router`, `peers` or `load-balancers`",
       hop.title(), place_suffix(hop.place));
 }
 
@@ -296,6 +295,21 @@ Outcome Prober::combine(const Trial& trial) {
       }
     return outcome;
   };
+  // One first hop of an outside host is enough, if it works entirely.
+  const auto on_working_way = [&](bool may_be_doubted) -> const Attempt* {
+    const auto is_good = [&](const Attempt& one) {
+      return one.succeeded() && (may_be_doubted || !one.is_undecided);
+    };
+    for (const Attempt& good : attempts)
+      if (is_good(good) && !good.hop.is_arbitrary &&
+          (may_be_doubted || trial.ways[good.first_hop].doubt.empty()) &&
+          std::ranges::all_of(attempts, [&](const Attempt& other) {
+            return other.first_hop != good.first_hop || is_good(other);
+          }))
+        return &good;
+    return nullptr;
+  };
+  if (const Attempt* const good = on_working_way(false)) return outcome_of(*good, Verdict::allow);
   std::optional<Outcome> partial;
   for (const Attempt& good : attempts) {
     // Once the source has its SYN-ACK, its connect() succeeds, so the connection is not denied.
@@ -324,14 +338,8 @@ Outcome Prober::combine(const Trial& trial) {
     break;
   }
   if (partial) {
-    // Another first hop of an outside host may work entirely.
-    for (const Attempt& good : attempts)
-      if (good.succeeded() && !good.hop.is_arbitrary &&
-          std::ranges::all_of(attempts, [&](const Attempt& other) {
-            return other.first_hop != good.first_hop || other.succeeded();
-          }))
-        return with_doubt(good, Verdict::allow);
-    return *partial;
+    const Attempt* const good = on_working_way(true);
+    return good == nullptr ? *partial : with_doubt(*good, Verdict::allow);
   }
   if (const auto open = std::ranges::find_if(attempts, &Attempt::is_undecided); open != attempts.end())
     return outcome_of(*open, Verdict::unknown);

@@ -359,7 +359,7 @@ class Forwarding::Walk {
   }
 
   /// Other chassis route a request for a router's VIP as it is. It comes back to the gateway if the VIP is a
-  /// NAT address, and may do so through a next hop. The router does not answer its own ARP for the VIP.
+  /// NAT address, and may do so through a next hop. On a link, only a port with that address answers the ARP.
   void pass_gateway_balancer(const network::Row& router, const network::Row* inport, const State& state) {
     if (is_reply_ || state.is_dropped || inport == nullptr) return;
     const std::vector<const Translation*> vips = translations_for(state);
@@ -378,7 +378,8 @@ class Forwarding::Walk {
     State passed = state;
     passed.has_passed_balancer = true;
     const Ip& ip = state.destination.ip;
-    if (model_.nat_of(router).contains(ip) || forwarding_.routing_table(router).port_for(ip) == nullptr)
+    if (model_.nat_of(router).contains(ip) || !network_.users(ip).empty() ||
+        forwarding_.routing_table(router).port_for(ip) == nullptr)
       route(router, inport, passed);
   }
 

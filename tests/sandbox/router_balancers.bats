@@ -26,6 +26,21 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
   done
 }
 
+@test "a denial is undecided if a port has the address of the VIP" {
+  balance 10.0.2.11 10.0.2.12
+  add 'switches.b.ports.b2.ip = "10.0.2.12"'
+  check a/a1 b/b1 deny
+  run -1 kiln test
+  shows "depends on the source's node"
+}
+
+@test "the uplink decides for an outside host, although the router has another physical network" {
+  balance 203.0.113.80 10.0.2.11
+  add 'switches.v = { subnet = "10.0.3.0/24", router = "r", physnet = "tenants", vlan = 30, ports.v1 = {} }'
+  check 198.51.100.7 203.0.113.80 allow
+  run -0 kiln test
+}
+
 @test "a denial is decided if that request does not come back, or a rule drops it in every form" {
   for vip in 203.0.113.80 10.9.9.9; do
     balance "$vip" 10.0.2.11
