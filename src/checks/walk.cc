@@ -378,8 +378,13 @@ class Forwarding::Walk {
     State passed = state;
     passed.has_passed_balancer = true;
     const Ip& ip = state.destination.ip;
-    if (model_.nat_of(router).contains(ip) || !network_.users(ip).empty() ||
-        forwarding_.routing_table(router).port_for(ip) == nullptr)
+    const network::Row* const port = forwarding_.routing_table(router).port_for(ip);
+    const auto link = forwarding_.links_.find(port);
+    const auto is_on_link = [&](const Port* user) {
+      return link != forwarding_.links_.end() && network_.share_link(link->second->port.on, user->on);
+    };
+    if (port == nullptr || model_.nat_of(router).contains(ip) ||
+        std::ranges::any_of(network_.users(ip), is_on_link))
       route(router, inport, passed);
   }
 

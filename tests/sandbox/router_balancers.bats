@@ -44,7 +44,9 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
 @test "a denial is decided if that request does not come back, or a rule drops it in every form" {
   for vip in 203.0.113.80 10.9.9.9; do
     balance "$vip" 10.0.2.11
-    check a/a1 "$vip" deny
+    add 'switches.apart = { subnet = "203.0.113.0/24", ports.p.ip = "203.0.113.80" }'
+    check a/a1 b/b1 deny
+    acl b x to-lport 100 'ip4.src == 10.0.1.0/24' drop
     run -0 kiln test
   done
   balance 203.0.113.2 10.0.2.11
