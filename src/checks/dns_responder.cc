@@ -18,6 +18,11 @@ bool exempts_every_port(const std::string& version) {
 
 }  // namespace
 
+bool has_dns_records(const Uuid& datapath, const Network& network) {
+  const network::Row* const on = network.model().find(catalog::logical_switch(), datapath);
+  return on != nullptr && !network.model().references(*on, "dns-records").empty();
+}
+
 std::optional<Probe> probe_without_lookup(const Probe& probe, const Forwarding& forwarding) {
   constexpr int kOtherPort = kDnsPort + 1;
   if (probe.service.protocol != Protocol::udp || probe.service.port != kDnsPort ||
@@ -45,8 +50,7 @@ std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::s
                           const Network& network) {
   const auto target = network.ports().find(probe.to.port);
   if (probe.service.protocol != Protocol::udp || target == network.ports().end()) return "";
-  const network::Row& on = *network.model().find(catalog::logical_switch(), target->second.on);
-  if (network.model().references(on, "dns-records").empty()) return "";
+  if (!has_dns_records(target->second.on, network)) return "";
   if (exempts_every_port(ovn_version))
     return "OVN " + ovn_version +
            " lets all UDP from source port 53 pass the ingress rules of a switch with DNS records "

@@ -13,6 +13,9 @@ namespace kiln::checks {
 
 inline constexpr int kDnsPort = 53;
 
+/// False for a router.
+bool has_dns_records(const Uuid& datapath, const Network& network);
+
 /// A trace ends where a packet goes to ovn-controller. Returns a probe to another port that the rows treat
 /// alike, if this one goes to the DNS port.
 std::optional<Probe> probe_without_lookup(const Probe& probe, const Forwarding& forwarding);

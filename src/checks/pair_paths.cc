@@ -29,27 +29,33 @@ void PairPath::add_rules(Protocol protocol, bool is_request, PortTests& tests) c
   const std::string field = std::string(to_string(protocol)) + (is_request ? ".dst" : ".src");
   const Rules& rules = analysis_->rules;
   std::optional<Packet> packet;
-  const auto may_match = [&](const Rule& rule, bool is_to_dns_port) {
-    if (!packet) {
-      const Probe any_port{probe_.from, probe_.to, {protocol}, probe_.via};
-      packet = analysis_->forwarding.leg_of(any_port, courses_, is_request).packet;
-      allow_any_header(*packet);
-    }
-    if (is_to_dns_port) packet->values[field] = {kDnsPort};
-    const bool may = rules.matcher().may_match(rule.match, *packet);
-    if (is_to_dns_port) packet->values.erase(field);
-    return may;
+  const auto any_port = [&]() -> const Packet& {
+    if (packet) return *packet;
+    const Probe probe{probe_.from, probe_.to, {protocol}, probe_.via};
+    allow_any_header(packet.emplace(analysis_->forwarding.leg_of(probe, courses_, is_request).packet));
+    return *packet;
   };
+  std::optional<Packet> query;
+  // Variants leaves out a drop that spares the ordinary packet.
+  const auto varies_source = [&](const Rule& rule) {
+    if (std::ranges::count(rule.leaves, "udp.src", &match::Leaf::field) == 0) return false;
+    if (!query) query.emplace(any_port()).values[field] = {kDnsPort};
+    if (!rules.matcher().may_match(rule.match, *query)) return false;
+    Packet ordinary = *query;
+    ordinary.values["udp.src"] = {kEphemeralPorts.first};
+    return rule.effect != Rule::Effect::drops || rules.matcher().may_match(rule.match, ordinary);
+  };
+  const auto has_responder = [&](const Uuid& on) { return has_dns_records(on, analysis_->network); };
   for (const Course& course : courses_)
     for (const Uuid& datapath : course.datapaths)
       for (const Rule* const rule : rules.on(datapath)) {
         for (const match::Leaf& leaf : rule->leaves) {
           if (leaf.field != field) continue;
-          if (!may_match(*rule, false)) break;
+          if (!rules.matcher().may_match(rule->match, any_port())) break;
           tests.leaves.insert(&leaf);
         }
-        if (protocol == Protocol::udp && is_request &&
-            std::ranges::count(rule->leaves, "udp.src", &match::Leaf::field) > 0 && may_match(*rule, true))
+        if (protocol == Protocol::udp && is_request && varies_source(*rule) &&
+            std::ranges::any_of(course.datapaths, has_responder))
           tests.varies_dns_source = true;
       }
 }

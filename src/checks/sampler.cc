@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "checks/dns_responder.h"
 #include "checks/limits.h"
 #include "checks/passages.h"
 
@@ -67,7 +68,7 @@ std::optional<std::vector<Sampler::Facts>> Sampler::endings_by_first_hop(const P
     }
     const Course course = analysis_.forwarding.follow(probe, of_any_service.hop, Packets::with_any_header);
     if (!course.is_closed() || !analysis_.unsupported.on(course, probe).empty() ||
-        path.port_tests(probe.service.protocol).varies_dns_source)
+        (probe.service.port == kDnsPort && path.port_tests(probe.service.protocol).varies_dns_source))
       return std::nullopt;
     // A load balancer can depend on the service too.
     const bool is_alike = of_any_service.destinations.size() == 1;

@@ -42,6 +42,16 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
   shows "b/b2 (10.0.2.12) → b/b1 (10.0.2.11) udp/53 with udp.src 53"
 }
 
+@test "a drop for another source port costs no probes" {
+  add 'security-groups.db.ingress = []'
+  for n in {3..8}; do add "switches.s$n = { subnet = '10.0.$n.0/24', router = 'r', ports.p.security-groups = 'db' }"; done
+  deny '*' @db 1-65535
+  without=$(kiln test --json | jq '.checks[0].probes | length')
+  for n in {3..8}; do acl "s$n" rogue from-lport 2000 'udp.src == 67' drop; done
+  with=$(kiln test --json | jq '.checks[0].probes | length')
+  ((without > 0 && with <= without + 6))
+}
+
 @test "a loss behind the lookup is explained by another port that the rows treat alike" {
   add 'security-groups.db.ingress = [{}]' 'routers.r.floating-ips."203.0.113.11" = "b/b1"' "${uplink/, snat = \"auto\"/}"
   deny a/a1 203.0.113.11 53
