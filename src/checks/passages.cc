@@ -4,7 +4,10 @@
 
 #include <algorithm>
 #include <set>
+#include <string>
+#include <vector>
 
+#include "catalog/catalog.h"
 #include "checks/forwarding.h"
 #include "checks/uncertain_replies.h"
 
@@ -63,6 +66,21 @@ std::string rows_on(const Uuid& datapath, const Course& course, const Network& n
   return rows;
 }
 
+/// The two ports of a router that has no rule, and that only passes the packets between connected networks.
+/// What happens at one does not depend on the other, so each is a passage. Empty for any other datapath.
+std::vector<std::string> ports_of_plain_router(const Uuid& datapath, const Course& course,
+                                               const Rules& rules) {
+  if (!rules.on(datapath).empty() || course.sources.size() != 1 || course.destinations.size() != 1) return {};
+  std::vector<std::string> ports;
+  for (const network::Row* const row : course.rows) {
+    if (row->parent == nullptr || row->parent->uuid != datapath) continue;
+    if (row->kind != &catalog::logical_router_port()) return {};
+    ports.push_back(row->uuid.text() + (std::ranges::count(course.inports, row) > 0 ? "in" : ""));
+  }
+  if (ports.size() != 2) ports.clear();
+  return ports;
+}
+
 /// A router tracks the packets of its backends, also those of connections to no VIP.
 std::string backends_on(const Uuid& datapath, const Course& course, const Network& network) {
   std::string rows;
@@ -107,10 +125,13 @@ std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysi
   for (const Uuid& datapath : course.datapaths) {
     for (const Rule* const rule : analysis.rules.on(datapath))
       if (std::ranges::any_of(rule->leaves, depends_on_neighbour, &match::Leaf::field)) return {};
-    passages.push_back(fmt::format(
-        "{} {} {} {} {} {} {}", datapath.text(), probe.from.ip.v6, to_string(probe.service.protocol),
-        course.sources.size(), results_on(datapath, probe, course, analysis.rules),
-        rows_on(datapath, course, analysis.network), backends_on(datapath, course, analysis.network)));
+    const std::string common = fmt::format("{} {} {} {} {} {} ", datapath.text(), probe.from.ip.v6,
+                                           to_string(probe.service.protocol), course.sources.size(),
+                                           results_on(datapath, probe, course, analysis.rules),
+                                           backends_on(datapath, course, analysis.network));
+    const std::vector<std::string> ports = ports_of_plain_router(datapath, course, analysis.rules);
+    for (const std::string& port : ports) passages.push_back(common + port);
+    if (ports.empty()) passages.push_back(common + rows_on(datapath, course, analysis.network));
   }
   return passages;
 }

@@ -36,6 +36,13 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   shows "t9web/web1*t5db/db1*tcp/6000*35 checks passed, 1 failed"
 }
 
+@test "the matrix of tenants on one router is that of all probes" {
+  shape hub 4
+  sampled=$(kiln test --format=html | grep 'scope="row"')
+  [[ $sampled == *tcp/*none* ]]
+  [ "$(kiln test --format=html --exhaustive | grep 'scope="row"')" = "$sampled" ]
+}
+
 @test "a floating IP among 50 subnets with ports of their own is compared" {
   add 'cluster.name = "lab"' "$uplink"
   for n in {1..50}; do
