@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/columns_txt_page.h"
-#include "model/trouble.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
@@ -70,7 +69,7 @@ bool has_port_range(const network::Row* row) {
 }
 
 std::string cannot_simulate(const std::string& what, const Hop& row) {
-  return "kiln cannot simulate " + what + " of " + row.title() + place_suffix(row.place);
+  return "kiln cannot simulate " + what + " of " + row.title_with_place();
 }
 
 }  // namespace

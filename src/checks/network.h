@@ -142,6 +142,9 @@ class Network {
 
   /// Names a row of any table. `detail` is left empty.
   Hop name_of(const std::string& table_name, const Uuid& uuid) const;
+  std::string title_of(const network::Row& row) const {
+    return name_of(row.kind->table, row.uuid).title_with_place();
+  }
 
  private:
   void read_routers();

@@ -103,8 +103,7 @@ bool may_depend_on_hairpin(const Probe& probe, const Course& course, const Netwo
                           .destination = destination.ip,
                           .protocol = probe.service.protocol,
                           .destination_port = destination.port};
-      if (target != nullptr && !reply_depends_on_hairpin(probe, request, *target, network).empty())
-        return true;
+      if (target != nullptr && hairpin_taking_reply(probe, request, *target, network) != nullptr) return true;
     }
   return false;
 }

@@ -9,6 +9,7 @@
 #include "base/lower_case.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "model/trouble.h"
 
 namespace kiln::checks {
 
@@ -71,6 +72,10 @@ std::string Probe::text(std::string_view arrow) const {
   for (const auto& [field, value] : header.unusual(service.protocol))
     line += std::exchange(separator, ", ") + field + ' ' + std::to_string(value);
   return line;
+}
+
+std::string Hop::title_with_place() const {
+  return title() + place_suffix(place);
 }
 
 }  // namespace kiln::checks

@@ -109,6 +109,8 @@ struct Hop {
 
   /// "ACL db/default", or "ACL db/ingress.drop [security group db]".
   std::string title() const { return kind + ' ' + name + (origin.empty() ? "" : " [" + origin + ']'); }
+  /// "ACL db/default (kiln.toml:12)".
+  std::string title_with_place() const;
   bool operator==(const Hop&) const = default;
 };
 

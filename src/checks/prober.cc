@@ -20,7 +20,6 @@
 #include "base/text.h"
 #include "checks/first_hop.h"
 #include "checks/rounds.h"
-#include "model/trouble.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
@@ -89,11 +88,10 @@ std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std:
 }
 
 std::string gateway_balancer_text(const network::Row& balancer, const Network& network) {
-  const Hop hop = network.name_of(balancer.kind->table, balancer.uuid);
   return fmt::format(
-      "the result depends on the source's node: a router applies {}{} only on its gateway; attach it to the "
+      "the result depends on the source's node: a router applies {} only on its gateway; attach it to the "
       "source's switch too, with `router`, `peers` or `load-balancers`",
-      hop.title(), place_suffix(hop.place));
+      network.title_of(balancer));
 }
 
 Outcome outcome_of(const Attempt& attempt, Verdict verdict) {

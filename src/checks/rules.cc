@@ -14,7 +14,6 @@
 #include "checks/probe.h"
 #include "match/fields.h"
 #include "match/parse.h"
-#include "model/trouble.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -183,8 +182,7 @@ bool Rules::may_apply_only(const Rule& rule, const Leg& one, const Leg& other) c
 }
 
 std::string Rules::text(const Rule& rule) const {
-  const Hop hop = network_.name_of(rule.table, rule.uuid);
-  return hop.title() + place_suffix(hop.place);
+  return network_.name_of(rule.table, rule.uuid).title_with_place();
 }
 
 }  // namespace kiln::checks

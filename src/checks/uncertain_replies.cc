@@ -7,16 +7,10 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "model/trouble.h"
 #include "network/hairpin.h"
 
 namespace kiln::checks {
 namespace {
-
-std::string title_of(const network::Row& row, const Network& network) {
-  const Hop hop = network.name_of(row.kind->table, row.uuid);
-  return hop.title() + place_suffix(hop.place);
-}
 
 bool leads_to_target(const Translation& translation, const Frame& request) {
   return std::ranges::any_of(translation.inner, [&](const Via& inner) {
@@ -73,21 +67,26 @@ std::string route_between(const Ip& outer, const Frame& request, const RoutingTa
   for (const RoutingTable::Entry& entry : table.entries())
     if (entry.is_by_source && entry.prefix.contains(outer) != entry.prefix.contains(request.destination) &&
         (best.empty() || entry.prefix.length > best.front()->prefix.length))
-      return title_of(*entry.row, network);
+      return network.title_of(*entry.row);
   return "";
 }
 
 }  // namespace
 
+const Translation* hairpin_taking_reply(const Probe& probe, const Frame& request, const Port& target,
+                                        const Network& network) {
+  return probe.from.port == target.label ? nullptr : hairpin_like(request, target, network);
+}
+
 std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, const Port& target,
                                      const Network& network) {
-  const Translation* const vip = hairpin_like(request, target, network);
-  if (vip == nullptr || probe.from.port == target.label) return "";
+  const Translation* const vip = hairpin_taking_reply(probe, request, target, network);
+  if (vip == nullptr) return "";
   return fmt::format(
       "the request arrives from {}, but once {} has reached itself through {}, OVN takes its replies to that "
       "address for hairpin replies, which no client gets; set `options.hairpin_snat_ip` of the load balancer "
       "to an unused address, such as {}",
-      request.source.text(), target.label, title_of(*vip->row, network),
+      request.source.text(), target.label, network.title_of(*vip->row),
       request.source.v6 ? "fd6b:696c:6e02:ffff::1" : "192.0.0.8");
 }
 
@@ -118,10 +117,9 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
       if (!row.empty())
         return fmt::format(
             "the result depends on the target's node: {} sees the reply come from {} on the gateway, and "
-            "from "
-            "{} on other nodes; make it treat both alike, or move {} from {} to an address that SNAT does "
-            "not use",
-            row, translation->outer.ip.text(), request.destination.text(), title_of(*(*vip)->row, network),
+            "from {} on other nodes; make it treat both alike, or move {} from {} to an address that SNAT "
+            "does not use",
+            row, translation->outer.ip.text(), request.destination.text(), network.title_of(*(*vip)->row),
             request.source.text());
     }
   }

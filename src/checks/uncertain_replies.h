@@ -7,12 +7,14 @@
 #include "checks/probe.h"
 
 /// Replies whose fate depends on more than the rows. `request` is the packet as it has arrived at its target.
-/// Each function returns the cause, or "".
+/// The functions that return text give the cause, or "".
 
 namespace kiln::checks {
 
 /// After a backend has reached itself through a VIP, its switch keeps a flow that turns back all its replies
-/// to the hairpin's source (add_lb_vip_hairpin_reply_action() in ovn-controller).
+/// to the hairpin's source (add_lb_vip_hairpin_reply_action() in ovn-controller). Returns that VIP, or null.
+const Translation* hairpin_taking_reply(const Probe& probe, const Frame& request, const Port& target,
+                                        const Network& network);
 std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, const Port& target,
                                      const Network& network);
 

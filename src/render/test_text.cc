@@ -56,10 +56,9 @@ std::string hops_text(const char* heading, const std::vector<checks::Hop>& hops,
   if (hops.empty()) return "";
   std::string text = std::string(heading) + ":\n";
   for (const checks::Hop& hop : hops) {
-    text += hanging(
-        hop.detail.empty() ? "  " : "    ",
-        one_line(hop.title() + place_suffix(hop.place) + (hop.detail.empty() ? "" : ": " + hop.detail)),
-        style, hop.drops ? Tone::bad : Tone::plain);
+    text += hanging(hop.detail.empty() ? "  " : "    ",
+                    one_line(hop.title_with_place() + (hop.detail.empty() ? "" : ": " + hop.detail)), style,
+                    hop.drops ? Tone::bad : Tone::plain);
   }
   return text;
 }
