@@ -395,8 +395,10 @@ const std::optional<std::vector<Number>>& Distinctions::samples(bool v6) const {
   return derived_.samples.at(v6);
 }
 
-std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const Ip&)>& is_wanted) const {
-  std::set<Ip> unusable;  // the first and last address of a subnet, and those that stand for a backend
+/// The first and last address of each subnet, and the addresses that stand for a backend.
+const std::set<Ip>& Distinctions::unusable_addresses() const {
+  if (derived_.unusable) return *derived_.unusable;
+  std::set<Ip>& unusable = derived_.unusable.emplace();
   for (const Network* const network : networks_) {
     unusable.merge(hairpin_sources(*network));
     std::set<Prefix> subnets = network->inner_subnets();
@@ -406,6 +408,11 @@ std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const I
       if (const Ip first = subnet.network().address; subnet.length < first.width() - 1)
         unusable.insert({first, {first.v6, first.value | low_bits(first.width() - subnet.length)}});
   }
+  return unusable;
+}
+
+std::vector<Ip> Distinctions::one_of_each_class(const std::function<bool(const Ip&)>& is_wanted) const {
+  const std::set<Ip>& unusable = unusable_addresses();
   std::vector<Ip> found;
   for (const char* const usual : {"198.51.100.77", "2001:db8:ffff::77"}) {
     const Ip first = Ip::parse(usual).value_or(Ip{});

@@ -99,12 +99,14 @@ class Distinctions {
   /// What follows from the partitions.
   struct Derived {
     std::map<bool, std::optional<std::vector<Number>>> samples = {};  ///< by Ip::v6
+    std::optional<std::set<Ip>> unusable = {};
     std::optional<std::vector<Ip>> outside = {};
     std::optional<std::vector<Ip>> overlapping = {};
     std::map<std::string, std::size_t> by_signature = {};
     std::map<std::pair<const Network*, End>, std::size_t> classes = {};
   };
 
+  const std::set<Ip>& unusable_addresses() const;
   std::string signature(const End& end, const Network& network) const;
   void add(const Prefix& prefix);
   void add_match(const std::string& text);
