@@ -32,3 +32,17 @@ setup() { own_directory; }
 @test "on generated networks, opposite claims, wildcards and comparisons agree with each other" {
   KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/properties.py" 25.03 9 2
 }
+
+@test "a large check finds the request that returns to its sender as if it were the reply" {
+  load two_subnets
+  two_subnets > "$file"
+  add 'security-groups.db.ingress = []' 'switches.b.ports.b1.security-groups = "db"' "$uplink" \
+    'switches.b.ports.b2 = { ip = "10.0.2.12", security-groups = "db" }' 'routers.r.floating-ips."203.0.113.11" = "b/b1"' \
+    'checks = [{ from = "*", to = "203.0.113.11", udp = "4000-6000", expect = "deny" }]'
+  # This rule only makes kiln try the source port.
+  acl b other to-lport 5 'udp.src == 5000' allow-related
+  for option in --exhaustive ''; do
+    run -1 kiln test $option
+    shows "udp/5000 with udp.src 5000"
+  done
+}
