@@ -22,7 +22,8 @@ const RowKind& router_policy() {
           {{.field =
                 {.name = "priority",
                  .doc =
-                     "Logical_Router_Policy.priority: the matching policy with the highest priority applies.",
+                     "Logical_Router_Policy.priority: the matching policy with the highest priority applies. "
+                     "OVN may ignore a policy of priority 0.",
                  .maximum = 32767,
                  .example = "100"},
             .otherwise = std::optional<int>(0),

@@ -88,7 +88,7 @@ std::string acl(const std::string& match, const std::string& direction = "to-lpo
   return acl_written('\'' + match + '\'', direction);
 }
 std::string policy(const std::string& match, const std::string& rest = "action = \"drop\"") {
-  return "[routers.edge.policies.p]\nmatch = '" + match + "'\n" + rest + '\n';
+  return "[routers.edge.policies.p]\npriority = 1\nmatch = '" + match + "'\n" + rest + '\n';
 }
 std::string reroute(const std::string& hops) {
   return policy("ip", "action = \"reroute\"\nnexthops = " + hops);

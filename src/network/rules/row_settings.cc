@@ -22,7 +22,16 @@ void check_nat_settings(Report& report, const Row& rule) {
       .advise("remove one of them");
 }
 
+/// ovn-northd has a flow of its own at that priority, which matches all packets.
+void check_lowest_priority(Report& report, const Row& rule) {
+  if (rule.number("priority").value_or(0) != 0) return;
+  report.warning("zero-priority", rule, "priority", rule.subject() + " has priority 0, so OVN may ignore it")
+      .advise("set priority = 1 or higher");
+}
+
 void check_policy_settings(Report& report, const Row& policy) {
+  if (policy.text("action") != "allow" || !policy.option("pkt_mark").empty())
+    check_lowest_priority(report, policy);
   check_own_router_port(report, policy, "output-port");
   if ((policy.text("action") == "jump") != policy.text("jump-chain").empty()) return;
   report.warning("ignored-setting", policy, "jump-chain", policy.subject() + " does not jump to any chain")
@@ -88,6 +97,7 @@ void check_row_settings(Report& report) {
   const Model& model = report.model;
   for (const Row& rule : model.all(catalog::nat())) check_nat_settings(report, rule);
   for (const Row& policy : model.all(catalog::router_policy())) check_policy_settings(report, policy);
+  for (const Row& rule : model.all(catalog::qos())) check_lowest_priority(report, rule);
   for (const Row& route : model.all(catalog::static_route())) check_route_monitor(report, route);
   for (const Row& mirror : model.all(catalog::mirror()))
     if (mirror.text("type") == "gre" || mirror.text("type") == "erspan")
