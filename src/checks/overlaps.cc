@@ -27,8 +27,10 @@ const char* leg_name(bool is_request) {
 
 Overlaps::Overlaps(const Forwarding& forwarding)
     : forwarding_(forwarding), rules_(forwarding.rules()), resolutions_(forwarding.network()) {
-  for (const auto& [uuid, rule] : rules_.all())
+  for (const auto& [uuid, rule] : rules_.all()) {
     if (!rule.pipeline.empty()) levels_[{rule.pipeline, rule.tier, rule.priority}].push_back(&rule);
+    if (rule.may_be_ignored()) ignorable_.push_back(&rule);
+  }
   std::erase_if(levels_, [](const auto& level) {
     return std::ranges::all_of(level.second,
                                [&](const Rule* rule) { return rule->acts_like(*level.second.front()); });
@@ -86,9 +88,37 @@ std::string Overlaps::conflict_in_resolution(const Probe& probe, const Outcome& 
   return "";
 }
 
+std::string Overlaps::conflict_with_default(const Probe& probe, const Outcome& outcome) const {
+  const Probe sent = as_sent(probe, outcome);
+  if (ignorable_.empty() || std::ranges::all_of(forwarding_.follow(sent), &Course::is_closed)) return "";
+  for (const bool is_request : {true, false}) {
+    if (!is_request && outcome.reached < Reached::network_back) break;
+    const Leg leg = is_request ? forwarding_.request_of(sent) : forwarding_.reply_of(sent);
+    const auto takes_precedence = [&](const Rule* other) {
+      return other->priority > 0 && rules_.matcher().must_match(other->match, leg.packet);
+    };
+    for (const Rule* const policy : ignorable_)
+      if (rules_.may_apply(*policy, leg) &&
+          std::ranges::none_of(rules_.pipelines_of(policy->datapaths.front()).at(policy->pipeline),
+                               takes_precedence))
+        return fmt::format(
+            "{} may match the {} at priority 0, where OVN may let all packets pass instead; give it a higher "
+            "priority",
+            rules_.text(*policy), leg_name(is_request));
+  }
+  return "";
+}
+
+/// A trace shows neither address resolution nor a policy that OVN has ignored.
+std::string Overlaps::conflict_without_trace(const Probe& probe, const Outcome& outcome) const {
+  const std::string conflict = levels_.empty() ? "" : conflict_in_resolution(probe, outcome);
+  return conflict.empty() ? conflict_with_default(probe, outcome) : conflict;
+}
+
 std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const {
-  if (levels_.empty() || outcome.reached == Reached::nothing || !probe.is_unicast()) return "";
-  if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) return conflict;
+  if (outcome.reached == Reached::nothing || !probe.is_unicast()) return "";
+  if (std::string conflict = conflict_without_trace(probe, outcome); !conflict.empty() || levels_.empty())
+    return conflict;
   const Probe sent = as_sent(probe, outcome);
   for (const bool is_request : {true, false}) {
     if (!is_request && outcome.reached < Reached::network_back) break;
@@ -127,7 +157,7 @@ Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explai
     outcome.reason = std::move(conflict);
     outcome.path->decided_by.reset();
   };
-  if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) {
+  if (std::string conflict = conflict_without_trace(probe, outcome); !conflict.empty()) {
     KILN_TRY(explainer.explain(probe, outcome));
     leave_undecided(std::move(conflict));
     return {};

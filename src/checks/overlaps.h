@@ -17,7 +17,8 @@
 namespace kiln::checks {
 
 /// Finds probes that match two ACLs or policies of one priority with different effects. OVN may apply either
-/// of them, so the result in the sandbox says nothing about the hosts.
+/// of them, so the result in the sandbox says nothing about the hosts. At priority 0, one policy is OVN's
+/// own.
 class Overlaps {
  public:
   /// `forwarding` must outlive this object.
@@ -32,6 +33,8 @@ class Overlaps {
 
  private:
   std::string conflict_at(const AclHit& hit) const;
+  std::string conflict_with_default(const Probe& probe, const Outcome& outcome) const;
+  std::string conflict_without_trace(const Probe& probe, const Outcome& outcome) const;
   std::string conflict_in_resolution(const Probe& probe, const Outcome& outcome) const;
   std::string conflict_in(const Resolution& resolution) const;
   std::string conflict_in(const std::vector<const Rule*>& pipeline, const ResolutionPacket& sent) const;
@@ -42,6 +45,7 @@ class Overlaps {
   Resolutions resolutions_;
   /// By pipeline, tier and priority; only the levels whose ACLs have different effects.
   std::map<std::tuple<std::string, std::int64_t, std::int64_t>, std::vector<const Rule*>> levels_;
+  std::vector<const Rule*> ignorable_;  ///< see Rule::may_be_ignored()
   mutable std::map<Resolution, std::string> conflicts_;
 };
 

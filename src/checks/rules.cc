@@ -164,7 +164,7 @@ const Rule* Rules::certain_drop(const Uuid& datapath, const std::string& pipelin
   for (const Rule* const rule : rules->second) {
     if (rule->tier == passed_tier || !matcher_.may_match(rule->match, packet)) continue;
     const bool is_certain = matcher_.must_match(rule->match, packet);
-    if (rule->effect == Rule::Effect::drops && is_certain) return rule;
+    if (rule->effect == Rule::Effect::drops && is_certain && !rule->may_be_ignored()) return rule;
     if (rule->effect == Rule::Effect::drops) continue;
     if (rule->effect == Rule::Effect::allows || rule->table != "ACL" || !is_certain) return nullptr;
     passed_tier = rule->tier;

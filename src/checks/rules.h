@@ -38,6 +38,11 @@ struct Rule {
     return effect == other.effect &&
            (next_hops == other.next_hops || (is_exit_of_node && other.is_exit_of_node));
   }
+  /// OVN lets all packets pass a router's policies at priority 0, and may apply that flow instead of this
+  /// one.
+  bool may_be_ignored() const {
+    return pipeline.starts_with(kPolicyPipeline) && priority == 0 && effect != Effect::allows;
+  }
   bool is_to_port() const { return pipeline == "to-lport"; }
 };
 

@@ -129,6 +129,25 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "note: $(named db sctp) may allow another protocol*5 checks passed"
 }
 
+@test "a policy of priority 0 is undecided, unless another rule settles the result" {
+  printf '[routers.edge.policies.%s]\n%s\nmatch = "%s"\naction = "%s"\n' block '' 'tcp.dst == {22, 5432} || udp.src == 53' drop \
+    first 'priority = 1' 'ip4.src == 10.0.1.12' allow >> "$file"
+  cp "$file" plain
+  check 10.0.1.12 10.0.2.21 'tcp = 5432'
+  check web/web1 db/db1 'tcp = 22' deny
+  check web/web1 db/backup 'tcp = 80'
+  run -0 kiln test
+  shows "zero-priority*3 checks passed"
+  cp plain "$file"
+  check web/web1 db/db1 'tcp = 5432'
+  check web/web1 db/db1 'tcp = 5432' deny
+  check '*' db/backup 'tcp = 22' deny
+  check web/web1 db/backup 'udp = 53'
+  run -1 kiln test
+  request="edge/block (kiln.toml:*) may match the request at priority 0"
+  shows "$request*$request*$request*may match the reply at priority 0*0 checks passed, 4 failed"
+}
+
 @test "an overlap at a host that forwards packets is found" {
   cat >> "$file" << 'TOML'
 [routers.edge.routes.vpn]
