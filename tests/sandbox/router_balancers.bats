@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # A router applies its load balancers only on the gateway chassis, which the sandbox is.
-# shellcheck disable=SC2154 # sandbox.bash sets $file
+# shellcheck disable=SC2154 # sandbox.bash sets $file and $root
 
 load sandbox
 load two_subnets
@@ -71,4 +71,10 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
   balance 203.0.113.80 10.0.2.11
   check 198.51.100.7 203.0.113.80 allow
   run -0 kiln test
+}
+
+@test "a trace ends although the request would loop without its translation" {
+  cp "$root/examples/bgp.toml" "$file"
+  run -1 kiln trace ls1/vm1 203.0.113.80 tcp/80
+  shows "load balancer web*selects a backend*ls1/vm2"
 }
