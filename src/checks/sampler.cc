@@ -25,20 +25,9 @@ bool has_not_arrived(const ProbeResult& result) {
 
 /// A request that returns to its sender can look like the reply to itself, if a variant makes its two ports
 /// equal. Connection tracking then lets it pass a drop which the rows make certain.
-bool may_pass_as_reply(const Probe& probe, const Course& course, const Rules& rules) {
-  if (std::ranges::count(course.hosts, probe.from.port, &Port::label) == 0) return false;
-  const Protocol protocol = probe.service.protocol;
-  const std::string field = std::string(to_string(protocol)) + ".src";
-  const auto is_dhcp = [&](const match::Constant& port) {
-    return dhcp_ports({protocol, static_cast<int>(port.number())}) != 0;
-  };
-  const auto varies_port = [&](const match::Leaf& leaf) {
-    return leaf.field == field && !std::ranges::all_of(leaf.constants, is_dhcp);
-  };
-  return std::ranges::any_of(course.datapaths, [&](const Uuid& datapath) {
-    return std::ranges::any_of(
-        rules.on(datapath), [&](const Rule* rule) { return std::ranges::any_of(rule->leaves, varies_port); });
-  });
+bool may_pass_as_reply(const Probe& probe, const Course& course, const Variants& variants) {
+  return probe.service.protocol != Protocol::icmp &&
+         std::ranges::count(course.hosts, probe.from.port, &Port::label) > 0 && variants.may_vary(probe);
 }
 
 }  // namespace
@@ -87,7 +76,7 @@ std::optional<std::vector<Sampler::Facts>> Sampler::endings_by_first_hop(const P
     }
     const Course course = analysis_.forwarding.follow(probe, of_any_service.hop, Packets::with_any_header);
     if (!course.is_closed() || !analysis_.unsupported.on(course, probe).empty() ||
-        may_pass_as_reply(probe, course, analysis_.rules) ||
+        may_pass_as_reply(probe, course, analysis_.variants) ||
         (probe.service.port == kDnsPort && path.port_tests(probe.service.protocol).varies_dns_source))
       return std::nullopt;
     // A load balancer can depend on the service too.

@@ -218,6 +218,12 @@ Variation Variants::of_denied(const Probe& probe, const Outcome& outcome) {
   return variation;
 }
 
+bool Variants::may_vary(const Probe& probe) const {
+  const Leg request = forwarding_.request_of(probe);
+  Tests tests;
+  return collect(on_request_, request, request, true, tests) != nullptr;
+}
+
 Variation Variants::of_allowed(const Probe& probe, const Outcome& outcome) {
   Variation variation;
   if (on_ephemeral_request_.empty() && on_ephemeral_reply_.empty()) return variation;

@@ -32,6 +32,8 @@ class Variants {
 
   /// For a probe that was denied: each class of source port, DSCP, ECN, TTL, flow label and TCP flags.
   Variation of_denied(const Probe& probe, const Outcome& outcome);
+  /// False if of_denied() has no variants for a request that does not arrive.
+  bool may_vary(const Probe& probe) const;
   /// For a probe that was allowed: each class of ephemeral source ports.
   Variation of_allowed(const Probe& probe, const Outcome& outcome);
   /// The rules that may treat other protocols or ICMP types between the ends of a probe apart from its echo.

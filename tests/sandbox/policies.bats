@@ -39,10 +39,14 @@ setup() { own_directory; }
   add 'security-groups.db.ingress = []' 'switches.b.ports.b1.security-groups = "db"' "$uplink" \
     'switches.b.ports.b2 = { ip = "10.0.2.12", security-groups = "db" }' 'routers.r.floating-ips."203.0.113.11" = "b/b1"' \
     'checks = [{ from = "*", to = "203.0.113.11", udp = "4000-6000", expect = "deny" }]'
-  # This rule only makes kiln try the source port.
-  acl b other to-lport 5 'udp.src == 5000' allow-related
-  for option in --exhaustive ''; do
-    run -1 kiln test $option
-    shows "udp/5000 with udp.src 5000"
+  cp "$file" plain
+  # These rules only make kiln try the source port.
+  for match in 'udp.src == 5000' 'udp.dst == 5000 || (udp && ip.ttl == 200)'; do
+    cp plain "$file"
+    acl b other to-lport 5 "$match" allow-related
+    for option in --exhaustive ''; do
+      run -1 kiln test $option
+      shows "udp/5000 with udp.src 5000"
+    done
   done
 }
