@@ -59,31 +59,13 @@ std::string key_of_flow(const std::string& flow) {
   return key;
 }
 
-/// The key, with a TTL or hop limit of at most `most`.
-std::string with_ttl_up_to(int most, std::string key) {
-  for (const std::string_view mark : {",ttl=", ",hlimit="}) {
-    if (!key.contains(mark)) continue;
-    const std::size_t start = key.find(mark) + mark.size();
-    const std::size_t length = key.find_first_not_of("0123456789", start) - start;
-    if (number_in<int>(key.substr(start, length)).value_or(0) > most)
-      key.replace(start, length, std::to_string(most));
-  }
-  return key;
-}
-
-/// A TTL with which a packet passes each router on its way twice, or the highest if a rule tests the TTL.
-///
-/// `ofproto/trace` goes on behind connection tracking, but without its translations. That can lead it into a
-/// routing loop, in which each check of the MTU doubles its output until the TTL ends it.
-int sufficient_ttl(const Course& course, const Rules& rules) {
-  constexpr int kHighest = 255;
-  int routers = 0;
-  for (const Uuid& datapath : course.datapaths) {
-    routers += rules.network().switches().contains(datapath) ? 0 : 1;
-    for (const Rule* const rule : rules.on(datapath))
-      if (std::ranges::count(rule->leaves, "ip.ttl", &match::Leaf::field) > 0) return kHighest;
-  }
-  return course.is_cut_short ? kHighest : 2 * (routers + 1);
+/// The arguments of `ofproto/trace`. Each use of connection tracking in the flow takes one of the states.
+std::vector<std::string> trace_arguments(const std::string& flow) {
+  constexpr int kStates = 16;
+  std::vector<std::string> arguments{key_of_flow(flow)};
+  for (int count = 0; count < kStates; ++count)
+    arguments.insert(arguments.end(), {"--ct-next", kImpossibleState});
+  return arguments;
 }
 
 bool is_neighbour_flow(const std::string& flow) {
@@ -265,6 +247,7 @@ Result<> Explainer::prepare() {
   for (const char* const table : {"ACL", "Logical_Router_Policy", "Logical_Router_Static_Route", "NAT",
                                   "Load_Balancer", "Logical_Router_Port"})
     for (const auto& [uuid, row] : testbed_.network().table(table)) rows_[uuid_prefix(uuid)] = {table, uuid};
+  KILN_TRY(testbed_.shorten_traces());
   prepared_ = true;
   return {};
 }
@@ -313,7 +296,7 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
   if (hops.empty() || hops.back() != hop) hops.push_back(std::move(hop));
 }
 
-Result<> Explainer::follow(const std::string& first_flow, const std::vector<std::string>& flows, int ttl,
+Result<> Explainer::follow(const std::string& first_flow, const std::vector<std::string>& flows,
                            const End& sender, const End& receiver, AclHit seen, std::vector<Hop>& hops,
                            std::vector<AclHit>& hits) {
   std::vector<const std::string*> chain{&first_flow};
@@ -323,8 +306,8 @@ Result<> Explainer::follow(const std::string& first_flow, const std::vector<std:
     for (const std::string* const next : next_flows(flow, flows))
       if (std::ranges::find(chain, next) == chain.end()) chain.push_back(next);
     KILN_TRY_ASSIGN(const std::string trace,
-                    testbed_.vswitchd().call("ofproto/trace", {with_ttl_up_to(ttl, key_of_flow(flow))}));
-    // After this, the trace guesses the result of connection tracking.
+                    testbed_.vswitchd().call("ofproto/trace", trace_arguments(flow)));
+    // The next flow of the chain has the real result of connection tracking.
     for (const std::string& line :
          split(std::string_view(trace).substr(0, trace.find("\nFinal flow:")), '\n')) {
       read_trace_line(line, seen.packet);
@@ -374,10 +357,6 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
   std::vector<AclHit> hits;
   if (outcome.reached == Reached::nothing) return hits;
   if (!prepared_) KILN_TRY(prepare());
-  const int ttl =
-      sufficient_ttl(forwarding_.follow(probe, first_hops(probe, testbed_.network()).at(outcome.first_hop),
-                                        Packets::of_probe),
-                     forwarding_.rules());
   const auto trace_packet = [&](const Frame& sent) -> Result<> {
     const bool is_request = sent.is_from_client();
     if (sent.kind == Frame::Kind::request) path = {};
@@ -400,8 +379,8 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
     std::vector<AclHit> ignored;
     for (const std::string* const flow : first_flows(sent, is_unresolved, flows))
       if (std::ranges::none_of(hops, &Hop::drops))
-        KILN_TRY(follow(*flow, flows, ttl, is_request ? probe.from : probe.to,
-                        is_request ? probe.to : probe.from, seen, hops, is_unresolved ? ignored : hits));
+        KILN_TRY(follow(*flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,
+                        seen, hops, is_unresolved ? ignored : hits));
     KILN_TRY(testbed_.vswitchd().call("revalidator/purge"));
     return {};
   };

@@ -41,9 +41,8 @@ class Explainer {
 
   Result<> prepare();
   /// `seen` starts as the packet that was sent. A copy is added to `hits` for each ACL.
-  Result<> follow(const std::string& first_flow, const std::vector<std::string>& flows, int ttl,
-                  const End& sender, const End& receiver, AclHit seen, std::vector<Hop>& hops,
-                  std::vector<AclHit>& hits);
+  Result<> follow(const std::string& first_flow, const std::vector<std::string>& flows, const End& sender,
+                  const End& receiver, AclHit seen, std::vector<Hop>& hops, std::vector<AclHit>& hits);
   Result<std::vector<std::string>> dump_flows();
   Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,

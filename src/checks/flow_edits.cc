@@ -49,4 +49,13 @@ std::string looped_patch_flows(std::string_view dumped_flows, const std::string&
   return flows;
 }
 
+std::string flows_that_end_traces() {
+  constexpr int kTables = 254;
+  std::string flows;
+  for (int table = 1; table < kTables; ++table)
+    flows +=
+        fmt::format("table={},priority=65535,ct_state=+trk+snat+dnat-new-est-rel-inv,actions=drop\n", table);
+  return flows;
+}
+
 }  // namespace kiln::checks

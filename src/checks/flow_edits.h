@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-/// Changes to the OpenFlow rules that ovn-controller has installed. Both take and return the text of
+/// Changes to the OpenFlow rules that ovn-controller has installed. They take and return the text of
 /// ovs-ofctl(8).
 
 namespace kiln::checks {
@@ -12,6 +12,8 @@ namespace kiln::checks {
 inline constexpr int kLoopPriority = 7;
 /// The cookie of the flows of looped_patch_flows().
 inline constexpr std::string_view kLoopCookie = "0x6b696c6e";
+/// Connection tracking never gives this state.
+inline constexpr const char* kImpossibleState = "trk,snat,dnat";
 
 /// Makes each group choose by a hash of the addresses, the ports and the TTL, with a basis of its own. Other
 /// attempts then reach every backend and path, whatever `selection_fields` say.
@@ -21,5 +23,10 @@ std::string groups_with_own_hash(std::string_view dumped_groups);
 /// count starts again after each tunnel. These flows send a packet out of the loop interface and back in
 /// wherever it crosses from one logical datapath to another, where OVN keeps none of its state.
 std::string looped_patch_flows(std::string_view dumped_flows, const std::string& loop_interface);
+
+/// `ofproto/trace` goes on behind connection tracking, but without its translations. That can lead it into a
+/// routing loop, in which each check of the MTU doubles its output. These flows end it there, if it is told
+/// to assume kImpossibleState.
+std::string flows_that_end_traces();
 
 }  // namespace kiln::checks

@@ -346,6 +346,11 @@ Result<> Testbed::edit_groups() const {
   return {};
 }
 
+Result<> Testbed::shorten_traces() const {
+  KILN_TRY(ofctl("add-flows", "-", flows_that_end_traces()));
+  return {};
+}
+
 Result<> Testbed::split_paths(bool split) {
   if (std::exchange(is_split_, split) == split) return {};
   if (split) {

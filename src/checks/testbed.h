@@ -85,6 +85,8 @@ class Testbed {
   Result<bool> hit_recirculation_limit();
   /// Avoids those drops, at the cost of speed: see looped_patch_flows().
   Result<> split_paths(bool split);
+  /// Installs flows_that_end_traces().
+  Result<> shorten_traces() const;
   /// A flow in the datapath that matches all fields can be traced as one packet.
   Result<> use_exact_flows(bool exact);
   /// True if no chassis that is up can be the gateway of this router.
