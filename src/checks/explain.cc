@@ -31,6 +31,7 @@ namespace kiln::checks {
 namespace {
 
 constexpr Duration kQueryTimeout = std::chrono::minutes(2);
+constexpr std::string_view kSetsOutport = "outport = \"";
 
 std::uint32_t uuid_prefix(const Uuid& uuid) {
   return static_cast<std::uint32_t>(uuid.bytes[0]) << 24 | static_cast<std::uint32_t>(uuid.bytes[1]) << 16 |
@@ -296,11 +297,21 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
   if (hops.empty() || hops.back() != hop) hops.push_back(std::move(hop));
 }
 
+/// The router port that the actions of a route choose, or any if its name needs escapes.
+PortChoice Explainer::port_of_route(std::string_view actions) {
+  actions.remove_prefix(actions.find(kSetsOutport) + kSetsOutport.size());
+  const std::string name(actions.substr(0, actions.find('"')));
+  if (name.contains('\\')) return {{}, true};
+  const Port port{.uuid = {}, .name = name, .label = {}, .on = {}};
+  return {{&router_ports_.try_emplace(name, port).first->second}};
+}
+
 Result<> Explainer::follow(const std::string& first_flow, const std::vector<std::string>& flows,
                            const End& sender, const End& receiver, AclHit seen, std::vector<Hop>& hops,
                            std::vector<AclHit>& hits) {
   std::vector<const std::string*> chain{&first_flow};
   const RowId* datapath = nullptr;
+  PortChoice routed_to{{}, true};
   for (std::size_t at = 0; at < chain.size(); ++at) {
     const std::string& flow = *chain[at];
     for (const std::string* const next : next_flows(flow, flows))
@@ -323,15 +334,17 @@ Result<> Explainer::follow(const std::string& first_flow, const std::vector<std:
         hops.push_back(testbed_.network().name_of(entered->second.first, entered->second.second));
       datapath = &entered->second;
       add_hop(*logical, *datapath, sender, receiver, hops);
+      if (logical->stage.starts_with("lr_in_ip_routing") && logical->actions.contains(kSetsOutport))
+        routed_to = port_of_route(logical->actions);
       const auto row = rows_.find(logical->hint);
       if (row == rows_.end() || !acts_in(row->second.first, logical->stage) ||
           (row->second.first != "ACL" && logical->stage != "lr_in_policy"))
         continue;
       seen.acl = row->second.second;
       seen.on = datapath->second;
-      seen.packet.outport = logical->stage.starts_with("ls_out")
-                                ? outport_of(seen, sender.ip.v6, testbed_.network())
-                                : PortChoice{};
+      seen.packet.outport = logical->stage == "lr_in_policy" ? routed_to : PortChoice{};
+      if (logical->stage.starts_with("ls_out"))
+        seen.packet.outport = outport_of(seen, sender.ip.v6, testbed_.network());
       hits.push_back(seen);
     }
   }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -45,6 +46,7 @@ class Explainer {
                   const End& receiver, AclHit seen, std::vector<Hop>& hops, std::vector<AclHit>& hits);
   Result<std::vector<std::string>> dump_flows();
   Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
+  PortChoice port_of_route(std::string_view actions);
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
                std::vector<Hop>& hops) const;
 
@@ -54,6 +56,7 @@ class Explainer {
   bool prepared_ = false;
   std::vector<Uuid> flow_uuids_;  ///< sorted
   std::map<std::uint32_t, LogicalFlow> flows_;
+  std::map<std::string, Port> router_ports_;  ///< that an AclHit refers to; each has only its name
   std::map<std::uint64_t, RowId> datapaths_;  ///< by tunnel key
   std::map<std::uint32_t, RowId> rows_;       ///< by the first four bytes of the UUID
 };

@@ -148,6 +148,17 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "$request*$request*$request*may match the reply at priority 0*0 checks passed, 4 failed"
 }
 
+@test "policies of one priority overlap only at the port that the route has chosen" {
+  printf '[routers.edge.policies.%s]\npriority = 10\nmatch = "outport == \\"edge-%s\\" && %s"\naction = "%s"\n' \
+    open db 'ip4.dst == 10.0.2.99' allow closed public ip4 drop >> "$file"
+  check web/web1 db/backup 'tcp = 22'
+  run -0 kiln test
+  sed -i 's/edge-public/edge-db/' "$file"
+  check web/web1 db/backup 'tcp = 22' deny
+  run -1 kiln test
+  shows "cannot decide between*edge/open*edge/closed*0 checks passed, 2 failed, 2 of them undecided"
+}
+
 @test "an overlap at a host that forwards packets is found" {
   cat >> "$file" << 'TOML'
 [routers.edge.routes.vpn]
