@@ -139,17 +139,17 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
   }
   const bool explains_all =
       explain == Explain::all || (explain == Explain::all_if_few && total <= kFewProbes);
-  std::size_t next = 0;
+  std::vector<ProbeResult*> traced;
   for (CheckResult& check : results) {
     std::size_t failures = 0;
-    for (ProbeResult& result : check.probes) {
-      ++next;
-      if (explain == Explain::nothing ||
-          (!explains_all && (check.is_expected(result) || ++failures > kExplainedFailures)))
-        continue;
-      testbed.progress()(fmt::format("tracing probe {} of {}", next, total));
-      KILN_TRY(examiner.explain(result.probe, result.outcome));
-    }
+    for (ProbeResult& result : check.probes)
+      if (explain != Explain::nothing &&
+          (explains_all || (!check.is_expected(result) && ++failures <= kExplainedFailures)))
+        traced.push_back(&result);
+  }
+  for (std::size_t at = 0; at < traced.size(); ++at) {
+    testbed.progress()({fmt::format("tracing probe {} of {}", at + 1, traced.size()), at, traced.size()});
+    KILN_TRY(examiner.explain(traced[at]->probe, traced[at]->outcome));
   }
   KILN_TRY(testbed.check());
   return results;
