@@ -46,11 +46,18 @@ void PairPath::add_rules(Protocol protocol, bool is_request, PortTests& tests) c
     return rule.effect != Rule::Effect::drops || rules.matcher().may_match(rule.match, ordinary);
   };
   const auto has_responder = [&](const Uuid& on) { return has_dns_records(on, analysis_->network); };
+  // A request that returns to its sender can pass as the reply if a variant makes its two ports equal.
+  const std::string other_field = std::string(to_string(protocol)) + (is_request ? ".src" : ".dst");
+  const bool may_return = std::ranges::any_of(courses_, [&](const Course& course) {
+    return std::ranges::any_of(course.open, [&](const Arrival& arrival) {
+      return arrival.port != nullptr && arrival.port->label == probe_.from.port;
+    });
+  });
   for (const Course& course : courses_)
     for (const Uuid& datapath : course.datapaths)
       for (const Rule* const rule : rules.on(datapath)) {
         for (const match::Leaf& leaf : rule->leaves) {
-          if (leaf.field != field) continue;
+          if (leaf.field != field && (!may_return || leaf.field != other_field)) continue;
           if (!rules.matcher().may_match(rule->match, any_port())) break;
           tests.leaves.insert(&leaf);
         }

@@ -41,7 +41,7 @@ setup() { own_directory; }
     'checks = [{ from = "*", to = "203.0.113.11", udp = "4000-6000", expect = "deny" }]'
   cp "$file" plain
   # These rules only make kiln try the source port.
-  for match in 'udp.src == 5000' 'udp.dst == 5000 || (udp && ip.ttl == 200)'; do
+  for match in 'udp.src == 5000' 'ip4.src == 203.0.113.2 && udp.src == 5000' 'udp.dst == 5000 || (udp && ip.ttl == 200)'; do
     cp plain "$file"
     acl b other to-lport 5 "$match" allow-related
     for option in --exhaustive ''; do
