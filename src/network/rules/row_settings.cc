@@ -29,7 +29,22 @@ void check_lowest_priority(Report& report, const Row& rule) {
       .advise("set priority = 1 or higher");
 }
 
+void check_jump(Report& report, const Row& policy) {
+  const std::string chain = policy.text("jump-chain");
+  if (policy.text("action") != "jump" || chain.empty() ||
+      may_have_unmanaged_parts(report.model, *policy.parent))
+    return;
+  for (const Row& other : report.model.children(*policy.parent, catalog::router_policy()))
+    if (other.text("chain") == chain) return;
+  report
+      .warning("ignored-setting", policy, "jump-chain",
+               fmt::format("{} jumps to chain `{}`, which has no policies, so OVN ignores it",
+                           policy.subject(), chain))
+      .advise(fmt::format("set chain = \"{}\" in a policy of the same router", chain));
+}
+
 void check_policy_settings(Report& report, const Row& policy) {
+  check_jump(report, policy);
   if (policy.text("action") != "allow" || !policy.option("pkt_mark").empty())
     check_lowest_priority(report, policy);
   check_own_router_port(report, policy, "output-port");
