@@ -337,10 +337,11 @@ Result<> Explainer::follow(const std::string& first_flow, const std::vector<std:
       if (logical->stage.starts_with("lr_in_ip_routing") && logical->actions.contains(kSetsOutport))
         routed_to = port_of_route(logical->actions);
       const auto row = rows_.find(logical->hint);
-      if (row == rows_.end() || !acts_in(row->second.first, logical->stage) ||
-          (row->second.first != "ACL" && logical->stage != "lr_in_policy"))
+      const bool has_row = row != rows_.end();
+      if (logical->stage != "lr_in_policy" &&
+          !(has_row && row->second.first == "ACL" && acts_in("ACL", logical->stage)))
         continue;
-      seen.acl = row->second.second;
+      seen.acl = has_row ? row->second.second : Uuid();
       seen.on = datapath->second;
       seen.packet.outport = logical->stage == "lr_in_policy" ? routed_to : PortChoice{};
       if (logical->stage.starts_with("ls_out"))

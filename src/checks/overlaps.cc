@@ -15,6 +15,7 @@
 #include "checks/resolution.h"
 #include "checks/rules.h"
 #include "checks/traced_packet.h"
+#include "match/fields.h"
 
 namespace kiln::checks {
 namespace {
@@ -88,37 +89,46 @@ std::string Overlaps::conflict_in_resolution(const Probe& probe, const Outcome& 
   return "";
 }
 
-std::string Overlaps::conflict_with_default(const Probe& probe, const Outcome& outcome) const {
-  const Probe sent = as_sent(probe, outcome);
-  if (ignorable_.empty() || std::ranges::all_of(forwarding_.follow(sent), &Course::is_closed)) return "";
-  for (const bool is_request : {true, false}) {
-    if (!is_request && outcome.reached < Reached::network_back) break;
-    const Leg leg = is_request ? forwarding_.request_of(sent) : forwarding_.reply_of(sent);
-    const auto takes_precedence = [&](const Rule* other) {
-      return other->priority > 0 && rules_.matcher().must_match(other->match, leg.packet);
-    };
-    for (const Rule* const policy : ignorable_)
-      if (rules_.may_apply(*policy, leg) &&
-          std::ranges::none_of(rules_.pipelines_of(policy->datapaths.front()).at(policy->pipeline),
-                               takes_precedence))
-        return fmt::format(
-            "{} may match the {} at priority 0, where OVN may let all packets pass instead; give it a higher "
-            "priority",
-            rules_.text(*policy), leg_name(is_request));
-  }
-  return "";
+std::string Overlaps::describe_ignorable(const Rule& policy, const char* packet) const {
+  return fmt::format(
+      "{} may match the {} at priority 0, where OVN may let all packets pass instead; give it a higher "
+      "priority",
+      rules_.text(policy), packet);
 }
 
-/// A trace shows neither address resolution nor a policy that OVN has ignored.
-std::string Overlaps::conflict_without_trace(const Probe& probe, const Outcome& outcome) const {
-  const std::string conflict = levels_.empty() ? "" : conflict_in_resolution(probe, outcome);
-  return conflict.empty() ? conflict_with_default(probe, outcome) : conflict;
+/// A policy that OVN may ignore, and that may match any packet of a probe which no other rule drops.
+const Rule* Overlaps::ignorable_on_way(const Probe& probe, const Outcome& outcome) const {
+  if (ignorable_.empty()) return nullptr;
+  const Probe sent = as_sent(probe, outcome);
+  if (std::ranges::all_of(forwarding_.follow(sent), &Course::is_closed)) return nullptr;
+  for (Leg leg : {forwarding_.request_of(sent), forwarding_.reply_of(sent)}) {
+    allow_any_header(leg.packet);
+    // A large packet can cause an ICMP error from any router.
+    if (probe.size > 0)
+      leg.packet = {match::protocols::kIp4 | match::protocols::kIp6, {}, {{}, true}, {{}, true}};
+    for (const Rule* const policy : ignorable_)
+      if (rules_.may_apply(*policy, leg)) return policy;
+  }
+  return nullptr;
+}
+
+/// Such a policy that OVN has applied here, or could have applied instead of its own flow.
+const Rule* Overlaps::ignorable_at(const AclHit& hit) const {
+  Packet packet = hit.packet;
+  allow_any_header(packet);  // the later segments of a connection are not traced
+  for (const Rule* const policy : ignorable_)
+    if (policy->uuid == hit.acl ||
+        (hit.acl == Uuid() && policy->is_on(hit.on) && rules_.matcher().may_match(policy->match, packet)))
+      return policy;
+  return nullptr;
 }
 
 std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const {
   if (outcome.reached == Reached::nothing || !probe.is_unicast()) return "";
-  if (std::string conflict = conflict_without_trace(probe, outcome); !conflict.empty() || levels_.empty())
-    return conflict;
+  if (const Rule* const policy = ignorable_on_way(probe, outcome))
+    return describe_ignorable(*policy, "traffic");
+  if (levels_.empty()) return "";
+  if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) return conflict;
   const Probe sent = as_sent(probe, outcome);
   for (const bool is_request : {true, false}) {
     if (!is_request && outcome.reached < Reached::network_back) break;
@@ -157,17 +167,26 @@ Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explai
     outcome.reason = std::move(conflict);
     outcome.path->decided_by.reset();
   };
-  if (std::string conflict = conflict_without_trace(probe, outcome); !conflict.empty()) {
+  const Rule* const ignorable = ignorable_on_way(probe, outcome);
+  // A trace shows neither address resolution nor ICMP errors.
+  if (std::string conflict = ignorable != nullptr && probe.size > 0
+                                 ? describe_ignorable(*ignorable, "traffic")
+                                 : conflict_in_resolution(probe, outcome);
+      !conflict.empty()) {
     KILN_TRY(explainer.explain(probe, outcome));
     leave_undecided(std::move(conflict));
     return {};
   }
+  const auto conflict_of = [&](const AclHit& hit) {
+    const Rule* const policy = ignorable == nullptr ? nullptr : ignorable_at(hit);
+    return policy == nullptr ? conflict_at(hit) : describe_ignorable(*policy, leg_name(hit.is_request));
+  };
   for (const Sent& sent : outcome.attempts) {
     Outcome traced = outcome;
     static_cast<Sent&>(traced) = sent;
     KILN_TRY_ASSIGN(const std::vector<AclHit> hits, explainer.applied_acls(probe, traced));
     for (const AclHit& hit : hits)
-      if (std::string conflict = conflict_at(hit); !conflict.empty()) {
+      if (std::string conflict = conflict_of(hit); !conflict.empty()) {
         outcome = std::move(traced);
         leave_undecided(std::move(conflict));
         return {};

@@ -33,8 +33,9 @@ class Overlaps {
 
  private:
   std::string conflict_at(const AclHit& hit) const;
-  std::string conflict_with_default(const Probe& probe, const Outcome& outcome) const;
-  std::string conflict_without_trace(const Probe& probe, const Outcome& outcome) const;
+  const Rule* ignorable_on_way(const Probe& probe, const Outcome& outcome) const;
+  const Rule* ignorable_at(const AclHit& hit) const;
+  std::string describe_ignorable(const Rule& policy, const char* packet) const;
   std::string conflict_in_resolution(const Probe& probe, const Outcome& outcome) const;
   std::string conflict_in(const Resolution& resolution) const;
   std::string conflict_in(const std::vector<const Rule*>& pipeline, const ResolutionPacket& sent) const;

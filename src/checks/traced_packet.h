@@ -11,8 +11,8 @@ namespace kiln::checks {
 
 /// An ACL or policy that OVN applied to a probe, with the packet as it was at that point.
 struct AclHit {
-  Uuid acl;
-  Uuid on;  ///< the switch or router
+  Uuid acl;  ///< nil for the flow by which OVN passes the packets that no policy matches
+  Uuid on;   ///< the switch or router
   bool is_request = true;
   Packet packet = {};
 };

@@ -148,6 +148,16 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "$request*$request*$request*may match the reply at priority 0*0 checks passed, 4 failed"
 }
 
+@test "a policy of priority 0 counts wherever OVN gets as far as that priority" {
+  printf '[routers.edge.policies.%s]\n%s\nmatch = "%s"\naction = "%s"\n' rest '' 'tcp.flags == 0x8/0x8' drop \
+    first 'priority = 1' 'ip4.src == 10.0.1.0/24 || ip4.dst == 10.0.1.0/24' allow >> "$file"
+  check web/web2 198.51.100.7 'tcp = 443'
+  run -0 kiln test
+  sed -i 's/^action = "allow"$/action = "jump"\njump-chain = "none"/' "$file"
+  run -1 kiln test --ovn 25.03
+  shows "jumps to chain \`none\`, which has no policies*edge/rest (kiln.toml:*) may match the request at priority 0"
+}
+
 @test "policies of one priority overlap only at the port that the route has chosen" {
   printf '[routers.edge.policies.%s]\npriority = 10\nmatch = "outport == \\"edge-%s\\" && %s"\naction = "%s"\n' \
     open db 'ip4.dst == 10.0.2.99' allow closed public ip4 drop >> "$file"
