@@ -90,6 +90,11 @@ std::string Overlaps::conflict_in_resolution(const Probe& probe, const Outcome& 
 }
 
 std::string Overlaps::describe_ignorable(const Rule& policy, const char* packet) const {
+  if (policy.jumps_to_other_router)
+    return fmt::format(
+        "{} may match the {}, and only another router has its chain, so OVN may skip either it or the other "
+        "policies; add a policy to that chain",
+        rules_.text(policy), packet);
   return fmt::format(
       "{} may match the {} at priority 0, where OVN may let all packets pass instead; give it a higher "
       "priority",
@@ -101,24 +106,43 @@ const Rule* Overlaps::ignorable_on_way(const Probe& probe, const Outcome& outcom
   if (ignorable_.empty()) return nullptr;
   const Probe sent = as_sent(probe, outcome);
   if (std::ranges::all_of(forwarding_.follow(sent), &Course::is_closed)) return nullptr;
-  for (Leg leg : {forwarding_.request_of(sent), forwarding_.reply_of(sent)}) {
+  std::vector<Leg> legs{forwarding_.request_of(sent), forwarding_.reply_of(sent)};
+  // A large packet can cause an ICMP error from any router.
+  if (probe.size > 0)
+    legs.push_back(
+        {{probe.from.ip.v6 ? match::protocols::kIcmp6 : match::protocols::kIcmp4, {}, {{}, true}, {{}, true}},
+         legs.front().datapaths});
+  for (Leg& leg : legs) {
     allow_any_header(leg.packet);
-    // A large packet can cause an ICMP error from any router.
-    if (probe.size > 0)
-      leg.packet = {match::protocols::kIp4 | match::protocols::kIp6, {}, {{}, true}, {{}, true}};
     for (const Rule* const policy : ignorable_)
-      if (rules_.may_apply(*policy, leg)) return policy;
+      if (rules_.may_apply(*policy, leg) && may_reach(*policy, leg.packet)) return policy;
   }
   return nullptr;
 }
 
-/// Such a policy that OVN has applied here, or could have applied instead of its own flow.
-const Rule* Overlaps::ignorable_at(const AclHit& hit) const {
+/// False if the policy is in a chain to which the packet cannot jump.
+bool Overlaps::may_reach(const Rule& policy, const Packet& packet) const {
+  return policy.pipeline == kPolicyPipeline ||
+         std::ranges::any_of(rules_.on(policy.datapaths.front()), [&](const Rule* jump) {
+           return jump->jumps_to == policy.pipeline && rules_.matcher().may_match(jump->match, packet);
+         });
+}
+
+/// Such a policy that OVN has applied here, or could have applied instead.
+const Rule* Overlaps::ignorable_at(const Probe& probe, const AclHit& hit) const {
+  // A trace shows neither the later segments of a connection, nor how a router turns an echo into its reply.
   Packet packet = hit.packet;
-  allow_any_header(packet);  // the later segments of a connection are not traced
+  allow_any_header(packet);
+  if (probe.service.protocol == Protocol::icmp && probe.to.port.empty() && !probe.to.is_outside)
+    packet.values.clear();
+  const auto applied = rules_.all().find(hit.acl);
+  const auto is_overruled = [&](const Rule& policy) {
+    return applied != rules_.all().end() && applied->second.priority > policy.priority &&
+           std::ranges::count(applied->second.leaves, "tcp.flags", &match::Leaf::field) == 0;
+  };
   for (const Rule* const policy : ignorable_)
-    if (policy->uuid == hit.acl ||
-        (hit.acl == Uuid() && policy->is_on(hit.on) && rules_.matcher().may_match(policy->match, packet)))
+    if (policy->is_on(hit.on) && !is_overruled(*policy) &&
+        rules_.matcher().may_match(policy->match, packet) && may_reach(*policy, packet))
       return policy;
   return nullptr;
 }
@@ -178,7 +202,7 @@ Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explai
     return {};
   }
   const auto conflict_of = [&](const AclHit& hit) {
-    const Rule* const policy = ignorable == nullptr ? nullptr : ignorable_at(hit);
+    const Rule* const policy = ignorable == nullptr ? nullptr : ignorable_at(probe, hit);
     return policy == nullptr ? conflict_at(hit) : describe_ignorable(*policy, leg_name(hit.is_request));
   };
   for (const Sent& sent : outcome.attempts) {

@@ -98,6 +98,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       if (rule.pipeline == "from-lport" && option_in(row, "apply-after-lb") == "true")
         rule.pipeline += " after-lb";
       if (rule.table == "Logical_Router_Policy") rule.pipeline = kPolicyPipeline + text_in(row, "chain");
+      if (text_in(row, "action") == "jump") rule.jumps_to = kPolicyPipeline + text_in(row, "jump_chain");
       for (const char* const name : {"nexthop", "nexthops"})
         for (const std::string& text : column(row, name).as_strings())
           if (const auto hop = Ip::parse(text); hop && text_in(row, "action") == "reroute")
@@ -126,6 +127,16 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       std::ranges::stable_sort(rules, {}, [](const Rule* rule) {
         return std::tuple(rule->tier, -rule->priority, rule->effect == Rule::Effect::drops);
       });
+  mark_jumps_to_other_routers();
+}
+
+void Rules::mark_jumps_to_other_routers() {
+  for (auto& [uuid, rule] : rules_) {
+    const auto has_chain = [&](const Uuid& router) { return pipelines_of(router).contains(rule.jumps_to); };
+    if (rule.jumps_to.empty() || std::ranges::all_of(rule.datapaths, has_chain)) continue;
+    rule.jumps_to_other_router = std::ranges::any_of(
+        pipelines_, [&](const auto& each) { return each.second.contains(rule.jumps_to); });
+  }
 }
 
 const std::vector<const Rule*>& Rules::on(const Uuid& datapath) const {

@@ -31,6 +31,9 @@ struct Rule {
   std::vector<Ip> next_hops = {};    ///< of a policy that reroutes
   /// One of the policies by which an uplink gives each gateway node its own exit. In the sandbox all match.
   bool is_exit_of_node = false;
+  std::string jumps_to = {};  ///< the pipeline of a policy's `jump_chain`, or ""
+  /// Only another router has that chain. ovn-northd skips the jump unless it has seen that router first.
+  bool jumps_to_other_router = false;
   std::vector<match::Leaf> leaves = {};
 
   bool is_on(const Uuid& datapath) const;
@@ -38,10 +41,10 @@ struct Rule {
     return effect == other.effect &&
            (next_hops == other.next_hops || (is_exit_of_node && other.is_exit_of_node));
   }
-  /// OVN lets all packets pass a router's policies at priority 0, and may apply that flow instead of this
-  /// one.
+  /// OVN lets all packets pass a router's policies at priority 0, and may apply that flow instead.
   bool may_be_ignored() const {
-    return pipeline.starts_with(kPolicyPipeline) && priority == 0 && effect != Effect::allows;
+    return jumps_to_other_router ||
+           (pipeline.starts_with(kPolicyPipeline) && priority == 0 && effect != Effect::allows);
   }
   bool is_to_port() const { return pipeline == "to-lport"; }
 };
@@ -99,6 +102,8 @@ class Rules {
   std::string text(const Rule& rule) const;
 
  private:
+  void mark_jumps_to_other_routers();
+
   const Network& network_;
   Matcher matcher_;
   std::map<Uuid, Rule> rules_;

@@ -11,6 +11,8 @@ setup() {
 
 check() { printf '[[checks]]\nfrom = "%s"\nto = "%s"\n%s\nexpect = "%s"\n' "$1" "$2" "$3" "${4:-allow}" >> "$file"; }
 acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch = "%s"\naction = "%s"\n' "$@" >> "$file"; }
+# policy ROUTER NAME PRIORITY MATCH ACTION [LINE]
+policy() { printf '[routers.%s.policies.%s]\npriority = %s\nmatch = "%s"\naction = "%s"\n%s\n' "$@" >> "$file"; }
 named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$file" | cut -d: -f1))"; }
 
 # bats test_tags=each-release
@@ -130,8 +132,8 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
 }
 
 @test "a policy of priority 0 is undecided, unless another rule settles the result" {
-  printf '[routers.edge.policies.%s]\n%s\nmatch = "%s"\naction = "%s"\n' block '' 'tcp.dst == {22, 5432} || udp.src == 53' drop \
-    first 'priority = 1' 'ip4.src == 10.0.1.12' allow >> "$file"
+  policy edge block 0 'tcp.dst == {22, 5432} || udp.src == 53' drop
+  policy edge first 1 'ip4.src == 10.0.1.12' allow
   cp "$file" plain
   check 10.0.1.12 10.0.2.21 'tcp = 5432'
   check web/web1 db/db1 'tcp = 22' deny
@@ -149,8 +151,8 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
 }
 
 @test "a policy of priority 0 counts wherever OVN gets as far as that priority" {
-  printf '[routers.edge.policies.%s]\n%s\nmatch = "%s"\naction = "%s"\n' rest '' 'tcp.flags == 0x8/0x8' drop \
-    first 'priority = 1' 'ip4.src == 10.0.1.0/24 || ip4.dst == 10.0.1.0/24' allow >> "$file"
+  policy edge rest 0 'tcp.flags == 0x8/0x8' drop
+  policy edge first 1 'ip4.src == 10.0.1.0/24 || ip4.dst == 10.0.1.0/24' allow
   check web/web2 198.51.100.7 'tcp = 443'
   run -0 kiln test
   sed -i 's/^action = "allow"$/action = "jump"\njump-chain = "none"/' "$file"
@@ -158,9 +160,32 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "jumps to chain \`none\`, which has no policies*edge/rest (kiln.toml:*) may match the request at priority 0"
 }
 
+@test "a policy of priority 0 counts for the packets that no trace shows, and only in its chain" {
+  policy edge syn 1 'tcp.flags == 0x2/0x2' allow
+  policy edge rest 0 'tcp.dst == 22 || (icmp4 && ip4.src == 10.0.2.1)' drop
+  policy edge enter 2 'tcp.dst == 25' jump 'jump-chain = "mail"'
+  policy edge mail 0 ip4 drop 'chain = "mail"'
+  check web/web1 db/backup 'tcp = 22'
+  check web/web1 10.0.2.1 'icmp = true'
+  check web/web1 db/backup 'udp = 80'
+  run -1 kiln test --ovn 25.03
+  shows "edge/rest*at priority 0*edge/rest*at priority 0*1 check passed, 2 failed, 2 of them undecided"
+}
+
+@test "a jump to the chain of another router is undecided" {
+  policy edge enter 10 tcp jump 'jump-chain = "guests"'
+  policy edge block 5 ip4 drop
+  policy other guests 5 udp drop 'chain = "guests"'
+  check web/web1 db/backup 'tcp = 22'
+  check web/web1 db/backup 'tcp = 22' deny
+  check web/web1 db/backup 'udp = 22' deny
+  run -1 kiln test --ovn 25.03
+  shows "edge/enter*only another router has its chain*1 check passed, 2 failed, 2 of them undecided"
+}
+
 @test "policies of one priority overlap only at the port that the route has chosen" {
-  printf '[routers.edge.policies.%s]\npriority = 10\nmatch = "outport == \\"edge-%s\\" && %s"\naction = "%s"\n' \
-    open db 'ip4.dst == 10.0.2.99' allow closed public ip4 drop >> "$file"
+  policy edge open 10 'outport == \"edge-db\" && ip4.dst == 10.0.2.99' allow
+  policy edge closed 10 'outport == \"edge-public\" && ip4' drop
   check web/web1 db/backup 'tcp = 22'
   run -0 kiln test
   sed -i 's/edge-public/edge-db/' "$file"

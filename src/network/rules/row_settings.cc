@@ -37,9 +37,11 @@ void check_jump(Report& report, const Row& policy) {
   for (const Row& other : report.model.children(*policy.parent, catalog::router_policy()))
     if (other.text("chain") == chain) return;
   report
-      .warning("ignored-setting", policy, "jump-chain",
-               fmt::format("{} jumps to chain `{}`, which has no policies, so OVN ignores it",
-                           policy.subject(), chain))
+      .warning(
+          "ignored-setting", policy, "jump-chain",
+          fmt::format(
+              "{} jumps to chain `{}`, which has no policies, so OVN ignores it or skips the other policies",
+              policy.subject(), chain))
       .advise(fmt::format("set chain = \"{}\" in a policy of the same router", chain));
 }
 
