@@ -30,7 +30,7 @@ void check_lowest_priority(Report& report, const Row& rule) {
 }
 
 void check_jump(Report& report, const Row& policy) {
-  const std::string chain = policy.text("jump-chain");
+  const std::string& chain = policy.text("jump-chain");
   if (policy.text("action") != "jump" || chain.empty() ||
       may_have_unmanaged_parts(report.model, *policy.parent))
     return;
