@@ -1,9 +1,5 @@
 #include "checks/dns_responder.h"
 
-#include <algorithm>
-#include <ranges>
-#include <vector>
-
 #include "base/version.h"
 #include "catalog/catalog.h"
 
@@ -21,29 +17,6 @@ bool exempts_every_port(const std::string& version) {
 bool has_dns_records(const Uuid& datapath, const Network& network) {
   const network::Row* const on = network.model().find(catalog::logical_switch(), datapath);
   return on != nullptr && !network.model().references(*on, "dns-records").empty();
-}
-
-std::optional<Probe> probe_without_lookup(const Probe& probe, const Forwarding& forwarding) {
-  constexpr int kOtherPort = kDnsPort + 1;
-  if (probe.service.protocol != Protocol::udp || probe.service.port != kDnsPort ||
-      probe.destination().port != kDnsPort)
-    return std::nullopt;
-  Probe other = probe;
-  other.service.port = kOtherPort;
-  if (other.via) other.via->port = kOtherPort;
-  if (!std::ranges::equal(forwarding.follow(probe), forwarding.follow(other), {}, &Course::rows,
-                          &Course::rows))
-    return std::nullopt;
-  const Rules& rules = forwarding.rules();
-  const auto differ = [&](const Leg& one, const Leg& another) {
-    return std::ranges::any_of(std::views::values(rules.all()), [&](const Rule& rule) {
-      return rules.may_apply_only(rule, one, another) || rules.may_apply_only(rule, another, one);
-    });
-  };
-  if (differ(forwarding.request_of(probe), forwarding.request_of(other)) ||
-      differ(forwarding.reply_of(probe), forwarding.reply_of(other)))
-    return std::nullopt;
-  return other;
 }
 
 std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,

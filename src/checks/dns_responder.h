@@ -1,9 +1,8 @@
 #pragma once
 
-#include <optional>
 #include <string>
 
-#include "checks/forwarding.h"
+#include "checks/network.h"
 #include "checks/probe.h"
 
 /// On a switch with DNS records, UDP to port 53 passes through ovn-controller. OVN's answers skip the
@@ -15,10 +14,6 @@ inline constexpr int kDnsPort = 53;
 
 /// False for a router.
 bool has_dns_records(const Uuid& datapath, const Network& network);
-
-/// A trace ends where a packet goes to ovn-controller. Returns a probe to another port that the rows treat
-/// alike, if this one goes to the DNS port.
-std::optional<Probe> probe_without_lookup(const Probe& probe, const Forwarding& forwarding);
 
 /// Says which datagrams pass the ACLs of the probe's target although it was denied, or returns "".
 std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,

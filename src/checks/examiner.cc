@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/dns_responder.h"
 #include "checks/failover.h"
 #include "checks/limits.h"
 
@@ -47,14 +46,6 @@ bool Examiner::is_closed_for(Probe probe, const Sent& sent) const {
   return course.open.empty() && !course.is_cut_short;
 }
 
-Result<bool> Examiner::is_denied_without_lookup(const Probe& probe, const Outcome& outcome) {
-  const std::optional<Probe> other = probe_without_lookup(probe, forwarding_);
-  if (!other) return false;
-  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober_.run({*other}, [](std::size_t) {}));
-  KILN_TRY(find_witness(*other, outcomes.front()));
-  return outcomes.front().verdict == Verdict::deny && outcomes.front().reached == outcome.reached;
-}
-
 Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
   for (const Sent& sent : std::exchange(outcome.unexplained, {})) {
     const auto pair = std::tuple(probe.from, probe.to, probe.destination().ip, sent.first_hop, sent.reached);
@@ -83,8 +74,6 @@ Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
       }
     }
     if (!is_witness(traced) && traced.verdict == Verdict::deny) {
-      KILN_TRY_ASSIGN(const bool is_explained, is_denied_without_lookup(probe, outcome));
-      if (is_explained) return {};
       traced.verdict = Verdict::unknown;
       traced.reason += ", also when it was repeated, and no rule, route or port security explains that";
     }

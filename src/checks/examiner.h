@@ -45,7 +45,6 @@ class Examiner {
 
  private:
   Result<> find_witness(const Probe& probe, Outcome& outcome);
-  Result<bool> is_denied_without_lookup(const Probe& probe, const Outcome& outcome);
   bool passes_lost_gateway(const Probe& probe) const;
   bool is_closed_for(Probe probe, const Sent& sent) const;
 

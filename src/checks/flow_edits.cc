@@ -7,6 +7,17 @@
 #include "base/text.h"
 
 namespace kiln::checks {
+namespace {
+
+/// The value that follows `key` in a dumped flow, or "".
+std::string_view value_in_flow(std::string_view flow, std::string_view key) {
+  const std::size_t at = flow.find(key);
+  if (at == std::string_view::npos) return "";
+  flow.remove_prefix(at + key.size());
+  return flow.substr(0, flow.find_first_of(", "));
+}
+
+}  // namespace
 
 std::string groups_with_own_hash(std::string_view dumped_groups) {
   std::string groups;
@@ -45,6 +56,25 @@ std::string looped_patch_flows(std::string_view dumped_flows, const std::string&
         "{6}\n",
         kLoopCookie, line.substr(match, actions - match), 0x1000 + tag, kLoopPriority, loop_interface, tag,
         line.substr(body, line.size() - body - 1));
+  }
+  return flows;
+}
+
+std::string flows_without_lookup(std::string_view dumped_flows) {
+  constexpr std::string_view kLookup = " actions=controller(userdata=00.00.00.06.";
+  constexpr std::string_view kResumed = ",pause),";
+  // Newer releases flag the packet. Their flow that exempts answers from the ACLs shows the flag's bit.
+  const std::string_view flag = value_in_flow(dumped_flows, "priority=34000,udp,reg10=");
+  const std::string set_flag = flag.empty() ? "" : fmt::format("set_field:{}->reg10,", flag);
+  std::string flows;
+  for (const std::string& line : split(dumped_flows, '\n')) {
+    const std::size_t resumed = line.find(kResumed, line.find(kLookup));
+    if (resumed == std::string::npos) continue;
+    for (const char* const protocol : {"udp", "udp6"})
+      flows +=
+          fmt::format("cookie={},table={},priority=65000,{},metadata={},tp_dst=53,actions={}{}\n",
+                      kLookupCookie, value_in_flow(line, "table="), protocol,
+                      value_in_flow(line, "metadata="), set_flag, line.substr(resumed + kResumed.size()));
   }
   return flows;
 }

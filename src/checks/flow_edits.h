@@ -12,6 +12,8 @@ namespace kiln::checks {
 inline constexpr int kLoopPriority = 7;
 /// The cookie of the flows of looped_patch_flows().
 inline constexpr std::string_view kLoopCookie = "0x6b696c6e";
+/// The cookie of the flows of flows_without_lookup().
+inline constexpr std::string_view kLookupCookie = "0x6b696c6f";
 /// Connection tracking never gives this state.
 inline constexpr const char* kImpossibleState = "trk,snat,dnat";
 
@@ -23,6 +25,10 @@ std::string groups_with_own_hash(std::string_view dumped_groups);
 /// count starts again after each tunnel. These flows send a packet out of the loop interface and back in
 /// wherever it crosses from one logical datapath to another, where OVN keeps none of its state.
 std::string looped_patch_flows(std::string_view dumped_flows, const std::string& loop_interface);
+
+/// A trace ends where a datagram goes to ovn-controller for a DNS lookup. These flows pass it on as
+/// ovn-controller does if it has no answer. `dumped_flows` are those for UDP over IPv4 from and to port 53.
+std::string flows_without_lookup(std::string_view dumped_flows);
 
 /// `ofproto/trace` goes on behind connection tracking, but without its translations. That can lead it into a
 /// routing loop, in which each check of the MTU doubles its output. These flows end it there, if it is told

@@ -368,6 +368,7 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
   }
   // A round in which a router learns a neighbour is slow, so those probes share the first rounds.
   std::ranges::stable_partition(trials, &Trial::teaches);
+  KILN_TRY(testbed_.skip_dns_lookups(false));
   KILN_TRY(testbed_.plug(labels));
   KILN_TRY(testbed_.use_exact_flows(false));
   on_progress(0);
@@ -404,6 +405,9 @@ void Prober::list_attempts(const Trial& trial, Outcome& outcome) {
 Result<Reached> Prober::replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet) {
   Attempt attempt{sent, &probe, first_hops(probe, network_).at(sent.first_hop)};
   KILN_TRY(testbed_.use_exact_flows(true));
+  // OVN answers only a real query, which then has no receiver.
+  if (probe.service.protocol == Protocol::udp)
+    KILN_TRY(testbed_.skip_dns_lookups(probe.exchange == Exchange::connection || !sent.receiver.empty()));
   for (const bool is_split : {false, true}) {
     KILN_TRY(testbed_.split_paths(is_split));
     KILN_TRY(send_round({&attempt}, after_packet));

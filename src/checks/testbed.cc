@@ -362,6 +362,18 @@ Result<> Testbed::split_paths(bool split) {
   return forget_flows();
 }
 
+Result<> Testbed::skip_dns_lookups(bool skip) {
+  if (std::exchange(skips_lookups_, skip) == skip) return {};
+  if (skip) {
+    KILN_TRY_ASSIGN(const std::string queries, ofctl("dump-flows", "udp,tp_dst=53"));
+    KILN_TRY_ASSIGN(const std::string answers, ofctl("dump-flows", "udp,tp_src=53"));
+    KILN_TRY(ofctl("add-flows", "-", flows_without_lookup(queries + answers)));
+  } else {
+    KILN_TRY(ofctl("del-flows", fmt::format("cookie={}/-1", kLookupCookie)));
+  }
+  return forget_flows();
+}
+
 Result<> Testbed::use_exact_flows(bool exact) {
   if (wire_->uses_datapath() == exact) return {};
   wire_->use_datapath(exact);

@@ -85,6 +85,8 @@ class Testbed {
   Result<bool> hit_recirculation_limit();
   /// Avoids those drops, at the cost of speed: see looped_patch_flows().
   Result<> split_paths(bool split);
+  /// Installs or removes flows_without_lookup(), for the switches that have flows now.
+  Result<> skip_dns_lookups(bool skip);
   /// Installs flows_that_end_traces().
   Result<> shorten_traces() const;
   /// A flow in the datapath that matches all fields can be traced as one packet.
@@ -135,6 +137,7 @@ class Testbed {
   std::string loop_name_;  ///< of the loop interface in Open vSwitch
   std::string recirculation_drops_ = "0\n";
   bool is_split_ = false;
+  bool skips_lookups_ = false;
   int sequence_ = 2;  ///< `nb_cfg`; the sandbox starts with 1
 };
 

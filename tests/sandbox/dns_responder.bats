@@ -26,6 +26,7 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
       # This rule only makes kiln try the source port.
       acl b other from-lport 5 'udp.src == 53' allow
       run "-$noted" kiln test --ovn "$release"
+      [[ $output != *undecided* ]]
       [[ $noted == 1 || ($release != 23.03 && $port == 5000) ]]
       add 'switches.b.dns = false' 'switches.a.dns = false'
       run -0 kiln test --ovn "$release"
@@ -52,14 +53,29 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
   ((without > 0 && with <= without + 6))
 }
 
-@test "a loss behind the lookup is explained by another port that the rows treat alike" {
+@test "a loss behind the lookup is explained" {
   add 'security-groups.db.ingress = [{}]' 'routers.r.floating-ips."203.0.113.11" = "b/b1"' "${uplink/, snat = \"auto\"/}"
   deny a/a1 203.0.113.11 53
   run -0 kiln test
   shows "only the reply fails"
   acl a other from-lport 5 'udp.dst == 54' drop
-  run -1 kiln test
-  shows "undecided"
+  run -0 kiln test
+}
+
+# bats test_tags=each-release
+@test "a trace goes on behind the lookup, and finds overlapping rules there" {
+  add 'security-groups.db.ingress = []'
+  acl b closed to-lport 5000 'udp.dst == 53' drop
+  cp "$file" plain
+  for release in "${releases[@]}"; do
+    cp plain "$file"
+    run -0 kiln trace a/a1 b/b1 udp/53 --ovn "$release"
+    shows "router r*ACL b/closed"
+    acl b open to-lport 5000 'ip4.src == 10.0.1.0/24' allow
+    add 'checks = [{ from = "a/a1", to = "b/b1", udp = 53 }, { from = "a/a1", to = "b/b1", udp = 53, expect = "deny" }]'
+    run -1 kiln test --ovn "$release"
+    shows "cannot decide between*b/open*b/closed*2 of them undecided"
+  done
 }
 
 @test "an old release beside security groups is a warning" {
