@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -40,7 +41,7 @@ Overlaps::Overlaps(const Forwarding& forwarding)
 
 std::string Overlaps::describe(const Rule& one, const Rule& other, const char* verb,
                                const char* packet) const {
-  const bool is_first = one.effect < other.effect;
+  const bool is_first = std::tie(one.effect, one.uuid) < std::tie(other.effect, other.uuid);
   return fmt::format(
       "kiln cannot decide between {} and {}: both {} the {} at priority {}, and OVN may apply either; give "
       "them different priorities",

@@ -38,7 +38,7 @@ struct Rule {
 
   bool is_on(const Uuid& datapath) const;
   bool acts_like(const Rule& other) const {
-    return effect == other.effect &&
+    return effect == other.effect && jumps_to == other.jumps_to &&
            (next_hops == other.next_hops || (is_exit_of_node && other.is_exit_of_node));
   }
   /// OVN lets all packets pass a router's policies at priority 0, and may apply that flow instead.

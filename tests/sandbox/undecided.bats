@@ -194,6 +194,17 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "cannot decide between*edge/open*edge/closed*0 checks passed, 2 failed, 2 of them undecided"
 }
 
+@test "two jumps of one priority to different chains overlap" {
+  policy edge by-source 10 'ip4.src == 10.0.1.0/24' jump 'jump-chain = "open"'
+  policy edge by-target 10 'ip4.dst == 10.0.2.0/24' jump 'jump-chain = "closed"'
+  policy edge open 5 ip4 allow 'chain = "open"'
+  policy edge closed 5 ip4 drop 'chain = "closed"'
+  check web/web1 db/backup 'tcp = 22'
+  check web/web1 db/backup 'tcp = 22' deny
+  run -1 kiln test --ovn 25.03
+  shows "cannot decide between*edge/by-*edge/by-*2 of them undecided"
+}
+
 @test "an overlap at a host that forwards packets is found" {
   cat >> "$file" << 'TOML'
 [routers.edge.routes.vpn]
