@@ -379,6 +379,10 @@ void ChangedPaths::add_rules(const Analysis& one, const Analysis& other) {
     // That depends on where a port is bound, which many rows decide.
     if (text_in(one.network.table(rule.table).at(uuid), "match").contains("is_chassis_resident"))
       datapaths_.insert(rule.datapaths.begin(), rule.datapaths.end());
+    // That depends on the chains of all routers.
+    if (const auto same = other.rules.all().find(uuid);
+        same != other.rules.all().end() && same->second.jumps_to_other_router != rule.jumps_to_other_router)
+      datapaths_.insert(rule.datapaths.begin(), rule.datapaths.end());
     for (const match::Leaf& leaf : rule.leaves)
       for (const match::Constant& constant : leaf.constants)
         if (constant.kind == Kind::address_set || constant.kind == Kind::port_group)

@@ -175,7 +175,12 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
 @test "a jump to the chain of another router is undecided" {
   policy edge enter 10 tcp jump 'jump-chain = "guests"'
   policy edge block 5 ip4 drop
+  git init -q
+  git add "$file"
+  git -c user.name=t -c user.email=t@example.org commit -qm 'No chain'
   policy other guests 5 udp drop 'chain = "guests"'
+  run -1 kiln test --ovn 25.03 --since HEAD
+  shows "[?] *only another router has its chain"
   check web/web1 db/backup 'tcp = 22'
   check web/web1 db/backup 'tcp = 22' deny
   check web/web1 db/backup 'udp = 22' deny
