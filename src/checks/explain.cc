@@ -334,6 +334,7 @@ Result<> Explainer::follow(const std::string& first_flow, const std::vector<std:
         hops.push_back(testbed_.network().name_of(entered->second.first, entered->second.second));
       datapath = &entered->second;
       add_hop(*logical, *datapath, sender, receiver, hops);
+      read_echo_reply(logical->actions, seen);
       if (logical->stage.starts_with("lr_in_ip_routing") && logical->actions.contains(kSetsOutport))
         routed_to = port_of_route(logical->actions);
       const auto row = rows_.find(logical->hint);
@@ -377,7 +378,9 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
     if (sent.kind == Frame::Kind::request) hits.clear();
     // The later segments of a connection are shown only where they are what failed. So is address resolution.
     const bool is_later = sent.kind != Frame::Kind::request && sent.kind != Frame::Kind::reply;
-    if (is_later && (outcome.reached == Reached::source_again || outcome.reached < Reached::data)) return {};
+    const bool is_shown =
+        !is_later || (outcome.reached >= Reached::data && outcome.reached != Reached::source_again);
+    if (!is_shown && !forwarding_.rules().tells_segments_apart()) return {};
     const bool is_unresolved = outcome.reached == (is_request ? Reached::source : Reached::target);
     KILN_TRY_ASSIGN(const std::vector<std::string> flows, dump_flows());
     AclHit seen{{},
@@ -388,13 +391,13 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
     if (is_later)
       seen.packet.values["tcp.flags"] = {
           sent.kind == Frame::Kind::acknowledgement ? Number{kTcpAck} : Number{kTcpAck | kTcpPush}};
-    std::vector<Hop>& hops = is_request ? path.request : path.reply;
-    hops.clear();
+    std::vector<Hop> hops;
     std::vector<AclHit> ignored;
     for (const std::string* const flow : first_flows(sent, is_unresolved, flows))
       if (std::ranges::none_of(hops, &Hop::drops))
         KILN_TRY(follow(*flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,
                         seen, hops, is_unresolved ? ignored : hits));
+    if (is_shown) (is_request ? path.request : path.reply) = std::move(hops);
     KILN_TRY(testbed_.vswitchd().call("revalidator/purge"));
     return {};
   };

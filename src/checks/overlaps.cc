@@ -130,20 +130,14 @@ bool Overlaps::may_reach(const Rule& policy, const Packet& packet) const {
 }
 
 /// Such a policy that OVN has applied here, or could have applied instead.
-const Rule* Overlaps::ignorable_at(const Probe& probe, const AclHit& hit) const {
-  // A trace shows neither the later segments of a connection, nor how a router turns an echo into its reply.
-  Packet packet = hit.packet;
-  allow_any_header(packet);
-  if (probe.service.protocol == Protocol::icmp && probe.to.port.empty() && !probe.to.is_outside)
-    packet.values.clear();
+const Rule* Overlaps::ignorable_at(const AclHit& hit) const {
   const auto applied = rules_.all().find(hit.acl);
   const auto is_overruled = [&](const Rule& policy) {
-    return applied != rules_.all().end() && applied->second.priority > policy.priority &&
-           std::ranges::count(applied->second.leaves, "tcp.flags", &match::Leaf::field) == 0;
+    return applied != rules_.all().end() && applied->second.priority > policy.priority;
   };
   for (const Rule* const policy : ignorable_)
     if (policy->is_on(hit.on) && !is_overruled(*policy) &&
-        rules_.matcher().may_match(policy->match, packet) && may_reach(*policy, packet))
+        rules_.matcher().may_match(policy->match, hit.packet) && may_reach(*policy, hit.packet))
       return policy;
   return nullptr;
 }
@@ -155,9 +149,16 @@ std::string Overlaps::suspect(const Probe& probe, const Outcome& outcome) const 
   if (levels_.empty()) return "";
   if (std::string conflict = conflict_in_resolution(probe, outcome); !conflict.empty()) return conflict;
   const Probe sent = as_sent(probe, outcome);
+  // No host sees an echo request arrive at a router.
+  const bool may_have_reply =
+      outcome.reached >= Reached::network_back ||
+      (probe.service.protocol == Protocol::icmp && probe.to.port.empty() && !probe.to.is_outside);
   for (const bool is_request : {true, false}) {
-    if (!is_request && outcome.reached < Reached::network_back) break;
-    const Leg leg = is_request ? forwarding_.request_of(sent) : forwarding_.reply_of(sent);
+    if (!is_request && !may_have_reply) break;
+    Leg leg = is_request ? forwarding_.request_of(sent) : forwarding_.reply_of(sent);
+    if (outcome.reached >= Reached::data)
+      for (const int flags : {kTcpAck, kTcpAck | kTcpPush})
+        leg.packet.values["tcp.flags"].push_back(static_cast<Number>(flags));
     for (const auto& [level, acls] : levels_) {
       std::vector<const Rule*> matching;
       for (const Rule* const acl : acls) {
@@ -203,7 +204,7 @@ Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explai
     return {};
   }
   const auto conflict_of = [&](const AclHit& hit) {
-    const Rule* const policy = ignorable == nullptr ? nullptr : ignorable_at(probe, hit);
+    const Rule* const policy = ignorable == nullptr ? nullptr : ignorable_at(hit);
     return policy == nullptr ? conflict_at(hit) : describe_ignorable(*policy, leg_name(hit.is_request));
   };
   for (const Sent& sent : outcome.attempts) {

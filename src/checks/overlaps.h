@@ -34,7 +34,7 @@ class Overlaps {
  private:
   std::string conflict_at(const AclHit& hit) const;
   const Rule* ignorable_on_way(const Probe& probe, const Outcome& outcome) const;
-  const Rule* ignorable_at(const Probe& probe, const AclHit& hit) const;
+  const Rule* ignorable_at(const AclHit& hit) const;
   bool may_reach(const Rule& policy, const Packet& packet) const;
   std::string describe_ignorable(const Rule& policy, const char* packet) const;
   std::string conflict_in_resolution(const Probe& probe, const Outcome& outcome) const;

@@ -31,6 +31,10 @@ bool tests_service(const match::Leaf& leaf) {
          leaf.field == "ip.proto";
 }
 
+bool tests_segment(const match::Leaf& leaf) {
+  return leaf.field == "tcp.flags" || leaf.field == "ct.new" || leaf.field == "ct.est";
+}
+
 }  // namespace
 
 Packet plain_packet(const Probe& probe, bool is_request) {
@@ -114,6 +118,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
     rule->second.datapaths.push_back(datapath);
     by_datapath_[datapath].push_back(&rule->second);
     if (std::ranges::any_of(rule->second.leaves, tests_service)) testing_services_.insert(datapath);
+    if (std::ranges::any_of(rule->second.leaves, tests_segment)) tells_segments_apart_ = true;
     if (!rule->second.pipeline.empty()) pipelines_[datapath][rule->second.pipeline].push_back(&rule->second);
   };
   for (const auto& [on, acls] : acls_by_switch(network.model()))

@@ -87,6 +87,8 @@ class Rules {
   const std::vector<const Rule*>& on(const Uuid& datapath) const;
   /// False if the rules of the datapath treat all services alike.
   bool tests_services(const Uuid& datapath) const { return testing_services_.contains(datapath); }
+  /// False if all rules treat the later segments of a TCP connection like the first two.
+  bool tells_segments_apart() const { return tells_segments_apart_; }
   /// The comparisons of IP addresses in the rules of a datapath, and in its NAT rules' lists of senders.
   const std::vector<const match::Leaf*>& address_tests(const Uuid& datapath) const;
   /// The ACLs or policies of a datapath by pipeline, in the order of evaluation.
@@ -110,6 +112,7 @@ class Rules {
   std::map<Uuid, Pipelines> pipelines_;
   std::map<Uuid, std::vector<const Rule*>> by_datapath_;
   std::set<Uuid> testing_services_;
+  bool tells_segments_apart_ = false;
   mutable std::map<Uuid, std::vector<const match::Leaf*>> address_tests_;
   mutable std::map<std::string, match::Leaf> set_tests_;  ///< by the name of an address set
 };

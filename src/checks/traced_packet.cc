@@ -70,4 +70,15 @@ void read_trace_line(std::string_view line, Packet& packet) {
       set_traced_field(part.substr(0, equals), part.substr(equals + 1), packet);
 }
 
+void read_echo_reply(std::string_view actions, AclHit& seen) {
+  const bool v6 = actions.contains("icmp6.type = 129;");
+  if (!v6 && !actions.contains("icmp4.type = 0;")) return;
+  auto& values = seen.packet.values;
+  std::swap(values[v6 ? "ip6.src" : "ip4.src"], values[v6 ? "ip6.dst" : "ip4.dst"]);
+  values["icmp4.type"] = {0};
+  values["icmp6.type"] = {129};
+  values["ip.ttl"] = {255};
+  seen.is_request = false;
+}
+
 }  // namespace kiln::checks

@@ -21,4 +21,7 @@ struct AclHit {
 /// addresses, ports and the state of connection tracking.
 void read_trace_line(std::string_view line, Packet& packet);
 
+/// Applies the actions of a logical flow, if a router turns an echo request into its reply with them.
+void read_echo_reply(std::string_view actions, AclHit& seen);
+
 }  // namespace kiln::checks

@@ -160,7 +160,7 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "jumps to chain \`none\`, which has no policies*edge/rest (kiln.toml:*) may match the request at priority 0"
 }
 
-@test "a policy of priority 0 counts for the packets that no trace shows, and only in its chain" {
+@test "a policy of priority 0 counts for later segments and a router's reply, and only in its chain" {
   policy edge syn 1 'tcp.flags == 0x2/0x2' allow
   policy edge rest 0 'tcp.dst == 22 || (icmp4 && ip4.src == 10.0.2.1)' drop
   policy edge enter 2 'tcp.dst == 25' jump 'jump-chain = "mail"'
@@ -208,6 +208,19 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   check web/web1 db/backup 'tcp = 22' deny
   run -1 kiln test --ovn 25.03
   shows "cannot decide between*edge/by-*edge/by-*2 of them undecided"
+}
+
+@test "an overlap is found on a router's echo reply, and on a later segment" {
+  policy edge closed 10 'ip4.src == 10.0.2.1 || (tcp.src == 22 && tcp.flags == 0x8/0x8)' drop
+  policy edge open 10 'ip4.dst == 10.0.1.0/24' allow
+  for expected in allow deny; do
+    check web/web1 10.0.2.1 'icmp = true' "$expected"
+    check web/web1 10.0.2.99 'tcp = 22' "$expected"
+  done
+  check web/web1 10.0.1.1 'icmp = true'
+  check web/web1 10.0.2.99 'tcp = 80'
+  run -1 kiln test
+  shows "both match the reply*2 checks passed, 4 failed, 4 of them undecided"
 }
 
 @test "an overlap at a host that forwards packets is found" {
