@@ -25,6 +25,13 @@ const char* leg_name(bool is_request) {
   return is_request ? "request" : "reply";
 }
 
+/// The ICMP error that any router on the way may send about a large packet.
+Leg error_about(const Leg& large, bool v6) {
+  Packet packet{v6 ? match::protocols::kIcmp6 : match::protocols::kIcmp4, {}, {{}, true}, {{}, true}};
+  packet.values[v6 ? "ip6.dst" : "ip4.dst"] = large.packet.values.at(v6 ? "ip6.src" : "ip4.src");
+  return {std::move(packet), large.datapaths};
+}
+
 }  // namespace
 
 Overlaps::Overlaps(const Forwarding& forwarding)
@@ -108,11 +115,8 @@ const Rule* Overlaps::ignorable_on_way(const Probe& probe, const Outcome& outcom
   const Probe sent = as_sent(probe, outcome);
   if (std::ranges::all_of(forwarding_.follow(sent), &Course::is_closed)) return nullptr;
   std::vector<Leg> legs{forwarding_.request_of(sent), forwarding_.reply_of(sent)};
-  // A large packet can cause an ICMP error from any router.
   if (probe.size > 0)
-    legs.push_back(
-        {{probe.from.ip.v6 ? match::protocols::kIcmp6 : match::protocols::kIcmp4, {}, {{}, true}, {{}, true}},
-         legs.front().datapaths});
+    for (const Leg& large : std::vector(legs)) legs.push_back(error_about(large, probe.from.ip.v6));
   for (Leg& leg : legs) {
     allow_any_header(leg.packet);
     for (const Rule* const policy : ignorable_)
@@ -121,8 +125,12 @@ const Rule* Overlaps::ignorable_on_way(const Probe& probe, const Outcome& outcom
   return nullptr;
 }
 
-/// False if the policy is in a chain to which the packet cannot jump.
+/// False if the policy is in a chain to which the packet cannot jump, or if a higher policy must allow it.
 bool Overlaps::may_reach(const Rule& policy, const Packet& packet) const {
+  for (const Rule* const other : rules_.pipelines_of(policy.datapaths.front()).at(policy.pipeline))
+    if (other->priority > policy.priority && other->effect == Rule::Effect::allows &&
+        rules_.matcher().must_match(other->match, packet))
+      return false;
   return policy.pipeline == kPolicyPipeline ||
          std::ranges::any_of(rules_.on(policy.datapaths.front()), [&](const Rule* jump) {
            return jump->jumps_to == policy.pipeline && rules_.matcher().may_match(jump->match, packet);

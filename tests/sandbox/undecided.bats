@@ -223,6 +223,16 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "both match the reply*2 checks passed, 4 failed, 4 of them undecided"
 }
 
+@test "a size check is decided beside a policy of priority 0 for other addresses" {
+  policy edge block 0 'ip4.dst == 192.0.2.0/24' drop
+  check web/web1 db/backup $'tcp = 22\nsize = 1300'
+  run -0 kiln test
+  policy edge rest 0 ip4 drop
+  run -1 kiln test
+  policy edge inside 1 'ip4.dst == 10.0.0.0/8' allow
+  run -0 kiln test
+}
+
 @test "an overlap at a host that forwards packets is found" {
   cat >> "$file" << 'TOML'
 [routers.edge.routes.vpn]
