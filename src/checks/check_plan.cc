@@ -41,20 +41,26 @@ Result<> CheckPlan::count_pairs(const std::vector<CheckSpec>& checks) const {
   return {};
 }
 
-Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& testbed, const Later* later) {
+Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& testbed) {
   KILN_TRY(count_pairs(checks));
+  // A network builds its indexes on demand, so two threads cannot share one.
+  std::optional<Network> later;
   std::optional<Analysis> later_analysis;
   std::optional<ChangedPaths> changed;
-  if (later != nullptr)
-    changed.emplace(Versions<const Analysis*>{&analysis_, &later_analysis.emplace(later->testbed.network())},
+  if (later_ != nullptr)
+    changed.emplace(Versions<const Analysis*>{&analysis_, &later_analysis.emplace(later.emplace(
+                                                              later_->tables(), later_->desired()))},
                     testbed.down(), testbed.is_exhaustive());
-  ExpansionContext context{analysis_, distinctions_, port_classes_,
-                           sampler_,  checks.size(), testbed.is_exhaustive()};
+  const ExpansionContext context{analysis_,
+                                 distinctions_,
+                                 port_classes_,
+                                 sampler_,
+                                 checks.size(),
+                                 testbed.is_exhaustive(),
+                                 changed ? &*changed : nullptr};
   for (std::size_t at = 0; at < checks.size() && !sampler_.is_full(); ++at) {
-    (later == nullptr ? testbed : later->testbed)
-        .progress()(
-            {fmt::format("chose the probes for {} of {} checks", at, checks.size()), at, checks.size()});
-    context.only = changed && later->passed[at] ? &*changed : nullptr;
+    testbed.progress()(
+        {fmt::format("chose the probes for {} of {} checks", at, checks.size()), at, checks.size()});
     expansions_.push_back(expand(traffic_of(checks[at]), context));
     ends_.push_back(sampler_.size());
   }
@@ -62,9 +68,9 @@ Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& tes
 }
 
 Result<std::unique_ptr<CheckPlan>> CheckPlan::make(const std::vector<CheckSpec>& checks,
-                                                   const Testbed& testbed, const Later* later) {
-  std::unique_ptr<CheckPlan> plan(new CheckPlan(testbed.network()));
-  if (const Result<> fits = plan->add(checks, testbed, later); !fits)
+                                                   const Testbed& testbed, const Network* later) {
+  std::unique_ptr<CheckPlan> plan(new CheckPlan(testbed.network(), later));
+  if (const Result<> fits = plan->add(checks, testbed); !fits)
     return fail(ErrorCode::failed,
                 "the checks need " + fits.error().text() +
                     ": narrow them, or run some at a time with `kiln test --check PATTERN`");

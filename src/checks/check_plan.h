@@ -19,17 +19,16 @@ namespace kiln::checks {
 /// The probes for all checks of a run. Only run() needs a sandbox.
 class CheckPlan {
  public:
-  /// The results of the same checks on a later version of the network.
-  struct Later {
-    const Testbed& testbed;
-    std::vector<bool> passed;
-  };
-
-  /// It fails if the checks exceed a limit. With `later`, a check that passes there is only probed on the
-  /// paths that have changed. The testbeds must outlive the plan.
+  /// It fails if the checks exceed a limit. For checks that pass on a `later` version of the network, only
+  /// the paths that have changed are probed. Another thread may use that network meanwhile. The testbed must
+  /// outlive the plan.
   static Result<std::unique_ptr<CheckPlan>> make(const std::vector<CheckSpec>& checks, const Testbed& testbed,
-                                                 const Later* later = nullptr);
+                                                 const Network* later = nullptr);
 
+  /// False if a sandbox has turned out to have other rows than expected.
+  bool is_for(const Network& network, const Network* later) const {
+    return &analysis_.network == &network && later_ == later;
+  }
   Analysis& analysis() { return analysis_; }
   std::vector<int> source_ports() const { return distinctions_.source_ports(); }
   const Expansion& expansion(std::size_t check) const { return expansions_[check]; }
@@ -38,11 +37,13 @@ class CheckPlan {
   Result<std::vector<std::vector<Examination>>> run(Examiner& examiner);
 
  private:
-  explicit CheckPlan(const Network& network) : analysis_(network), distinctions_({&network}) {}
+  CheckPlan(const Network& network, const Network* later)
+      : later_(later), analysis_(network), distinctions_({&network}) {}
 
-  Result<> add(const std::vector<CheckSpec>& checks, const Testbed& testbed, const Later* later);
+  Result<> add(const std::vector<CheckSpec>& checks, const Testbed& testbed);
   Result<> count_pairs(const std::vector<CheckSpec>& checks) const;
 
+  const Network* later_;
   Analysis analysis_;
   Distinctions distinctions_;
   PortClasses port_classes_{distinctions_};

@@ -54,10 +54,11 @@ Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks
                                             Explain explain, std::unique_ptr<CheckPlan> plan);
 
 /// A line for each check that passes on only one of two networks, unless its endpoints are new. `results` are
-/// those on `after`.
+/// those on `after`. `plan` is that for `before`, with the later network of `after`.
 Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& checks, Testbed& before,
                                                  const Testbed& after,
-                                                 const std::vector<CheckResult>& results);
+                                                 const std::vector<CheckResult>& results,
+                                                 std::unique_ptr<CheckPlan> plan);
 
 /// Sends one probe and finds its path. The error is `not_found` if an endpoint is not usable.
 Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,

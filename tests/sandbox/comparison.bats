@@ -22,6 +22,16 @@ commit() { git init -q && git add "$file" && git -c user.name=test -c user.email
   [[ $output != *"No traffic is newly"* ]]
 }
 
+@test "a check that already failed on an unchanged path has not changed its result" {
+  add 'switches.c.subnet = "10.0.3.0/24"' 'switches.c.router = "r"' 'switches.c.ports.c1 = {}' \
+    'checks = [{ name = "both", from = "a/a1", to = ["b/b1", "c/c1"], tcp = 80 }, { name = "one", from = "a/a1", to = "c/c1", tcp = 80 }]'
+  commit
+  acl c web to-lport 10 'tcp.dst == 80' drop
+  run -1 kiln test --since HEAD
+  shows "no longer passes: one"
+  [[ $output != *"passes: both"* ]]
+}
+
 @test "a change that no probe shows is listed as not compared, also in Markdown" {
   commit
   while IFS='|' read -r edit shown; do

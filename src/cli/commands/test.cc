@@ -1,6 +1,7 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <future>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -96,7 +97,14 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
     run.since = arguments.since;
     KILN_TRY_ASSIGN(before, checks::Testbed::prepare({*earlier}, options.without_progress()));
   }
-  KILN_TRY_ASSIGN(std::unique_ptr<checks::CheckPlan> plan, checks::CheckPlan::make(selected, *testbed));
+  using Plan = std::unique_ptr<checks::CheckPlan>;
+  std::future<Result<Plan>> planning = std::async(std::launch::async, [&]() -> Result<Plan> {
+    if (!before || selected.empty()) return nullptr;
+    return checks::CheckPlan::make(selected, *before, &testbed->network());
+  });
+  KILN_TRY_ASSIGN(Plan plan, checks::CheckPlan::make(selected, *testbed));
+  if (before) options.progress("choosing the probes for the old network");
+  KILN_TRY_ASSIGN(Plan earlier_plan, planning.get());
   const auto run_checks = [&]() -> Result<> {
     KILN_TRY_ASSIGN(run.checks, checks::run_checks(selected, *testbed, explain, std::move(plan)));
     run.failover = testbed->failover();
@@ -110,8 +118,9 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
     KILN_TRY(run_checks());
   }
   if (before && run.reachability && !run.checks.empty()) {
-    KILN_TRY_ASSIGN(run.reachability->changed_checks,
-                    checks::changed_results(selected, *before, *testbed, run.checks));
+    KILN_TRY_ASSIGN(
+        run.reachability->changed_checks,
+        checks::changed_results(selected, *before, *testbed, run.checks, std::move(earlier_plan)));
   }
   run.took = world.clock.monotonic() - start;
   return run;
