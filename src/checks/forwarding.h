@@ -113,13 +113,21 @@ class Forwarding {
 
  private:
   class Walk;
+  /// A NAT rule that changes the source address.
+  struct SourceNat {
+    const network::Row* rule;
+    Prefix inner;
+    Ip external;
+  };
 
   Leg leg_of(const Probe& probe, bool is_request) const;
   bool has_inner_backend(const Ip& vip, const Ip& backend) const;
   bool exposes(const Localnet& localnet, const RouterLink& link, const Ip& destination) const;
 
   const Rules& rules_;
-  std::map<const network::Row*, const RouterLink*> links_;  ///< by router port
+  std::map<const network::Row*, const RouterLink*> links_;       ///< by router port
+  std::multimap<const network::Row*, SourceNat> source_nat_;     ///< by router
+  std::set<std::pair<const network::Row*, Ip>> port_addresses_;  ///< of each router
   mutable std::map<const network::Row*, RoutingTable> routing_tables_;
   mutable std::map<Ip, std::vector<FirstHop>> physical_routes_;
   mutable std::map<Ip, bool> translates_to_outside_;

@@ -19,9 +19,13 @@ void PortTests::add(const PortTests& other) {
 PairPath::PairPath(const Analysis& analysis, const Probe& probe)
     : analysis_(&analysis),
       probe_{probe.from, probe.to, {}, probe.via ? std::optional(Via{probe.via->ip}) : std::nullopt},
-      courses_(analysis.forwarding.follow(probe_, Packets::of_any_service)) {
-  for (const Course& course : courses_)
-    may_arrive_.push_back(!course.is_closed() || analysis.unsupported.may_be_on(course, probe_));
+      courses_(analysis.forwarding.follow(probe_, Packets::of_any_service)) {}
+
+bool PairPath::may_arrive(std::size_t first_hop) const {
+  if (may_arrive_.empty())
+    for (const Course& course : courses_)
+      may_arrive_.push_back(!course.is_closed() || analysis_->unsupported.may_be_on(course, probe_));
+  return may_arrive_[first_hop];
 }
 
 /// The target's port is the destination of the request, and the source of the reply.

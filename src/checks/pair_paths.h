@@ -36,7 +36,7 @@ class PairPath {
   const Probe& probe() const { return probe_; }
   const std::vector<Course>& courses() const { return courses_; }
   /// False if no service can arrive through this first hop, whatever the rules say.
-  bool may_arrive(std::size_t first_hop) const { return may_arrive_[first_hop]; }
+  bool may_arrive(std::size_t first_hop) const;
   const PortTests& port_tests(Protocol protocol) const;
 
  private:
@@ -46,7 +46,7 @@ class PairPath {
   const Analysis* analysis_;
   Probe probe_;
   std::vector<Course> courses_;
-  std::vector<bool> may_arrive_;
+  mutable std::vector<bool> may_arrive_;
   mutable std::map<Protocol, PortTests> port_tests_;
 };
 

@@ -269,10 +269,12 @@ class Forwarding::Walk {
     if (!hosts.empty()) course_.shared.emplace(on, next.ip);
     for (const Port* const port : network_.owners(next.ip))
       if (port->on == on) hosts.push_back(port);
-    for (const End* const end : {&probe_.from, &probe_.to})
+    for (const End* const end : {&probe_.from, &probe_.to}) {
+      if (end->ip != next.ip) continue;
       if (const auto port = network_.ports().find(end->port);
-          port != network_.ports().end() && port->second.on == on && end->ip == next.ip)
+          port != network_.ports().end() && port->second.on == on)
         hosts.push_back(&port->second);
+    }
     return hosts;
   }
 
@@ -339,7 +341,7 @@ class Forwarding::Walk {
         route(router, inport, translated);
       });
       pass_gateway_balancer(router, inport, state);
-      if (is_own_address(router, state.destination.ip))
+      if (forwarding_.port_addresses_.contains({&router, state.destination.ip}))
         answer_for_router(state);
       else
         route(router, inport, state);
@@ -388,13 +390,6 @@ class Forwarding::Walk {
       route(router, inport, passed);
   }
 
-  bool is_own_address(const network::Row& router, const Ip& ip) const {
-    return network_.is_address_of_router(router.uuid, ip) &&
-           std::ranges::any_of(
-               model_.children(router, catalog::logical_router_port()),
-               [&](const network::Row& port) { return std::ranges::count(ips_of(port), ip) > 0; });
-  }
-
   void answer_for_router(const State& state) {
     if (!is_reply_ && !state.is_dropped && probe_.service.protocol == Protocol::icmp &&
         probe_.to.port.empty() && !probe_.via)
@@ -420,14 +415,12 @@ class Forwarding::Walk {
 
   void add_translated_sources(const network::Row& router, State& state) {
     const std::vector<Ip> sources = state.sources;
-    for (const auto& [external, rule] : model_.nat_of(router)) {
-      const std::optional<Prefix> inner = Prefix::parse(rule->text("logical-ip"));
-      if (!inner || rule->text("type") == "dnat" ||
-          std::ranges::none_of(sources, [&](const Ip& ip) { return inner->contains(ip); }))
-        continue;
-      note(rule, state);
+    for (auto [at, last] = forwarding_.source_nat_.equal_range(&router); at != last; ++at) {
+      const SourceNat& nat = at->second;
+      if (std::ranges::none_of(sources, [&](const Ip& ip) { return nat.inner.contains(ip); })) continue;
+      note(nat.rule, state);
       return_routers_.insert(&router);
-      state.add_source(external);
+      state.add_source(nat.external);
     }
   }
 
