@@ -240,14 +240,17 @@ void Prober::add_attempts(Trial& trial) const {
     }
 }
 
-Result<> Prober::decide(std::span<Trial> trials) {
+Result<> Prober::decide(std::span<Trial> trials, const std::function<void(std::size_t)>& on_progress) {
   for (;;) {
     std::vector<Attempt*> wave;
+    std::size_t finished = 0;
     for (Trial& trial : trials) {
       const std::size_t before = trial.attempts.size();
       add_attempts(trial);
+      finished += trial.attempts.size() == before ? 1 : 0;
       for (Attempt& attempt : std::span(trial.attempts).subspan(before)) wave.push_back(&attempt);
     }
+    on_progress(finished);
     if (wave.empty()) break;
     KILN_TRY(send(wave));
     if (hosts_.has_questions_between_routers()) KILN_TRY(repeat_lost(trials));
@@ -375,14 +378,14 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
   for (std::size_t first = 0; first < trials.size(); first += kProbesAtOnce) {
     const std::span<Trial> some =
         std::span(trials).subspan(first, std::min(kProbesAtOnce, trials.size() - first));
-    KILN_TRY(decide(some));
+    KILN_TRY(decide(
+        some, [&](std::size_t finished) { on_progress(probes.size() - trials.size() + first + finished); }));
     for (Trial& trial : some) {
       Outcome& outcome = outcomes[trial.position] = combine(trial);
       if (outcome.verdict != Verdict::allow) outcome.reason += backend_hint(*trial.probe, network_);
       list_attempts(trial, outcome);
       trial = {};
     }
-    on_progress(probes.size() - trials.size() + first + some.size());
   }
   return outcomes;
 }

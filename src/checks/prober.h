@@ -58,7 +58,7 @@ class Prober {
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
   bool is_open(const Course& course) const;
   void add_attempts(Trial& trial) const;
-  Result<> decide(std::span<Trial> trials);
+  Result<> decide(std::span<Trial> trials, const std::function<void(std::size_t)>& on_progress);
   Result<> repeat_lost(std::span<Trial> trials);
   static Outcome combine(const Trial& trial);
   static void list_attempts(const Trial& trial, Outcome& outcome);
