@@ -24,6 +24,8 @@ class ChangedPaths {
   bool has(const PairPath& before, const PairPath& after) const;
   /// The same for a path of the earlier version.
   bool has(const PairPath& before) const;
+  /// True if one of the switches and routers of this course may treat its packets differently.
+  bool touches(const Course& course) const;
   /// True if something has changed on the switch of this host, or for an outside host anywhere.
   bool is_near(const EndVersions& host) const;
 
@@ -36,7 +38,6 @@ class ChangedPaths {
   void add_containers(const Network& network);
   void add_rules(const Analysis& one, const Analysis& other);
   bool has_changed_end(const Probe& probe) const;
-  bool touches(const Course& course) const;
 
   Versions<const Analysis*> analyses_;
   bool everything_;

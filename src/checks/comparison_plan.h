@@ -54,7 +54,8 @@ class ComparisonPlan {
   Version* before() { return before_ ? &*before_ : nullptr; }
   /// Without a matrix, only those that may have changed.
   std::vector<Cell>& cells() { return cells_; }
-  bool is_near_change(const EndVersions& host) const { return changed_ && changed_->is_near(host); }
+  /// Null if there is only one version.
+  const ChangedPaths* changed() const { return changed_ ? &*changed_ : nullptr; }
   /// Nothing for a version that lacks one of its ends.
   Versions<std::optional<Probe>> probes_of(const Cell& cell) const;
 

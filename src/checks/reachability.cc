@@ -262,7 +262,7 @@ class Evaluation {
       if (cell.protocol == Protocol::icmp && cell.access.before != cell.access.after)
         with_changed_echo.insert(cell.from);
     for (std::size_t at = 0; at < classes_.first_overlapping; ++at)
-      if (!classes_.all[at].is_further && plan_.is_near_change(classes_.all[at].members.front()))
+      if (!classes_.all[at].is_further && plan_.changed()->is_near(classes_.all[at].members.front()))
         uncompared.add_services_of_ovn(classes_.all[at].members.front(), with_changed_echo.contains(at));
     for (std::size_t at = 0; at < cells_.size(); ++at) {
       if (!cells_[at].may_differ) continue;
@@ -271,8 +271,10 @@ class Evaluation {
       const std::pair pair(cells_[at].from, cells_[at].to);
       uncompared.cover(probe);
       if (cells_[at].access == Versions<Access>{Access::some, Access::some}) uncompared.add_partial(probe);
-      if (cells_[at].protocol == Protocol::icmp)
-        uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
+      if (cells_[at].protocol != Protocol::icmp) continue;
+      uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
+      if (then && now && !with_changed_echo.contains(pair.first) && !classes_.all[pair.first].is_further)
+        uncompared.add_routers_on_way(probe, *plan_.changed());
     }
     result.not_compared = uncompared.lines();
   }

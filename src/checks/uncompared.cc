@@ -231,32 +231,64 @@ void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
 
 void Uncompared::add_services_of_ovn(const EndVersions& host, bool has_changed_echo) {
   if (!host.before || !host.after || host.after->ip.is_link_local()) return;
-  const auto courses = [&](const Probe& after) {
-    Probe before = after;
-    before.from = *host.before;
-    return Versions<std::vector<Course>>{analyses_.before->forwarding.follow(before),
-                                         analyses_.after->forwarding.follow(after)};
-  };
-  const std::string name = host.after->is_outside ? "outside" : host.after->port;
   if (!host.after->is_outside && !host.after->ip.v6) {
-    const auto [then, now] = courses({*host.after,
-                                      {"", {false, 0xffffffff}},
-                                      {Protocol::udp, 67},
-                                      {},
-                                      {.source_port = 68},
-                                      0,
-                                      Exchange::dhcp});
-    if ((then.front().drop == nullptr) != (now.front().drop == nullptr))
-      differences_["the DHCP requests of "].insert(name);
+    const auto is_dropped = [](const Analysis& analysis, const End& from) {
+      const Probe discover{
+          from, {"", {false, 0xffffffff}}, {Protocol::udp, 67}, {}, {.source_port = 68}, 0, Exchange::dhcp};
+      return analysis.forwarding.follow(discover).front().drop != nullptr;
+    };
+    if (is_dropped(*analyses_.before, *host.before) != is_dropped(*analyses_.after, *host.after))
+      differences_["the DHCP requests of "].insert(host.after->port);
   }
-  const auto is_open = [](const Course& course) { return !course.open.empty(); };
-  for (const Ip& ip :
-       has_changed_echo ? std::set<Ip>() : router_addresses_near(*host.after, *networks_.after)) {
-    if (!networks_.before->own_addresses().contains(ip)) continue;
-    const auto [then, now] = courses({*host.after, {"", ip}, {}});
-    if (std::ranges::any_of(then, is_open) != std::ranges::any_of(now, is_open))
-      differences_["echo requests to the addresses of routers from "].insert(name);
+  if (has_changed_echo) return;
+  for (const Ip& ip : router_addresses_near(*host.after, *networks_.after))
+    add_echo_to_router({*host.before, *host.after}, ip);
+}
+
+void Uncompared::add_routers_on_way(const Versions<const Probe*>& echo, const ChangedPaths& changed) {
+  const Versions<End> host{echo.before->from, echo.after->from};
+  if (host.after.is_outside) return;
+  const Network& network = *networks_.after;
+  const network::Model& model = network.model();
+  std::set<Ip> addresses;
+  for (Course& course : analyses_.after->forwarding.follow(*echo.after)) {
+    // A change on the target's own switch lies behind all routers.
+    for (const Port* const port : course.hosts)
+      if (port->on != course.hop.on) course.datapaths.erase(port->on);
+    if (!changed.touches(course)) continue;
+    if (course.leaves && pinged_.emplace(host.after, Uuid()).second)
+      addresses.merge(router_addresses_near(End::outside(host.after.ip), network));
+    for (const Uuid& datapath : course.datapaths) {
+      const network::Row* const router = model.find(catalog::logical_router(), datapath);
+      if (router == nullptr || !pinged_.emplace(host.after, datapath).second) continue;
+      for (const network::Row& port : model.children(*router, catalog::logical_router_port()))
+        std::ranges::copy(network::ips_of(port), std::inserter(addresses, addresses.end()));
+    }
   }
+  for (const Ip& ip : addresses) add_echo_to_router(host, ip);
+}
+
+void Uncompared::add_echo_to_router(const Versions<End>& host, const Ip& ip) {
+  if (ip.v6 != host.after.ip.v6 || ip.is_link_local() || !networks_.before->own_addresses().contains(ip))
+    return;
+  const auto may_arrive = [&](const Analysis& analysis, const End& from) {
+    return std::ranges::any_of(analysis.forwarding.follow({from, {"", ip}, {}}),
+                               [](const Course& course) { return !course.open.empty(); });
+  };
+  // The walk applies no rule to a reply.
+  const auto may_lose_reply = [&](const Analysis& analysis, const End& from,
+                                  const std::set<const Rule*>& rules) {
+    return std::ranges::any_of(rules, [&](const Rule* rule) {
+      return rule->table != "ACL" && rule->effect != Rule::Effect::allows &&
+             analysis.rules.may_apply(*rule, analysis.forwarding.reply_of({from, {"", ip}, {}}));
+    });
+  };
+  const bool arrives = may_arrive(*analyses_.after, host.after);
+  if (arrives != may_arrive(*analyses_.before, host.before) ||
+      (arrives && may_lose_reply(*analyses_.before, host.before, changed_.before) !=
+                      may_lose_reply(*analyses_.after, host.after, changed_.after)))
+    differences_["echo requests to the addresses of routers from "].insert(
+        host.after.is_outside ? "outside" : host.after.port);
 }
 
 void Uncompared::add_partial(const Versions<const Probe*>& probe) {

@@ -3,9 +3,11 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checks/analysis.h"
+#include "checks/changed_paths.h"
 #include "checks/correspondence.h"
 
 namespace kiln::checks {
@@ -20,6 +22,9 @@ class Uncompared {
   void add_settings(const std::vector<PortVersions>& ports);
   /// Adds DHCP and the echo requests to routers, if the rows treat those of this host differently now.
   void add_services_of_ovn(const EndVersions& host, bool has_changed_echo);
+  /// The same for the routers that this echo probe passes, or can meet on a physical network. Both versions
+  /// have it.
+  void add_routers_on_way(const Versions<const Probe*>& echo, const ChangedPaths& changed);
   /// Adds the changed rules that may shift which connections of this probe work. Both versions have it.
   void add_partial(const Versions<const Probe*>& probe);
   /// Takes note of the changed rules that this probe can meet.
@@ -33,10 +38,13 @@ class Uncompared {
 
  private:
   void add_rows(const std::string& table, const Versions<Uuid>& row);
+  void add_echo_to_router(const Versions<End>& host, const Ip& ip);
   void add_names(const std::vector<PortVersions>& ports);
 
   Versions<const Analysis*> analyses_;
   Versions<const Network*> networks_;
+  std::set<std::pair<End, Uuid>>
+      pinged_;  ///< hosts, each with a router or with nil for the physical networks
   Versions<std::set<const Rule*>> changed_;
   Versions<std::set<const Rule*>> unmet_;                     ///< the changed rules that no probe has met
   std::map<std::string, std::set<std::string>> differences_;  ///< the rows for each kind

@@ -70,6 +70,18 @@ EDITS
   shows "echo requests to the addresses of routers from a/a1*the DHCP requests of a/a1"
 }
 
+@test "a policy that begins to block pings of another router is listed" {
+  add 'switches.t = { subnet = "10.0.3.0/24", router = "q", ports.t1 = {} }' "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")" \
+    'switches.u = { subnet = "10.0.4.0/24", router = "p", ports.u1 = {} }' 'routers.p.peers = ["r"]'
+  commit
+  for match in ip4.{dst,src}' == '{203.0.113.3,10.0.4.1}; do
+    git checkout -q "$file"
+    add "routers.r.policies.quiet = { priority = 10, action = 'drop', match = 'icmp4 && $match' }"
+    run -0 kiln test --since HEAD
+    shows "echo requests to the addresses of routers from a/a1"
+  done
+}
+
 @test "a floating IP that moves to another tenant with the same addresses is listed" {
   add 'switches.t = { subnet = "10.0.1.0/24", router = "q", ports.t1.ip = "10.0.1.11" }' 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' \
     "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")"
