@@ -78,13 +78,14 @@ class Evaluation {
       : plan_(plan), networks_(plan.networks()), classes_(plan.classes()), cells_(plan.cells()) {}
 
   Result<Reachability> run(Testbed* before, Testbed& after, bool with_matrix,
-                           const std::function<Result<>()>& meanwhile) {
+                           const Comparison::Work& on_before, const Comparison::Work& on_after) {
     Reachability result;
     std::future<Result<Findings>> earlier = std::async(std::launch::async, [&]() -> Result<Findings> {
+      if (on_before) KILN_TRY(on_before());
       return plan_.before() == nullptr ? Findings()
                                        : examine(*plan_.before(), *before, &Versions<Access>::before);
     });
-    KILN_TRY(meanwhile());
+    if (on_after) KILN_TRY(on_after());
     KILN_TRY_ASSIGN(findings_.after, examine(plan_.after(), after, &Versions<Access>::after));
     if (plan_.before() != nullptr) after.progress()("waiting for the probes through the old network");
     KILN_TRY_ASSIGN(findings_.before, earlier.get());
@@ -305,14 +306,14 @@ Result<Comparison> Comparison::prepare(Testbed* before, Testbed& after, bool wit
   return comparison;
 }
 
-Result<Reachability> Comparison::run(const std::function<Result<>()>& meanwhile) {
+Result<Reachability> Comparison::run(const Work& on_before, const Work& on_after) {
   std::future<Result<>> earlier = std::async(std::launch::async, [&] {
     return before_ == nullptr || before_ == after_ ? Result<>() : before_->start();
   });
   KILN_TRY(after_->start());
   KILN_TRY(earlier.get());
   KILN_TRY(make_plan());
-  return Evaluation(*std::exchange(plan_, nullptr)).run(before_, *after_, with_matrix_, meanwhile);
+  return Evaluation(*std::exchange(plan_, nullptr)).run(before_, *after_, with_matrix_, on_before, on_after);
 }
 
 }  // namespace kiln::checks

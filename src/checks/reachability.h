@@ -67,8 +67,9 @@ class Comparison {
  public:
   /// Starts no testbed, and fails if the comparison exceeds a limit.
   static Result<Comparison> prepare(Testbed* before, Testbed& after, bool with_matrix);
-  /// `meanwhile` may use `after`, while another thread uses `before`.
-  Result<Reachability> run(const std::function<Result<>()>& meanwhile);
+  using Work = std::function<Result<>()>;
+  /// Each testbed has a thread, which first does its other work, if any.
+  Result<Reachability> run(const Work& on_before = {}, const Work& on_after = {});
 
  private:
   Comparison(Testbed* before, Testbed& after, bool with_matrix)

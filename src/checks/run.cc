@@ -158,31 +158,25 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
 }  // namespace
 
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
-                                            Explain explain, std::unique_ptr<CheckPlan> plan) {
+                                            Explain explain, std::unique_ptr<CheckPlan> plan,
+                                            const Network* later) {
   KILN_TRY(testbed.start());
-  if (!plan->is_for(testbed.network(), nullptr)) {
-    KILN_TRY_ASSIGN(plan, CheckPlan::make(checks, testbed));
+  if (!plan->is_for(testbed.network(), later)) {
+    KILN_TRY_ASSIGN(plan, CheckPlan::make(checks, testbed, later));
   }
   return run_plan(checks, *plan, testbed, explain);
 }
 
 Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& checks, Testbed& before,
-                                                 const Testbed& after,
-                                                 const std::vector<CheckResult>& results,
-                                                 std::unique_ptr<CheckPlan> plan) {
-  before.set_progress(after.progress());
-  KILN_TRY(before.start());
-  if (!plan->is_for(before.network(), &after.network())) {
-    KILN_TRY_ASSIGN(plan, CheckPlan::make(checks, before, &after.network()));
-  }
-  KILN_TRY_ASSIGN(std::vector<CheckResult> earlier, run_plan(checks, *plan, before, Explain::nothing));
+                                                 std::vector<CheckResult> earlier,
+                                                 const std::vector<CheckResult>& results) {
   // A check that fails now may have failed on a path that has not changed.
   std::vector<CheckSpec> doubtful;
   std::vector<std::size_t> positions;
   for (std::size_t at = 0; at < results.size(); ++at)
     if (earlier[at].passed() && !results[at].passed()) doubtful.push_back(checks[positions.emplace_back(at)]);
   if (!doubtful.empty()) {
-    KILN_TRY_ASSIGN(plan, CheckPlan::make(doubtful, before));
+    KILN_TRY_ASSIGN(const std::unique_ptr<CheckPlan> plan, CheckPlan::make(doubtful, before));
     KILN_TRY_ASSIGN(std::vector<CheckResult> whole, run_plan(doubtful, *plan, before, Explain::nothing));
     for (std::size_t at = 0; at < positions.size(); ++at) earlier[positions[at]] = std::move(whole[at]);
   }

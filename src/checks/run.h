@@ -49,16 +49,17 @@ enum class Explain { nothing, failures, all_if_few, all };
 
 class CheckPlan;
 
-/// Starts the testbed. `plan` is that of the checks, and is made again if the sandbox has other rows.
+/// Starts the testbed. `plan` is that of the checks and of `later`, and is made again if a sandbox has other
+/// rows.
 Result<std::vector<CheckResult>> run_checks(const std::vector<CheckSpec>& checks, Testbed& testbed,
-                                            Explain explain, std::unique_ptr<CheckPlan> plan);
+                                            Explain explain, std::unique_ptr<CheckPlan> plan,
+                                            const Network* later = nullptr);
 
-/// A line for each check that passes on only one of two networks, unless its endpoints are new. `results` are
-/// those on `after`. `plan` is that for `before`, with the later network of `after`.
+/// A line for each check that passes on only one of two networks, unless its endpoints are new. `earlier` are
+/// the results on the changed paths of `before`.
 Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& checks, Testbed& before,
-                                                 const Testbed& after,
-                                                 const std::vector<CheckResult>& results,
-                                                 std::unique_ptr<CheckPlan> plan);
+                                                 std::vector<CheckResult> earlier,
+                                                 const std::vector<CheckResult>& results);
 
 /// Sends one probe and finds its path. The error is `not_found` if an endpoint is not usable.
 Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,

@@ -74,7 +74,7 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
   }
   KILN_TRY_ASSIGN(checks::Comparison comparison,
                   checks::Comparison::prepare(before ? before.get() : after.get(), *after, with_matrix));
-  return comparison.run([] { return Result<>(); });
+  return comparison.run();
 }
 
 Result<> check_down(const Arguments& arguments, const checks::Network& network) {

@@ -111,16 +111,23 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
     KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
     return {};
   };
+  std::vector<checks::CheckResult> earlier_results;
+  const auto run_earlier_checks = [&]() -> Result<> {
+    if (!earlier_plan) return {};
+    KILN_TRY_ASSIGN(earlier_results, checks::run_checks(selected, *before, checks::Explain::nothing,
+                                                        std::move(earlier_plan), &testbed->network()));
+    return {};
+  };
   if (const bool with_matrix = arguments.format == "html"; before || with_matrix) {
     KILN_TRY_ASSIGN(auto comparison, checks::Comparison::prepare(before.get(), *testbed, with_matrix));
-    KILN_TRY_ASSIGN(run.reachability, comparison.run(run_checks));
+    KILN_TRY_ASSIGN(run.reachability, comparison.run(run_earlier_checks, run_checks));
   } else {
     KILN_TRY(run_checks());
   }
   if (before && run.reachability && !run.checks.empty()) {
-    KILN_TRY_ASSIGN(
-        run.reachability->changed_checks,
-        checks::changed_results(selected, *before, *testbed, run.checks, std::move(earlier_plan)));
+    before->set_progress(options.progress);
+    KILN_TRY_ASSIGN(run.reachability->changed_checks,
+                    checks::changed_results(selected, *before, std::move(earlier_results), run.checks));
   }
   run.took = world.clock.monotonic() - start;
   return run;
