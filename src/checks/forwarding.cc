@@ -48,8 +48,10 @@ const RoutingTable& Forwarding::routing_table(const network::Row& router) const 
 }
 
 std::vector<Course> Forwarding::follow(const Probe& probe, Packets packets) const {
+  const std::vector<FirstHop> hops = first_hops(probe, network());
   std::vector<Course> courses;
-  for (const FirstHop& hop : first_hops(probe, network())) courses.push_back(follow(probe, hop, packets));
+  courses.reserve(hops.size());
+  for (const FirstHop& hop : hops) courses.push_back(follow(probe, hop, packets));
   return courses;
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <boost/container/flat_set.hpp>
+#include <boost/container/small_vector.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -19,6 +21,12 @@
 /// all its paths, and why a packet that was lost could not have arrived.
 
 namespace kiln::checks {
+
+/// A run follows millions of courses, so the usual ones allocate little memory.
+template <typename Value, std::size_t Usual>
+using SmallSet = boost::container::small_flat_set<Value, Usual>;
+template <typename Value, std::size_t Usual>
+using SmallVector = boost::container::small_vector<Value, Usual>;
 
 /// A host at which a request may arrive.
 struct Arrival {
@@ -52,12 +60,12 @@ struct Course {
   std::vector<Ending> endings = {};  ///< of the other ways
   const Rule* drop = nullptr;        ///< a rule that is certain to drop it on one of its ways
   std::set<const Port*> hosts = {};  ///< that may receive the request or the reply
-  std::set<Uuid> datapaths = {};
-  std::set<const network::Row*> rows = {};        ///< that it passes before a certain drop
-  std::vector<const network::Row*> inports = {};  ///< by which the request enters a switch or router
-  std::set<Ip> sources = {};                      ///< the request's source before and after NAT
-  std::set<Via> destinations = {};
-  std::vector<Ip> neighbours = {};  ///< the addresses that may be resolved on the way
+  SmallSet<Uuid, 8> datapaths = {};
+  SmallSet<const network::Row*, 32> rows = {};       ///< that it passes before a certain drop
+  SmallVector<const network::Row*, 8> inports = {};  ///< by which the request enters a switch or router
+  SmallSet<Ip, 3> sources = {};                      ///< the request's source before and after NAT
+  SmallSet<Via, 2> destinations = {};
+  SmallVector<Ip, 4> neighbours = {};  ///< the addresses that may be resolved on the way
   /// By switch: those that the request resolves on a physical network before a certain drop.
   std::vector<std::pair<Uuid, Ip>> physical_neighbours = {};
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim

@@ -48,7 +48,7 @@ std::vector<const RoutingTable::Entry*> RoutingTable::longest_matches(const Ip& 
 
 // The releases of OVN rank source routes and route tables differently, so each of them counts as possible.
 std::vector<std::vector<const RoutingTable::Entry*>> RoutingTable::lookup(const Ip& destination,
-                                                                          const std::vector<Ip>& sources,
+                                                                          std::span<const Ip> sources,
                                                                           const std::string& table) const {
   std::vector<std::vector<const Entry*>> groups{longest_matches(destination, "")};
   if (!table.empty()) groups.push_back(longest_matches(destination, table));

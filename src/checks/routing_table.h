@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,7 +27,7 @@ class RoutingTable {
 
   const std::vector<Entry>& entries() const { return entries_; }
   /// The groups of equal routes that may win for a packet. `table` is the route table of its inport.
-  std::vector<std::vector<const Entry*>> lookup(const Ip& destination, const std::vector<Ip>& sources,
+  std::vector<std::vector<const Entry*>> lookup(const Ip& destination, std::span<const Ip> sources,
                                                 const std::string& table) const;
   /// The port whose network has this address, or null.
   const network::Row* port_for(const Ip& neighbour) const;

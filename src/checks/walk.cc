@@ -58,9 +58,10 @@ class Forwarding::Walk {
   }
 
  private:
+  using Sources = SmallVector<Ip, 3>;
   struct State {
     Via destination;
-    std::vector<Ip> sources;
+    Sources sources;
     bool is_dropped = false;
     std::size_t choices = 1;
     Uuid route = {};
@@ -85,7 +86,7 @@ class Forwarding::Walk {
   void follow_replies() {
     is_reply_ = true;
     seen_.clear();
-    const std::set<Ip> sources = course_.sources;
+    const auto sources = course_.sources;
     for (const Arrival& arrival : course_.open) {
       if (arrival.port == nullptr) continue;
       for (const Ip& source : sources) {
@@ -136,7 +137,7 @@ class Forwarding::Walk {
     course_.is_cut_short = course_.is_cut_short || ++steps_ > kMostWalkSteps || depth_ > 100;
     if (!state.is_dropped) course_.choices = std::max(course_.choices, state.choices);
     if (!is_reply_) {
-      course_.sources.insert(state.sources.begin(), state.sources.end());
+      for (const Ip& source : state.sources) course_.sources.insert(source);
       course_.destinations.insert(state.destination);
     }
     return !course_.is_cut_short;
@@ -414,7 +415,7 @@ class Forwarding::Walk {
   }
 
   void add_translated_sources(const network::Row& router, State& state) {
-    const std::vector<Ip> sources = state.sources;
+    const Sources sources = state.sources;
     for (auto [at, last] = forwarding_.source_nat_.equal_range(&router); at != last; ++at) {
       const SourceNat& nat = at->second;
       if (std::ranges::none_of(sources, [&](const Ip& ip) { return nat.inner.contains(ip); })) continue;
@@ -429,7 +430,7 @@ class Forwarding::Walk {
     const RoutingTable& table = forwarding_.routing_table(router);
     const Port named{.uuid = {}, .name = inport == nullptr ? "" : inport->name(), .label = {}, .on = {}};
     filter(router.uuid, kPolicyPipeline, inport == nullptr ? nullptr : &named, nullptr, state);
-    const auto groups = table.lookup(state.destination.ip, state.sources,
+    const auto groups = table.lookup(state.destination.ip, {state.sources.data(), state.sources.size()},
                                      inport == nullptr ? "" : inport->option("route_table"));
     std::vector<const Rule*> reroutes;
     const Rules& rules = forwarding_.rules();
@@ -491,8 +492,8 @@ class Forwarding::Walk {
   std::size_t steps_ = 0;
   int depth_ = 0;
   std::set<const Translation*> translations_;
-  std::set<Place> active_;  ///< on the present way, which ends where it loops
-  std::set<std::tuple<Place, std::vector<Ip>, std::size_t, bool>> seen_;
+  SmallSet<Place, 4> active_;  ///< on the present way, which ends where it loops
+  std::set<std::tuple<Place, Sources, std::size_t, bool>> seen_;
   std::set<const network::Row*>
       return_routers_;  ///< those that may translate the request, or send it outside
 };
