@@ -35,8 +35,7 @@ Forwarding::Forwarding(const Rules& rules) : rules_(rules) {
     for (const RouterLink& link : each.routers) links_[link.row] = &link;
   const network::Model& model = network().model();
   for (const network::Row& port : model.all(catalog::logical_router_port()))
-    for (const Ip& ip : ips_of(port))
-      if (network().is_address_of_router(port.parent->uuid, ip)) port_addresses_.emplace(port.parent, ip);
+    for (const Ip& ip : ips_of(port)) port_addresses_.emplace(port.parent, ip);
   for (const network::Row& router : model.all(catalog::logical_router()))
     for (const auto& [external, rule] : model.nat_of(router))
       if (const auto inner = Prefix::parse(rule->text("logical-ip")); inner && rule->text("type") != "dnat")

@@ -205,9 +205,8 @@ void Network::index_physical_owners() {
         if (link.router == router &&
             std::ranges::any_of(link.networks, [&](const Prefix& own) { return own.contains(ip); }))
           physical_owners_.emplace(ip, at->second);
-  for (const auto& [ip, label] : owners_)
-    if (const Uuid& on = ports_.at(label).on; !switches_.at(on).localnets.empty())
-      physical_owners_.emplace(ip, on);
+  for (const auto& [ip, port] : owners_)
+    if (const Uuid& on = port->on; !switches_.at(on).localnets.empty()) physical_owners_.emplace(ip, on);
   outside_macs_.insert(kOutsideMac);
   for (const network::Row& binding : model_.all(catalog::static_mac_binding()))
     if (const auto ip = Ip::parse(binding.text("ip")); ip && is_outside(*ip))
@@ -224,10 +223,10 @@ void Network::index_addresses() {
     if (!peer_of(port).empty() && port.spec() != nullptr && port.spec()->generated)
       for (const Prefix& link : networks_of(port)) inner_subnets_.insert(link.network());
   for (const auto& [label, port] : ports_)
-    if (port.link_local && port.parents.empty()) owners_.emplace(*port.link_local, label);
+    if (port.link_local && port.parents.empty()) owners_.emplace(*port.link_local, &port);
   for (const auto& [label, port] : ports_)
     for (const HostAddress& address : port.addresses) {
-      if (port.parents.empty()) owners_.emplace(address.ip, label);
+      if (port.parents.empty()) owners_.emplace(address.ip, &port);
       own_addresses_.insert(address.ip);
       // Without a known subnet the usual size is assumed, so that a mistyped address is not taken as outside.
       if (switches_.at(port.on).localnets.empty())
@@ -270,7 +269,7 @@ std::vector<Ip> Network::group_addresses(const std::string& group) const {
 
 std::vector<const Port*> Network::owners(const Ip& ip) const {
   std::vector<const Port*> found;
-  for (auto [at, end] = owners_.equal_range(ip); at != end; ++at) found.push_back(&ports_.at(at->second));
+  for (auto [at, end] = owners_.equal_range(ip); at != end; ++at) found.push_back(at->second);
   return found;
 }
 

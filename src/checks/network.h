@@ -177,7 +177,7 @@ class Network {
   std::map<std::string, std::size_t> aliases_;  ///< how many ports have each alias
   mutable std::map<std::pair<Selector::Kind, std::string>, std::set<Uuid>> selected_;
   std::map<std::pair<Selector::Kind, std::string>, std::vector<const Port*>> members_;
-  std::multimap<Ip, std::string> owners_;
+  std::multimap<Ip, const Port*> owners_;
   std::multimap<Ip, std::size_t> by_outer_;
   std::multimap<Ip, std::size_t> by_inner_;
 };
