@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <iterator>
+#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -101,6 +103,50 @@ std::set<Ip> router_addresses_near(const End& host, const Network& network) {
           if (ip.v6 == host.ip.v6 && !ip.is_link_local()) ips.insert(ip);
   }
   return ips;
+}
+
+/// The drops and jumps of a pipeline that the packet may meet, and the rules that may spare it one.
+std::ptrdiff_t count_obstacles(const std::vector<const Rule*>& pipeline, const Packet& packet,
+                               const Matcher& matcher) {
+  std::ptrdiff_t count = 0;
+  std::ptrdiff_t exceptions = 0;
+  for (const Rule* const rule : pipeline) {
+    if (!matcher.may_match(rule->match, packet)) continue;
+    if (rule->effect == Rule::Effect::drops || !rule->jumps_to.empty())
+      count += 1 + std::exchange(exceptions, 0);
+    else
+      ++exceptions;
+    if (matcher.must_match(rule->match, packet) &&
+        (rule->table != "ACL" || rule->effect != Rule::Effect::other))
+      break;
+  }
+  return count;
+}
+
+/// Nothing if the echo request cannot reach the router. Otherwise the obstacles that the walk does not judge,
+/// by pipeline: those of the reply, and those in chains.
+std::optional<std::multiset<std::pair<std::string, std::ptrdiff_t>>> obstacles_to_echo(
+    const Probe& echo, const Forwarding& forwarding) {
+  const std::vector<Course> courses = forwarding.follow(echo);
+  if (std::ranges::all_of(courses, [](const Course& course) { return course.open.empty(); }))
+    return std::nullopt;
+  const Rules& rules = forwarding.rules();
+  const auto is_stateful = [&](const Rule* rule) {
+    return text_in(rules.network().table(rule->table).at(rule->uuid), "action") == "allow-related";
+  };
+  std::multiset<std::pair<std::string, std::ptrdiff_t>> obstacles;
+  for (const bool is_request : {true, false}) {
+    const Leg leg = forwarding.leg_of(echo, courses, is_request);
+    for (const Uuid& datapath : leg.datapaths)
+      for (const auto& [name, pipeline] : rules.pipelines_of(datapath)) {
+        if (pipeline.front()->table == "ACL" &&
+            (is_request || std::ranges::any_of(rules.on(datapath), is_stateful)))
+          continue;
+        if (const auto count = count_obstacles(pipeline, leg.packet, rules.matcher()); count > 0)
+          obstacles.emplace(name, count);
+      }
+  }
+  return obstacles;
 }
 
 /// A deployment keeps the MAC address that kiln has derived, also through a rename.
@@ -271,22 +317,8 @@ void Uncompared::add_routers_on_way(const Versions<const Probe*>& echo, const Ch
 void Uncompared::add_echo_to_router(const Versions<End>& host, const Ip& ip) {
   if (ip.v6 != host.after.ip.v6 || ip.is_link_local() || !networks_.before->own_addresses().contains(ip))
     return;
-  const auto may_arrive = [&](const Analysis& analysis, const End& from) {
-    return std::ranges::any_of(analysis.forwarding.follow({from, {"", ip}, {}}),
-                               [](const Course& course) { return !course.open.empty(); });
-  };
-  // The walk applies no rule to a reply.
-  const auto may_lose_reply = [&](const Analysis& analysis, const End& from,
-                                  const std::set<const Rule*>& rules) {
-    return std::ranges::any_of(rules, [&](const Rule* rule) {
-      return rule->table != "ACL" && rule->effect != Rule::Effect::allows &&
-             analysis.rules.may_apply(*rule, analysis.forwarding.reply_of({from, {"", ip}, {}}));
-    });
-  };
-  const bool arrives = may_arrive(*analyses_.after, host.after);
-  if (arrives != may_arrive(*analyses_.before, host.before) ||
-      (arrives && may_lose_reply(*analyses_.before, host.before, changed_.before) !=
-                      may_lose_reply(*analyses_.after, host.after, changed_.after)))
+  if (obstacles_to_echo({host.before, {"", ip}, {}}, analyses_.before->forwarding) !=
+      obstacles_to_echo({host.after, {"", ip}, {}}, analyses_.after->forwarding))
     differences_["echo requests to the addresses of routers from "].insert(
         host.after.is_outside ? "outside" : host.after.port);
 }

@@ -82,6 +82,21 @@ EDITS
   done
 }
 
+@test "a router's echo reply is listed only if its drop comes first" {
+  add 'routers.r.policies.inside = { priority = 100, action = "allow", match = "ip4.dst == 10.0.0.0/8" }'
+  commit
+  add 'routers.r.policies.quiet = { priority = 10, action = "drop", match = "ip4.src == 10.0.2.1" }'
+  run -0 kiln test --since HEAD
+  [[ $output != *"echo requests"* ]]
+  commit
+  for edit in /policies.inside/d 's/priority = 10,/priority = 200,/'; do
+    git checkout -q "$file"
+    sed -i "$edit" "$file"
+    run -0 kiln test --since HEAD
+    shows "echo requests to the addresses of routers from a/a1"
+  done
+}
+
 @test "a floating IP that moves to another tenant with the same addresses is listed" {
   add 'switches.t = { subnet = "10.0.1.0/24", router = "q", ports.t1.ip = "10.0.1.11" }' 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' \
     "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")"
