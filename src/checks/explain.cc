@@ -301,7 +301,17 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
 PortChoice Explainer::port_of_route(std::string_view actions) {
   actions.remove_prefix(actions.find(kSetsOutport) + kSetsOutport.size());
   const std::string name(actions.substr(0, actions.find('"')));
-  if (name.contains('\\')) return {{}, true};
+  return name.contains('\\') ? PortChoice{{}, true} : router_port(name);
+}
+
+/// The port by which a flow admits packets to a router. Some flows name a NAT rule instead.
+PortChoice Explainer::port_of_admission(const LogicalFlow& flow) {
+  const auto row = rows_.find(flow.hint);
+  if (row == rows_.end() || row->second.first != "Logical_Router_Port") return {{}, true};
+  return router_port(text_in(testbed_.network().table(row->second.first).at(row->second.second), "name"));
+}
+
+PortChoice Explainer::router_port(const std::string& name) {
   const Port port{.uuid = {}, .name = name, .label = {}, .on = {}};
   return {{&router_ports_.try_emplace(name, port).first->second}};
 }
@@ -334,6 +344,7 @@ Result<> Explainer::follow(const std::string& first_flow, const std::vector<std:
         hops.push_back(testbed_.network().name_of(entered->second.first, entered->second.second));
       datapath = &entered->second;
       add_hop(*logical, *datapath, sender, receiver, hops);
+      if (logical->stage == "lr_in_admission") seen.packet.inport = port_of_admission(*logical);
       read_echo_reply(logical->actions, seen);
       if (logical->stage.starts_with("lr_in_ip_routing") && logical->actions.contains(kSetsOutport))
         routed_to = port_of_route(logical->actions);

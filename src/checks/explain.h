@@ -47,6 +47,8 @@ class Explainer {
   Result<std::vector<std::string>> dump_flows();
   Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
   PortChoice port_of_route(std::string_view actions);
+  PortChoice port_of_admission(const LogicalFlow& flow);
+  PortChoice router_port(const std::string& name);
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
                std::vector<Hop>& hops) const;
 

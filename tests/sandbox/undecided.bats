@@ -199,6 +199,16 @@ named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$fil
   shows "cannot decide between*edge/open*edge/closed*0 checks passed, 2 failed, 2 of them undecided"
 }
 
+@test "policies of one priority overlap only at the port by which the packet has entered" {
+  policy edge open 10 'ip4.dst == 10.0.2.99' allow
+  policy edge closed 10 'inport == \"edge-public\" && ip4' drop
+  check web/web1 db/backup 'tcp = 22'
+  run -0 kiln test
+  sed -i 's/edge-public/edge-web/' "$file"
+  run -1 kiln test
+  shows "cannot decide between*edge/open*edge/closed"
+}
+
 @test "two jumps of one priority to different chains overlap" {
   policy edge by-source 10 'ip4.src == 10.0.1.0/24' jump 'jump-chain = "open"'
   policy edge by-target 10 'ip4.dst == 10.0.2.0/24' jump 'jump-chain = "closed"'
