@@ -92,7 +92,7 @@ class Evaluation {
     result.probes = std::max(findings_.before.size(), findings_.after.size());
     for (Cell& cell : cells_)
       if (!cell.may_differ) cell.access.before = cell.access.after;
-    if (before != nullptr) list_changes(result);
+    if (before != nullptr) KILN_TRY(list_changes({before, &after}, result));
     if (with_matrix && !cells_.empty()) result.matrix = make_matrix(cells_, classes_.all, *networks_.after);
     return result;
   }
@@ -197,7 +197,7 @@ class Evaluation {
     return join(parts, "; ");
   }
 
-  void list_changes(Reachability& result) {
+  Result<> list_changes(const Versions<Testbed*>& testbeds, Reachability& result) {
     Changes allowed;
     Changes denied;
     Changes undecided;
@@ -225,8 +225,11 @@ class Evaluation {
             .push_back(&cell);
       }
     }
-    if (ComparisonPlan::Version* const before = plan_.before())
-      list_uncompared(before->analysis, allowed, denied, result);
+    if (const ComparisonPlan::Version* const before = plan_.before()) {
+      Uncompared uncompared = find_uncompared(before->analysis, allowed, denied);
+      KILN_TRY(ping_routers(testbeds, uncompared));
+      result.not_compared = uncompared.lines();
+    }
     if (!plan_.distinctions().is_complete())
       result.not_compared.emplace_back(
           "the outside, because masks with gaps tell too many kinds of addresses apart");
@@ -237,6 +240,19 @@ class Evaluation {
     for (const Flow& flow : flows_of(unlisted))
       result.not_compared.push_back(fmt::format("requests from {} to {} on {} {}", few_of(flow.from),
                                                 few_of(flow.to), flow.service(), flow.condition));
+    return {};
+  }
+
+  Result<> ping_routers(const Versions<Testbed*>& testbeds, Uncompared& uncompared) {
+    const Versions<std::vector<Probe>>& echoes = uncompared.echoes();
+    if (echoes.after.empty()) return {};
+    Examiner earlier(*testbeds.before, plan_.before()->analysis, plan_.distinctions().source_ports());
+    Examiner later(*testbeds.after, plan_.after().analysis, plan_.distinctions().source_ports());
+    KILN_TRY_ASSIGN(const std::vector<Outcome> then, earlier.decide(echoes.before));
+    KILN_TRY_ASSIGN(const std::vector<Outcome> now, later.decide(echoes.after));
+    for (std::size_t at = 0; at < now.size(); ++at)
+      if (then[at].verdict != now[at].verdict) uncompared.add_changed_echo(echoes.after[at].from);
+    return {};
   }
 
   static std::string few_of(const EndpointSet& endpoints) {
@@ -246,8 +262,7 @@ class Evaluation {
     return join(parts, ", ") + (endpoints.parts.size() > kShown ? " and others" : "");
   }
 
-  void list_uncompared(const Analysis& before, const Changes& allowed, const Changes& denied,
-                       Reachability& result) const {
+  Uncompared find_uncompared(const Analysis& before, const Changes& allowed, const Changes& denied) const {
     const auto pairs_in = [](const Changes& changes) {
       std::set<std::pair<std::size_t, std::size_t>> pairs;
       for (const auto& [condition, cells] : changes)
@@ -277,7 +292,7 @@ class Evaluation {
       if (then && now && !with_changed_echo.contains(pair.first) && !classes_.all[pair.first].is_further)
         uncompared.add_routers_on_way(probe, *plan_.changed());
     }
-    result.not_compared = uncompared.lines();
+    return uncompared;
   }
 
   ComparisonPlan& plan_;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
-#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -23,8 +22,8 @@ constexpr const char* kOtherPackets =
 
 std::string content_of(const Rule& rule, const Network& network) {
   const ovsdb::Row& row = network.table(rule.table).at(rule.uuid);
-  return fmt::format("{} {} {} {} {}", rule.pipeline, rule.tier, rule.priority, text_in(row, "action"),
-                     text_in(row, "match"));
+  return fmt::format("{} {} {} {} {} {}", rule.pipeline, rule.jumps_to, rule.tier, rule.priority,
+                     text_in(row, "action"), text_in(row, "match"));
 }
 
 bool tests_other_packets(const Rule& rule) {
@@ -105,48 +104,25 @@ std::set<Ip> router_addresses_near(const End& host, const Network& network) {
   return ips;
 }
 
-/// The drops and jumps of a pipeline that the packet may meet, and the rules that may spare it one.
-std::ptrdiff_t count_obstacles(const std::vector<const Rule*>& pipeline, const Packet& packet,
-                               const Matcher& matcher) {
-  std::ptrdiff_t count = 0;
-  std::ptrdiff_t exceptions = 0;
-  for (const Rule* const rule : pipeline) {
-    if (!matcher.may_match(rule->match, packet)) continue;
-    if (rule->effect == Rule::Effect::drops || !rule->jumps_to.empty())
-      count += 1 + std::exchange(exceptions, 0);
-    else
-      ++exceptions;
-    if (matcher.must_match(rule->match, packet) &&
-        (rule->table != "ACL" || rule->effect != Rule::Effect::other))
-      break;
-  }
-  return count;
-}
-
-/// Nothing if the echo request cannot reach the router. Otherwise the obstacles that the walk does not judge,
-/// by pipeline: those of the reply, and those in chains.
-std::optional<std::multiset<std::pair<std::string, std::ptrdiff_t>>> obstacles_to_echo(
-    const Probe& echo, const Forwarding& forwarding) {
+/// Equal for two echoes to routers if their requests and replies pass the same datapaths and rules. Empty if
+/// none arrives.
+std::string rules_of_echo(const Probe& echo, const Forwarding& forwarding) {
   const std::vector<Course> courses = forwarding.follow(echo);
-  if (std::ranges::all_of(courses, [](const Course& course) { return course.open.empty(); }))
-    return std::nullopt;
+  if (std::ranges::all_of(courses, &Course::is_closed)) return "";
   const Rules& rules = forwarding.rules();
-  const auto is_stateful = [&](const Rule* rule) {
-    return text_in(rules.network().table(rule->table).at(rule->uuid), "action") == "allow-related";
-  };
-  std::multiset<std::pair<std::string, std::ptrdiff_t>> obstacles;
+  std::multiset<std::string> lines;
   for (const bool is_request : {true, false}) {
     const Leg leg = forwarding.leg_of(echo, courses, is_request);
     for (const Uuid& datapath : leg.datapaths)
-      for (const auto& [name, pipeline] : rules.pipelines_of(datapath)) {
-        if (pipeline.front()->table == "ACL" &&
-            (is_request || std::ranges::any_of(rules.on(datapath), is_stateful)))
-          continue;
-        if (const auto count = count_obstacles(pipeline, leg.packet, rules.matcher()); count > 0)
-          obstacles.emplace(name, count);
-      }
+      for (const Rule* const rule : rules.on(datapath))
+        if (rules.matcher().may_match(rule->match, leg.packet))
+          lines.insert(fmt::format("{} {} {}", is_request,
+                                   rules.matcher().must_match(rule->match, leg.packet),
+                                   content_of(*rule, rules.network())));
   }
-  return obstacles;
+  for (const Course& course : courses)
+    for (const Uuid& datapath : course.datapaths) lines.insert(datapath.text());
+  return join({lines.begin(), lines.end()}, "\n");
 }
 
 /// A deployment keeps the MAC address that kiln has derived, also through a rename.
@@ -317,10 +293,17 @@ void Uncompared::add_routers_on_way(const Versions<const Probe*>& echo, const Ch
 void Uncompared::add_echo_to_router(const Versions<End>& host, const Ip& ip) {
   if (ip.v6 != host.after.ip.v6 || ip.is_link_local() || !networks_.before->own_addresses().contains(ip))
     return;
-  if (obstacles_to_echo({host.before, {"", ip}, {}}, analyses_.before->forwarding) !=
-      obstacles_to_echo({host.after, {"", ip}, {}}, analyses_.after->forwarding))
-    differences_["echo requests to the addresses of routers from "].insert(
-        host.after.is_outside ? "outside" : host.after.port);
+  const Versions<Probe> echo{{host.before, {"", ip}, {}}, {host.after, {"", ip}, {}}};
+  Versions<std::string> rules{rules_of_echo(echo.before, analyses_.before->forwarding),
+                              rules_of_echo(echo.after, analyses_.after->forwarding)};
+  if (rules.before == rules.after || !hosts_by_rules_[std::move(rules)].insert(host.after).second) return;
+  echoes_.before.push_back(echo.before);
+  echoes_.after.push_back(echo.after);
+}
+
+void Uncompared::add_changed_echo(const End& host) {
+  differences_["echo requests to the addresses of routers from "].insert(host.is_outside ? "outside"
+                                                                                         : host.port);
 }
 
 void Uncompared::add_partial(const Versions<const Probe*>& probe) {

@@ -20,11 +20,14 @@ class Uncompared {
 
   /// Adds the settings that do not decide a connection, such as those of DHCP.
   void add_settings(const std::vector<PortVersions>& ports);
-  /// Adds DHCP and the echo requests to routers, if the rows treat those of this host differently now.
+  /// Adds DHCP if the rows treat that of this host differently now, and collects such echoes to its routers.
   void add_services_of_ovn(const EndVersions& host, bool has_changed_echo);
-  /// The same for the routers that this echo probe passes, or can meet on a physical network. Both versions
-  /// have it.
+  /// Collects those to the routers that this echo probe passes, or can meet on a physical network. Both
+  /// versions have it.
   void add_routers_on_way(const Versions<const Probe*>& echo, const ChangedPaths& changed);
+  /// The collected echoes, in the same order for both versions. Only packets tell whether a result differs.
+  const Versions<std::vector<Probe>>& echoes() const { return echoes_; }
+  void add_changed_echo(const End& host);
   /// Adds the changed rules that may shift which connections of this probe work. Both versions have it.
   void add_partial(const Versions<const Probe*>& probe);
   /// Takes note of the changed rules that this probe can meet.
@@ -45,6 +48,9 @@ class Uncompared {
   Versions<const Network*> networks_;
   std::set<std::pair<End, Uuid>>
       pinged_;  ///< hosts, each with a router or with nil for the physical networks
+  std::map<Versions<std::string>, std::set<End>>
+      hosts_by_rules_;  ///< one echo stands for those with its rules
+  Versions<std::vector<Probe>> echoes_;
   Versions<std::set<const Rule*>> changed_;
   Versions<std::set<const Rule*>> unmet_;                     ///< the changed rules that no probe has met
   std::map<std::string, std::set<std::string>> differences_;  ///< the rows for each kind

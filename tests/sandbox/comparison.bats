@@ -97,6 +97,16 @@ EDITS
   done
 }
 
+@test "a ping of a router is listed only for the hosts whose packets enter the chain with the drop" {
+  add 'routers.r.policies.open = { priority = 5, chain = "open", action = "allow", match = "ip4" }' \
+    'routers.r.policies.closed = { priority = 5, chain = "closed", action = "drop", match = "ip4.src == 10.0.2.1" }' \
+    'routers.r.policies.enter = { priority = 5, action = "jump", jump-chain = "open", match = "inport == \"r-b\" && icmp4" }'
+  commit
+  sed -i 's/jump-chain = "open"/jump-chain = "closed"/' "$file"
+  run -0 kiln test --ovn 25.03 --since HEAD
+  grep -q 'echo requests to the addresses of routers from b/b1$' <<< "$output"
+}
+
 @test "a floating IP that moves to another tenant with the same addresses is listed" {
   add 'switches.t = { subnet = "10.0.1.0/24", router = "q", ports.t1.ip = "10.0.1.11" }' 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' \
     "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")"
