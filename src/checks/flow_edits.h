@@ -30,9 +30,9 @@ std::string looped_patch_flows(std::string_view dumped_flows, const std::string&
 /// ovn-controller does if it has no answer. `dumped_flows` are those for UDP over IPv4 from and to port 53.
 std::string flows_without_lookup(std::string_view dumped_flows);
 
-/// `ofproto/trace` goes on behind connection tracking, but without its translations. That can lead it into a
-/// routing loop, in which each check of the MTU doubles its output. These flows end it there, if it is told
-/// to assume kImpossibleState.
+/// `ofproto/trace` continues after connection tracking, but does not apply NAT. The trace can then enter a
+/// routing loop, in which each MTU check doubles the output. These flows end a trace at connection tracking
+/// if its `--ct-next` option is kImpossibleState.
 std::string flows_that_end_traces();
 
 }  // namespace kiln::checks
