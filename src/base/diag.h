@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/shared_text.h"
+#include "base/source_file.h"
 
 /// What is wrong with the user's input, as values. Rendered by render/, never here.
 
@@ -15,14 +16,18 @@ namespace kiln {
 /// A place in a file of the user: lines and columns count from 1, columns in code points; the end is
 /// exclusive. An empty file name means that there is no place (a default, or the command line).
 struct Span {
-  SharedText file;
+  SourceFile file;
   int line = 0;
   int column = 0;
   int end_line = 0;
   int end_column = 0;
 
   bool known() const { return line > 0; }
-  auto operator<=>(const Span&) const = default;
+  /// "kiln.toml:12", or "modules/tenant.toml:12 in t07". Empty if the place is not known.
+  std::string text() const;
+  /// By file and position. The same position in two instances of a module is two places.
+  std::strong_ordering operator<=>(const Span& other) const;
+  bool operator==(const Span& other) const { return (*this <=> other) == 0; }
 };
 
 enum class Severity { error, warning };

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/text.h"
+#include "model/trouble.h"
 #include "render/line.h"
 #include "render/plan_graph.h"
 #include "render/plan_words.h"
@@ -18,10 +19,6 @@ namespace {
 /// One line in the layout of render::step_explained().
 std::string labelled_line(std::string_view label, const std::string& text) {
   return fmt::format("  {:<8} {}\n", label, render::one_line(text));
-}
-
-std::string source_suffix(const Span& span) {
-  return span.known() ? fmt::format(" ({}:{})", span.file.text(), span.line) : "";
 }
 
 /// As in a plan, the contents of a file are not shown.
@@ -41,7 +38,7 @@ std::string change_lines(const Change& change) {
         "changes",
         fmt::format("{}: {} -> {}{}", render::attribute_name_text(change.id.kind, attribute.path),
                     shown_value(change.id, attribute.path, attribute.from),
-                    shown_value(change.id, attribute.path, attribute.to), source_suffix(attribute.span)));
+                    shown_value(change.id, attribute.path, attribute.to), place_suffix(attribute.span)));
   return text;
 }
 
@@ -65,7 +62,7 @@ std::string resource_explained(const Plan& plan, const ResourceId& id) {
   }
   const std::string verb =
       change->verb == Verb::defer ? "deferred" : std::string(render::verb_text(change->verb));
-  return render::one_line(fmt::format("{}: {}{}", id.text(), verb, source_suffix(change->span))) + '\n' +
+  return render::one_line(fmt::format("{}: {}{}", id.text(), verb, place_suffix(change->span))) + '\n' +
          change_lines(*change) + problems;
 }
 

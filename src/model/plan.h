@@ -104,6 +104,7 @@ struct Plan {
   std::map<std::string, Origin> origins;       ///< by step, as seen from that
   std::map<ResourceId, Origin> change_origins = {};  ///< the same by change; a deferred change has none
   std::vector<Impact> impacts = {};                  ///< not part of the id
+  std::vector<AccessChange> access = {};             ///< not part of the id
   LaterRounds later;  ///< not part of the id, and not saved: a saved plan has one round
   bool operator==(const Plan&) const = default;
 

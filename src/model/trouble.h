@@ -43,9 +43,25 @@ struct Impact {
   bool operator==(const Impact&) const = default;
 };
 
+/// A change to the traffic that is admitted, in the terms of the configuration.
+struct AccessChange {
+  enum class Effect {
+    opens,   ///< may admit traffic that was denied; also where kiln cannot tell
+    closes,  ///< admits nothing that was denied
+  };
+  Effect effect = Effect::opens;
+  std::string subject;  ///< "security group t17-db"
+  std::string key;      ///< "ingress"
+  std::string before;   ///< in TOML, or "" if it is new
+  std::string after;    ///< in TOML, or "" if it is deleted
+  Span span;
+  std::vector<ResourceId> resources;  ///< the changes of the plan that it describes
+  bool operator==(const AccessChange&) const = default;
+};
+
 /// " (kiln.toml:12)", or "" if the place is not known.
 inline std::string place_suffix(const Span& place) {
-  return place.known() ? " (" + std::string(place.file.text()) + ':' + std::to_string(place.line) + ')' : "";
+  return place.known() ? " (" + place.text() + ')' : "";
 }
 
 /// "northd/n1 on n1: ovn-northd is paused"

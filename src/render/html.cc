@@ -264,7 +264,7 @@ std::string changes_html(const Plan& plan) {
   std::map<int, std::string> by_risk;
   for (const Change& change : plan.changes) {
     std::vector<std::string> notes;
-    if (change.span.known()) notes.push_back(fmt::format("{}:{}", change.span.file.text(), change.span.line));
+    if (change.span.known()) notes.push_back(change.span.text());
     if (!change.shorthand.empty()) notes.push_back(change.shorthand);
     if (std::string origin = origin_text(plan, change); !origin.empty()) notes.push_back(std::move(origin));
     const std::string title =

@@ -18,11 +18,13 @@ std::string json_text(const json& value) {
 
 json to_json(const Span& span) {
   if (!span.known()) return nullptr;
-  return {{"file", span.file},
-          {"line", span.line},
-          {"column", span.column},
-          {"end_line", span.end_line},
-          {"end_column", span.end_column}};
+  json place{{"file", span.file.text()},
+             {"line", span.line},
+             {"column", span.column},
+             {"end_line", span.end_line},
+             {"end_column", span.end_column}};
+  if (!span.file.instance().empty()) place["instance"] = span.file.instance();
+  return place;
 }
 
 json to_json(const Diags& diags) {

@@ -37,10 +37,9 @@ std::vector<NetworkTable> network_tables(const survey::NetworkStatus& networks, 
                                 [](const auto& line) { return line.cells.back() != "online"; });
   NetworkTable ports{"Ports that are down", {"port", "workload", "defined at"}, {}};
   for (const survey::DownPort& port : networks.down_ports)
-    ports.lines.push_back(
-        {{port.name, port.workload.empty() ? "-" : port.workload + " on " + port.node,
-          port.place.known() ? port.place.file.text() + ':' + std::to_string(port.place.line) : "-"},
-         port.workload.empty()});
+    ports.lines.push_back({{port.name, port.workload.empty() ? "-" : port.workload + " on " + port.node,
+                            port.place.known() ? port.place.text() : "-"},
+                           port.workload.empty()});
   std::vector<NetworkTable> tables{std::move(routers), std::move(vips), std::move(backends),
                                    std::move(ports)};
   for (NetworkTable& table : tables) {

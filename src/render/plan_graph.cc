@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "model/trouble.h"
 #include "render/line.h"
 #include "render/plan_words.h"
 
@@ -56,10 +57,6 @@ std::vector<std::vector<std::size_t>> edges_of(const Plan& plan) {
   return edges;
 }
 
-std::string place_in_brackets(const Span& span) {
-  return span.known() ? fmt::format(" ({}:{})", span.file.text(), span.line) : "";
-}
-
 std::string value_or_absence(const ResourceId& id, const std::string& path,
                              const std::optional<AttributeValue>& value) {
   return value ? one_line(attribute_value_text(id.kind, path, *value)) : "(none)";
@@ -79,13 +76,13 @@ std::string causes_of(const Plan& plan, const Step& step) {
   for (const ResourceId& id : step.resources) {
     const auto change = std::ranges::find(plan.changes, id, &Change::id);
     if (change == plan.changes.end()) continue;
-    text += entry(
-        "for", fmt::format("{} {}{}", verb_text(change->verb), id.text(), place_in_brackets(change->span)));
+    text +=
+        entry("for", fmt::format("{} {}{}", verb_text(change->verb), id.text(), place_suffix(change->span)));
     for (const AttributeChange& attribute : change->attributes)
       text += entry("because", fmt::format("{}: {} -> {}{}", attribute_name_text(id.kind, attribute.path),
                                            value_or_absence(id, attribute.path, attribute.from),
                                            value_or_absence(id, attribute.path, attribute.to),
-                                           place_in_brackets(attribute.span)));
+                                           place_suffix(attribute.span)));
   }
   return text;
 }

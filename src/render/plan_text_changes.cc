@@ -23,10 +23,6 @@ constexpr std::size_t kSeveral = 3;  ///< of them have a heading; more that the 
 constexpr std::size_t kWidestHost = 16;
 constexpr std::size_t kNarrowestResource = 20;
 
-std::string place_of(const Span& span) {
-  return span.known() ? fmt::format("{}:{}", span.file.text(), span.line) : "";
-}
-
 /// In one line; a text of several lines (a file's content) only by its size.
 std::string value_text(const Change& change, const AttributeChange& attribute,
                        const std::optional<AttributeValue>& value) {
@@ -74,7 +70,7 @@ std::set<std::string> elements_of(const AttributeValue& value) {
 /// "path  from → to  place" if the line holds it; else the values below, together or one by one.
 std::string attribute_text(const AttributeChange& attribute, const Change& change, const Style& style,
                            bool verbose) {
-  const std::string place = attribute.span == change.span ? "" : place_of(attribute.span);
+  const std::string place = attribute.span == change.span ? "" : attribute.span.text();
   const std::string path = "      " + one_line(attribute_name_text(change.id.kind, attribute.path));
   const std::string from =
       attribute.from ? fmt::format("{} {} ", value_text(change, attribute, attribute.from), style.arrow())
@@ -176,7 +172,7 @@ struct Columns {
 
   void widen(const std::string& with_name, const Span& with_place) {
     name = std::max(name, width_of(with_name));
-    place = std::max(place, width_of(place_of(with_place)));
+    place = std::max(place, width_of(with_place.text()));
   }
 };
 
@@ -193,7 +189,7 @@ Columns fit(Columns widest, const Style& style) {
 /// The name, the line of the file that asks for it, and its values: behind them, or below where no line holds
 /// all.
 std::string row(const std::string& name, const Change& change, const Columns& columns, const Style& style) {
-  const std::string place = elide(place_of(change.span), columns.place, style);
+  const std::string place = elide(change.span.text(), columns.place, style);
   const std::string values = values_of(change);
   const std::size_t before_values = columns.indent + columns.name + 2 + columns.place + 2;
   const bool behind = !values.empty() && before_values + width_of(values) <= style.width;

@@ -21,7 +21,9 @@ namespace {
 
 Span read_span(const Fields& fields) {
   if (fields.json().is_null()) return {};
-  const Span span{fields.at("file").line(), fields.at("line").number(), fields.at("column").number(),
+  const SourceFile file(fields.at("file").line(), fields.has("instance") ? fields.at("instance").line() : "",
+                        nullptr);
+  const Span span{file, fields.at("line").number(), fields.at("column").number(),
                   fields.at("end_line").number(), fields.at("end_column").number()};
   if (!span.known()) fields.at("line").wrong("a line number of at least 1");
   return span;

@@ -17,6 +17,7 @@ using nlohmann::json;
 json located(json object, const Span& place) {
   object["file"] = place.known() ? json(std::string(place.file)) : json();
   object["line"] = place.known() ? json(place.line) : json();
+  if (!place.file.instance().empty()) object["instance"] = place.file.instance();
   return object;
 }
 

@@ -18,10 +18,6 @@ namespace {
 
 constexpr std::size_t kShownProbes = 5;
 
-std::string file_and_line(const Span& span) {
-  return span.known() ? fmt::format("{}:{}", std::string(span.file), span.line) : "";
-}
-
 std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style& style) {
   std::string text = hanging("      ", one_line(result.probe.text(style.arrow())), style, tone);
   const std::string cause = checks::cause_text(result.outcome);
@@ -36,7 +32,7 @@ std::string check_result_text(const checks::CheckResult& check, const Style& sty
   if (failures > 0)
     about =
         std::to_string(failures) + (check.connections > check.probes.size() ? " failed; " : " of ") + about;
-  if (!check.passed()) about += ", " + file_and_line(check.place);
+  if (!check.passed()) about += ", " + check.place.text();
   std::string text = fmt::format(
       "  {} {} {}\n",
       style.paint(check.passed() ? Tone::good : Tone::bad, check.passed() ? style.tick() : style.cross()),
@@ -74,7 +70,7 @@ std::string coverage_text(const checks::CheckResult& check) {
 }
 
 std::string rejection_text(const health::RejectedRow& row) {
-  const std::string place = file_and_line(row.place);
+  const std::string place = row.place.text();
   if (row.resource.kind.empty()) return (place.empty() ? "" : place + ": ") + row.reason;
   return row.resource.text() + place_suffix(row.place) + ": " + row.reason;
 }

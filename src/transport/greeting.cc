@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "model/trouble.h"
 #include "transport/shell.h"
 
 namespace kiln::transport {
@@ -12,9 +13,7 @@ constexpr const char* kSupported = "kiln supports only Debian and Ubuntu with sy
 
 std::string why_not_root(const SshSpec& ssh) {
   if (!ssh.become.empty()) return ssh.become + " does not give " + ssh.user + " root privileges on the host";
-  const Span& place = ssh.places.at("become");
-  const std::string where =
-      place.known() ? " (" + place.file.text() + ':' + std::to_string(place.line) + ')' : "";
+  const std::string where = place_suffix(ssh.places.at("become"));
   return (ssh.local ? "kiln is not running as root" : ssh.user + " is not root on the host") +
          ": set `become = \"sudo\"` in " + "the node's `ssh` table" + where;
 }

@@ -29,7 +29,7 @@
 namespace kiln::config {
 namespace {
 
-Span span_of(const SharedText& file, const toml::source_region& region, int lines_before = 0) {
+Span span_of(const SourceFile& file, const toml::source_region& region, int lines_before = 0) {
   Span span{.file = file,
             .line = static_cast<int>(region.begin.line) + lines_before,
             .column = static_cast<int>(region.begin.column),
@@ -45,7 +45,7 @@ Span span_of(const SharedText& file, const toml::source_region& region, int line
 /// toml++ nodes to values. Tables are emptied on the way, so that a large file is not there twice.
 class Converter {
  public:
-  Converter(SharedText file, int lines_before) : file_(std::move(file)), lines_before_(lines_before) {}
+  Converter(SourceFile file, int lines_before) : file_(std::move(file)), lines_before_(lines_before) {}
 
   Value convert(toml::node& node) {
     Value value;
@@ -108,7 +108,7 @@ class Converter {
     }
   }
 
-  const SharedText file_;
+  const SourceFile file_;
   const int lines_before_;
 };
 
@@ -122,7 +122,7 @@ const Value* deeper_than(const Value& value, int depth) {
   return nullptr;
 }
 
-Value convert_root(const SharedText& file, toml::table& table, int lines_before = 0) {
+Value convert_root(const SourceFile& file, toml::table& table, int lines_before = 0) {
   Value root = Converter(file, lines_before).convert(table);
   root.span = {.file = file, .line = 1, .column = 1, .end_line = 1, .end_column = 1};
   return root;
@@ -154,7 +154,7 @@ std::optional<Value> read_in_chunks(const std::string& file, std::string_view te
   std::vector<Value> tables(chunks.size());
   std::atomic<bool> is_valid = true;
   parallel_for(chunks.size(), 1, [&](std::size_t at) {
-    const SharedText name = file;  // threads that count references to the same copy slow each other down
+    const SourceFile name = file;  // threads that count references to the same copy slow each other down
     if (toml::parse_result parsed = toml::parse(chunks[at].text))
       tables[at] = convert_root(name, parsed.table(), chunks[at].lines_before);
     else
