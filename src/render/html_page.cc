@@ -1,0 +1,110 @@
+#include "render/html_page.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+
+#include "base/text.h"
+#include "render/plan_words.h"
+#include "render/report_css_page.h"
+
+namespace kiln::render {
+namespace {
+
+std::string labelled_item(const char* tone, const char* label, const std::string& text) {
+  return element("li", toned(tone, label) + ' ' + message_html(text));
+}
+
+}  // namespace
+
+std::string element(const char* name, const std::string& inner) {
+  return fmt::format("<{0}>{1}</{0}>\n", name, inner);
+}
+
+std::string message_html(std::string_view text) {
+  std::string html;
+  while (true) {
+    const std::size_t open = text.find('`');
+    const std::size_t close = open == std::string_view::npos ? open : text.find('`', open + 1);
+    if (close == std::string_view::npos) return html + markup_text(text);
+    html += fmt::format("{}<code>{}</code>", markup_text(text.substr(0, open)),
+                        markup_text(text.substr(open + 1, close - open - 1)));
+    text.remove_prefix(close + 1);
+  }
+}
+
+std::string verbatim_html(std::string text) {
+  if (text.ends_with('\n')) text.pop_back();
+  std::vector<std::string> lines = split(text, '\n');
+  for (std::string& line : lines) line = markup_text(line);
+  return "<code>" + join(lines, "<br>") + "</code>";
+}
+
+std::string toned(const char* tone, const std::string& text) {
+  return fmt::format("<span class=\"{}\">{}</span>", tone, markup_text(text));
+}
+
+std::string scrolled(const std::string& inner) {
+  return "<div class=\"scroll\" tabindex=\"0\">\n" + inner + "</div>\n";
+}
+
+std::string table_row(const std::vector<std::string>& texts, bool is_well) {
+  std::string cells;
+  for (const std::string& text : texts) cells += "<td>" + message_html(text) + "</td>";
+  return (is_well ? "<tr>" : "<tr class=\"bad\">") + cells + "</tr>\n";
+}
+
+std::string html_table(const std::vector<std::string>& headings, const std::string& rows) {
+  return rows.empty()
+             ? ""
+             : scrolled(element("table", "<tr><th>" + join(headings, "</th><th>") + "</th></tr>\n" + rows));
+}
+
+int risk_rank(Verb verb) {
+  constexpr Verb kOrder[] = {Verb::remove, Verb::replace, Verb::update, Verb::create, Verb::defer};
+  return static_cast<int>(std::ranges::find(kOrder, verb) - std::begin(kOrder));
+}
+
+std::string change_title_html(Verb verb, const ResourceId& id) {
+  const char* tone = verb == Verb::create ? "good" : verb == Verb::remove ? "bad" : "warn";
+  return toned(tone, std::string(verb_text(verb))) + ' ' + markup_text(id.text());
+}
+
+void Page::add(const std::string& heading, const std::string& inner) {
+  if (inner.empty()) return;
+  contents_ += fmt::format("<a href=\"#part{}\">{}</a>\n", ++parts_, heading);
+  body_ += fmt::format("<h2 id=\"part{}\">{}</h2>\n{}", parts_, heading, inner);
+}
+
+std::string Page::text(const std::string& cluster, const std::string& verdict, const char* tone,
+                       const std::string& about) const {
+  return "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
+         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src "
+         "'unsafe-inline'\">\n" +
+         element("title", markup_text(cluster + ": " + verdict)) + element("style", page::report_css) +
+         element("h1", markup_text(cluster) + ": " + toned(tone, verdict)) +
+         element("p", message_html(about)) + element("nav", contents_) + element("main", body_) + "</html>\n";
+}
+
+void HtmlProblems::problem(const std::string& text) {
+  problems_ += labelled_item("bad", "problem:", text);
+}
+
+void HtmlProblems::warning(const char* label, const std::string& text) {
+  if (!text.empty()) warnings_ += labelled_item("warn", label, text);
+}
+
+void HtmlProblems::add(const std::vector<Trouble>& troubles) {
+  for (const Trouble& trouble : troubles)
+    problems_ += element("li", toned("bad", "problem:") + ' ' + message_html(to_text(trouble)) +
+                                   (trouble.mend.empty() ? "" : "<br>fix: " + message_html(trouble.mend)));
+}
+
+std::string HtmlProblems::html() const {
+  return problems_.empty() && warnings_.empty() ? "" : element("ul", problems_ + warnings_);
+}
+
+}  // namespace kiln::render

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/id.h"
+#include "model/state.h"
+#include "model/trouble.h"
+#include "render/picture.h"
+#include "survey/status.h"
+
+/// The parts that the pages of html.h share. Every function returns HTML.
+
+namespace kiln::render {
+
+/// `inner` is HTML already.
+std::string element(const char* name, const std::string& inner);
+
+/// Escapes a message and renders each pair of backticks as a code element. A backtick without a partner
+/// is kept.
+std::string message_html(std::string_view text);
+
+/// Escapes data, such as the content of a file, and keeps its line breaks and backticks.
+std::string verbatim_html(std::string text);
+
+/// Escapes the text. `tone` is "good", "warn" or "bad".
+std::string toned(const char* tone, const std::string& text);
+
+/// Lets content that is wider than a phone scroll by itself, with the keyboard too.
+std::string scrolled(const std::string& inner);
+
+/// A row of messages, for html_table().
+std::string table_row(const std::vector<std::string>& texts, bool is_well = true);
+
+/// Returns "" if there are no rows.
+std::string html_table(const std::vector<std::string>& headings, const std::string& rows);
+
+/// The order of changes on a page: those that can destroy something have the lowest rank.
+int risk_rank(Verb verb);
+
+/// "update logical-switch/ls1"
+std::string change_title_html(Verb verb, const ResourceId& id);
+
+/// A page of sections, with links to them at the top.
+class Page {
+ public:
+  /// Adds nothing if `inner` is empty.
+  void add(const std::string& heading, const std::string& inner);
+
+  /// The whole document.
+  std::string text(const std::string& cluster, const std::string& verdict, const char* tone,
+                   const std::string& about) const;
+
+ private:
+  int parts_ = 0;
+  std::string contents_;
+  std::string body_;
+};
+
+/// The list at the top of a page. Problems come before warnings, whatever the order of the calls.
+class HtmlProblems {
+ public:
+  void problem(const std::string& text);
+  /// Adds nothing if `text` is empty.
+  void warning(const char* label, const std::string& text);
+  void add(const std::vector<Trouble>& troubles);
+  /// Returns "" if nothing was added.
+  std::string html() const;
+
+ private:
+  std::string problems_;
+  std::string warnings_;
+};
+
+/// The picture in two layouts. report.css shows one of them, depending on the width of the screen.
+std::string picture_html(const Picture& picture);
+
+/// Adds a section for each table of the observed state.
+void add_status(const survey::Status& status, Page& page);
+
+}  // namespace kiln::render
