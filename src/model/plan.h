@@ -105,6 +105,8 @@ struct Plan {
   std::map<ResourceId, Origin> change_origins = {};  ///< the same by change; a deferred change has none
   std::vector<Impact> impacts = {};                  ///< not part of the id
   std::vector<AccessChange> access = {};             ///< not part of the id
+  /// Of the addresses in `access` and in updates of rows. Not part of the id.
+  std::map<std::string, AddressOwner> address_owners = {};
   LaterRounds later;  ///< not part of the id, and not saved: a saved plan has one round
   bool operator==(const Plan&) const = default;
 

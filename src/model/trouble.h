@@ -52,11 +52,20 @@ struct AccessChange {
   Effect effect = Effect::opens;
   std::string subject;  ///< "security group t17-db"
   std::string key;      ///< "ingress"
-  std::string before;   ///< in TOML, or "" if it is new
-  std::string after;    ///< in TOML, or "" if it is deleted
+  /// The old and the new value, or the elements that a list loses and gains. Empty if there are none.
+  std::vector<std::string> before;
+  std::vector<std::string> after;
   Span span;
-  std::vector<ResourceId> resources;  ///< the changes of the plan that it describes
+  std::vector<ResourceId> resources;  ///< the changes of the plan that it describes completely
   bool operator==(const AccessChange&) const = default;
+};
+
+/// The objects that an address or a network belongs to. Two instances' addresses correspond if they have the
+/// same relation to objects that differ only in the name of the instance.
+struct AddressOwner {
+  std::vector<std::string> names;  ///< "t07-web"
+  std::string relation;            ///< "/24 at offset 0 of a /24 subnet"
+  bool operator==(const AddressOwner&) const = default;
 };
 
 /// " (kiln.toml:12)", or "" if the place is not known.
