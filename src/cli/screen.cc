@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "base/visible_text.h"
+#include "config/modules/findings.h"
 #include "health/networks.h"
 #include "render/event_json.h"
 #include "render/line.h"
@@ -110,6 +111,7 @@ void Screen::findings(const Diags& diags, const std::map<std::string, std::strin
   Diags all = std::exchange(held_, {});
   for (const Diag& diag : diags.all()) all.add(diag);
   all.sort();
+  all = config::merge_instance_findings(all);
   for (const Diag& diag : all.all()) failure_.findings.add(diag);
   if (findings_are_result_) return result(render::render_diags(all, sources, diagnostics_, false, file_));
   if (!all.empty()) talk(render::render_diags(all, sources, diagnostics_, err_style_.color, file_));

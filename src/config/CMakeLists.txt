@@ -14,6 +14,8 @@ kiln_layer(config RANK 5
     decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
+    modules/expansion.cc modules/findings.cc modules/instances.cc modules/module_files.cc modules/renames.cc
+    modules/substitution.cc modules/variables.cc
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/kept_addresses.cc sugar/range.cc
     sugar/dns_names.cc sugar/floating_ips.cc sugar/forwards.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/rate_limits.cc sugar/security_groups.cc sugar/shorthands.cc
@@ -31,6 +33,7 @@ kiln_layer(config RANK 5
     checks/check_encap_test.cc checks/logical_network_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
+    modules/modules_test.cc
     sugar/dns_names_test.cc sugar/expand_uplink_test.cc sugar/generated_rows_test.cc
     sugar/range_test.cc sugar/shorthands_test.cc sugar/workload_defaults_test.cc
     syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc

@@ -7,7 +7,9 @@
 
 #include "base/text.h"
 #include "config/decoding/format.h"
+#include "config/limits.h"
 #include "config/merge.h"
+#include "config/modules/expansion.h"
 #include "config/paths.h"
 #include "config/syntax/readable.h"
 #include "config/syntax/scan.h"
@@ -27,11 +29,13 @@ class Includer {
     if (open != chain_.end()) return refuse_cycle(path, from);
     if (document_.sources.contains(path)) return;
     std::optional<Value> root = read(path, from);
-    if (!root) {
+    if (!root || !check_is_not_module(*root, from, diags_)) {
       document_.whole = false;
       return;
     }
     const std::vector<Value> patterns = take_include(*root);
+    if (!drop_long_keys(*root, diags_)) document_.whole = false;
+    if (!take_instances(*root, instances_, document_.ranges, diags_)) document_.whole = false;
     if (!expand_ranges(*root, document_.ranges, diags_)) document_.whole = false;
     if (document_.root)
       merge(*document_.root, std::move(*root), merged_, diags_);
@@ -42,7 +46,19 @@ class Includer {
     chain_.pop_back();
   }
 
-  Document finish() { return std::move(document_); }
+  /// Adds the instances of modules that the files declare.
+  Document finish(EmptyModules empty_modules) {
+    ModuleFiles files([this](const std::string& path, const Span& from) { return read_module(path, from); },
+                      diags_);
+    ExpandedModules modules = expand_modules(
+        std::move(instances_), files, empty_modules == EmptyModules::skipped, document_.ranges, diags_);
+    document_.whole = document_.whole && modules.is_whole;
+    if (modules.is_refused) document_.root.reset();
+    if (!document_.root) return std::move(document_);
+    for (Value& tree : modules.trees) merge(*document_.root, std::move(tree), merged_, diags_);
+    modules.renames.apply(*document_.root, diags_);
+    return std::move(document_);
+  }
 
  private:
   struct Link {
@@ -50,27 +66,45 @@ class Includer {
     Span from;
   };
 
-  /// What can be read of the file.
-  std::optional<Value> read(const std::string& path, const Span& from) {
+  /// Null after an error. Each file is read once, so all that use it see the same text.
+  const std::string* text_of(const std::string& path, const Span& from, const char* help) {
+    if (const auto known = document_.sources.find(path); known != document_.sources.end())
+      return &known->second;
     // The file that was asked for may be what a shell makes of `<(command)`.
-    const auto takes = chain_.empty() ? FileIo::Takes::anything : FileIo::Takes::regular_files;
+    const auto takes = from.known() ? FileIo::Takes::regular_files : FileIo::Takes::anything;
     auto text = files_.read_start(path, kLargestFile + 1, takes);
     if (!text) {
       Diag& diag = diags_.error("file-unreadable", from, text.error().text());
       const bool missing = text.error().code() == ErrorCode::not_found;
-      if (chain_.empty() && missing) diag.help = "run `kiln init` to create a configuration";
-      if (!chain_.empty() && !missing)
-        diag.help =
-            "each included path must be a readable regular file; for a directory, use a pattern such as "
-            "\"nodes/*.toml\"";
-      return std::nullopt;
+      if (!from.known() && missing) diag.help = "run `kiln init` to create a configuration";
+      if (from.known() && !missing) diag.help = help;
+      return nullptr;
     }
-    *text = std::string(without_bom(*text));
+    text->erase(0, text->size() - without_bom(*text).size());
     document_.files.push_back(path);
-    const std::string& source = document_.sources[path] = std::move(*text);
-    Readable readable = read_what_can_be(path, source, diags_);
+    return &(document_.sources[path] = std::move(*text));
+  }
+
+  /// What can be read of the file.
+  std::optional<Value> read(const std::string& path, const Span& from) {
+    const std::string* source =
+        text_of(path, from,
+                "each included path must be a readable regular file; for a directory, use a pattern such as "
+                "\"nodes/*.toml\"");
+    if (source == nullptr) return std::nullopt;
+    Readable readable = read_what_can_be(path, *source, diags_);
     document_.whole = document_.whole && readable.whole;
     return std::move(readable.root);
+  }
+
+  /// A part of a module may lack variables, so it is used whole or not at all.
+  std::optional<Value> read_module(const std::string& path, const Span& from) {
+    const std::string* source =
+        text_of(path, from, "`source` must be the path of one TOML file, such as \"modules/tenant.toml\"");
+    if (source == nullptr) return std::nullopt;
+    const std::size_t findings = diags_.size();
+    Readable readable = read_what_can_be(path, *source, diags_);
+    return diags_.size() == findings ? std::move(readable.root) : std::nullopt;
   }
 
   /// The strings of `include`, which then is gone from the tree.
@@ -119,6 +153,7 @@ class Includer {
   Diags& diags_;
   Document document_;
   MergeIndex merged_;
+  std::vector<Instance> instances_;
   std::vector<Link> chain_;  ///< files being read, outermost first
 };
 
@@ -128,10 +163,11 @@ std::string normal_pattern(const std::string& pattern) {
   return std::filesystem::path(pattern).lexically_normal().string();
 }
 
-Document read_document(const std::string& path, const FileIo& files, Diags& diags) {
+Document read_document(const std::string& path, const FileIo& files, Diags& diags,
+                       EmptyModules empty_modules) {
   Includer includer(files, diags);
   includer.add(path, {});
-  return includer.finish();
+  return includer.finish(empty_modules);
 }
 
 }  // namespace kiln::config

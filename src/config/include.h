@@ -27,9 +27,13 @@ struct Document {
 /// A pattern of `include` as it is known by, however it is spelled: `./nets/*.toml` is `nets/*.toml`.
 std::string normal_pattern(const std::string& pattern);
 
-/// Reads `path`, follows `include` and merges. Names of nodes, switches, ports and workloads may be in any
-/// file, but each in one only; [defaults.node] and [defaults.port] may be in two; other tables are in one
-/// file.
-Document read_document(const std::string& path, const FileIo& files, Diags& diags);
+/// Whether the instances of a module that defines nothing are checked.
+enum class EmptyModules { checked, skipped };
+
+/// Reads `path`, follows `include`, expands the modules and merges. Names of nodes, switches, ports and
+/// workloads may be in any file, but each in one only; [defaults.node] and [defaults.port] may be in two;
+/// other tables are in one file.
+Document read_document(const std::string& path, const FileIo& files, Diags& diags,
+                       EmptyModules empty_modules = EmptyModules::checked);
 
 }  // namespace kiln::config

@@ -17,6 +17,9 @@ inline constexpr std::size_t kLongestKey = 255;
 inline constexpr std::size_t kMostInheritedBytes = std::size_t{128} << 20U;
 /// The number of northbound rows that `bgp` and `uplink` may generate.
 inline constexpr std::size_t kMostGeneratedRows = 500'000;
+/// The number of instances of modules, and how many levels of modules may use other modules.
+inline constexpr std::size_t kMostInstances = 10'000;
+inline constexpr int kDeepestModule = 16;
 /// Without `[safety] strict`, up to this many times either limit is only a warning.
 inline constexpr std::size_t kToleratedExcess = 8;
 

@@ -15,6 +15,7 @@
 #include "config/checks/package_files.h"
 #include "config/decoding/decode.h"
 #include "config/include.h"
+#include "config/modules/findings.h"
 #include "config/paths.h"
 #include "config/pins_file.h"
 #include "config/provider_files.h"
@@ -79,7 +80,10 @@ enum class Networks { loaded, dropped };
 Loaded load_documents(const std::string& path, const FileIo& files, const FileIo& documents,
                       Networks networks, int defaults_version = kCurrentDefaults) {
   Loaded loaded;
-  Document document = read_document(path, documents, loaded.diags);
+  // Without its networks, a module that has nothing else is empty, and its errors are theirs.
+  Document document =
+      read_document(path, documents, loaded.diags,
+                    networks == Networks::dropped ? EmptyModules::skipped : EmptyModules::checked);
   // What is not in the tree has an error, and so has each name that is defined twice.
   if (document.root) {
     if (networks == Networks::dropped) drop_networks(*document.root);
@@ -150,8 +154,10 @@ Loaded load_despite_networks(const std::string& path, const FileIo& files, const
       load_documents(path, files, BlankedSources(loaded.sources, documents), Networks::dropped).desired;
   if (!loaded.desired) return loaded;
   const Diags found = std::exchange(loaded.diags, {});
-  for (Diag diag : found.all()) {
+  const Diags shown = merge_instance_findings(found);
+  for (const Diag& diag : shown.all())
     if (diag.severity == Severity::error) loaded.desired->network_errors.push_back(diag);
+  for (Diag diag : found.all()) {
     diag.severity = Severity::warning;
     loaded.diags.add(std::move(diag));
   }

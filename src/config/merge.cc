@@ -15,24 +15,6 @@ namespace {
 
 using Path = std::vector<std::string>;
 
-/// A table that several files may contribute to: it has named entries, or contains a table that does.
-struct SharedTable {
-  std::string key;               ///< In the enclosing table. Empty stands for any name.
-  bool merges_all_keys = false;  ///< If false, only one file may have keys other than those in `inner`.
-  std::vector<SharedTable> inner;
-
-  const SharedTable* find(const std::string& name) const {
-    const auto found = std::ranges::find_if(
-        inner, [&](const SharedTable& each) { return each.key.empty() || each.key == name; });
-    return found == inner.end() ? nullptr : &*found;
-  }
-  /// Whether `table` only adds to the inner tables, and so does not define the object itself.
-  bool is_extended_by(const Value& table) const {
-    return !table.entries.empty() &&
-           std::ranges::all_of(table.entries, [&](const Entry& entry) { return find(entry.key) != nullptr; });
-  }
-};
-
 /// The visitor of model/describe.h that finds the shared tables.
 struct SharedTableFinder {
   SharedTable found;
@@ -70,20 +52,6 @@ struct SharedTableFinder {
   }
 };
 
-/// Null if the table at `path` must be in one file.
-const SharedTable* find_shared_table(const Path& path) {
-  static const SharedTable kRoot = [] {
-    Desired desired;
-    SharedTableFinder finder;
-    describe(finder, desired);
-    return finder.found;
-  }();
-  const SharedTable* table = &kRoot;
-  for (const std::string& key : path)
-    if (table) table = table->find(key);
-  return table;
-}
-
 void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags);
 
 void merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags& diags) {
@@ -104,8 +72,12 @@ void merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags
     return;
   }
   const std::string what = tables ? '[' + join(path, ".") + ']' : in_backticks(join(path, "."));
-  diags.error("duplicate-definition", from.place(), fmt::format("{} is defined in two files", what))
-      .notes.push_back({.text = "first defined here", .span = into.place()});
+  const bool is_in_one_file = from.place().file == into.place().file;
+  Diag& diag = diags.error("duplicate-definition", from.place(),
+                           what + (is_in_one_file ? " is defined twice" : " is defined in two files"));
+  diag.notes.push_back({.text = "first defined here", .span = into.place()});
+  if (is_in_one_file && from.place().file.instance() != into.place().file.instance())
+    diag.help = "give each instance its own name for it, such as with `${name}`";
 }
 
 void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags) {
@@ -124,6 +96,47 @@ void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags
 }
 
 }  // namespace
+
+const SharedTable* SharedTable::find(std::string_view name) const {
+  const auto found = std::ranges::find_if(
+      inner, [&](const SharedTable& each) { return each.key.empty() || each.key == name; });
+  return found == inner.end() ? nullptr : &*found;
+}
+
+bool SharedTable::is_extended_by(const Value& table) const {
+  return !table.entries.empty() &&
+         std::ranges::all_of(table.entries, [&](const Entry& entry) { return find(entry.key) != nullptr; });
+}
+
+const SharedTable* find_shared_table(const Path& path) {
+  static const SharedTable kRoot = [] {
+    Desired desired;
+    SharedTableFinder finder;
+    describe(finder, desired);
+    return finder.found;
+  }();
+  const SharedTable* table = &kRoot;
+  for (const std::string& key : path)
+    if (table) table = table->find(key);
+  return table;
+}
+
+void merge_equal_keys(Value& table, const Path& path, Diags& diags) {
+  std::map<std::string, std::size_t> positions;
+  std::vector<Entry> merged;
+  merged.reserve(table.entries.size());
+  MergeIndex index;
+  for (Entry& entry : table.entries) {
+    if (const auto [first, is_new] = positions.emplace(entry.key, merged.size()); is_new) {
+      merged.push_back(std::move(entry));
+    } else {
+      Path inner = path;
+      inner.push_back(entry.key);
+      merge_entry(merged[first->second], std::move(entry), inner, index, diags);
+    }
+  }
+  table.entries = std::move(merged);
+}
 
 void merge(Value& into, Value&& from, MergeIndex& index, Diags& diags) {
   Path path;

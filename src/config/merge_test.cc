@@ -40,8 +40,10 @@ std::vector<std::string> named_tables() {
     const auto [path, schema] = pending.back();
     pending.pop_back();
     if (schema->contains("properties")) {
+      // Instances and variables are gone before files are merged.
       for (const auto& property : schema->at("properties").items())
-        pending.emplace_back(path + '.' + property.key(), &property.value());
+        if (!path.empty() || (property.key() != "modules" && property.key() != "variables"))
+          pending.emplace_back(path + '.' + property.key(), &property.value());
     } else if (schema->contains("additionalProperties")) {
       paths.push_back(path.substr(1));
       pending.emplace_back(path + ".x", &schema->at("additionalProperties"));

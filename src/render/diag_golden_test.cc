@@ -8,6 +8,7 @@
 
 #include "base/source_path_for_test.h"
 #include "config/load.h"
+#include "config/modules/findings.h"
 #include "model/slugs.h"
 #include "render/diag.h"
 
@@ -40,7 +41,7 @@ TEST_P(DiagGolden, says_what_is_expected) {
   fs::current_path(kCases / GetParam());
   SystemFileIo files;
   const config::Loaded loaded = config::load("kiln.toml", files);
-  const std::string text = render_diags(loaded.diags, loaded.sources, false);
+  const std::string text = render_diags(config::merge_instance_findings(loaded.diags), loaded.sources, false);
   EXPECT_EQ(loaded.desired.has_value(), !loaded.diags.has_errors());
   EXPECT_FALSE(loaded.diags.empty()) << "a case is named for what is wrong with it";
   for (const Diag& diag : loaded.diags.all()) {

@@ -9,14 +9,14 @@
 namespace kiln::render::slug_test {
 namespace {
 
-/// kiln.toml, and no other file.
-constexpr std::string_view kPinsHeading = "# in kiln.pins\n";
+/// An example is kiln.toml. A line such as "# in kiln.pins" starts a second file.
+constexpr std::string_view kFileHeading = "\n# in ";
 
 /// The page's example as a whole file: what it says nothing of is added, and is fine.
 std::string file_of(const SlugPage& page) {
   if (page.slug == "file-too-large") return std::string(std::size_t{17} << 20, '#');
   if (page.slug == "not-utf8") return "# caf\xe9\n";
-  std::string text(page.example.substr(0, page.example.find(kPinsHeading)));
+  std::string text(page.example.substr(0, page.example.find(kFileHeading)));
   const auto add = [&](std::string_view unless, std::string_view more) {
     if (page.example.find(unless) == std::string_view::npos) text += more;
   };
@@ -32,8 +32,10 @@ config::Loaded load_example(const SlugPage& page) {
     sources["kiln.toml"] += fmt::format(
         "[[routers.r{0}.uplink]]\nphysnet = 'public'\naddress = '2001:db8::1:{0}/64'\nnodes = ['gateway']\n",
         router);
-  if (const std::size_t pins = page.example.find(kPinsHeading); pins != std::string_view::npos)
-    sources["kiln.pins"] = page.example.substr(pins);
+  if (const std::size_t heading = page.example.find(kFileHeading); heading != std::string_view::npos) {
+    const std::string_view rest = page.example.substr(heading + kFileHeading.size());
+    sources[std::string(rest.substr(0, rest.find('\n')))] = page.example.substr(heading + 1);
+  }
   return config::load("kiln.toml", config::SourceFiles(sources));
 }
 

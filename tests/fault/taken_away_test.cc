@@ -370,6 +370,10 @@ TEST(TakenAway, EveryKeyIsTriedOrExcused) {
   for (const RowKind* kind : catalog::row_kinds())
     std::erase_if(described.keys, [&](const std::string& key) { return key.starts_with(place_of(*kind)); });
   std::erase_if(described.keys, [](const std::string& key) { return key.contains("bgp."); });  // bgp.bats
+  // These stand for other tables, or for nothing.
+  std::erase_if(described.keys, [](const std::string& key) {
+    return key.starts_with("modules.") || key.starts_with("variables.") || key.ends_with(".description");
+  });
   std::vector<std::string> wrong;
   for (const std::string& key : described.keys)
     // Only `kiln serve` reads [provider].

@@ -40,6 +40,21 @@ void derive(Desired& desired) {
   for (auto& [key, port] : desired.rows[catalog::logical_switch_port().name].change()) quote_host_name(port);
 }
 
+/// `describe_top` visits the top-level keys.
+template <typename DescribeTop>
+void read_top(const Value& root, Decoded& decoded, Diags& diags, DescribeTop describe_top) {
+  std::size_t listed_names = 0;
+  TableReader reader(root, "", root.span,
+                     {.diags = diags,
+                      .references = decoded.references,
+                      .refused = decoded.refused,
+                      .listed_names = listed_names,
+                      .switches = root.find("switches")},
+                     nullptr);
+  describe_top(reader);
+  reader.finish();
+}
+
 }  // namespace
 
 Decoded decode(const Value& root, Diags& diags) {
@@ -49,18 +64,23 @@ Decoded decode(const Value& root, Diags& diags) {
     decoded.refused.insert(root.span);  // nothing is decoded, so nothing is reported as missing
     return decoded;
   }
-  std::size_t listed_names = 0;
-  TableReader reader(root, "", root.span,
-                     {.diags = diags,
-                      .references = decoded.references,
-                      .refused = decoded.refused,
-                      .listed_names = listed_names,
-                      .switches = root.find("switches")},
-                     nullptr);
-  describe(reader, decoded.desired);
-  reader.finish();
+  read_top(root, decoded, diags, [&](TableReader& reader) { describe(reader, decoded.desired); });
   derive(decoded.desired);
   return decoded;
+}
+
+std::map<std::string, ModuleSpec> decode_instances(const Value& root, Diags& diags) {
+  std::map<std::string, ModuleSpec> instances;
+  Decoded unused;
+  read_top(root, unused, diags, [&](TableReader& reader) { describe_modules(reader, instances); });
+  return instances;
+}
+
+std::map<std::string, VariableSpec> decode_variables(const Value& root, Diags& diags) {
+  std::map<std::string, VariableSpec> variables;
+  Decoded unused;
+  read_top(root, unused, diags, [&](TableReader& reader) { describe_variables(reader, variables); });
+  return variables;
 }
 
 }  // namespace kiln::config

@@ -1,11 +1,13 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/diag.h"
+#include "config/decoding/describe_modules.h"
 #include "config/syntax/value.h"
 #include "model/spec.h"
 
@@ -29,5 +31,9 @@ struct Decoded {
 
 /// Walks the tree along model/describe.h. Every problem becomes a Diag; what has one keeps its default.
 Decoded decode(const Value& root, Diags& diags);
+
+/// The same for a tree that has only `[modules]`, or only `[variables]`. The results point into the tree.
+std::map<std::string, ModuleSpec> decode_instances(const Value& root, Diags& diags);
+std::map<std::string, VariableSpec> decode_variables(const Value& root, Diags& diags);
 
 }  // namespace kiln::config

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
+#include "config/decoding/describe_modules.h"
 #include "model/describe.h"
 #include "model/describe_provider.h"
 
@@ -32,7 +33,8 @@ void describe(Visitor& visit, Defaults& defaults) {
       defaults.port);
 }
 
-/// The top of the file. `include` is gone when a file is decoded: the loader has followed it.
+/// The top of the file. `include`, `modules` and `variables` are gone when a file is decoded: the loader has
+/// followed them.
 template <typename Visitor>
 void describe(Visitor& visit, Desired& desired) {
   std::vector<std::string> include;
@@ -126,6 +128,10 @@ void describe(Visitor& visit, Desired& desired) {
                .doc = "Traffic that must be allowed or denied. `kiln test` checks it in a sandbox; `kiln "
                       "apply` and `kiln verify` check it on the deployment."},
               desired.checks);
+  std::map<std::string, config::ModuleSpec> instances;
+  describe_modules(visit, instances);
+  std::map<std::string, config::VariableSpec> variables;
+  describe_variables(visit, variables);
 }
 
 }  // namespace kiln

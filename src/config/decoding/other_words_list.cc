@@ -74,15 +74,16 @@ void add_ways_of_others(std::vector<OtherWords>& list) {
       {.table = "*",
        .words = "vars variables variable locals var group-vars host-vars",
        .write = "[defaults.node]\nclient = \"admin\"",
-       .why = "kiln has no variables; shared settings belong in [defaults]"},
+       .why = "shared settings belong in [defaults]; only a module has [variables], which `vars` of "
+              "[modules.NAME] sets"},
       {.table = "*",
        .words = "external-ids other-config",
        .why = "kiln manages only its documented keys; set other columns and keys with the OVN tools, and "
               "kiln keeps them"},
       {.table = "",
-       .words = "terraform resource resources module modules data output backend",
+       .words = "terraform resource resources data output backend",
        .write = kNode,
-       .why = "kiln has no modules or state file; define nodes directly"},
+       .why = "kiln has no state file; define nodes directly"},
       {.table = "", .words = "includes import imports source", .write = "include = [\"nodes/*.toml\"]"},
   };
   list.insert(list.end(), ways.begin(), ways.end());

@@ -82,6 +82,13 @@ class TableRows {
   void operator()(const Field& field, Services /*member*/) {
     add(field, "`\"auto\"`, or an " + array_type(field), "`\"auto\"`");
   }
+  void operator()(const Field& field, FreeText /*member*/) { add(field, "string"); }
+  void operator()(const Field& field, VariableValue& /*member*/) {
+    add(field, "a value of the variable's type");
+  }
+  void operator()(const Field& field, VariableValues& /*member*/) {
+    add(field, "table of strings, integers, booleans and arrays");
+  }
   void operator()(const Field& field, SecretReference& /*member*/) {
     add(field, "a reference to a secret: `{ env = … }`, `{ file = … }` or `{ command = … }`");
   }

@@ -1,16 +1,52 @@
 #include "config/decoding/schema.h"
 
+#include <algorithm>
 #include <concepts>
 #include <nlohmann/json.hpp>
 
 #include "config/decoding/file.h"
 #include "config/decoding/format.h"
 #include "config/decoding/map_value.h"
+#include "config/merge.h"
 
 namespace kiln::config {
 namespace {
 
 using Json = nlohmann::ordered_json;
+
+constexpr const char* kVariablePattern = R"(\$\{[\w-]+\})";
+
+/// In a module, any value but a table can be a string with a variable.
+void allow_variables(Json& schema) {
+  const Json variable{{"type", "string"}, {"pattern", kVariablePattern}};
+  const auto is_any_string = [](const Json& one) {
+    return one.value("type", "") == "string" && !one.contains("enum");
+  };
+  if (schema.contains("items")) allow_variables(schema["items"]);
+  if (schema.contains("anyOf")) {
+    Json& choices = schema["anyOf"];
+    for (Json& choice : choices)
+      if (choice.contains("items")) allow_variables(choice["items"]);
+    if (std::ranges::none_of(choices, is_any_string)) choices.push_back(variable);
+  } else if (schema.contains("enum")) {
+    schema = {{"anyOf", {schema, variable}}};
+  } else if (const std::string type = schema.value("type", "object"); type != "object" && type != "string") {
+    schema["type"] = Json::array({type, "string"});
+    schema["pattern"] = std::string("^") + kVariablePattern + '$';
+  }
+}
+
+/// A file that only adds to the inner tables of an object does not have the object's required keys.
+void require_keys(Json& schema, const std::vector<std::string>& required, const SharedTable* shared) {
+  if (required.empty() || (shared != nullptr && shared->merges_all_keys)) return;
+  if (shared == nullptr) {
+    schema["required"] = required;
+    return;
+  }
+  Json extension{{"minProperties", 1}, {"additionalProperties", false}};
+  for (const SharedTable& inner : shared->inner) extension["properties"][inner.key] = Json::object();
+  schema["anyOf"] = Json::array({Json{{"required", required}}, extension});
+}
 
 /// The visitor of model/describe.h that writes a schema.
 class SchemaWriter {
@@ -57,6 +93,7 @@ class SchemaWriter {
                                           {"type", "integer"},
                                           {"minimum", key.minimum},
                                           {"maximum", key.maximum}};
+      for (Json& number : numbers) allow_variables(number);
       add(field, {{"type", "object"}, {"additionalProperties", false}, {"properties", numbers}});
       return;
     }
@@ -70,6 +107,11 @@ class SchemaWriter {
   void operator()(const Field& field, Services /*member*/) {
     add(field, {{"anyOf", {Json{{"type", "string"}, {"enum", {"auto"}}}, list_of(field)}}})["default"] =
         "auto";
+  }
+  void operator()(const Field& field, FreeText /*member*/) { add(field, text_of(field)); }
+  void operator()(const Field& field, VariableValue& /*member*/) { add(field, variable_value()); }
+  void operator()(const Field& field, VariableValues& /*member*/) {
+    add(field, {{"type", "object"}, {"additionalProperties", variable_value()}});
   }
   void operator()(const Field& field, SecretReference& /*member*/) {
     Json keys;
@@ -87,37 +129,49 @@ class SchemaWriter {
 
   template <typename Spec>
   void table(const Field& field, Spec&& spec) {
-    add(field, schema_of(spec, as_defaults_));
+    add(field, schema_of(spec, as_defaults_, shared_under(shared_, field.name)));
   }
   template <typename Spec>
   void map(const Field& field, std::map<std::string, Spec>& /*specs*/, const Spec& fresh) {
     Spec spec = fresh;
-    add(field, {{"type", "object"}, {"additionalProperties", schema_of(spec, as_defaults_)}});
+    const SharedTable* shared = shared_under(shared_under(shared_, field.name), "");
+    add(field, {{"type", "object"}, {"additionalProperties", schema_of(spec, as_defaults_, shared)}});
   }
   template <typename Spec>
   void array(const Field& field, std::vector<Spec>& /*specs*/) {
     Spec spec;
-    add(field, {{"type", "array"}, {"items", schema_of(spec, as_defaults_)}});
+    add(field, {{"type", "array"}, {"items", schema_of(spec, as_defaults_, nullptr)}});
   }
 
   template <typename Spec>
   void defaults(const Field& field, Spec& spec) {
-    add(field, schema_of(spec, true));
+    add(field, schema_of(spec, true, nullptr));
   }
 
   /// `as_defaults`: nothing is required, and what only one of a kind can have is no key.
   template <typename Spec>
-  static Json schema_of(Spec& spec, bool as_defaults) {
+  static Json schema_of(Spec& spec, bool as_defaults, const SharedTable* shared) {
     SchemaWriter writer;
+    writer.shared_ = shared;
     writer.as_defaults_ = as_defaults;
     describe(writer, spec);
     Json json{{"type", "object"}, {"additionalProperties", false}};
-    if (!writer.required_.empty()) json["required"] = writer.required_;
+    require_keys(json, writer.required_, shared);
     json["properties"] = writer.properties_;
     return json;
   }
 
  private:
+  static const SharedTable* shared_under(const SharedTable* table, std::string_view key) {
+    return table != nullptr ? table->find(key) : nullptr;
+  }
+  static Json variable_value() {
+    const Json scalar{
+        {"anyOf", {Json{{"type", "string"}}, Json{{"type", "integer"}}, Json{{"type", "boolean"}}}}};
+    Json value = scalar;
+    value["anyOf"].push_back({{"type", "array"}, {"items", scalar}});
+    return value;
+  }
   static Json text_of(const Field& field) {
     Json json{{"type", "string"}};
     if (!field.choices.empty())
@@ -137,6 +191,8 @@ class SchemaWriter {
     std::string description(field.doc);
     if (!field.unit.empty()) description += " Unit: " + std::string(field.unit) + '.';
     Json& property = properties_[std::string(field.name)] = {{"description", description}};
+    const bool has_tables = json.contains("items") && json["items"].contains("properties");
+    if (!has_tables && !json.contains("properties")) allow_variables(json);
     property.update(json);
     return property;
   }
@@ -145,6 +201,7 @@ class SchemaWriter {
   std::vector<std::string> required_;
   Json left_out_;
   bool as_defaults_ = false;
+  const SharedTable* shared_ = nullptr;
 };
 
 }  // namespace
@@ -154,7 +211,7 @@ std::string json_schema() {
   Json schema{{"$schema", "http://json-schema.org/draft-04/schema#"},
               {"title", "kiln"},
               {"description", "The configuration of an OVN deployment that kiln manages."}};
-  schema.update(SchemaWriter::schema_of(desired, false));
+  schema.update(SchemaWriter::schema_of(desired, false, find_shared_table({})));
   return schema.dump(2) + '\n';
 }
 

@@ -45,6 +45,9 @@ class TableReader {
   void operator()(const Field& field, UtcTime member);
   void operator()(const Field& field, CommaList member);
   void operator()(const Field& field, std::vector<PortRange>& member);
+  void operator()(const Field& field, FreeText member);
+  void operator()(const Field& field, VariableValue& member);
+  void operator()(const Field& field, VariableValues& member);
 
   template <typename Spec>
   void table(const Field& field, Spec&& spec) {

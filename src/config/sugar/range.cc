@@ -18,8 +18,6 @@ namespace kiln::config {
 namespace {
 
 constexpr std::size_t kMostDigits = 6;
-constexpr std::size_t kMostOctets = std::size_t{64} << 20;
-constexpr std::size_t kOctetsOfAValue = 64;
 
 /// At most `kMostDigits` digits and nothing else.
 std::optional<int> number_of(std::string_view text) {
@@ -233,6 +231,7 @@ class Expander {
   bool fill_in_text(Value& value, const Turn& turn) {
     std::string text;
     std::string_view rest = value.text;
+    value.is_placeholder = rest.starts_with("{n") && rest != "{name}" && rest.find('}') == rest.size() - 1;
     for (std::size_t open = rest.find('{'); open != std::string_view::npos; open = rest.find('{')) {
       const std::size_t close = rest.find('}', open);
       const auto filled = close == std::string_view::npos
@@ -290,8 +289,21 @@ Value* table_in(Value& table, std::string_view key) {
 
 }  // namespace
 
+bool Ranges::is_exhausted() const {
+  return names > kMostRangeNames || octets > kMostOctets || instances > kMostInstances;
+}
+
+bool is_range(std::string_view name) {
+  return parse_range(name).has_value();
+}
+
+bool expand_ranges_in(Value& table, const std::string& path, Ranges& ranges, Diags& diags) {
+  Expander expander(ranges, diags);
+  expander.expand(table, path);
+  return expander.complete();
+}
+
 bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
-  const bool keys_fit = drop_long_keys(root, diags);
   Expander expander(ranges, diags);
   for (const char* const named : {"nodes", "workloads"})
     if (Value* const table = table_in(root, named)) expander.expand(*table, named);
@@ -299,7 +311,7 @@ bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
     for (Entry& on : switches->entries)
       if (Value* const ports = table_in(on.value, "ports"))
         expander.expand(*ports, fmt::format("switches.{}.ports", on.key));
-  return expander.complete() && keys_fit;
+  return expander.complete();
 }
 
 std::vector<std::string> names_in_range(const std::string& text, std::size_t most) {
@@ -318,14 +330,14 @@ std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>&
     const std::string_view name = port.substr(0, port.find('/'));
     return switches && has_brackets(name) && switches->value.find(name);
   };
-  const auto is_range = [&](const Value& item) {
+  const auto is_listed_range = [&](const Value& item) {
     return item.is(Value::Type::string) && item.text.size() <= kLongestKey && parse_range(item.text) &&
            !names_switch(item.text);
   };
-  if (std::ranges::none_of(items, is_range)) return std::nullopt;
+  if (std::ranges::none_of(items, is_listed_range)) return std::nullopt;
   std::vector<Value> expanded;
   for (const Value& item : items) {
-    if (!is_range(item)) {
+    if (!is_listed_range(item)) {
       expanded.push_back(item);
       continue;
     }

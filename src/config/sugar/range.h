@@ -19,16 +19,29 @@ namespace kiln::config {
 
 /// All ranges of one file together make no more names than this.
 inline constexpr std::size_t kMostRangeNames = 100'000;
+/// The tables that ranges and modules make take no more memory than this, roughly.
+inline constexpr std::size_t kMostOctets = std::size_t{64} << 20;
+inline constexpr std::size_t kOctetsOfAValue = 64;
 
-/// What the ranges of one file and of those it includes have made so far.
+/// What the ranges and modules of one file and of those it includes have made so far.
 struct Ranges {
   std::size_t names = 0;
-  std::size_t octets = 0;  ///< of keys and texts, roughly: a small file must not fill the memory
-  std::set<Span> places;   ///< in blocks that stand for several names
+  std::size_t octets = 0;     ///< of keys and texts, roughly: a small file must not fill the memory
+  std::set<Span> places;      ///< in blocks that stand for several names
+  std::size_t instances = 0;  ///< of modules
+
+  /// True once a limit is exceeded, which has been reported.
+  bool is_exhausted() const;
 };
 
 /// Expands ranges among the names of nodes, workloads and ports. False, and errors, where one cannot be.
 bool expand_ranges(Value& root, Ranges& ranges, Diags& diags);
+
+/// The same for the names in one table, which is at `path`.
+bool expand_ranges_in(Value& table, const std::string& path, Ranges& ranges, Diags& diags);
+
+/// True for a name such as `vm[1-3]`.
+bool is_range(std::string_view name);
 
 /// The names that a range such as `a/vm[1-3]` stands for. Any other text stands for itself. Empty if the
 /// range ends before it begins or has more than `most` names.

@@ -233,12 +233,30 @@ Guess element(std::string_view line) {
   return Meant{"a string needs quotes", "put it in quotes: " + better.substr(1, better.size() - 2)};
 }
 
+bool has_unquoted_variable(std::string_view line) {
+  char quote = 0;
+  for (std::size_t at = 0; at < line.size() && (quote != 0 || line[at] != '#'); ++at) {
+    if (quote == 0 && line.substr(at).starts_with("${")) return true;
+    if (quote == '"' && line[at] == '\\')
+      ++at;
+    else if (line[at] == quote)
+      quote = 0;
+    else if (quote == 0 && (line[at] == '"' || line[at] == '\''))
+      quote = line[at];
+  }
+  return false;
+}
+
 }  // namespace
 
 std::optional<Meant> meant_by(std::string_view line, bool inside) {
   constexpr std::size_t kLongest = 160;  // nobody reads a longer one in a message
   line = trim(line);
   if (line.empty() || line.size() > kLongest) return std::nullopt;
+  if (has_unquoted_variable(line))
+    return Meant{
+        "`${…}` is valid only inside quotes",
+        R"(in a module, write [switches."${name}-web"] or mtu = "${mtu}"; other files have no variables)"};
   if (inside) return element(line);
   if (line.starts_with('[')) return header(line);
   if (equals_of(line) != std::string_view::npos) return assignment(line);

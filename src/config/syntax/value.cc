@@ -9,6 +9,15 @@ const Entry* Value::find(std::string_view key) const {
   return found == entries.end() ? nullptr : &*found;
 }
 
+Value split_off(Value& table, std::string_view key) {
+  Value part;
+  if (const auto found = std::ranges::find(table.entries, key, &Entry::key); found != table.entries.end()) {
+    part.entries.push_back(std::move(*found));
+    table.entries.erase(found);
+  }
+  return part;
+}
+
 bool same_content(const Value& one, const Value& other) {
   const auto same_entry = [](const Entry& left, const Entry& right) {
     return left.key == right.key && same_content(left.value, right.value);

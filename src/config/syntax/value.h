@@ -21,12 +21,13 @@ struct Value {
 
   Type type = Type::table;
   Span span;
-  std::string text;            ///< of a string; of a floating point number, date or time, in its normal form
-  std::int64_t integer = 0;    ///< of an integer
-  bool boolean = false;        ///< of a boolean
-  bool in_braces = false;      ///< a table written as `{ … }`
-  std::vector<Value> items;    ///< of an array
-  std::vector<Entry> entries;  ///< of a table, in the order of the file
+  std::string text;             ///< of a string; of a floating point number, date or time, in its normal form
+  std::int64_t integer = 0;     ///< of an integer
+  bool boolean = false;         ///< of a boolean
+  bool in_braces = false;       ///< a table written as `{ … }`
+  bool is_placeholder = false;  ///< a string of a range that was exactly `{n}` or `{n+10}`
+  std::vector<Value> items;     ///< of an array
+  std::vector<Entry> entries;   ///< of a table, in the order of the file
 
   bool is(Type wanted) const { return type == wanted; }
   /// The entry of a table with this key, or null.
@@ -44,6 +45,9 @@ struct Entry {
     return value.is(Value::Type::table) && !value.in_braces ? value.span : key_span;
   }
 };
+
+/// Removes a key from the table, and returns a table that has only this key, or none if it was missing.
+Value split_off(Value& table, std::string_view key);
 
 /// Do they hold the same, in the same order? Places do not count.
 bool same_content(const Value& one, const Value& other);
