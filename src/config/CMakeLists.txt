@@ -10,7 +10,7 @@ kiln_layer(config RANK 5
     checks/check_relays.cc checks/check_table_limits.cc
     checks/check_traffic.cc checks/logical_network.cc
     checks/check_host_network.cc checks/check_pings.cc
-    checks/identities.cc checks/package_files.cc checks/remotes.cc
+    checks/identities.cc checks/package_files.cc checks/remotes.cc checks/suspicious_values.cc
     decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
@@ -30,7 +30,7 @@ kiln_layer(config RANK 5
   TEST_LINK GTest::gmock
   TESTS
     advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc pins_file_test.cc user_text_test.cc
-    checks/check_encap_test.cc checks/logical_network_test.cc
+    checks/check_encap_test.cc checks/logical_network_test.cc checks/suspicious_values_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
     modules/modules_test.cc

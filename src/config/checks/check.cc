@@ -5,6 +5,7 @@
 #include "config/checks/check_provider.h"
 #include "config/checks/logical_network.h"
 #include "config/checks/remotes.h"
+#include "config/checks/suspicious_values.h"
 #include "config/sugar/shorthands.h"
 #include "network/rules.h"
 
@@ -14,6 +15,7 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   const bool readable = !diags.has_errors();
   Diags found;
   check_references(decoded, found);
+  warn_about_suspicious_values(decoded.desired, sources, found);
   decoded.references = std::vector<Reference>();  // the expansion can use their memory
   // The checks of rows need what shorthands stand for, and those can be expanded only from valid values.
   bool has_rows = !uses_shorthands(decoded.desired);
