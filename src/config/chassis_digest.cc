@@ -18,7 +18,11 @@ void append_canonical(std::string_view key, const Value& value, std::string& tex
                       value.boolean);
   for (const Value& item : value.items) append_canonical("", item, text);
   std::map<std::string_view, const Value*> sorted;
-  for (const Entry& entry : value.entries) sorted.emplace(entry.key, &entry.value);
+  // A description changes no chassis. An option of that name does.
+  const bool has_description = key != "controller-options";
+  for (const Entry& entry : value.entries)
+    if (!has_description || entry.key != "description" || !entry.value.is(Value::Type::string))
+      sorted.emplace(entry.key, &entry.value);
   for (const auto& [name, inner] : sorted) append_canonical(name, *inner, text);
   text += ')';
 }

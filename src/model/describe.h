@@ -6,6 +6,7 @@
 
 #include "model/describe_bgp.h"
 #include "model/describe_checks.h"
+#include "model/describe_description.h"
 #include "model/describe_git.h"
 #include "model/describe_host.h"
 #include "model/describe_network.h"
@@ -453,6 +454,7 @@ void describe(Visitor& visit, NodeSpec& node) {
   visit.table(
       {.name = "ssh", .doc = "SSH settings of this node. They override [ssh].", .example = "{ port = 2222 }"},
       node.ssh);
+  visit(description_field(), FreeText{});
 }
 
 template <typename Visitor>
@@ -496,6 +498,7 @@ void describe(Visitor& visit, RowSpec& row) {
          .example = "true"},
         row.protect);
   visit(row.kind->moved, row.moved);
+  visit(description_field(), FreeText{});
 }
 
 }  // namespace kiln

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "model/describe_description.h"
 #include "model/describe_remote.h"
 #include "model/field.h"
 #include "model/spec.h"
@@ -104,6 +105,7 @@ void describe(Visitor& visit, CheckSpec& check) {
               "is no reply.",
        .example = "{ from = \"vm1\", to = \"vm2\" }"},
       Ping{check.from, check.to});
+  visit(description_field(), FreeText{});
 }
 
 }  // namespace kiln

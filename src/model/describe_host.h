@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "model/describe_description.h"
 #include "model/field.h"
 #include "model/spec.h"
 
@@ -67,6 +68,7 @@ void describe(Visitor& visit, BridgeSpec& bridge) {
          .unit = "bytes",
          .example = "9000"},
         bridge.mtu);
+  visit(description_field(), FreeText{});
 }
 
 /// `controller-options` of a node. Its keys are those that `kiln import` reads.
@@ -140,6 +142,7 @@ void describe(Visitor& visit, WorkloadSpec& workload) {
              "delete it, first apply `protect = false`. Stored in external_ids:kiln-protect of its Port row.",
          .example = "true"},
         workload.protect);
+  visit(description_field(), FreeText{});
 }
 
 }  // namespace kiln

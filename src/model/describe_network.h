@@ -1,5 +1,6 @@
 #pragma once
 
+#include "model/describe_description.h"
 #include "model/field.h"
 #include "model/row.h"
 #include "model/security_group.h"
@@ -81,6 +82,7 @@ void describe(Visitor& visit, UplinkSpec& uplink) {
        .doc = "If false, packets from outside may have a source in the networks of the router and its peers.",
        .example = "false"},
       uplink.source_check);
+  visit(description_field(), FreeText{});
 }
 
 template <typename Visitor>
@@ -98,6 +100,7 @@ void describe_services(Visitor& visit, SecurityRule& rule) {
         rule.protocol);
   visit({.name = "log", .doc = "If true, logs each connection that this rule allows.", .example = "true"},
         rule.log);
+  visit(description_field(), FreeText{});
 }
 
 template <typename Visitor>
@@ -164,6 +167,7 @@ void describe(Visitor& visit, SecurityGroupSpec& group) {
          .example = "\"old\"",
          .own = true},
         group.moved);
+  visit(description_field(), FreeText{});
 }
 
 }  // namespace kiln

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "model/describe_description.h"
 #include "model/field.h"
 #include "model/spec.h"
 
@@ -147,6 +148,7 @@ void describe(Visitor& visit, ClientSpec& client) {
          .unit = "days",
          .example = "90"},
         client.lifetime_days);
+  visit(description_field(), FreeText{});
 }
 
 template <typename Visitor>

@@ -44,7 +44,7 @@ def is_json(text):
 
 manual = sorted((root / "docs").rglob("*.md"))
 pages = [*sorted(root.glob("*.md")), root / "lab/README.md", root / "tests/compat/README.md", *manual]
-examples = sorted((root / "examples").glob("*.toml"))
+examples = sorted([*(root / "examples").glob("*.toml"), *(root / "examples/company").glob("*.toml")])
 commands = set(re.findall(r"^  (\w+) ", subprocess.run([kiln, "--help"], capture_output=True, text=True).stdout, re.M))
 if not examples or not commands:
     wrong.append(f"found {len(examples)} examples and {len(commands)} commands")
@@ -97,6 +97,8 @@ for path in keys_of(json.loads((root / "schemas/kiln.schema.json").read_text()))
     elsewhere = elsewhere or path[:2] == ("provider", "sso") and path[2:] in (("group",), ("group-attribute",), ("role-id",))  # exclude `user`
     elsewhere = elsewhere or path in (("provider", "nodes"), ("provider", "program"))  # change what its paths mean
     elsewhere = elsewhere or path[2:] == ("certs", "*", "ca-cert")  # only for an adopted ovn-controller
+    elsewhere = elsewhere or path[0] in ("modules", "variables")  # need a second file: examples/company
+    elsewhere = elsewhere or path[-1] == "description" and has(everything, ("switches", "*", "description"))  # the same in each table
     elsewhere = elsewhere or path[0] == "git"  # wants signed commits
     elsewhere = elsewhere or path[:2] == ("ca", "sign")  # of another mode
     elsewhere = elsewhere or {"bgp", "uplink"} & set(path) and path[-1] in (root / "docs/guides/bgp.md").read_text()

@@ -335,14 +335,24 @@ class GroupRules {
   FirstUse names_;
 };
 
+void inherit_groups(const RowSpec& on, RowSpec& port) {
+  for (const std::string& group : on.texts("security-groups")) {
+    if (std::ranges::count(port.texts("security-groups"), group) > 0) continue;
+    std::get<std::vector<std::string>>(port["security-groups"]).push_back(group);
+    port.places.keys.emplace("security-groups", on.places.at("security-groups"));
+  }
+}
+
 }  // namespace
 
 void expand_group_members(Expansion& to) {
   Desired& desired = to.desired();
   std::map<std::string, std::vector<std::string>> members;
-  for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
-    if (port.text("type") != "router" && port.text("type") != "localnet")
-      for (const std::string& group : port.texts("security-groups")) members[group].push_back(key);
+  for (auto& [key, port] : to.rows(catalog::logical_switch_port())) {
+    if (port.text("type") == "router" || port.text("type") == "localnet") continue;
+    inherit_groups(*desired.find(catalog::logical_switch(), port.parent), port);
+    for (const std::string& group : port.texts("security-groups")) members[group].push_back(key);
+  }
   FirstUse names;
   for (const auto& [name, group] : desired.security_groups) {
     if (const auto* first = names.claim(port_group_name(name), name, group.places.self)) {

@@ -44,6 +44,29 @@ std::string allocated(const Desired& desired, const std::string& port) {
   return row_in(desired, catalog::logical_switch_port(), port).allocated.text();
 }
 
+TEST(Shorthands, the_groups_of_a_switch_are_added_to_those_of_its_ports) {
+  const Desired desired =
+      expanded(std::string(kWeb) +
+               "security-groups = 'base'\nports.a = {}\nports.b.security-groups = ['own']\n"
+               "ports.c.security-groups = ['base']\n[security-groups]\nbase = {}\nown = {}\n");
+  EXPECT_THAT(row_in(desired, catalog::port_group(), "base").texts("ports"),
+              ElementsAre("web/a", "web/b", "web/c"));
+  EXPECT_THAT(row_in(desired, catalog::port_group(), "own").texts("ports"), ElementsAre("web/b"));
+}
+
+TEST(Shorthands, a_description_changes_nothing) {
+  const auto with = [](const std::string& line) {
+    return expanded(in_memory::kNode + line + kWeb + line + "[switches.web.ports.a]\n" + line +
+                    "[security-groups.g]\n" + line + "[[security-groups.g.ingress]]\n" + line);
+  };
+  const Desired plain = with("");
+  const Desired described = with("description = '''two\nlines'''\n");
+  EXPECT_EQ(described.chassis_digest, plain.chassis_digest);
+  for (const RowKind* kind : catalog::row_kinds())
+    for (const auto& [key, row] : plain.rows_of(*kind))
+      EXPECT_TRUE(row_in(described, *kind, key).values == row.values) << key;
+}
+
 TEST(Shorthands, a_subnet_gives_a_gateway_dhcp_and_names) {
   const Desired desired = expanded(std::string(kWeb) + "ports.a.ip = '10.0.1.11'\n");
   EXPECT_THAT(row_in(desired, catalog::logical_router_port(), "r/web").texts("networks"),
