@@ -116,7 +116,7 @@ Step one_step(StepGraph& graph, const Indexes& part, std::string id, const std::
     merged.deadline = std::max(merged.deadline, step.deadline);
   }
   Transact transact{database, merge(std::move(transactions))};
-  merged.title = batch_title(transact, merged.resources, changes);
+  merged.title = batch_title(merged.resources, changes);
   merged.why = batch_why(merged.resources, changes);
   merged.actions.emplace_back(std::move(transact));
   return merged;

@@ -9,6 +9,7 @@
 #include <ranges>
 
 #include "catalog/rows_for_test.h"
+#include "planner/batch_title.h"
 #include "planner/compose.h"
 #include "planner/merge.h"
 #include "planner/resource_for_test.h"
@@ -68,7 +69,7 @@ TEST(Batch, rows_that_need_each_other_are_one_transaction_and_mutations_of_one_r
   ASSERT_EQ(plan.steps.size(), 1U);
   const Step& all = plan.steps.front();
   EXPECT_EQ(all.id, "rows/1");
-  EXPECT_EQ(all.title, "write 4 rows to OVN_Northbound (1 Logical_Switch, 3 Logical_Switch_Port)");
+  EXPECT_EQ(all.title, "create switch ls1 and 3 ports of ls1");
   EXPECT_EQ(all.why,
             (std::vector<std::string>{"1 logical-switch to create", "3 logical-switch-port to create"}));
   EXPECT_EQ(all.resources.size(), 4U);
@@ -134,16 +135,22 @@ TEST(Batch, dependents_wait_for_the_batch) {
   EXPECT_EQ(plan.steps.back().needs, (std::vector<StepNeed>{{"rows/1", "its port"}}));
 }
 
-TEST(Batch, removed_references_are_named_as_such) {
+/// True if a saved plan may give its only batch this title.
+bool accepts_title(const Plan& plan, const std::string& title) {
+  const Step& step = plan.steps.at(0);
+  return is_batch_title(title, std::get<Transact>(step.actions.at(0)), step.resources, plan.changes);
+}
+
+TEST(Batch, may_have_the_earlier_title_for_removed_references) {
   resources::Resources resources;
   for (std::size_t i = 0; i < 2; ++i)
     add_row(resources, "k", std::to_string(i),
             {ovsdb::Mutate{"Logical_Switch", {}, {{"ports", "delete", ovsdb::Value(uuid_of(i))}}}}, {});
-  EXPECT_EQ(plan_of(resources).steps[0].title,
-            "change references in 1 row of OVN_Northbound (1 Logical_Switch)");
+  EXPECT_TRUE(
+      accepts_title(plan_of(resources), "change references in 1 row of OVN_Northbound (1 Logical_Switch)"));
 }
 
-TEST(Batch, changed_keys_are_no_references) {
+TEST(Batch, may_have_the_earlier_title_for_changed_keys_but_no_other) {
   resources::Resources resources;
   for (std::size_t i = 0; i < 2; ++i)
     add_row(resources, "k", std::to_string(i),
@@ -151,7 +158,10 @@ TEST(Batch, changed_keys_are_no_references) {
                            ovsdb::by_uuid(uuid_of(i)),
                            {{"other_config", "delete", ovsdb::Value("mcast_snoop")}}}},
             {});
-  EXPECT_EQ(plan_of(resources).steps[0].title, "change 2 rows of OVN_Northbound (2 Logical_Switch)");
+  const Plan plan = plan_of(resources);
+  EXPECT_TRUE(accepts_title(plan, plan.steps[0].title));
+  EXPECT_TRUE(accepts_title(plan, "change 2 rows of OVN_Northbound (2 Logical_Switch)"));
+  EXPECT_FALSE(accepts_title(plan, "change 1 row of OVN_Northbound (1 Logical_Switch)"));
 }
 
 TEST(Batch, rows_that_move_are_counted_as_such) {
@@ -165,8 +175,7 @@ TEST(Batch, rows_that_move_are_counted_as_such) {
     moved.wanted_state = State{{"switch", std::string("ls1")}};
   }
   const Plan plan = plan_of(resources);
-  EXPECT_EQ(plan.steps.back().title,
-            "move 2 logical-switch-port, write 1 logical-switch and 2 logical-switch-port");
+  EXPECT_EQ(plan.steps.back().title, "create switch ls1 and 2 ports of ls1; move 2 ports of ls1");
   EXPECT_EQ(plan.steps.back().why,
             (std::vector<std::string>{"1 logical-switch to create", "2 logical-switch-port to create",
                                       "2 logical-switch-port to move"}));
@@ -210,8 +219,8 @@ TEST(Batch, a_thousand_ports_move_in_two_transactions_of_which_each_is_whole) {
   const auto took = std::chrono::steady_clock::now() - start;
   std::vector<std::string> titles;
   for (const Step& step : plan.steps) titles.push_back(step.title);
-  EXPECT_EQ(titles, (std::vector<std::string>{"create logical switch new", "move 500 logical-switch-port",
-                                              "move 500 logical-switch-port", "delete logical switch old"}));
+  EXPECT_EQ(titles, (std::vector<std::string>{"create logical switch new", "move 500 ports of new",
+                                              "move 500 ports of new", "delete logical switch old"}));
   for (const std::size_t at : {1U, 2U}) {
     std::map<std::string, ovsdb::Value> moved;
     for (const ovsdb::Operation& operation : transaction_of(plan.steps[at]))

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 
+#include "base/plural.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 
@@ -93,10 +94,9 @@ std::string counted(std::string_view verb, const std::map<std::string, std::size
          join(parts, ", ") + ')';
 }
 
-}  // namespace
-
-std::string batch_title(const Transact& transact, const std::vector<ResourceId>& resources,
-                        const std::vector<Change>& changes) {
+/// "write 100 rows to OVN_Northbound (2 Logical_Switch, 98 Logical_Switch_Port)"
+std::string earlier_batch_title(const Transact& transact, const std::vector<ResourceId>& resources,
+                                const std::vector<Change>& changes) {
   if (std::string title = title_of_deeds(resources, changes); !title.empty()) return title;
   Counts counts;
   for (const ovsdb::Operation& operation : transact.transaction) std::visit(counts, operation);
@@ -104,6 +104,76 @@ std::string batch_title(const Transact& transact, const std::vector<ResourceId>&
   if (counts.rows.empty())
     return counted(counts.only_references ? "change references in" : "change", counts.changed, " of " + name);
   return counted("write", counts.rows, " to " + name);
+}
+
+/// The resources of one kind that have the same verb.
+struct Titled {
+  const ResourceId* first = nullptr;
+  std::size_t count = 0;
+  bool has_one_parent = true;
+
+  /// "switch web", "3 ports of web" or "5 ports".
+  std::string text() const {
+    const RowKind* const kind = catalog::find_row_kind(first->kind);
+    const std::string noun = !kind ? first->kind : kind == &catalog::switch_acl() ? kind->called : kind->one;
+    const std::string number = count_of(count, noun, plural_of(noun));
+    if (!kind || !kind->parent) return count == 1 ? noun + ' ' + first->name : number;
+    return has_one_parent ? number + " of " + std::string(first->parent()) : number;
+  }
+};
+
+/// The kinds that users write themselves come first.
+std::ptrdiff_t rank_in_title(const Titled& titled) {
+  const std::string_view order[] = {catalog::logical_router().name,      catalog::logical_switch().name,
+                                    catalog::logical_switch_port().name, catalog::acl().name,
+                                    catalog::load_balancer().name,       catalog::port_group().name};
+  return std::ranges::find(order, titled.first->kind) - std::begin(order);
+}
+
+/// Names the first kinds, and counts the rows of the others.
+std::string kinds_in_title(const std::map<std::string_view, Titled>& by_kind) {
+  constexpr std::size_t kMostKinds = 4;
+  std::vector<Titled> kinds;
+  for (const auto& [kind, titled] : by_kind) kinds.push_back(titled);
+  std::ranges::stable_sort(kinds, {}, rank_in_title);
+  std::vector<std::string> parts;
+  std::size_t others = 0;
+  for (const Titled& titled : kinds)
+    if (parts.size() < kMostKinds || kinds.size() == kMostKinds + 1)
+      parts.push_back(titled.text());
+    else
+      others += titled.count;
+  if (others > 0) parts.push_back(std::to_string(others) + " other rows");
+  const std::string last = std::move(parts.back());
+  parts.pop_back();
+  return parts.empty() ? last : join(parts, ", ") + " and " + last;
+}
+
+}  // namespace
+
+std::string batch_title(const std::vector<ResourceId>& resources, const std::vector<Change>& changes) {
+  std::map<std::string_view, std::map<std::string_view, Titled>> by_verb;
+  std::size_t at = 0;
+  for (const Deed& deed : deeds_of(resources, changes)) {
+    const std::string_view verb = deed.moves                  ? "move"
+                                  : deed.verb == Verb::remove ? "delete"
+                                                              : to_string(deed.verb);
+    Titled& titled = by_verb[verb][deed.kind];
+    if (!titled.first) titled.first = &resources[at];
+    titled.count += deed.count;
+    for (const std::size_t end = at + deed.count; at < end; ++at)
+      titled.has_one_parent = titled.has_one_parent && resources[at].parent() == titled.first->parent();
+  }
+  std::vector<std::string> parts;
+  for (const auto& [verb, by_kind] : by_verb)
+    parts.push_back(std::string(verb) + ' ' + kinds_in_title(by_kind));
+  return join(parts, "; ");
+}
+
+bool is_batch_title(const std::string& title, const Transact& transact,
+                    const std::vector<ResourceId>& resources, const std::vector<Change>& changes) {
+  return title == batch_title(resources, changes) ||
+         title == earlier_batch_title(transact, resources, changes);
 }
 
 std::vector<std::string> batch_why(const std::vector<ResourceId>& resources,

@@ -7,10 +7,12 @@
 
 namespace kiln::planner {
 
-/// "write 100 rows to OVN_Northbound (2 Logical_Switch, 98 Logical_Switch_Port)"; where some go or move to
-/// another switch, "move 6 logical-switch-port, delete 1 logical-switch". `changes` are sorted by id.
-std::string batch_title(const Transact& transact, const std::vector<ResourceId>& resources,
-                        const std::vector<Change>& changes);
+/// "create switch web and 98 ports, delete 2 ACLs of db". `changes` are sorted by id.
+std::string batch_title(const std::vector<ResourceId>& resources, const std::vector<Change>& changes);
+
+/// True for that title, and for the one that earlier releases saved for the same batch.
+bool is_batch_title(const std::string& title, const Transact& transact,
+                    const std::vector<ResourceId>& resources, const std::vector<Change>& changes);
 
 /// "98 logical-switch-port to create", one line for each kind and verb.
 std::vector<std::string> batch_why(const std::vector<ResourceId>& resources,

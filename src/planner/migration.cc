@@ -194,7 +194,8 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
   rows.quote_options(transact->transaction);
   rows.join_groups(*transact);
   rows.guard_deletions(transact->transaction);
-  if (step.resources.size() > 1) step.title = batch_title(*transact, step.resources, changes);
+  if (step.resources.size() > 1 && !is_batch_title(step.title, *transact, step.resources, changes))
+    step.title = batch_title(step.resources, changes);
 }
 
 }  // namespace kiln::planner

@@ -349,8 +349,9 @@ std::optional<std::string> said_otherwise(const Step& step, const std::vector<St
       risk = std::max(risk, fresh.risk);
       irreversible = irreversible || fresh.irreversible;
     }
+    const bool has_title = is_batch_title(step.title, *transact, step.resources, changes);
     const std::string said =
-        said_of(batch_title(*transact, step.resources, changes), kCluster, risk, irreversible);
+        said_of(has_title ? step.title : batch_title(step.resources, changes), kCluster, risk, irreversible);
     return said == said_of(step.title, step.host, step.risk, step.irreversible) ? std::nullopt
                                                                                 : std::optional(said);
   }

@@ -176,7 +176,7 @@ ports_of() { on n1 ovn-nbctl --bare --columns=ports list Logical_Switch "$1" | x
   sed -i 's/^\[switches\.net2\.ports\.\(.*\)\]$/&\nname = "net1-\1"/' "$file"
   pinging_fast
   run -0 kiln plan "$file" -o move.plan
-  shows 'move 2 logical-switch-port'
+  shows 'move 2 ports'
   run -0 kiln apply move.plan --auto-approve
   eventually 30 ping_works n1 vm1 172.16.255.22
   gone=$(lost)
