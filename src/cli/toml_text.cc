@@ -5,22 +5,12 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "base/visible_text.h"
+#include "base/toml_string.h"
 
 namespace kiln::cli {
 
 std::string quoted(const std::string& text) {
-  std::string result = "\"";
-  for (const char c : text) {
-    const auto octet = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\')
-      result.append({'\\', c});
-    else if (octet < 0x20 || octet == 0x7f)
-      result += fmt::format("\\u{:04x}", octet);
-    else
-      result += c;
-  }
-  return escape_layout_controls(result) + '"';
+  return toml_string(text);
 }
 
 std::string as_key(const std::string& name) {

@@ -9,6 +9,8 @@
 #include "health/networks.h"
 #include "health/works.h"
 #include "model/silence.h"
+#include "planner/access.h"
+#include "planner/address_owners.h"
 #include "planner/budget.h"
 #include "planner/chassis_rollout.h"
 #include "planner/compose.h"
@@ -271,6 +273,8 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   plan.later = forecast(plan, desired, facts);
   plan.beside = std::move(findings.beside);
   plan.impacts = impacts_of(plan, context);
+  plan.access = access_changes(plan, context);
+  plan.address_owners = address_owners(plan, desired);
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
   for (Trouble& trouble : findings.troubles)

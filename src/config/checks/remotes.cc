@@ -78,6 +78,7 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.audit.enabled = false;
   local.rows = desired.rows;
   local.global = desired.global;
+  local.security_groups = desired.security_groups;
   local.unexpanded = desired.unexpanded;
   local.defaults_version = desired.defaults_version;
   local.default_settings = desired.default_settings;

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ip.h"
+#include "model/plan.h"
+#include "model/row.h"
+#include "model/spec.h"
+#include "model/trouble.h"
+
+namespace kiln::planner {
+
+/// A plan with more updates than this is compared by its values alone, which is faster.
+inline constexpr std::size_t kMostComparedUpdates = 5000;
+
+/// The IP addresses and networks in a text, without their port numbers. They point into the text.
+std::vector<std::string_view> addresses_in(std::string_view text);
+
+/// The value of Plan::address_owners, for a plan that has its access changes.
+std::map<std::string, AddressOwner> address_owners(const Plan& plan, const Desired& desired);
+
+/// Finds the objects of a configuration that an address belongs to. It reads the ports of a switch on first
+/// use.
+class OwnerIndex {
+ public:
+  explicit OwnerIndex(const Desired& desired);
+
+  /// Nothing for an address that nobody has, or that is in a subnet of several switches.
+  std::optional<AddressOwner> owner_of(const Prefix& prefix);
+  /// "web/web1" for the address of a port, "web/*" for a subnet, otherwise "".
+  std::string selector_of(const Prefix& prefix);
+
+ private:
+  /// Switches or router ports, by network. The row is null if several have that network.
+  using Subnets = std::map<Prefix, const RowSpec*>;
+
+  const Subnets::value_type* subnet_around(const Prefix& prefix) const;
+  const RowSpec* port_with(const Prefix& prefix);
+
+  const Desired& desired_;
+  Subnets subnets_;
+  std::map<Ip, AddressOwner> hosts_;                              ///< of routers and load balancers
+  std::map<const RowSpec*, std::map<Ip, const RowSpec*>> ports_;  ///< by switch
+};
+
+}  // namespace kiln::planner
