@@ -31,6 +31,18 @@ json trouble_json(const Trouble& trouble) {
   return object;
 }
 
+json access_json(const AccessChange& change) {
+  json resources = json::array();
+  for (const ResourceId& id : change.resources) resources.push_back(id.text());
+  return {{"effect", change.effect == AccessChange::Effect::opens ? "opens" : "closes"},
+          {"subject", change.subject},
+          {"key", change.key},
+          {"before", change.before},
+          {"after", change.after},
+          {"span", to_json(change.span)},
+          {"resources", std::move(resources)}};
+}
+
 json release_notes_json(const std::vector<ReleaseNote>& notes) {
   json list = json::array();
   for (const ReleaseNote& note : notes)
@@ -132,6 +144,9 @@ json frame_json(const Plan& plan, const Answers& answers) {
                                     {"irreversible", step.irreversible}});
   for (const Impact& impact : plan.impacts)
     frame["impacts"].push_back({{"effect", impact.effect}, {"names", impact.names}});
+  for (const AccessChange& change : plan.access) frame["access"].push_back(access_json(change));
+  for (const auto& [address, owner] : plan.address_owners)
+    frame["address_owners"][address] = {{"names", owner.names}, {"relation", owner.relation}};
   if (plan.later.incomplete) frame["totals_incomplete"] = true;
   if (!plan.since.empty()) frame["since"] = plan.since;
   for (const auto& [step, origin] : plan.origins) frame["origins"][step] = to_string(origin);

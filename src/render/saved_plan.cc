@@ -157,6 +157,20 @@ class Elements {
   std::optional<std::string> wrong_;
 };
 
+/// An effect that this release does not know counts as opening.
+AccessChange read_access(const Fields& fields) {
+  AccessChange change{.effect = fields.at("effect").text() == "closes" ? AccessChange::Effect::closes
+                                                                       : AccessChange::Effect::opens,
+                      .subject = fields.at("subject").text(),
+                      .key = fields.at("key").text(),
+                      .before = fields.at("before").texts(),
+                      .after = fields.at("after").texts(),
+                      .span = read_span(fields.at("span")),
+                      .resources = {}};
+  for (const Fields& id : fields.at("resources").items()) change.resources.push_back(read_id(id));
+  return change;
+}
+
 /// The findings that a plan reports without a step for them. Format 1 has none.
 void read_findings(const Fields& fields, Plan& plan) {
   const auto items = [&](const char* key) {
@@ -168,6 +182,12 @@ void read_findings(const Fields& fields, Plan& plan) {
                              one.has("span") ? read_span(one.at("span")) : Span{}});
   for (const Fields& one : items("impacts"))
     plan.impacts.push_back({one.at("effect").text(), one.at("names").texts()});
+  for (const Fields& one : items("access")) plan.access.push_back(read_access(one));
+  if (fields.has("address_owners"))
+    for (const auto& [address, value] : fields.at("address_owners").json().items()) {
+      const Fields owner(value, "/address_owners");
+      plan.address_owners[address] = {owner.at("names").texts(), owner.at("relation").text()};
+    }
   for (const Fields& one : items("beside"))
     plan.beside.push_back({one.at("kind").line(), one.at("text").text(), one.at("on_ours").flag()});
   for (const Fields& one : items("release_notes"))
