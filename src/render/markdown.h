@@ -28,6 +28,7 @@ class Comment {
   }
   /// What was begun has to end: there is room kept for it.
   void end(const std::string& piece) { text_ += piece; }
+  std::size_t room() const { return cut_ || text_.size() > room_ ? 0 : room_ - text_.size(); }
   bool is_cut() const { return cut_; }
   std::size_t left_out() const { return left_out_; }
   std::string text() && { return std::move(text_); }

@@ -126,7 +126,7 @@ TEST(HtmlPage, plan_starts_with_problems_and_changes) {
   for (Change& change : plan.changes)
     if (change.verb == Verb::defer) change.why = "n3 is off";
   const std::string html = page_of_plan(plan);
-  EXPECT_THAT(page_headings(html), testing::ElementsAre("Problems", "Changes", "Picture", "Steps"));
+  EXPECT_THAT(page_headings(html), testing::ElementsAre("Problems", "Risks", "Changes", "Picture", "Steps"));
   EXPECT_THAT(texts_between(problems_section(html), "\">", "</li>"),
               testing::ElementsAre("problem:</span> northd/n1 on n1: ovn-northd is paused<br>fix: resume it",
                                    "deferred:</span> database/n3/nb and 1 more: n3 is off",
@@ -156,7 +156,8 @@ TEST(HtmlPage, creations_are_closed_when_there_are_many) {
   const std::string html = page_of_plan(plan);
   EXPECT_THAT(texts_between(html, "<details open>", "</details>"),
               testing::ElementsAre(HasSubstr(">update<")));
-  EXPECT_EQ(texts_between(html, "<details>", "</details>").size(), 11U);
+  EXPECT_THAT(html, HasSubstr("create</span> 11 logical-switch <small>ls2..ls12</small>"));
+  EXPECT_EQ(texts_between(html, "<details>", "</details>").size(), 12U);  // with their heading
 }
 
 TEST(HtmlPage, marks_each_change_with_its_origin) {

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/text.h"
 #include "render/line.h"
 #include "render/markdown.h"
+#include "render/plan_access.h"
 #include "render/plan_risks.h"
 #include "render/plan_text.h"
 #include "render/plan_text_parts.h"
@@ -38,6 +40,35 @@ std::string step_line(const Step& step) {
          '\n';
 }
 
+/// Shows as many rows as fit in `room` bytes, and starts with the number of the changes that do not.
+void add_access(const Plan& plan, AccessChange::Effect effect, std::size_t room, Comment& comment) {
+  constexpr std::size_t kFrameBytes = 250;  // the heading, the notice and the fences
+  const std::vector<AccessRow> rows = access_rows(plan, effect);
+  if (rows.empty()) return;
+  std::string lines;
+  std::size_t backticks = 0;  // Both fences may grow by as many.
+  std::size_t left_out = 0;
+  const AccessRow* above = nullptr;
+  for (const AccessRow& row : rows) {
+    const std::string text = access_row_text(row, above, kStyle);
+    const std::size_t with_row = backticks + static_cast<std::size_t>(std::ranges::count(text, '`'));
+    if (kFrameBytes + lines.size() + text.size() + (2 * with_row) > room) {
+      left_out += row.count;
+      continue;
+    }
+    lines += text;
+    above = &row;
+    backticks = with_row;
+  }
+  std::string text = fmt::format("#### {}\n\n", access_heading(effect));
+  if (left_out > 0)
+    text += fmt::format(
+        "**NOT SHOWN: {} of these did not fit in this comment. Run `kiln plan` to review them.**\n\n",
+        count_of(left_out, "change", "changes"));
+  if (!lines.empty()) text += fenced(lines);
+  if (!comment.add(text) && effect == AccessChange::Effect::opens) comment.end(text);
+}
+
 void add_risks(const Plan& plan, const Answers& answers, Comment& comment) {
   constexpr std::size_t kMostNames = 50;  // Longer rows of deletions could push the other risks out.
   const std::vector<RiskGroup> groups = risk_groups(plan, kMostNames);
@@ -59,8 +90,17 @@ void add_later_steps(const Plan& plan, Comment& comment) {
     comment.add(fmt::format("#### {}\n\n{}\n", kLaterHeading, text), plan.later.steps.size());
 }
 
+std::string changes_in_comment(const Plan& plan, ChangeList changes, const Answers& answers) {
+  if (!listing_cuts_updates(changes)) return listed_changes_text(changes, answers, kStyle, false, false);
+  const auto deferred = std::ranges::stable_partition(
+      changes, [](const Change* change) { return change->verb != Verb::defer; });
+  return grouped_changes_text(plan, {changes.begin(), deferred.begin()}, answers, kStyle) +
+         listed_changes_text({deferred.begin(), deferred.end()}, answers, kStyle, false, false);
+}
+
 /// One node's part: what changes there, and the steps in their order.
-void add_node(const HostName& host, const Plan& plan, const Answers& answers, Comment& comment) {
+void add_node(const HostName& host, const Plan& plan, const std::set<ResourceId>& described,
+              const Answers& answers, Comment& comment) {
   ChangeList changes;
   for (const Change& change : plan.changes)
     if (change.host == host) changes.push_back(&change);
@@ -69,9 +109,10 @@ void add_node(const HostName& host, const Plan& plan, const Answers& answers, Co
       fmt::format("<details><summary>{}: {}, {}</summary>\n\n",
                   plain(host == kCluster ? "the databases" : host_text(host)),
                   count_of(changes.size(), "change", "changes"), count_of(steps, "step", "steps"));
+  std::erase_if(changes, [&](const Change* change) { return described.contains(change->id); });
   for (const auto& [origin, same] : changes_by_origin(plan, changes))
     begin += (origin.empty() ? "" : "Changes " + plain(origin) + ":\n\n") +
-             fenced(listed_changes_text(same, answers, kStyle, false, false));
+             fenced(changes_in_comment(plan, same, answers));
   if (!comment.add(begin, steps)) return;
   for (const Step& step : plan.steps)
     if (step.host == host) comment.add(step_line(step), 1);
@@ -106,15 +147,19 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
           ", " + plain(answers_text(answers)) +
           (plan.part.empty() ? "" : ", **PARTIAL**: " + plain(plan.part)) + ".\n\n";
   comment.add(head);
+  add_access(plan, AccessChange::Effect::opens,
+             comment.room() - std::min(broken_checks.size(), comment.room() / 2), comment);
   if (!broken_checks.empty()) comment.add(broken_checks);
   for (const Trouble& trouble : plan.troubles)
     comment.add("- **health problem:** " + plain(to_text(trouble)) + ". Fix: " + plain(trouble.mend) + '\n');
   for (const std::string& warning : plan.warnings) comment.add("- **warning:** " + plain(warning) + '\n');
   if (!plan.troubles.empty() || !plan.warnings.empty()) comment.add("\n");
   add_risks(plan, answers, comment);
+  add_access(plan, AccessChange::Effect::closes, comment.room() / 2, comment);
   if (reachability) add_reachability(*reachability, kAfterApply, comment);
   add_later_steps(plan, comment);
-  for (const HostName& host : hosts_of(plan)) add_node(host, plan, answers, comment);
+  const std::set<ResourceId> described = described_resources(plan);
+  for (const HostName& host : hosts_of(plan)) add_node(host, plan, described, answers, comment);
   if (comment.is_cut())
     comment.end(fmt::format(
         "**Truncated:** {} did not fit in this comment. Run `kiln plan -v` to see the whole plan.\n",

@@ -26,9 +26,8 @@ std::string risk_heading(const Step& step) {
 
 void add_lost_resources(const Plan& plan, Verb verb, const char* heading, std::size_t most_names,
                         std::vector<RiskGroup>& groups) {
-  ChangeList changes;
-  for (const Change& change : plan.changes)
-    if (change.verb == verb) changes.push_back(&change);
+  ChangeList changes = undescribed_changes(plan);
+  std::erase_if(changes, [&](const Change* change) { return change->verb != verb; });
   if (!changes.empty()) groups.push_back({heading, resource_rows(changes, most_names)});
 }
 

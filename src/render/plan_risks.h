@@ -17,7 +17,8 @@ struct RiskGroup {
 };
 
 /// Every deletion, every replacement and every step that has a risk tag or restarts a service, including the
-/// steps of later rounds. The worst come first. `most_names` is as for resource_rows().
+/// steps of later rounds, but not the rows that an access change describes. The worst come first.
+/// `most_names` is as for resource_rows().
 std::vector<RiskGroup> risk_groups(const Plan& plan, std::size_t most_names);
 
 /// "draining n2 disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)"

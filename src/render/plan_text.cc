@@ -6,9 +6,11 @@
 #include <map>
 #include <utility>
 
+#include "base/plural.h"
 #include "base/text.h"
 #include "model/silence.h"
 #include "render/line.h"
+#include "render/plan_access.h"
 #include "render/plan_risks.h"
 #include "render/plan_text_parts.h"
 #include "render/plan_words.h"
@@ -118,11 +120,11 @@ std::string change_sections(const std::vector<ChangesOfOrigin>& origins, const s
   return text;
 }
 
-/// The changes and the steps, in the most detailed layout that fits.
+/// The changes and the steps, in the most detailed layout that fits in `room` lines.
 std::string changes_and_steps(const Plan& plan, const ChangeList& changes, const Answers& answers,
-                              const Style& style, bool verbose, bool full) {
-  const auto fits = [](const std::string& first, const std::string& second) {
-    return count_lines(first) + count_lines(second) <= kMostBodyLines;
+                              const Style& style, bool verbose, bool full, std::size_t room) {
+  const auto fits = [&](const std::string& first, const std::string& second) {
+    return count_lines(first) + count_lines(second) <= room;
   };
   const std::vector<ChangesOfOrigin> origins = changes_by_origin(plan, changes);
   const std::string listed = change_sections(origins, "", style, [&](const ChangeList& part) {
@@ -133,21 +135,31 @@ std::string changes_and_steps(const Plan& plan, const ChangeList& changes, const
   if (verbose)
     return listed + ordered + plan_section("Steps in detail", steps_text(plan, style), style) +
            step_origins_text(plan, style);
-  if (full || fits(listed, ordered)) return listed + ordered;
+  // A list that ends in "and 50 more" could hide the one update that differs.
+  const bool is_whole = !listing_cuts_updates(changes);
+  if (full || (is_whole && fits(listed, ordered))) return listed + ordered;
 
   const std::string titles =
       plan_section("Steps (-v shows their order)", grouped_steps_text(plan.steps, answers, style), style);
-  if (fits(listed, titles)) return listed + titles;
-  const std::string grouped =
-      change_sections(origins, " (grouped; -v lists every resource and step)", style,
-                      [&](const ChangeList& part) { return grouped_changes_text(part, answers, style); });
+  if (is_whole && fits(listed, titles)) return listed + titles;
+  const auto group = [&](bool compact) {
+    return change_sections(
+        origins, " (grouped; -v lists every resource and step)", style,
+        [&](const ChangeList& part) { return grouped_changes_text(plan, part, answers, style, compact); });
+  };
+  std::string grouped = group(false);
+  if (!plan.access.empty() && !fits(grouped, "")) grouped = group(true);
   return grouped.empty() || fits(grouped, titles) ? grouped + titles : grouped;
 }
 
-std::string plural_of(const std::string& word) {
-  const bool hisses = word.ends_with("ch") || word.ends_with("sh") || word.ends_with("s");
-  if (word.ends_with("cy")) return word.substr(0, word.size() - 1) + "ies";
-  return word + (hisses ? "es" : "s");
+std::string access_section(const Plan& plan, AccessChange::Effect effect, const Style& style, bool all) {
+  std::string lines;
+  const AccessRow* above = nullptr;
+  for (const AccessRow& row : access_rows(plan, effect, !all)) {
+    lines += access_row_text(row, above, style);
+    above = &row;
+  }
+  return plan_section(access_heading(effect), lines, style);
 }
 
 }  // namespace
@@ -256,11 +268,19 @@ std::string plan_text(const Plan& plan, const Answers& answers, const Style& sty
   ChangeList deferred;
   for (const Change& change : plan.changes)
     (change.verb == Verb::defer ? deferred : changes).push_back(&change);
-  return header_text(plan, answers, style) + '\n' + warnings_text(plan, style) +
-         troubles_text(plan.troubles, style) + risks_text(plan, answers, style) +
-         deferred_section(deferred, answers, style, verbose, full) +
-         release_notes_text(plan.release_notes, style, verbose) + beside_text(plan.beside, style, verbose) +
-         changes_and_steps(plan, changes, answers, style, verbose, full) +
+  const bool all = verbose || full;
+  if (!all && !plan.access.empty()) changes = undescribed_changes(plan);
+  const std::string above =
+      header_text(plan, answers, style) + '\n' +
+      access_section(plan, AccessChange::Effect::opens, style, all) + warnings_text(plan, style) +
+      troubles_text(plan.troubles, style) + risks_text(plan, answers, style) +
+      access_section(plan, AccessChange::Effect::closes, style, all) +
+      deferred_section(deferred, answers, style, verbose, full) +
+      release_notes_text(plan.release_notes, style, verbose) + beside_text(plan.beside, style, verbose);
+  // Access changes take the place of other changes on the screen.
+  const std::size_t room =
+      kMostBodyLines - (plan.access.empty() ? 0 : std::min(count_lines(above), kMostBodyLines));
+  return above + changes_and_steps(plan, changes, answers, style, verbose, full, room) +
          later_text(plan.later, answers, style) + summary_text(plan, style);
 }
 

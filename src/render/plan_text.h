@@ -7,8 +7,8 @@
 
 namespace kiln::render {
 
-/// The plan for people. Warnings, health problems, risks and deferred changes come first, then the changes,
-/// the steps and the totals. Contents of files are never shown.
+/// The plan for people. Changes that admit more traffic come first, then warnings, health problems, risks and
+/// deferred changes, then the other changes, the steps and the totals. Contents of files are never shown.
 ///
 /// A small plan lists each resource, and the steps in order. A larger one groups identical changes across
 /// nodes and may show only the risky steps. `full` lists everything regardless of size, and `verbose` adds

@@ -264,6 +264,14 @@ ChangeList change_list(const std::vector<Change>& changes) {
   return list;
 }
 
+bool listing_cuts_updates(const ChangeList& changes) {
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> counts;
+  return std::ranges::any_of(changes, [&](const Change* change) {
+    return (change->verb == Verb::update || change->verb == Verb::replace) &&
+           ++counts[{change->host, change->id.kind}] > kShownOfAKind;
+  });
+}
+
 std::vector<ChangesOfShorthand> changes_by_shorthand(const ChangeList& changes, bool all) {
   constexpr std::size_t kMostShorthands = 24;
   std::map<std::string, ChangeList> by_shorthand{{"", {}}};

@@ -1,11 +1,17 @@
 #include <algorithm>
 #include <cctype>
+#include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "base/text.h"
+#include "catalog/catalog.h"
+#include "planner/address_owners.h"
 #include "render/host_rows.h"
+#include "render/instance_groups.h"
 #include "render/line.h"
+#include "render/plan_access.h"
 #include "render/plan_text_parts.h"
 
 namespace kiln::render {
@@ -42,20 +48,45 @@ std::string diff_key(const Change& change) {
   return key;
 }
 
-/// The attributes that these identical changes share. A line of the configuration is shown only if it is the
-/// same for all of them.
-std::string shared_diff_text(const ChangeList& changes, const Style& style) {
-  Change shared = *changes.front();
-  shared.span = {};
-  for (const Change* change : changes)
-    for (std::size_t at = 0; at < std::min(shared.attributes.size(), change->attributes.size()); ++at) {
-      const AttributeChange& own = change->attributes[at];
-      AttributeChange& common = shared.attributes[at];
-      if (own.span != common.span) common.span = {};
-      if (own.from != common.from) common.from = std::string(kEachNode);
-      if (own.to != common.to) common.to = std::string(kEachNode);
+/// `same` have identical values.
+Comparable comparable_update(const ChangeList& same) {
+  const Change& change = *same.front();
+  Comparable comparable{.names = {change.id.name},
+                        .instance = change.span.file.instance(),
+                        .fields = {{change.id.kind}, {change.why}, {}}};
+  // The key of a generated row may have an address in it.
+  for (const Change* each : same)
+    comparable.fields.back().push_back(each->shorthand.empty() ? each->id.name : each->shorthand.text());
+  for (const AttributeChange& attribute : change.attributes) {
+    comparable.fields.push_back({attribute.path});
+    for (const auto* value : {&attribute.from, &attribute.to}) {
+      std::vector<std::string>& field = comparable.fields.emplace_back();
+      if (const auto* set = *value ? std::get_if<std::set<std::string>>(&**value) : nullptr)
+        field.assign(set->begin(), set->end());
+      else if (*value)
+        field.push_back(to_text(**value));
     }
-  return differences_text(shared, style, false);
+  }
+  return comparable;
+}
+
+/// Rows with identical values are one group, whatever their names. Those groups are compared by instance.
+std::vector<EqualChanges> equal_rows(const Plan& plan, const ChangeList& rows) {
+  const std::vector<ChangeList> identical = split_changes(rows, diff_key);
+  std::vector<EqualChanges> groups;
+  std::vector<Comparable> comparables;
+  for (const ChangeList& same : identical)
+    if (rows.size() <= planner::kMostComparedUpdates)
+      comparables.push_back(comparable_update(same));
+    else
+      groups.push_back({.changes = same, .are_identical = true});
+  for (const InstanceGroup& group : group_by_instance(comparables, plan.address_owners)) {
+    groups.push_back({.changes = {}, .are_identical = group.members.size() == 1});
+    for (const std::size_t at : group.members)
+      groups.back().changes.insert(groups.back().changes.end(), identical[at].begin(), identical[at].end());
+  }
+  std::ranges::stable_sort(groups, {}, [](const EqualChanges& equal) { return equal.changes.size(); });
+  return groups;
 }
 
 void add_change_rows(const ChangeList& changes, const std::string& note, const std::string& below,
@@ -64,30 +95,82 @@ void add_change_rows(const ChangeList& changes, const std::string& note, const s
     rows.push_back({std::move(one.hosts), one.text + note, changes.front()->verb, below});
 }
 
-/// One row for each shorthand, with the number of resources of each kind that it generates.
-void add_creation_rows(const ChangeList& changes, std::vector<HostRow>& rows) {
-  for (const auto& [shorthand, generated] : changes_by_shorthand(changes, false)) {
-    if (shorthand.empty()) {
-      add_change_rows(generated, "", "", rows);
-      continue;
-    }
-    std::map<std::string, std::size_t> counts;
-    for (const Change* change : generated) ++counts[change->id.kind];
-    std::vector<std::string> kinds;
-    for (const auto& [kind, count] : counts) kinds.push_back(std::to_string(count) + ' ' + kind);
-    rows.push_back(
-        {{generated.front()->host}, one_line(shorthand + " (" + join(kinds, ", ") + ')'), Verb::create});
-  }
+/// "2 acl, 1 port-group"
+std::string kind_counts(const ChangeList& changes) {
+  std::map<std::string, std::size_t> counts;
+  for (const Change* change : changes) ++counts[change->id.kind];
+  std::vector<std::string> kinds;
+  for (const auto& [kind, count] : counts) kinds.push_back(std::to_string(count) + ' ' + kind);
+  return join(kinds, ", ");
 }
 
-void add_diff_rows(const ChangeList& changes, const Style& style, std::vector<HostRow>& rows) {
+/// One row for each shorthand, with the number of resources of each kind that it generates.
+void add_creation_rows(const ChangeList& changes, std::vector<HostRow>& rows) {
+  for (const auto& [shorthand, generated] : changes_by_shorthand(changes, false))
+    if (shorthand.empty())
+      add_change_rows(generated, "", "", rows);
+    else
+      rows.push_back({{generated.front()->host},
+                      one_line(shorthand + " (" + kind_counts(generated) + ')'),
+                      Verb::create});
+}
+
+/// One row for all new northbound rows. It names those that the user wrote, and counts the others.
+void add_compact_creation_rows(const ChangeList& changes, std::vector<HostRow>& rows) {
+  ChangeList written;
+  ChangeList others;
+  std::size_t generated = 0;
+  for (const Change* change : changes)
+    if (!change->shorthand.empty())
+      ++generated;
+    else
+      (catalog::find_row_kind(change->id.kind) ? written : others).push_back(change);
+  add_change_rows(others, "", "", rows);
+  std::vector<std::string> parts;
+  for (HostRow& row : resource_rows(written, kMostNamesInRow)) parts.push_back(std::move(row.text));
+  if (generated > 0) parts.push_back(count_of(generated, "generated row", "generated rows"));
+  if (!parts.empty()) rows.push_back({{kCluster}, join(parts, "; "), Verb::create});
+}
+
+/// ": dns_records + router.t21" if the change only adds an element or two to sets; otherwise "".
+std::string additions_note(const Change& change) {
+  using Set = std::set<std::string>;
+  std::vector<std::string> parts;
+  for (const AttributeChange& attribute : change.attributes) {
+    const Set* from = attribute.from ? std::get_if<Set>(&*attribute.from) : nullptr;
+    const Set* to = attribute.to ? std::get_if<Set>(&*attribute.to) : nullptr;
+    if (!from || !to || to->size() > from->size() + 2 || !std::ranges::includes(*to, *from)) return "";
+    std::vector<std::string> added;
+    std::ranges::set_difference(*to, *from, std::back_inserter(added));
+    parts.push_back(attribute.path + " + " + join(added, ", "));
+  }
+  return parts.empty() ? "" : one_line(": " + join(parts, "; "));
+}
+
+/// Of many different diffs of a kind, those of the first groups are shown, and those of the largest groups of
+/// northbound rows.
+void add_diff_rows(const Plan& plan, const ChangeList& changes, const Style& style, bool compact,
+                   std::vector<HostRow>& rows) {
+  const std::vector<EqualChanges> groups = equal_changes(plan, changes);
   std::map<std::string, std::size_t> diffs_of_kind;
   ChangeList others;
-  for (const ChangeList& same : split_changes(changes, diff_key)) {
-    if (++diffs_of_kind[same.front()->id.kind] <= kMostDiffsOfAKind)
-      add_change_rows(same, "", shared_diff_text(same, style), rows);
-    else
+  for (std::size_t at = 0; at < groups.size(); ++at) {
+    const ChangeList& same = groups[at].changes;
+    const bool is_large =
+        same.size() > 1 && same.front()->host == kCluster && at + kMostDiffsOfAKind >= groups.size();
+    if (++diffs_of_kind[same.front()->id.kind] > kMostDiffsOfAKind && !is_large) {
       others.insert(others.end(), same.begin(), same.end());
+      continue;
+    }
+    if (const std::string added = compact && same.size() == 1 ? additions_note(*same.front()) : "";
+        !added.empty()) {
+      add_change_rows(same, added, "", rows);
+      continue;
+    }
+    const std::string diff = differences_text(shared_change(groups[at]), style, false);
+    const std::string note = "as in " + same.front()->id.name + ", each with its own name and addresses:";
+    add_change_rows(same, "",
+                    (groups[at].are_identical ? "" : hanging("      ", one_line(note), style)) + diff, rows);
   }
   add_change_rows(others, " (-v shows the values)", "", rows);
 }
@@ -112,14 +195,56 @@ std::string reason_without_host(const Change& change) {
 
 }  // namespace
 
-std::string grouped_changes_text(const ChangeList& changes, const Answers& answers, const Style& style) {
+ChangeList undescribed_changes(const Plan& plan) {
+  const std::set<ResourceId> described = described_resources(plan);
+  ChangeList changes;
+  for (const Change& change : plan.changes)
+    if (change.verb != Verb::defer && !described.contains(change.id)) changes.push_back(&change);
+  return changes;
+}
+
+std::vector<EqualChanges> equal_changes(const Plan& plan, const ChangeList& changes) {
+  ChangeList rows;
+  ChangeList others;
+  for (const Change* change : changes)
+    (catalog::find_row_kind(change->id.kind) ? rows : others).push_back(change);
+  std::vector<EqualChanges> groups;
+  for (ChangeList& same : split_changes(others, diff_key))
+    groups.push_back({.changes = std::move(same), .are_identical = true});
+  for (EqualChanges& equal : equal_rows(plan, rows)) groups.push_back(std::move(equal));
+  return groups;
+}
+
+Change shared_change(const EqualChanges& equal) {
+  Change shared = *equal.changes.front();
+  shared.span = {};
+  if (!equal.are_identical) return shared;
+  const auto is_same_line = [](const Span& one, const Span& other) {
+    return one.file == other.file && one.line == other.line;
+  };
+  for (const Change* change : equal.changes)
+    for (std::size_t at = 0; at < std::min(shared.attributes.size(), change->attributes.size()); ++at) {
+      const AttributeChange& own = change->attributes[at];
+      AttributeChange& common = shared.attributes[at];
+      // A line of the configuration is shown only if it is the same for all of them.
+      if (!is_same_line(own.span, common.span)) common.span = {};
+      if (!common.span.file.instance().empty() && own.span != common.span)
+        common.span.file = own.span.file.text();
+      if (own.from != common.from) common.from = std::string(kEachNode);
+      if (own.to != common.to) common.to = std::string(kEachNode);
+    }
+  return shared;
+}
+
+std::string grouped_changes_text(const Plan& plan, const ChangeList& changes, const Answers& answers,
+                                 const Style& style, bool compact) {
   std::map<Verb, ChangeList> by_verb;
   for (const Change* change : changes) by_verb[change->verb].push_back(change);
   std::vector<HostRow> rows;
   add_change_rows(by_verb[Verb::remove], "", "", rows);
-  add_diff_rows(by_verb[Verb::replace], style, rows);
-  add_diff_rows(by_verb[Verb::update], style, rows);
-  add_creation_rows(by_verb[Verb::create], rows);
+  add_diff_rows(plan, by_verb[Verb::replace], style, compact, rows);
+  add_diff_rows(plan, by_verb[Verb::update], style, compact, rows);
+  (compact ? add_compact_creation_rows : add_creation_rows)(by_verb[Verb::create], rows);
   sort_by_hosts(rows);
   return host_rows_text(rows, answers, 2, style);
 }

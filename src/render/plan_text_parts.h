@@ -25,8 +25,27 @@ ChangeList change_list(const std::vector<Change>& changes);
 /// The lines below a change: why it is replaced, and its attributes with their old and new values.
 std::string differences_text(const Change& change, const Style& style, bool verbose);
 
-/// The changes, with one row for those that are identical on several hosts. None of them is deferred.
-std::string grouped_changes_text(const ChangeList& changes, const Answers& answers, const Style& style);
+/// True if listed_changes_text() would leave out the values of some updates, unless it is told to list all.
+bool listing_cuts_updates(const ChangeList& changes);
+
+/// The changes of the plan that are not deferred, and that no access change describes.
+ChangeList undescribed_changes(const Plan& plan);
+
+/// Updates or replacements with the same values, apart from their node or their instance.
+struct EqualChanges {
+  ChangeList changes;
+  bool are_identical = true;  ///< false if the values have the name or the addresses of each instance
+};
+/// The groups of nodes are in the order of the plan. Of the northbound rows, the odd ones come first.
+std::vector<EqualChanges> equal_changes(const Plan& plan, const ChangeList& changes);
+
+/// The first of these changes, with "<node>" for values that are the name of each node.
+Change shared_change(const EqualChanges& equal);
+
+/// The changes, with one row for those that are equal. None of them is deferred. `compact` gives one row to
+/// all new northbound rows.
+std::string grouped_changes_text(const Plan& plan, const ChangeList& changes, const Answers& answers,
+                                 const Style& style, bool compact = false);
 
 /// Deferred changes, grouped by reason. Reasons that differ only in the name of the host count as one.
 std::string grouped_deferred_text(const ChangeList& changes, const Answers& answers, const Style& style);
