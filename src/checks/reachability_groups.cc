@@ -23,6 +23,9 @@ namespace {
 using Names = std::set<std::string>;
 using Ranges = PortRanges;
 
+/// With more translated addresses, the cells do not name them, so that equal cells can be listed together.
+constexpr std::size_t kMostNamedAddresses = 4;
+
 void append(Ranges& ranges, const Cell& cell) {
   if (cell.ports != nullptr) ranges.insert(ranges.end(), cell.ports->begin(), cell.ports->end());
 }
@@ -63,17 +66,57 @@ std::vector<std::string> service_texts(const std::map<Protocol, Ranges>& service
   return texts;
 }
 
+Names groups_of_port(const Port& port, const Network& network) {
+  Names groups;
+  for (const std::string& group : port.groups) groups.insert('@' + group);
+  if (groups.empty()) groups.insert("other ports of " + network.switches().at(port.on).label);
+  return groups;
+}
+
+/// A VIP or a floating IP.
+bool is_translated_address(const EndClass& each) {
+  return !each.via && each.sample().port.empty() && !each.sample().is_outside;
+}
+
 /// The rows and columns of the matrix that a class belongs to.
 Names matrix_groups(const EndClass& each, const Network& network) {
   if (each.via) return {};
   const End end = each.sample();
   if (end.port.empty()) return end.is_outside ? Names{"outside"} : Names{each.names.front()};
   const auto port = network.ports().find(end.port);
-  if (port == network.ports().end()) return {};
-  Names groups;
-  for (const std::string& group : port->second.groups) groups.insert('@' + group);
-  if (groups.empty()) groups.insert("other ports of " + network.switches().at(port->second.on).label);
-  return groups;
+  return port == network.ports().end() ? Names() : groups_of_port(port->second, network);
+}
+
+bool uses_translation(const Cell& cell, const Translation& translation) {
+  const int port = translation.outer.port;
+  return port == 0 || (cell.protocol == translation.protocol && cell.ports != nullptr &&
+                       !intersection(*cell.ports, {{port, port}}).empty());
+}
+
+/// For each group, the translated addresses through which the cells of one row reach its ports. A backend
+/// address that several ports have is left out.
+std::map<std::string, Names> indirect_targets(const std::vector<const Cell*>& row,
+                                              const std::vector<EndClass>& classes, const Network& network) {
+  std::map<std::size_t, std::vector<const Cell*>> open;  // by target
+  for (const Cell* const cell : row)
+    if ((cell->access.after == Access::some || cell->access.after == Access::all) &&
+        is_translated_address(classes[cell->to]))
+      open[cell->to].push_back(cell);
+  std::map<std::string, Names> addresses;
+  const auto add = [&](const Translation& translation) {
+    for (const Via& inner : network.translated_from(translation.outer, translation.protocol))
+      if (const std::vector<const Port*> owners = network.owners(inner.ip); owners.size() == 1)
+        for (const std::string& group : groups_of_port(*owners.front(), network))
+          addresses[group].insert(translation.outer.ip.text());
+  };
+  for (const auto& [target, cells] : open) {
+    const Ip address = classes[target].sample().ip;
+    for (const Translation& translation : network.translations())
+      if (translation.outer.ip == address &&
+          std::ranges::any_of(cells, [&](const Cell* cell) { return uses_translation(*cell, translation); }))
+        add(translation);
+  }
+  return addresses;
 }
 
 MatrixCell summarise(const std::vector<const Cell*>& cells) {
@@ -165,13 +208,15 @@ std::vector<Flow> group_cells(const std::vector<const Cell*>& cells, const std::
 Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& classes,
                    const Network& network) {
   std::vector<Names> groups;
-  Names all;
+  Names sources;
+  Names translated;
   for (const EndClass& each : classes) {
     groups.push_back(matrix_groups(each, network));
-    all.insert(groups.back().begin(), groups.back().end());
+    (is_translated_address(each) ? translated : sources).insert(groups.back().begin(), groups.back().end());
   }
-  Matrix matrix{{all.begin(), all.end()}, {}};
+  Matrix matrix{{sources.begin(), sources.end()}, {}};
   std::ranges::stable_partition(matrix.names, [](const std::string& name) { return name.starts_with('@'); });
+  std::ranges::copy(translated, std::back_inserter(matrix.names));
   std::vector<std::vector<std::size_t>> positions(classes.size());
   for (std::size_t at = 0; at < matrix.names.size(); ++at)
     for (std::size_t each = 0; each < classes.size(); ++each)
@@ -181,7 +226,7 @@ Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& 
     return cell.access.after != Access::none ||
            (!classes[cell.from].is_further && !classes[cell.to].is_further);
   };
-  std::vector<std::vector<const Cell*>> by_row(matrix.names.size());
+  std::vector<std::vector<const Cell*>> by_row(sources.size());
   for (const Cell& cell : cells)
     for (const std::size_t row : positions[cell.from])
       if (is_shown(cell)) by_row[row].push_back(&cell);
@@ -189,7 +234,16 @@ Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& 
     std::vector<std::vector<const Cell*>> by_column(matrix.names.size());
     for (const Cell* const cell : of_row)
       for (const std::size_t column : positions[cell->to]) by_column[column].push_back(cell);
-    std::ranges::transform(by_column, std::back_inserter(matrix.cells.emplace_back()), summarise);
+    std::vector<MatrixCell>& row = matrix.cells.emplace_back();
+    std::ranges::transform(by_column, std::back_inserter(row), summarise);
+    const std::map<std::string, Names> indirect = indirect_targets(of_row, classes, network);
+    for (std::size_t column = 0; column < row.size(); ++column)
+      if (const auto found = indirect.find(matrix.names[column]);
+          found != indirect.end() && row[column].allowed.empty())
+        row[column].allowed = {"only via " +
+                               (translated.size() > kMostNamedAddresses
+                                    ? "NAT or a VIP"
+                                    : join({found->second.begin(), found->second.end()}, ", "))};
   }
   return matrix;
 }

@@ -47,7 +47,8 @@ struct Cell {
 std::vector<Flow> group_cells(const std::vector<const Cell*>& cells, const std::vector<EndClass>& classes,
                               const std::vector<const Network*>& networks);
 
-/// The groups are those of `network`.
+/// The groups are those of `network`. Translated addresses start no connection, so they are the last names
+/// and have no rows.
 Matrix make_matrix(const std::vector<Cell>& cells, const std::vector<EndClass>& classes,
                    const Network& network);
 

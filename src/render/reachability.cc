@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -57,17 +59,52 @@ std::string cell_html(const checks::MatrixCell& cell) {
   return (changed ? "<td class=\"changed\">" : "<td>") + join(lines, "<br>") + "</td>";
 }
 
-std::string matrix_html(const checks::Matrix& matrix) {
-  if (matrix.names.empty()) return "<p>There are no two endpoints with IP addresses.</p>\n";
-  std::string html =
-      "<p>The connections that each row can open to each column. “(some)” means that only some members "
-      "can.</p>\n<div class=\"scroll\" tabindex=\"0\">\n<table class=\"matrix\">\n<tr><th>from ↓ to →</th>";
+/// A long list is folded.
+std::string targets_html(const std::vector<std::string>& names) {
+  constexpr std::size_t kMostUnfolded = 6;
+  const std::string all = markup_text(join(names, ", "));
+  if (names.size() <= kMostUnfolded) return all;
+  return fmt::format("<details><summary>{}</summary>{}</details>", markup_text(names_in_short(names)), all);
+}
+
+std::string grid_rows(const checks::Matrix& matrix) {
+  std::string html = "<tr><th>from ↓ to →</th>";
   for (const std::string& name : matrix.names) html += "<th scope=\"col\">" + markup_text(name) + "</th>";
-  for (std::size_t row = 0; row < matrix.names.size(); ++row) {
+  for (std::size_t row = 0; row < matrix.cells.size(); ++row) {
     html += "</tr>\n<tr><th scope=\"row\">" + markup_text(matrix.names[row]) + "</th>";
     for (const checks::MatrixCell& cell : matrix.cells[row]) html += cell_html(cell);
   }
-  return html + "</tr>\n</table>\n</div>\n";
+  return html + "</tr>\n";
+}
+
+/// For each source, one row for all targets with the same result. Targets that stay unreachable are left out.
+std::string listed_rows(const checks::Matrix& matrix) {
+  const std::string unreachable = cell_html({});
+  std::string html = "<tr><th>from</th><th>connections</th><th>to</th></tr>\n";
+  for (std::size_t row = 0; row < matrix.cells.size(); ++row) {
+    std::map<std::string, std::vector<std::string>> targets;  // by cell
+    for (std::size_t column = 0; column < matrix.names.size(); ++column)
+      targets[cell_html(matrix.cells[row][column])].push_back(matrix.names[column]);
+    if (targets.size() > 1) targets.erase(unreachable);
+    for (auto& [cell, names] : targets) {
+      std::ranges::sort(names, natural_less);
+      html += fmt::format("<tr><th scope=\"row\">{}</th>{}<td>{}</td></tr>\n", markup_text(matrix.names[row]),
+                          cell, names.size() == matrix.names.size() ? "all" : targets_html(names));
+    }
+  }
+  return html;
+}
+
+std::string matrix_html(const checks::Matrix& matrix) {
+  constexpr std::size_t kMostColumns = 16;
+  if (matrix.names.empty()) return "<p>There are no two endpoints with IP addresses.</p>\n";
+  const bool is_grid = matrix.names.size() <= kMostColumns;
+  return fmt::format(
+      "<p>{} “(some)” means that only some members can.</p>\n<div class=\"scroll\" tabindex=\"0\">\n"
+      "<table class=\"matrix\">\n{}</table>\n</div>\n",
+      is_grid ? "The connections that each row can open to each column."
+              : "The connections that each source can open. It cannot reach the targets that are not listed.",
+      is_grid ? grid_rows(matrix) : listed_rows(matrix));
 }
 
 }  // namespace

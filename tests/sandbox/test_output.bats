@@ -49,7 +49,21 @@ PYTHON
 
 @test "the matrix tells untested traffic from denied traffic" {
   run -0 kiln test --format html
-  [[ $(grep '<th scope="row">outside' <<< "$output") == *'<small>none</small>'*'<td><small>not tested</small></td></tr>' ]]
+  [[ $(grep '<th scope="row">outside' <<< "$output") == *'<small>none</small>'*'<td><small>not tested</small></td>'* ]]
+}
+
+@test "the matrix names the address through which a group is reachable, and has no row for that address" {
+  cat > "$file" << 'TOML'
+cluster.name = "shop"
+security-groups.web.ingress = [{ tcp = 443 }]
+switches.web = { subnet = "10.0.1.0/24", router = "edge", ports.web1.security-groups = "web" }
+[routers.edge]
+uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]
+floating-ips = { "203.0.113.80" = "web/web1" }
+TOML
+  run -0 kiln test --format html
+  shows '<th scope="col">203.0.113.80<*<th scope="row">outside</th>*<td>only via 203.0.113.80</td>'
+  [[ $output != *'<th scope="row">203.0.113.80'* ]]
 }
 
 @test "a ping between ports is refused with the form that takes ports" {
