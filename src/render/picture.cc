@@ -1,6 +1,7 @@
 #include "render/picture.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -33,6 +34,7 @@ class Painter {
     }
     for (const auto& [name, row] : desired.rows_of(catalog::logical_router())) add_router(row);
     for (const auto& [name, row] : desired.rows_of(catalog::logical_switch())) add_switch(row);
+    add_peerings(model_);
     add_groups(model_);
     for (const auto& [name, workload] : desired.workloads)
       if (const RowSpec* port = desired.find(catalog::logical_switch_port(), workload.port))
@@ -41,15 +43,19 @@ class Painter {
 
   void add_found(const survey::Status& status) {
     for (const survey::NodeStatus& node : status.nodes) add_found(node);
-    for (const survey::DatabaseClusterStatus& database : status.databases)
-      if (!database.leader.empty())
-        box(Tier::nodes, database.leader).lines.push_back("leader of " + database.name);
+    for (const survey::DatabaseClusterStatus& database : status.databases) {
+      if (database.leader.empty()) continue;
+      Picture::Box& leader = box(Tier::nodes, database.leader);
+      leader.lines.push_back("leader of " + database.name);
+      if (desired_.connects_directly()) leader.kind = Picture::Kind::detail;
+    }
     for (const survey::ChassisStatus& chassis : status.chassis)
       for (const std::string& encap : chassis.encaps) {
         if (chassis.node.empty() || status.chassis.size() < 2) continue;
         const std::string tunnels = encap.substr(0, encap.find(' ')) + " tunnels";
         box(Tier::nodes, chassis.node).lines.push_back(encap);
         box(Tier::beyond, tunnels).lines = {"between all chassis"};
+        box(Tier::beyond, tunnels).kind = Picture::Kind::detail;
         link({Tier::nodes, chassis.node}, {Tier::beyond, tunnels});
       }
     for (const survey::BgpStatus& bgp : status.bgp) {
@@ -58,25 +64,17 @@ class Painter {
       peer.lines.push_back(bgp.session.state);
       peer.is_unwell = bgp.asn != 0 && !bgp.session.is_established();
     }
-    for (const Trouble& trouble : status.troubles)
-      if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "has problems");
+    for (const Trouble& trouble : status.troubles) add_problem(trouble);
     if (status.facts) add_unmanaged(network::Model(resources::northbound_rows(*status.facts), &desired_));
   }
 
   void mark(const ResourceId& id, Verb verb) {
     if (verb == Verb::defer) return;
-    const std::string top(id.parent().empty() ? id.own_name() : id.parent());
-    for (const RowKind* kind : catalog::row_kinds()) {
-      if (id.kind != kind->name) continue;
-      const RowKind* outer = kind;
-      ResourceId outermost = id;
-      for (; outer->parent; outer = &outer->parent()) outermost.name = std::string(outermost.parent());
-      for (const auto& [tier, drawn] : {std::pair(Tier::switches, &catalog::logical_switch()),
-                                        std::pair(Tier::routers, &catalog::logical_router()),
-                                        std::pair(Tier::load_balancers, &catalog::load_balancer())})
-        if (outer == drawn) mark_box({tier, outermost.name}, kind->parent ? Verb::update : verb);
+    if (const RowKind* kind = row_kind_of(id)) {
+      for (const Picture::Key& key : boxes_of(*kind, id)) mark_box(key, tier_of(*kind) ? verb : Verb::update);
       return;
     }
+    const std::string top(id.parent().empty() ? id.own_name() : id.parent());
     const auto workload = desired_.workloads.find(id.name);
     const std::string& node =
         id.kind == kWorkloadKind && workload != desired_.workloads.end() ? workload->second.node : top;
@@ -102,10 +100,71 @@ class Painter {
     return "peer on " + node + ' ' + interface;
   }
 
+  static Picture::Box make_box(Tier tier, std::string title, std::string name) {
+    using enum Picture::Kind;
+    constexpr Picture::Kind kKinds[] = {load_balancer, router, logical_switch, node, bgp_peer};
+    return {.title = std::move(title), .kind = kKinds[static_cast<int>(tier)], .name = std::move(name)};
+  }
+
   Picture::Box& box(Tier tier, const std::string& name) {
     constexpr const char* kCalled[] = {"load balancer ", "router ", "switch ", "", ""};
-    return picture_.boxes.try_emplace({tier, name}, Picture::Box{kCalled[static_cast<int>(tier)] + name})
+    return picture_.boxes
+        .try_emplace({tier, name}, make_box(tier, kCalled[static_cast<int>(tier)] + name, name))
         .first->second;
+  }
+
+  /// Null if the resource is not a northbound row.
+  static const RowKind* row_kind_of(const ResourceId& id) {
+    for (const RowKind* kind : catalog::row_kinds())
+      if (id.kind == kind->name) return kind;
+    return nullptr;
+  }
+
+  /// Nothing if rows of this kind have no box.
+  static std::optional<Tier> tier_of(const RowKind& kind) {
+    if (&kind == &catalog::logical_switch()) return Tier::switches;
+    if (&kind == &catalog::logical_router()) return Tier::routers;
+    return &kind == &catalog::load_balancer() ? std::optional(Tier::load_balancers) : std::nullopt;
+  }
+
+  /// The box that holds a row, or else the boxes that use it, as switches use port groups and DHCP options.
+  std::set<Picture::Key> boxes_of(const RowKind& kind, ResourceId id) {
+    const RowKind* outer = &kind;
+    for (; outer->parent; outer = &outer->parent()) id.name = std::string(id.parent());
+    if (const std::optional<Tier> tier = tier_of(*outer)) return {{*tier, id.name}};
+    if (!users_) index_users();
+    return (*users_)[model_.find(*outer, id.name)];
+  }
+
+  void index_users() {
+    users_.emplace();
+    for (const network::Row& group : model_.all(catalog::port_group()))
+      for (const network::Row* on : model_.switches_of(group))
+        (*users_)[&group].emplace(Tier::switches, on->label());
+    for (const RowKind* kind : catalog::row_kinds())
+      for (const network::Row& row : model_.all(*kind)) index_references(row);
+  }
+
+  void index_references(const network::Row& row) {
+    const network::Row* outer = &row;
+    while (outer->parent != nullptr) outer = outer->parent;
+    const std::optional<Tier> tier = tier_of(*outer->kind);
+    for (const RowKey& key : row.kind->keys)
+      if (tier && key.refers_to != nullptr && !key.is_map())
+        for (const network::Row* used : model_.references(row, key.field.name))
+          (*users_)[used].emplace(*tier, outer->label());
+  }
+
+  Picture::Key drawn_as(const Picture::Key& key) const {
+    return part_of_.contains(key) ? part_of_.at(key) : key;
+  }
+
+  void add_problem(const Trouble& trouble) {
+    if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "has problems");
+    if (const RowKind* kind = row_kind_of(trouble.resource))
+      for (const Picture::Key& key : boxes_of(*kind, trouble.resource))
+        if (const auto found = picture_.boxes.find(drawn_as(key)); found != picture_.boxes.end())
+          unwell(found->second, "has problems");
   }
 
   void link(Picture::Key upper, Picture::Key lower) {
@@ -118,8 +177,9 @@ class Painter {
     if (marked == Verb::none || verb != Verb::update) marked = verb;
   }
 
-  void unwell(const std::string& node, std::string how) {
-    Picture::Box& of = box(Tier::nodes, node);
+  void unwell(const std::string& node, std::string how) { unwell(box(Tier::nodes, node), std::move(how)); }
+
+  static void unwell(Picture::Box& of, std::string how) {
     if (!std::exchange(of.is_unwell, true)) of.lines.insert(of.lines.begin(), std::move(how));
   }
 
@@ -161,6 +221,10 @@ class Painter {
       lines.push_back((uplink.uses_bgp() ? "uplink via " : "gateways ") + join(nodes, ", "));
       if (!uplink.uses_bgp()) lines.insert(lines.end(), uplink.addresses.begin(), uplink.addresses.end());
       for (const std::string& node : nodes) link(key, {Tier::nodes, node});
+      Picture::Uplink& shared =
+          picture_.uplinks[uplink.uses_bgp() ? "BGP uplink" : "physnet " + uplink.physnet];
+      shared.routers.insert(key);
+      shared.gateways.insert(nodes.begin(), nodes.end());
     }
     if (router.uplinks.empty()) add_gateways(model_, model_.at(router), key);
     for (const std::string& peer : router.texts("peers")) lines.push_back("peers with " + peer);
@@ -186,13 +250,25 @@ class Painter {
 
   /// Names of other managers need not be unique, so the UUID is the key.
   Picture::Key live_box(const network::Row& row) {
-    const Tier tier = row.kind == &catalog::logical_switch()   ? Tier::switches
-                      : row.kind == &catalog::logical_router() ? Tier::routers
-                                                               : Tier::load_balancers;
+    const Tier tier = tier_of(*row.kind).value();
     if (!is_unmanaged(row)) return {tier, row.label()};
     const Picture::Key key{tier, row.label() + ' ' + row.uuid.text()};
-    picture_.boxes.try_emplace(key, Picture::Box{row.kind->one + (' ' + row.label()), {"unmanaged"}});
+    const auto [found, is_new] =
+        picture_.boxes.try_emplace(key, make_box(tier, row.kind->one + (' ' + row.label()), row.label()));
+    if (is_new) found->second.lines = {"unmanaged"};
     return key;
+  }
+
+  /// Of a database, only those with an unmanaged router.
+  void add_peerings(const network::Model& model) {
+    for (const network::Row& port : model.all(catalog::logical_router_port())) {
+      const network::Row* peer = model.named(catalog::logical_router_port(), peer_of(port));
+      if (peer_of(port).empty() || peer == nullptr) continue;
+      if (model.is_complete() && !is_unmanaged(*port.parent) && !is_unmanaged(*peer->parent)) continue;
+      const Picture::Key one = drawn_as(live_box(*port.parent));
+      const Picture::Key other = drawn_as(live_box(*peer->parent));
+      if (one != other) link(std::min(one, other), std::max(one, other));
+    }
   }
 
   void add_unmanaged(const network::Model& live) {
@@ -212,6 +288,7 @@ class Painter {
     for (const network::Row& row : live.all(catalog::load_balancer()))
       for (const auto& [vip, backends] : is_unmanaged(row) ? row.map("vips") : TextMap())
         picture_.boxes.at(live_box(row)).lines.push_back(vip);
+    add_peerings(live);
     add_groups(live);
   }
 
@@ -240,6 +317,7 @@ class Painter {
     std::vector<std::string>& lines = picture_.boxes.at(key).lines;
     lines.push_back(count_of(model.children(on, catalog::logical_switch_port()).size(), "port", "ports"));
     std::ranges::copy(subnets, std::back_inserter(lines));
+    if (!model.localnets_of(on).empty()) picture_.boxes.at(key).kind = Picture::Kind::uplink;
     for (const network::Row* port : model.localnets_of(on))
       lines.push_back("physnet " + physnet_of(*port) +
                       (vlan_of(*port) == 0 ? "" : ", VLAN " + std::to_string(vlan_of(*port))));
@@ -254,6 +332,7 @@ class Painter {
   const Desired& desired_;
   network::Model model_;
   Picture picture_;
+  std::optional<std::map<const network::Row*, std::set<Picture::Key>>> users_;  ///< built on first use
   std::map<Picture::Key, Picture::Key> part_of_;  ///< rows that `bgp` and `uplink` stand for are not drawn
 };
 

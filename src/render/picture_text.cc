@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "base/text.h"
 #include "render/line.h"
@@ -12,13 +13,11 @@ namespace kiln::render {
 namespace {
 
 // In pixels.
-constexpr int kBoxWidth = 184;
 constexpr int kBoxGap = 16;
 constexpr int kTierGap = 48;
 constexpr int kNarrowWidth = 340;  // a phone's 375, less the margins of the page
 constexpr int kNarrowGap = 8;
 constexpr int kLineHeight = 17;
-constexpr std::size_t kMostInTier = 10;
 
 constexpr const char* kSvgStyle = R"(<style>
 .kiln{--ink:#1f2328;--soft:#59636e;--box:#f6f8fa;--new:#1a7f37;--other:#8a5d00;--bad:#cf222e;font:12px system-ui,sans-serif}
@@ -27,6 +26,7 @@ constexpr const char* kSvgStyle = R"(<style>
 .kiln text{fill:var(--soft)}.kiln .name{fill:var(--ink);font-weight:600;font-size:13px}
 .kiln .create{stroke:var(--new);stroke-width:3}.kiln .update,.kiln .replace{stroke:var(--other);stroke-width:3}
 .kiln .remove,.kiln .unwell{stroke:var(--bad);stroke-width:3}.kiln .remove,.kiln .far{stroke-dasharray:5 4}
+.kiln .peering{stroke:var(--ink);stroke-width:2}
 </style>
 )";
 
@@ -77,9 +77,22 @@ std::string box_svg(const Placed& at) {
   return text + "</g>\n";
 }
 
+/// Only routers have links within their tier.
+bool is_peering(const std::pair<Picture::Key, Picture::Key>& link) {
+  return link.first.first == link.second.first;
+}
+
+/// An arc above the tier. Its ends avoid the middle of the boxes, where other links arrive.
+std::string peering_svg(const Placed& one, const Placed& other) {
+  const auto [left, right] = std::minmax(one.x, other.x);
+  return fmt::format("<path class=\"peering\" d=\"M{0} {1}C{0} {2} {3} {2} {3} {1}\"/>\n",
+                     left + kBoxWidth * 3 / 4, one.y, one.y - kTierGap, right + kBoxWidth / 4);
+}
+
 /// One that passes a tier is dashed, and leaves by the side, so that it does not seem to come from what is
 /// between.
 std::string link_svg(const Placed& upper, const Placed& lower) {
+  if (lower.row == upper.row) return peering_svg(upper, lower);
   const int to = lower.x + kBoxWidth / 2;
   if (lower.row == upper.row + 1)
     return fmt::format("<path d=\"M{0} {1}C{0} {2} {3} {2} {3} {4}\"/>\n", upper.x + kBoxWidth / 2,
@@ -99,12 +112,8 @@ std::string arc_svg(const Placed& upper, const Placed& lower, int picture_height
   // A cubic curve reaches three quarters of the way to its control points.
   constexpr int kLeastBend = 24;
   constexpr int kMostBend = (kNarrowWidth - kBoxWidth - 2 * kNarrowGap) * 4 / 3;
-  const int control = edge + kLeastBend + (kMostBend - kLeastBend) * (to - from) / picture_height;
+  const int control = edge + kLeastBend + (kMostBend - kLeastBend) * std::abs(to - from) / picture_height;
   return fmt::format("<path d=\"M{0} {1}C{2} {1} {2} {3} {0} {3}\"/>\n", edge, from, control, to);
-}
-
-int box_height(const Picture::Box& box) {
-  return 34 + kLineHeight * static_cast<int>(box.lines.size());
 }
 
 std::string svg_element(const Picture& picture, int width, int height, const std::string& shapes) {
@@ -130,6 +139,10 @@ std::string graph_lines(const Picture& picture, const char* box, const char* lin
 }
 
 }  // namespace
+
+int box_height(const Picture::Box& box) {
+  return 34 + kLineHeight * static_cast<int>(box.lines.size());
+}
 
 std::string markup_text(std::string_view text) {
   std::string escaped;
@@ -164,7 +177,7 @@ std::string picture_svg(const Picture& picture) {
   for (const auto& tier : tiers) width = std::max(width, width_of_tier(tier));
   std::map<Picture::Key, const Placed*> places;
   std::string boxes;
-  int y = kBoxGap;
+  int y = std::ranges::any_of(picture.links, is_peering) ? kTierGap : kBoxGap;
   int row = 0;
   for (std::vector<Placed>& tier : tiers) {
     int height = 0;
@@ -186,6 +199,21 @@ std::string picture_svg(const Picture& picture) {
     if (places.contains(upper) && places.contains(lower))
       links += link_svg(*places.at(upper), *places.at(lower));
   return svg_element(picture, width, std::max(0, y - kTierGap + kBoxGap), links + boxes);
+}
+
+std::string picture_svg(const Picture& picture, const Layout& layout) {
+  std::string shapes;
+  for (const auto& [link, points] : layout.curves) {
+    shapes += is_peering(link) ? R"(<path class="peering" d=")" : R"(<path d=")";
+    for (std::size_t at = 0; at < points.size(); ++at)
+      shapes += fmt::format("{}{} {}", "MC "[std::min<std::size_t>(at, 2)], points[at].x, points[at].y);
+    shapes += "\"/>\n";
+  }
+  for (const auto& [key, centre] : layout.centres) {
+    const Picture::Box& box = picture.boxes.at(key);
+    shapes += box_svg({key, box, centre.x - kBoxWidth / 2, centre.y - box_height(box) / 2, box_height(box)});
+  }
+  return svg_element(picture, layout.width, layout.height, shapes);
 }
 
 std::string picture_narrow_svg(const Picture& picture) {
