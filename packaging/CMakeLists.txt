@@ -24,5 +24,6 @@ set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS
   "libc6 (>= 2.36), libstdc++6 (>= 12), libssl3, libcrypt1, libgssapi-krb5-2, libidn2-0, libpcre2-8-0, zlib1g, openssh-client")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, curl, age, gpgv")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS graphviz)
 set(CPACK_STRIP_FILES ON)
 include(CPack)

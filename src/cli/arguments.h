@@ -43,6 +43,7 @@ struct Arguments {
   std::size_t most_bytes = render::kMarkdownBytes;  ///< of Markdown
   std::string format;                               ///< of --format, or ""
   std::string graph;                                ///< "dot", "mermaid" or ""
+  std::string router;                               ///< graph: the one to draw, or ""
   std::string revision;                     ///< of git: the files are read as they are there, if not ""
   int defaults_version = kCurrentDefaults;  ///< that the files are expanded with
   std::string allowed_signers;              ///< beside those of [git], or ""

@@ -6,12 +6,14 @@ kiln_layer(render RANK 10
     test_html.cc
     json_text.cc line.cc logs.cc logs_json.cc name_ranges.cc network_status.cc picture.cc picture_text.cc plan_graph.cc plan_json.cc plan_markdown.cc plan_migration_json.cc plan_risks.cc plan_summary.cc plan_text.cc plan_text_changes.cc
     plan_text_grouped.cc plan_text_steps.cc plan_words.cc progress.cc put_off.cc readiness.cc reboot_text.cc recovery_text.cc report_json.cc report_text.cc slug_text.cc stale.cc status_json.cc status_text.cc style.cc markdown.cc reachability.cc table.cc test_ci.cc test_json.cc test_text.cc watch.cc watch_json.cc
+    graphviz.cc picture_html.cc picture_overview.cc ports_html.cc
     port_inventories.cc port_list.cc port_list_json.cc fleet_doctor.cc fleet_progress.cc fleet_status.cc problem_list.cc
   DEPENDS base ovsdb pki model catalog network health planner engine survey checks
   LINK nlohmann_json::nlohmann_json
   TESTS backup_test.cc doctor_test.cc history_test.cc journal_schema_test.cc line_test.cc logs_test.cc name_ranges_test.cc picture_test.cc plan_graph_test.cc plan_grouped_test.cc plan_markdown_test.cc plan_schema_test.cc plan_test.cc plan_words_test.cc progress_test.cc recovery_test.cc report_test.cc saved_plan_test.cc status_test.cc style_test.cc
     diag_formats_test.cc diag_golden_test.cc diag_mutation_test.cc diag_robustness_test.cc diag_test.cc host_diag_golden_test.cc slug_test.cc
     golden_for_test.cc samples_history_for_test.cc samples_plan_for_test.cc samples_report_for_test.cc schema_for_test.cc
+    picture_overview_test.cc status_html_test.cc
     fleet_test.cc port_list_test.cc
   TEST_LINK kiln_config)
 kiln_page(render report_css "${CMAKE_CURRENT_SOURCE_DIR}/report.css")

@@ -1,14 +1,17 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "checks/test_run.h"
 #include "model/plan.h"
 #include "model/spec.h"
+#include "render/graphviz.h"
 #include "render/plan_summary.h"
+#include "survey/port_list.h"
 #include "survey/status.h"
 
-/// Pages that load nothing, and run nothing.
+/// Pages that load nothing, and are complete without scripts.
 
 namespace kiln::render {
 
@@ -16,10 +19,12 @@ namespace kiln::render {
 /// state. `reachability` is the HTML of that section, or "".
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
                       const survey::Status* status, const std::string& made_at,
-                      const std::string& reachability = "", const std::string& broken_checks = "");
+                      const std::string& reachability = "", const std::string& broken_checks = "",
+                      const Graphviz& graphviz = {});
 
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
-                        const std::string& reachability = "");
+                        const std::string& reachability = "",
+                        const std::vector<survey::ListedPort>& ports = {}, const Graphviz& graphviz = {});
 
 std::string test_html(const checks::TestRun& run, const std::string& made_at);
 

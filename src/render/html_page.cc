@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "base/text.h"
+#include "render/picture.h"
 #include "render/plan_words.h"
 #include "render/report_css_page.h"
 
@@ -78,15 +79,22 @@ void Page::add(const std::string& heading, const std::string& inner) {
   body_ += fmt::format("<h2 id=\"part{}\">{}</h2>\n{}", parts_, heading, inner);
 }
 
+void Page::set_script(const std::string& script, const std::string& digest) {
+  script_ = element("script", script);
+  script_policy_ = "; script-src 'sha256-" + digest + '\'';
+}
+
 std::string Page::text(const std::string& cluster, const std::string& verdict, const char* tone,
                        const std::string& about) const {
   return "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
          "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src "
-         "'unsafe-inline'\">\n" +
-         element("title", markup_text(cluster + ": " + verdict)) + element("style", page::report_css) +
+         "'unsafe-inline'" +
+         script_policy_ + "\">\n" + element("title", markup_text(cluster + ": " + verdict)) +
+         element("style", page::report_css) +
          element("h1", markup_text(cluster) + ": " + toned(tone, verdict)) +
-         element("p", message_html(about)) + element("nav", contents_) + element("main", body_) + "</html>\n";
+         element("p", message_html(about)) + element("nav", contents_) + element("main", body_) + script_ +
+         "</html>\n";
 }
 
 void HtmlProblems::problem(const std::string& text) {

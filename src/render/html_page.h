@@ -7,7 +7,6 @@
 #include "model/id.h"
 #include "model/state.h"
 #include "model/trouble.h"
-#include "render/picture.h"
 #include "survey/status.h"
 
 /// The parts that the pages of html.h share. Every function returns HTML.
@@ -48,6 +47,9 @@ class Page {
   /// Adds nothing if `inner` is empty.
   void add(const std::string& heading, const std::string& inner);
 
+  /// Ends the page with the one script that it may run. `digest` is its SHA-256 in base64.
+  void set_script(const std::string& script, const std::string& digest);
+
   /// The whole document.
   std::string text(const std::string& cluster, const std::string& verdict, const char* tone,
                    const std::string& about) const;
@@ -56,6 +58,8 @@ class Page {
   int parts_ = 0;
   std::string contents_;
   std::string body_;
+  std::string script_;
+  std::string script_policy_;
 };
 
 /// The list at the top of a page. Problems come before warnings, whatever the order of the calls.
@@ -72,9 +76,6 @@ class HtmlProblems {
   std::string problems_;
   std::string warnings_;
 };
-
-/// The picture in two layouts. report.css shows one of them, depending on the width of the screen.
-std::string picture_html(const Picture& picture);
 
 /// Adds a section for each table of the observed state.
 void add_status(const survey::Status& status, Page& page);

@@ -14,6 +14,7 @@
 #include "render/instance_groups.h"
 #include "render/name_ranges.h"
 #include "render/picture.h"
+#include "render/picture_html.h"
 #include "render/plan_access.h"
 #include "render/plan_risks.h"
 #include "render/plan_text.h"
@@ -177,7 +178,8 @@ std::string changes_html(const Plan& plan) {
 
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
                       const survey::Status* status, const std::string& made_at,
-                      const std::string& reachability, const std::string& broken_checks) {
+                      const std::string& reachability, const std::string& broken_checks,
+                      const Graphviz& graphviz) {
   Page page;
   page.add(access_heading(AccessChange::Effect::opens), access_html(plan, AccessChange::Effect::opens));
   page.add("Checks", broken_checks);
@@ -186,7 +188,7 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
   page.add(access_heading(AccessChange::Effect::closes), access_html(plan, AccessChange::Effect::closes));
   page.add("Changes", changes_html(plan));
   page.add("Reachability", reachability);
-  page.add("Picture", picture_html(make_picture(desired, status, &plan)));
+  page.add("Picture", picture_html(make_picture(desired, status, &plan), graphviz));
   page.add("Steps", steps_html(plan));
   std::string later;
   for (const Step& step : plan.later.steps)

@@ -31,13 +31,28 @@ std::string csv_cell(const std::string& text) {
 
 }  // namespace
 
+std::vector<std::string> port_headings() {
+  return {"PORT", "MAC", "ADDRESSES", "DNS NAME", "GROUPS", "FLOATING IP", "NODE", "STATE"};
+}
+
+std::vector<std::string> port_cells(const ListedPort& port) {
+  return {port.key,
+          or_dash(port.mac),
+          or_dash(join(port.ips, " ")),
+          or_dash(port.dns_name),
+          or_dash(join(port.groups, " ")),
+          or_dash(join(port.floating_ips, " ")),
+          or_dash(port.node),
+          std::string(to_string(port.state))};
+}
+
 std::string ports_table(const std::vector<ListedPort>& ports, Style style) {
   if (ports.empty()) return "The configuration has no ports.\n";
-  Table table({"PORT", "MAC", "ADDRESSES", "DNS NAME", "GROUPS", "FLOATING IP", "NODE", "STATE"});
-  for (const ListedPort& port : ports)
-    table.row({port.key, or_dash(port.mac), or_dash(join(port.ips, " ")), or_dash(port.dns_name),
-               or_dash(join(port.groups, " ")), or_dash(join(port.floating_ips, " ")), or_dash(port.node),
-               std::string(to_string(port.state))});
+  Table table(port_headings());
+  for (const ListedPort& port : ports) {
+    const std::vector<std::string> cells = port_cells(port);
+    table.row({cells.begin(), cells.end()});
+  }
   style.width = std::numeric_limits<std::size_t>::max();
   return table.text(style, 0);
 }

@@ -11,7 +11,9 @@
 #include "render/html_page.h"
 #include "render/network_status.h"
 #include "render/picture.h"
+#include "render/picture_html.h"
 #include "render/plan_words.h"
+#include "render/ports_html.h"
 
 namespace kiln::render {
 namespace {
@@ -26,10 +28,6 @@ void add_node_problems(const survey::NodeStatus& node, HtmlProblems& list) {
   for (const survey::ServiceStatus& service : node.services)
     if (service.wanted && service.state != "running" && service.state != "maintenance")
       list.problem(fmt::format("{}: the {} service is {}", node.name, service.name, service.state));
-}
-
-bool is_healthy_member(const survey::MemberStatus& member) {
-  return member.status == "cluster member" && (member.role == "leader" || member.role == "follower");
 }
 
 std::string certificate_name(const survey::CertificateStatus& certificate) {
@@ -51,12 +49,13 @@ std::string status_problems_html(const survey::Status& status) {
     else if (database.leader.empty())
       list.problem(database.name + " has no leader");
     for (const survey::MemberStatus& member : database.members)
-      if (!is_healthy_member(member) && !is_unreachable(member.node))
+      if (!survey::is_healthy(member) && !is_unreachable(member.node))
         list.problem(fmt::format("{} on {} is unhealthy: {}", database.name, member.node,
                                  member.status.empty() ? member.role : member.role + ", " + member.status));
   }
   for (const survey::ChassisStatus& chassis : status.chassis)
-    if (chassis.node.empty()) list.problem("chassis " + chassis.name + " is not a node of the configuration");
+    if (chassis.node.empty() && !chassis.external)
+      list.problem("chassis " + chassis.name + " is not a node of the configuration");
   for (const survey::CertificateStatus& one : status.certificates)
     if ((!one.problem.empty() || one.days_left < 0) && !is_unreachable(one.node))
       list.problem(fmt::format("{} certificate on {}: {}", certificate_name(one), host_text(one.node),
@@ -81,16 +80,10 @@ std::string pending_changes_html(const engine::Pending& pending) {
   if (by_risk.empty()) return "";
   std::string items;
   for (const auto& [rank, changes] : by_risk) items += changes;
-  return element("ul", items) + element("p", message_html("Run `kiln plan` to see the details."));
+  return scrolled(element("ul", items)) + element("p", message_html("Run `kiln plan` to see the details."));
 }
 
 }  // namespace
-
-std::string picture_html(const Picture& picture) {
-  return "<div class=\"scroll wide\" tabindex=\"0\">\n" + picture_svg(picture) +
-         "</div>\n<div class=\"narrow\">\n" + picture_narrow_svg(picture) + "</div>\n" +
-         element("small", "+ create, ~ update, − delete, ! unhealthy");
-}
 
 void add_status(const survey::Status& status, Page& page) {
   std::string rows;
@@ -112,13 +105,14 @@ void add_status(const survey::Status& status, Page& page) {
     for (const survey::MemberStatus& member : database.members)
       rows += table_row({database.name, member.node, member.role, member.schema_version,
                          member.lag ? std::to_string(*member.lag) : "unknown"},
-                        is_healthy_member(member));
+                        survey::is_healthy(member));
   }
   page.add("Databases", html_table({"database", "node", "role", "schema", "lag"}, std::exchange(rows, {})));
   for (const survey::ChassisStatus& chassis : status.chassis)
-    rows += table_row({chassis.name + (chassis.node.empty() ? " (not in the configuration)" : ""),
-                       join(chassis.encaps, ", "), std::to_string(chassis.ports)},
-                      !chassis.node.empty());
+    rows += table_row(
+        {chassis.name + (chassis.node.empty() && !chassis.external ? " (not in the configuration)" : ""),
+         join(chassis.encaps, ", "), std::to_string(chassis.ports)},
+        !chassis.node.empty() || chassis.external);
   page.add("Chassis", html_table({"chassis", "encaps", "ports"}, std::exchange(rows, {})));
   for (const NetworkTable& table : network_tables(status.networks, true)) {
     for (const NetworkTable::Line& line : table.lines) rows += table_row(line.cells, line.healthy);
@@ -136,12 +130,14 @@ void add_status(const survey::Status& status, Page& page) {
 }
 
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
-                        const std::string& reachability) {
+                        const std::string& reachability, const std::vector<survey::ListedPort>& ports,
+                        const Graphviz& graphviz) {
   Page page;
   page.add("Problems", status_problems_html(status));
   page.add("Pending changes", pending_changes_html(status.pending));
   page.add("Reachability", reachability);
-  page.add("Picture", picture_html(make_picture(desired, &status, nullptr)));
+  page.add("Picture", picture_html(make_picture(desired, &status, nullptr), graphviz));
+  add_ports(ports, page);
   add_status(status, page);
   return page.text(status.cluster, status.healthy() ? "healthy" : "needs attention",
                    status.healthy() ? "good" : "bad",

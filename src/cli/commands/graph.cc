@@ -1,8 +1,10 @@
 #include "cli/commands/commands.h"
+#include "cli/graphviz.h"
 #include "cli/option_values.h"
 #include "cli/screen.h"
 #include "cli/session.h"
 #include "render/picture.h"
+#include "render/picture_overview.h"
 
 namespace kiln::cli {
 namespace {
@@ -12,7 +14,29 @@ std::string take_picture(Arguments& arguments, const std::string& value) {
   return one_of(value, {"svg", "dot", "mermaid"});
 }
 
+std::string network_svg(const render::Picture& picture, const render::Graphviz& graphviz, Screen& screen) {
+  if (!render::is_large(picture)) return render::picture_svg(picture);
+  screen.talk(
+      "note: the network is large, so this is an overview. --router NAME draws one router with its "
+      "switches.\n"
+      "To draw everything with Graphviz, run `kiln graph --format=dot | dot -Tsvg`.\n");
+  return render::draw_overview(picture, graphviz).svg;
+}
+
+std::string router_svg(const render::Picture& picture, const render::Graphviz& graphviz, Screen& screen) {
+  if (!render::is_large(picture)) return render::picture_svg(picture);
+  const std::vector<render::Layout> layouts = graphviz.lay_out({{&picture, render::Direction::right}});
+  if (!layouts.empty()) return render::picture_svg(picture, layouts.front());
+  screen.talk(
+      "note: some boxes are only counted. Drawing all of them needs `dot`, from the package graphviz.\n");
+  return render::picture_svg(picture);
+}
+
 ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
+  if (arguments.local && arguments.sandbox) {
+    screen.error("--local reads no database, so it cannot be used with --sandbox", "");
+    return ExitCode::usage;
+  }
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::optional<survey::Status> status;
@@ -20,10 +44,22 @@ ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
     Session session(wanted->desired, world, arguments, screen);
     status = survey::read_status(wanted->desired, session.seams(), session.limits());
   }
-  const auto draw = arguments.format == "dot"       ? render::picture_dot
-                    : arguments.format == "mermaid" ? render::picture_mermaid
-                                                    : render::picture_svg;
-  screen.result(draw(render::make_picture(wanted->desired, status ? &*status : nullptr, nullptr)));
+  Result<render::Picture> picture =
+      render::make_picture(wanted->desired, status ? &*status : nullptr, nullptr);
+  if (!arguments.router.empty()) picture = render::select_router(*picture, arguments.router);
+  if (!picture) {
+    screen.error("--router: " + picture.error().text(), "");
+    return ExitCode::usage;
+  }
+  const render::Graphviz graphviz = local_graphviz(wanted->desired, screen);
+  if (arguments.format == "dot")
+    screen.result(render::picture_dot(*picture));
+  else if (arguments.format == "mermaid")
+    screen.result(render::picture_mermaid(*picture));
+  else if (arguments.router.empty())
+    screen.result(network_svg(*picture, graphviz, screen));
+  else
+    screen.result(router_svg(render::with_grouped_peers(*picture, arguments.router), graphviz, screen));
   return ExitCode::done;
 }
 
@@ -37,12 +73,16 @@ CommandSpec graph_command() {
               "Draws nodes, leaders, tunnels, switches, routers, load balancers and BGP peers, and "
               "highlights differences from the configuration. Unmanaged networks are drawn too. To draw the "
               "steps of a plan, use `kiln plan "
-              "--graph`.",
+              "--graph`.\n\nThe SVG of a large network is an overview of routers, peerings and uplinks. It "
+              "uses Graphviz if that is installed. The formats dot and mermaid have every object.",
           .example = "kiln graph > edge.svg",
           .takes_file = true,
           .options = {{"--format", "PICTURE", "output format: svg (default), dot or mermaid", nullptr,
                        take_picture},
+                      {"--router", "NAME", "draw only this router and what is connected to it", nullptr,
+                       take_text<&Arguments::router>},
                       {"--local", "", "draw only the configuration; contact no host", &Arguments::local},
+                      kSandbox,
                       kRevision},
           .run = run_graph};
 }

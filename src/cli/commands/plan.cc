@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/commands.h"
+#include "cli/graphviz.h"
 #include "cli/option_values.h"
 #include "cli/prefetch.h"
 #include "cli/saved.h"
@@ -124,7 +125,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
       return render::plan_html(
           plan, answers, planned->desired, &status, format_utc(world.clock.now()),
           reachability ? render::reachability_html(*reachability, render::kAfterApply) : "",
-          broken ? render::broken_checks_html(*broken) : "");
+          broken ? render::broken_checks_html(*broken) : "", local_graphviz(desired, screen));
     }
     if (arguments.format == "markdown")
       return render::plan_markdown(plan, answers, arguments.most_bytes,

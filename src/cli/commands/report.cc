@@ -1,5 +1,6 @@
 #include "catalog/catalog.h"
 #include "cli/commands/commands.h"
+#include "cli/graphviz.h"
 #include "cli/option_values.h"
 #include "cli/screen.h"
 #include "cli/session.h"
@@ -7,6 +8,7 @@
 #include "render/html.h"
 #include "render/picture.h"
 #include "render/reachability.h"
+#include "survey/port_list.h"
 
 namespace kiln::cli {
 namespace {
@@ -20,6 +22,16 @@ std::string reachability_section(const Desired& desired, Session& session, const
              : "<p>The matrix is not available: " + render::markup_text(compared.error().text()) + ".</p>\n";
 }
 
+/// If the database is unreadable, the ports have the addresses of the configuration and the state "unknown".
+std::vector<survey::ListedPort> ports_section(RunInput desired, const survey::Status& status,
+                                              Session& session) {
+  if (status.nobody_answers()) return survey::list_ports(desired, nullptr);
+  Diags shown_by_status;
+  const Result<Facts> facts = survey::observe_ports(desired, engine::Precedence::pins, session.seams(),
+                                                    session.limits(), shown_by_status);
+  return survey::list_ports(desired, facts ? &*facts : nullptr);
+}
+
 ExitCode run_report(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
@@ -27,7 +39,9 @@ ExitCode run_report(const Arguments& arguments, World& world, Screen& screen) {
   const survey::Status status = survey::read_status(wanted->desired, session.seams(), session.limits());
   const std::string reachability =
       status.nobody_answers() ? "" : reachability_section(wanted->desired, session, arguments, world, screen);
-  screen.result(render::status_html(status, wanted->desired, format_utc(world.clock.now()), reachability));
+  screen.result(render::status_html(status, wanted->desired, format_utc(world.clock.now()), reachability,
+                                    ports_section(wanted->desired, status, session),
+                                    local_graphviz(wanted->desired, screen)));
   return status.nobody_answers() ? ExitCode::failed : ExitCode::done;
 }
 
@@ -38,13 +52,15 @@ CommandSpec report_command() {
           .group = CommandGroup::inspect,
           .summary = "print a status report as HTML",
           .detail =
-              "Prints one self-contained HTML page with a diagram and the state of nodes, databases, "
-              "routers, BGP and certificates. `kiln plan --format=html` also includes the plan.\n\nIf the "
+              "Prints one self-contained HTML page with a diagram, a searchable table of ports, and the "
+              "state of nodes, databases, routers, BGP and certificates. `kiln plan --format=html` also "
+              "includes the plan.\n\nIf the "
               "configuration has port groups, the page shows which traffic is allowed between them. That "
               "needs OVN on this machine; see `kiln sandbox fetch`.",
           .example = "kiln report > edge.html",
           .takes_file = true,
-          .options = {kRevision,
+          .options = {kSandbox,
+                      kRevision,
                       {"--no-reachability", "", "leave out the matrix of allowed traffic",
                        &Arguments::no_reachability}},
           .run = run_report};

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/commands.h"
+#include "cli/graphviz.h"
 #include "cli/option_values.h"
 #include "cli/saved.h"
 #include "planner/recheck.h"
@@ -23,7 +24,8 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
   screen.result(
       [&] {
         if (wanted)
-          return render::plan_html(saved->plan, saved->answers, wanted->desired, nullptr, saved->made_at);
+          return render::plan_html(saved->plan, saved->answers, wanted->desired, nullptr, saved->made_at, "",
+                                   "", local_graphviz(wanted->desired, screen));
         if (arguments.format == "markdown")
           return render::plan_markdown(saved->plan, saved->answers, arguments.most_bytes);
         return render::plan_text(saved->plan, saved->answers, screen.out_style(), arguments.verbose,
