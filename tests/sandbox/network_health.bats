@@ -188,7 +188,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   reported "an unmanaged ACL on port group db allows traffic that this ACL would drop: allow-related, priority 2000, to-lport, tcp.dst == 22 ($(at acls.block))"
   sed -i 's/^\[port-groups.db\]/&\nexclusive = true/' "$file"
   run -2 kiln plan --detailed-exitcode
-  shows "port-group/db*unmanaged ACLs*tcp.dst == 22"
+  shows "Admits more traffic:*port group db*unmanaged ACLs*tcp.dst == 22"
   [[ $output != *"Health problems"* ]]
   run -0 apply
   [ "$(ovn-nbctl acl-list db | wc -l) $(ovn-nbctl acl-list ls1 | wc -l)" = "1 2" ]
