@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -24,6 +24,8 @@ namespace kiln::config {
 namespace {
 
 constexpr std::string_view kVariableStart = "${";
+constexpr std::size_t kOctetsOfAKey = 64;
+constexpr std::size_t kOctetsOfATable = 192;
 
 /// The name in a string that is exactly one variable.
 std::optional<std::string_view> sole_variable(std::string_view text) {
@@ -37,6 +39,13 @@ std::string scalar_text(const Value& value) {
   return value.text;
 }
 
+bool has_equal_keys(const Value& table) {
+  if (table.entries.size() < 2) return false;
+  std::unordered_set<std::string_view> keys(table.entries.size());
+  return !std::ranges::all_of(table.entries,
+                              [&](const Entry& entry) { return keys.insert(entry.key).second; });
+}
+
 class Substitution {
  public:
   Substitution(const Variables& variables, const SourceFile& file, Ranges& ranges, Diags& diags)
@@ -45,7 +54,8 @@ class Substitution {
   Value copy(const Value& value) {
     Value result;
     result.span = place_in(file_, value.span);
-    if (!take_space(kOctetsOfAValue, result.span)) return result;
+    if (!take_space(value.is(Value::Type::table) ? kOctetsOfATable : kOctetsOfAValue, result.span))
+      return result;
     const std::optional<std::string_view> sole =
         value.is(Value::Type::string) ? sole_variable(value.text) : std::nullopt;
     if (sole) {
@@ -81,14 +91,17 @@ class Substitution {
     result.entries.reserve(table.entries.size());
     bool has_new_keys = false;
     for (const Entry& entry : table.entries) {
-      const Span place = place_in(file_, entry.key_span);
-      std::string key = replaced(entry.key, place);
-      has_new_keys = has_new_keys || key != entry.key;
-      path_.push_back(key);
-      result.entries.push_back({std::move(key), place, copy(entry.value)});
+      Entry& made = result.entries.emplace_back();
+      made.key_span = place_in(file_, entry.key_span);
+      if (!take_space(kOctetsOfAKey, made.key_span)) return;
+      made.key = replaced(entry.key, made.key_span);
+      has_new_keys = has_new_keys || made.key != entry.key;
+      path_.emplace_back(made.key);
+      made.value = copy(entry.value);
       path_.pop_back();
     }
-    if (has_new_keys && result.entries.size() > 1 && !has_failed()) merge_equal_keys(result, path_, diags_);
+    if (has_new_keys && !has_failed() && has_equal_keys(result))
+      merge_equal_keys(result, {path_.begin(), path_.end()}, diags_);
   }
 
   Value placed_copy(const Value& value, const Span& place) {
@@ -176,7 +189,7 @@ class Substitution {
   Ranges& ranges_;
   Diags& diags_;
   std::size_t findings_;
-  std::vector<std::string> path_;
+  std::vector<std::string_view> path_;
 };
 
 }  // namespace
