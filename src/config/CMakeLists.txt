@@ -11,7 +11,7 @@ kiln_layer(config RANK 5
     checks/check_traffic.cc checks/logical_network.cc
     checks/check_host_network.cc checks/check_pings.cc
     checks/identities.cc checks/package_files.cc checks/remotes.cc checks/suspicious_values.cc
-    decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
+    decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/free_values.cc decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc
     decoding/port_ranges.cc decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc git/git_tree.cc
     modules/expansion.cc modules/findings.cc modules/instances.cc modules/module_files.cc modules/renames.cc

@@ -18,6 +18,7 @@
 #include "model/row.h"
 #include "model/security_group.h"
 #include "model/spec.h"
+#include "network/ports.h"
 
 namespace kiln::config {
 namespace {
@@ -114,7 +115,7 @@ void warn_about_suspicious_values(const Desired& desired, const SourceTexts& sou
     for (const SecurityRule& rule : group.egress) warn_about_rule(rule, "to", diags);
   }
   for (const auto& [name, set] : desired.rows_of(catalog::address_set()))
-    warn_about_zero_address(set.texts("addresses"), set.places, "addresses", diags);
+    warn_about_zero_address(network::address_entries(set), set.places, "addresses", diags);
   warn_about_routers(desired, diags);
   warn_about_full_dns_names(desired, sources, diags);
 }

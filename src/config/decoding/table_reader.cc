@@ -282,18 +282,6 @@ void TableReader::operator()(const Field& field, SecretReference& member) {
   if (entry) member = read_secret(*entry, where(), run_.diags);
 }
 
-void TableReader::operator()(const Field& field, FreeText /*member*/) {
-  take(field, Value::Type::string);
-}
-
-void TableReader::operator()(const Field& field, VariableValue& member) {
-  if (const Entry* entry = take(field)) member.value = &entry->value;
-}
-
-void TableReader::operator()(const Field& field, VariableValues& member) {
-  if (const Entry* entry = take_table(field)) member.table = &entry->value;
-}
-
 bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<std::string>& member) {
   if (entry.value.items.size() < static_cast<std::size_t>(field.minimum)) {
     bad_value("empty-list", entry.value.span, field.name, "an empty array", "at least one element");
