@@ -93,6 +93,7 @@ struct Arguments {
   bool require_clean = false;                ///< the files are as they are in the commit
   bool check = false;                        ///< fmt, provider sync: change nothing
   bool force = false;                        ///< init: replace the file
+  bool network = false;                      ///< init: write a logical network without nodes
   bool follow = false;
   bool local = false;                 ///< history, graph: no host is asked
   bool sandbox = false;               ///< use the sandbox instead of the configured hosts or remotes

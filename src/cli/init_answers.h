@@ -58,5 +58,7 @@ std::string take_ca(InitAnswers& answers, const std::string& text);
 
 /// The file, with a comment on everything that is in it and hints of what may be.
 std::string init_text(const InitAnswers& answers);
+/// A small logical network with checks that pass. It has no nodes.
+std::string network_text(const std::string& cluster);
 
 }  // namespace kiln::cli

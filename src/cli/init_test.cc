@@ -57,6 +57,42 @@ TEST(Init, from_all_options) {
                "known_hosts"});
 }
 
+TEST(Init, writes_a_network_without_hosts_or_questions) {
+  Controller controller;
+  expect_case("init-network", controller, {"--network"});
+  EXPECT_EQ(controller.run({"validate"}).err, "");
+}
+
+TEST(Init, a_network_takes_a_name_and_a_file_but_no_host) {
+  Controller controller;
+  EXPECT_EQ(controller.run({"init", "--network", "--node", "n1=192.0.2.11"}).code, ExitCode::usage);
+  EXPECT_EQ(controller.run({"init", "--network", "--name", "Not a name"}).code, ExitCode::invalid);
+  EXPECT_TRUE(controller.files.files.empty());
+  const Ran ran = controller.run({"init", "--network", "--name", "shop", "my shop.toml"});
+  EXPECT_TRUE(ran.out.contains("  kiln test 'my shop.toml'\n")) << ran.out;
+  EXPECT_TRUE(controller.files.files["my shop.toml"].contains("name = \"shop\""));
+}
+
+TEST(Init, a_network_does_not_replace_a_file) {
+  Controller controller;
+  controller.files.files = {{"kiln.toml", "mine"}};
+  EXPECT_EQ(controller.run({"init", "--network"}).code, ExitCode::failed);
+  EXPECT_EQ(controller.files.files["kiln.toml"], "mine");
+}
+
+TEST(Init, the_example_is_valid_when_it_is_uncommented) {
+  Controller controller;
+  controller.run({"init", "--name=edge", "--node=db=192.0.2.10,services=central", "--node=left=192.0.2.11",
+                  "--node=right=192.0.2.12"});
+  std::string& file = controller.files.files["kiln.toml"];
+  for (std::size_t at = file.find("# Example"); (at = file.find("\n# ", at)) != std::string::npos;)
+    file.erase(at + 1, 2);
+  const Ran ran = controller.run({"validate"});
+  EXPECT_EQ(ran.err, "");
+  EXPECT_TRUE(ran.out.contains("1 switch with 2 ports")) << ran.out;
+  EXPECT_TRUE(ran.out.contains("2 workloads, 1 check")) << ran.out;
+}
+
 TEST(Init, asks_on_a_terminal_and_again_where_an_answer_cannot_be) {
   Controller controller;
   controller.terminal = true;
@@ -150,7 +186,7 @@ TEST(Init, without_a_terminal_says_which_option_is_missing) {
   EXPECT_EQ(ran.code, ExitCode::usage);
   EXPECT_EQ(ran.err,
             "kiln: error: --node is missing, and kiln cannot prompt for it without a terminal\nnothing was "
-            "written\n");
+            "written; to start without hosts, run `kiln init --network`\n");
 }
 
 TEST(Init, answers_are_kept_when_the_input_ends_early_or_somebody_stops_it) {

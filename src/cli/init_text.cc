@@ -86,6 +86,29 @@ std::string node_text(const InitNode& node, const std::vector<InitBridge>& bridg
   return text;
 }
 
+/// Its workloads are on the first and the last chassis.
+std::string example_text(const InitAnswers& answers) {
+  std::vector<std::string> chassis;
+  for (const InitNode& node : answers.nodes)
+    if (node.services.empty() || std::ranges::count(node.services, "chassis") > 0)
+      chassis.push_back(node.name);
+  std::string text =
+      "# Example: a subnet with a security group. To use it, uncomment the lines below.\n"
+      "# [switches.ls1]\n"
+      "# subnet = \"172.16.255.0/24\"\n"
+      "# ports.\"vm[1-2]\" = { security-groups = [\"vms\"] }\n"
+      "# [security-groups.vms]\n"
+      "# ingress = [{ from = \"@vms\", icmp = true }]\n";
+  if (chassis.empty()) return text;
+  return text + fmt::format(
+                    "# [workloads]\n"
+                    "# vm1 = {{ node = {}, port = \"ls1/vm1\" }}\n"
+                    "# vm2 = {{ node = {}, port = \"ls1/vm2\" }}\n"
+                    "# [[checks]]\n"
+                    "# ping = {{ from = \"vm1\", to = \"vm2\" }}\n",
+                    cli::quoted(chassis.front()), cli::quoted(chassis.back()));
+}
+
 }  // namespace
 
 std::string init_text(const InitAnswers& answers) {
@@ -98,16 +121,45 @@ std::string init_text(const InitAnswers& answers) {
       "# The nodes. With services = \"auto\", a node runs Open vSwitch and ovn-controller, and kiln picks\n"
       "# the central nodes from among them. The tunnel endpoint is `encap.ip`, or `address` by default.\n";
   for (const InitNode& node : answers.nodes) text += node_text(node, answers.bridges);
-  return text +
-         "# Example: a logical switch with two test workloads and a ping check.\n"
-         "# [switches.ls1.ports.\"vm[1-2]\"]\n"
-         "# addresses = [\"02:ac:10:ff:00:{x} 172.16.255.{n+10}\"]\n"
-         "# [workloads.\"vm[1-2]\"]\n"
-         "# node = \"n{n}\"\n"
-         "# port = \"ls1/{name}\"\n"
-         "# ip = \"172.16.255.{n+10}/24\"\n"
-         "# [[checks]]\n"
-         "# ping = { from = \"vm1\", to = \"vm2\" }\n";
+  return text + example_text(answers);
+}
+
+std::string network_text(const std::string& cluster) {
+  return "# A logical network without hosts. `kiln test` sends real packets through it and runs the checks.\n"
+         "# To deploy it, add [nodes] and [ca] as `kiln init` writes them, or [northbound] for an existing "
+         "OVN.\n\n"
+         "[cluster]\n" +
+         entry("name", cluster) + R"(
+[routers.edge]
+
+# A subnet gives its ports addresses, DHCP, DNS names and port security.
+[switches.web]
+subnet = "10.0.1.0/24"
+router = "edge"
+ports."web[1-2]" = {}
+
+[switches.db]
+subnet = "10.0.2.0/24"
+router = "edge"
+ports.db1 = { security-groups = ["db"] }
+
+# The ports of a security group accept only the connections that a rule allows.
+[security-groups.db]
+ingress = [{ from = "web/*", tcp = 5432 }]
+
+[[checks]]
+name = "the web servers reach the database"
+from = "web/*"
+to = "db/db1"
+tcp = 5432
+
+[[checks]]
+name = "nobody reaches SSH on the database"
+from = "*"
+to = "db/db1"
+tcp = 22
+expect = "deny"
+)";
 }
 
 }  // namespace kiln::cli

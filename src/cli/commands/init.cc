@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/quote.h"
 #include "cli/commands/commands.h"
 #include "cli/init_questions.h"
 #include "cli/option_values.h"
@@ -37,7 +38,7 @@ ExitCode ask(InitAnswers& answers, const std::string& file, World& world, Screen
   if (!screen.can_ask()) {
     screen.error(fmt::format("{} is missing, and kiln cannot prompt for it without a terminal",
                              answers.cluster.empty() ? "--name" : "--node"),
-                 "nothing was written");
+                 "nothing was written; to start without hosts, run `kiln init --network`");
     return ExitCode::usage;
   }
   if (const Result<> may = world.may_write(file); !may) {
@@ -54,9 +55,34 @@ ExitCode ask(InitAnswers& answers, const std::string& file, World& world, Screen
   return ExitCode::failed;
 }
 
+bool has_host_options(const InitAnswers& given) {
+  return !given.nodes.empty() || !given.bridges.empty() ||
+         !(given.ca + given.ca_dir + given.passphrase.first + given.user + given.become + given.identity +
+           given.known_hosts + given.provider_user + given.provider_password.first)
+              .empty();
+}
+
+ExitCode init_network(const Arguments& arguments, World& world, Screen& screen) {
+  if (has_host_options(arguments.init)) {
+    screen.error("--network writes no hosts, so it takes only --name and --force", "nothing was written");
+    return ExitCode::usage;
+  }
+  const std::string text = network_text(arguments.init.cluster.empty() ? "demo" : arguments.init.cluster);
+  if (const ExitCode code = write_checked(arguments.file, text, "the options", world, screen);
+      code != ExitCode::done)
+    return code;
+  const std::string file = arguments.file == Arguments{}.file ? "" : ' ' + quote(arguments.file);
+  screen.result(fmt::format(
+      "wrote {0}\n\nNext:\n  kiln sandbox fetch   # once, unless OVN is installed; needs no root\n"
+      "  kiln test{1}\n  kiln trace web/web1 db/db1 tcp/22{1}\n",
+      arguments.file, file));
+  return ExitCode::done;
+}
+
 ExitCode run_init(const Arguments& arguments, World& world, Screen& screen) {
   const std::string& file = arguments.file;
   if (!may_replace(file, arguments, world, screen)) return ExitCode::failed;
+  if (arguments.network) return init_network(arguments, world, screen);
   InitAnswers answers = arguments.init;
   const bool asks = answers.cluster.empty() || answers.nodes.empty();
   if (asks)
@@ -86,11 +112,14 @@ CommandSpec init_command() {
           "Writes a valid configuration with explanatory comments. With --name and --node, it asks no "
           "questions. Otherwise it prompts for the values that the options do not give. An existing "
           "FILE is overwritten only with --force.\n\n"
+          "With --network, it asks no questions and writes a small network with a security group and checks, "
+          "but no nodes. `kiln test` runs those checks without hosts or root.\n\n"
           "In --node, `services` is `auto`, or any of central, chassis and switch joined with `+`.",
       .example = "kiln init --name edge --node n1=192.0.2.11 --node n2=192.0.2.12 --node n3=192.0.2.13",
       .takes_file = true,
       .options =
-          {{"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
+          {{"--network", "", "write a logical network with checks; needs no host", &Arguments::network},
+           {"--name", "NAME", "the cluster name", nullptr, take_init<&InitAnswers::cluster>},
            {"--node", "NODE", "a node, as NAME=ADDRESS[,services=S][,encap=IP][,zone=Z][,bgp=IF]; repeatable",
             nullptr, [](Arguments& to, const std::string& value) { return take_node(to.init, value); }, true},
            {"--bridge", "BRIDGE", "a bridge, as NODE:br-phys=eth1[,ADDRESS/LENGTH]; repeatable", nullptr,
