@@ -7,6 +7,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/logging.h"
+#include "transport/log_lines.h"
 #include "transport/parse.h"
 
 // What LogLook's snippet prints: the journal's entries as `journalctl -o json` has them, a line each, and
@@ -36,12 +37,14 @@ std::string level_in(const std::string& text) {
   return std::ranges::find(log_levels(), level) == log_levels().end() ? std::string() : level;
 }
 
-/// "2026-11-21T21:10:08.908Z|", as vlog writes it to files, in microseconds since the epoch.
+/// "2026-11-21T21:10:08.908Z|", as vlog writes it to files (a console has no milliseconds), in microseconds
+/// since the epoch.
 std::optional<std::int64_t> time_in(std::string_view line) {
-  constexpr std::string_view kShape = "dddd-dd-ddTdd:dd:dd.dddZ|";
-  if (line.size() < kShape.size()) return std::nullopt;
-  for (std::size_t i = 0; i < kShape.size(); ++i)
-    if (kShape[i] == 'd' ? line[i] < '0' || line[i] > '9' : line[i] != kShape[i]) return std::nullopt;
+  const bool has_ms = line.size() > 19 && line[19] == '.';
+  const std::string_view shape = has_ms ? "dddd-dd-ddTdd:dd:dd.dddZ|" : "dddd-dd-ddTdd:dd:ddZ|";
+  if (line.size() < shape.size()) return std::nullopt;
+  for (std::size_t i = 0; i < shape.size(); ++i)
+    if (shape[i] == 'd' ? line[i] < '0' || line[i] > '9' : line[i] != shape[i]) return std::nullopt;
   const auto at = [&](std::size_t from, std::size_t count) {
     return number_in<int>(line.substr(from, count)).value_or(0);
   };
@@ -51,7 +54,7 @@ std::optional<std::int64_t> time_in(std::string_view line) {
   if (!day.ok()) return std::nullopt;
   const std::int64_t days = std::chrono::sys_days{day}.time_since_epoch().count();
   const std::int64_t seconds = ((days * 24 + at(11, 2)) * 60 + at(14, 2)) * 60 + at(17, 2);
-  return (seconds * 1000 + at(20, 3)) * 1000;
+  return (seconds * 1000 + (has_ms ? at(20, 3) : 0)) * 1000;
 }
 
 /// Text of a journal's field: a list of octets where it is not UTF-8.
@@ -110,17 +113,8 @@ class Reader {
     std::size_t begin = 0;
     // From the middle of a file: the rest of a line is none.
     if (look_.file_cursor.empty() && *offset > 0) begin = content.find('\n') + 1;
-    LogEntry last;
-    for (const std::string& line : split(std::string_view(content).substr(begin, whole - begin), '\n')) {
-      if (const auto time = time_in(line)) {
-        last = {.time_us = *time, .level = {}, .text = line.substr(line.find('|') + 1)};
-        last.level = level_in(last.text);
-        if (last.level.empty()) last.level = "info";
-      } else {
-        last.text = line;  // the next line of the same message
-      }
-      if (last.time_us != 0 && !last.text.empty()) add(last);
-    }
+    for (LogEntry& entry : parse_log_lines(std::string_view(content).substr(begin, whole - begin)))
+      add(std::move(entry));
   }
 
   LogSeen take() {
@@ -147,6 +141,22 @@ class Reader {
 };
 
 }  // namespace
+
+std::vector<LogEntry> parse_log_lines(std::string_view lines) {
+  std::vector<LogEntry> entries;
+  LogEntry last;
+  for (const std::string& line : split(lines, '\n')) {
+    if (const auto time = time_in(line)) {
+      last = {.time_us = *time, .level = {}, .text = line.substr(line.find('|') + 1)};
+      last.level = level_in(last.text);
+      if (last.level.empty()) last.level = "info";
+    } else {
+      last.text = line;  // the next line of the same message
+    }
+    if (last.time_us != 0 && !last.text.empty()) entries.push_back(last);
+  }
+  return entries;
+}
 
 Fact read_log(const LogLook& look, const std::string& output, int code) {
   if (code != 0) return unknown(output, code);

@@ -72,6 +72,11 @@ TEST(Log, the_end_of_a_large_file_begins_with_a_whole_line) {
   EXPECT_EQ(seen.entries.front().text, "00036|main|INFO|one");
 }
 
+TEST(Log, a_line_from_a_console_has_no_milliseconds) {
+  EXPECT_EQ(read(file(0, "2026-11-21T21:10:08Z|00036|main|WARN|one\n")).entries,
+            (std::vector<LogEntry>{{1795295408000000, "warn", "00036|main|WARN|one"}}));
+}
+
 TEST(Log, more_lines_of_one_message_have_its_time_and_level) {
   const LogSeen seen = read(file(0, "2026-11-21T21:10:08.908Z|00036|main|WARN|one\n  two\n"));
   ASSERT_EQ(seen.entries.size(), 2U);

@@ -1,16 +1,25 @@
 #include "transport/run_script.h"
 
 #include "base/quote.h"
+#include "transport/control_sockets.h"
 #include "transport/shell.h"
 
 namespace kiln::transport {
 
-std::string tool_script(std::vector<std::string> command) {
+std::vector<std::string> with_control_sockets(std::vector<std::string> command,
+                                              const std::string& directory) {
   for (const Database database : kClustered)
     if (command.size() > 2 && command[0].ends_with("-appctl") && command[1] == "-t" &&
-        command[2] == short_name(database))
-      command[2] = control_path(database);
-  return std::string(shell::environment) + shell::tools + "umask 022\nrun_tool" + quote_words(command) + '\n';
+        command[2] == short_name(database)) {
+      const std::string path(control_path(database));
+      command[2] = directory.empty() ? path : directory + path.substr(path.rfind('/'));
+    }
+  return command;
+}
+
+std::string tool_script(std::vector<std::string> command) {
+  return std::string(shell::environment) + shell::tools + "umask 022\nrun_tool" +
+         quote_words(with_control_sockets(std::move(command), "")) + '\n';
 }
 
 std::string support_script(const std::string& part) {
