@@ -17,6 +17,7 @@
 #include "base/folder_claim.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "engine/backup/sandbox_backup.h"
 #include "engine/observation/cluster.h"
 #include "pki/digest.h"
 
@@ -265,7 +266,7 @@ std::vector<Database> served(const Desired& desired, const BackupOf& of, Seams& 
 Result<Backup> take_backup(const Desired& desired, Seams& seams, const Limits& limits, FileIo& files,
                            const std::string& under, const BackupOf& of) {
   Backup backup;
-  backup.cluster = desired.cluster.name;
+  backup.cluster = desired.cluster.name + (desired.mode() == Mode::sandbox ? kSandboxBackupSuffix : "");
   backup.time = format_utc(seams.clock.now());
   KILN_TRY_ASSIGN(PartFolder folder, PartFolder::make(under, backup.cluster, for_a_name(backup.time)));
   KILN_TRY(ignore_in_git(files, folder.path(), "*"));
