@@ -43,6 +43,10 @@ Answer unknown_word(const std::string& word, const CommandSpec* command) {
   const std::string more = command == nullptr
                                ? "`kiln --help` lists the commands"
                                : "`kiln " + std::string(command->name) + " --help` lists the options";
+  if (word == "--sandbox" && command != nullptr && *command->why_no_sandbox != '\0')
+    return usage_error(
+        "`kiln " + std::string(command->name) + "` does not take --sandbox: " + command->why_no_sandbox,
+        more);
   std::vector<std::string> names;
   const bool option = word.starts_with('-');
   if (option) {
@@ -91,10 +95,15 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
   const std::vector<CLI::App*> chosen = app.get_subcommands();
   const CommandSpec* const command = chosen.empty() ? nullptr : find_command(chosen.front()->get_name());
   if (command != nullptr && command->takes_command && !arguments.help &&
-      (arguments.word.empty() || arguments.remote.empty()))
-    return usage_error("expected a node, `--` and a command", command->example);
+      ((arguments.word.empty() && !arguments.sandbox) || arguments.remote.empty()))
+    return usage_error(
+        arguments.sandbox ? "expected `--` and a command" : "expected a node, `--` and a command",
+        command->example);
   if (const std::vector<std::string> unknown = app.remaining(true); !unknown.empty())
     return unknown_word(unknown.front(), command);
+  // The sandbox takes the place of a node or a database file, so the argument is its configuration.
+  if (arguments.sandbox && arguments.word.ends_with(".toml") && *command->verbs == '\0')
+    arguments.file = std::exchange(arguments.word, "");
   if (arguments.help) return Answer{command == nullptr ? help_text() : help_text(*command)};
   if (command == nullptr) return Answer{help_text(), true, ExitCode::usage};
   if (*command->words != '\0' && command->takes_file)

@@ -45,6 +45,7 @@ std::string head_text(const survey::Imported& imported, const InitAnswers& ssh) 
         "# Take over the objects of `kiln serve`. Traffic is not affected, but clients of the API lose "
         "them:\n# they leave their projects, and their names, subnets and floating IPs are no longer "
         "listed.\nadopt-api = true\n";
+  if (desired.mode() == Mode::sandbox) return text + '\n';  // its socket is temporary
   if (const RemoteSpec& remote = desired.northbound; desired.connects_directly())
     return text + "\n[northbound]\nremote = " + list_of(remote.remotes) + '\n' +
            entry("private-key", remote.private_key) + entry("certificate", remote.certificate) +
@@ -263,6 +264,7 @@ std::string import_next_steps(const Desired& imported, const std::string& file, 
   for (const char* const name : {"ca.pem", "ca.key"})
     if (!files.is_there(directory + name)) missing.emplace_back(name);
   std::string text = "Next:\n  read the comments in " + file + '\n';
+  if (imported.mode() == Mode::sandbox) return text + "  kiln plan --sandbox " + file + '\n';
   if (imported.connects_directly() && imported.provider.compat == "ovirt")
     return text + "  kiln serve " + file + '\n';
   if (imported.connects_directly()) return text + "  kiln plan " + file + '\n';

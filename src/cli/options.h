@@ -27,6 +27,10 @@ struct OptionSpec {
 /// A heading in the help. The commands of `change` also need a known and trusted commit.
 enum class CommandGroup { inspect, change, set_up, other };
 
+inline constexpr const char* kWorksOnHosts = "it works on hosts, and a sandbox has none";
+inline constexpr const char* kWorksOnCertificates = "a sandbox has no certificates";
+inline constexpr const char* kReadsNoDeployment = "it reads no deployment";
+
 struct CommandSpec {
   const char* name;
   CommandGroup group;
@@ -48,6 +52,8 @@ struct CommandSpec {
   bool needs_nodes = false;       ///< it works only on hosts
   const char* operands = "";      ///< "FROM TO": required arguments before the file
   bool starts_sandbox = false;    ///< with --sandbox, it needs none to be running
+  /// Why the command has no --sandbox. Every command has either that option or this reason.
+  const char* why_no_sandbox = "";
   ExitCode (*run)(const Arguments& arguments, World& world, Screen& screen);
 };
 

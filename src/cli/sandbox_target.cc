@@ -1,6 +1,8 @@
 #include "cli/sandbox_target.h"
 
 #include <algorithm>
+#include <utility>
+
 #include "base/text.h"
 #include "cli/saved.h"
 #include "config/checks/remotes.h"
@@ -38,24 +40,46 @@ bool report_dead_daemons(const Result<sandbox::Sandbox>& found, Screen& screen) 
 
 }  // namespace
 
-bool direct_at_sandbox(Desired& desired, const std::string& file, const World& world, Screen& screen) {
+std::optional<Desired> direct_at_sandbox(Desired& desired, const std::string& file, const World& world,
+                                         Screen& screen, bool simulates) {
   const Result<sandbox::Sandbox> found = sandbox::find(file, world.environment);
-  if (!report_dead_daemons(found, screen)) return false;
+  if (!report_dead_daemons(found, screen)) return std::nullopt;
   std::vector<std::string> ignored;
   if (!desired.nodes.empty()) ignored.push_back(count_of(desired.nodes.size(), "node", "nodes"));
-  if (!desired.workloads.empty())
+  if (!simulates && !desired.workloads.empty())
     ignored.push_back(count_of(desired.workloads.size(), "workload", "workloads"));
   std::vector<CheckSpec> checks = guarding_checks(desired);
-  if (checks.size() < desired.checks.size())
+  if (!simulates && checks.size() < desired.checks.size())
     ignored.push_back(count_of(desired.checks.size() - checks.size(), "check", "checks"));
   if (screen.progress_mode() != render::ProgressMode::quiet &&
       screen.progress_mode() != render::ProgressMode::json)
     screen.talk("using the sandbox in " + found->directory + " (OVN " + found->version + ')' +
                 (ignored.empty() ? "" : "; left out: " + join(ignored, ", ")) + '\n');
-  desired = config::for_sandbox(desired, found->directory, found->remote(Database::northbound),
-                                found->remote(Database::southbound));
+  Desired whole = std::exchange(
+      desired, config::for_sandbox(desired, found->directory, found->remote(Database::northbound),
+                                   found->remote(Database::southbound)));
   desired.checks = std::move(checks);
-  return true;
+  return whole;
+}
+
+Desired with_simulated_workloads(const Desired& desired, const Desired& whole) {
+  Desired simulated = desired;
+  simulated.workloads = whole.workloads;
+  simulated.checks = whole.checks;
+  return simulated;
+}
+
+Result<RemoteSpec> northbound_to_read(const Arguments& arguments, const World& world) {
+  RemoteSpec remote = arguments.northbound;
+  if (!arguments.sandbox) return remote;
+  KILN_TRY_ASSIGN(const sandbox::Sandbox found, sandbox::find(arguments.file, world.environment));
+  remote.remotes = {found.remote(Database::northbound)};
+  return remote;
+}
+
+void remind_of_sandbox(const Arguments& arguments, Screen& screen) {
+  if (arguments.sandbox && !arguments.json)
+    screen.talk("note: this is the sandbox, so add --sandbox to any kiln command that is suggested above\n");
 }
 
 ExitCode run_on_sandbox(decltype(CommandSpec::run) command, const Arguments& arguments, World& world,

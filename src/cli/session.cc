@@ -155,8 +155,9 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
     for (const std::string& name : *names) {
       if (std::ranges::find(known, name) != known.end()) continue;
       const std::vector<std::string> near = near_names(name, known);
-      screen.error("no node `" + name + "` in " + arguments.file +
-                       (near.empty() ? "" : "; did you mean `" + near.front() + "`?"),
+      screen.error(arguments.sandbox ? no_node_in_sandbox(name)
+                                     : "no node `" + name + "` in " + arguments.file +
+                                           (near.empty() ? "" : "; did you mean `" + near.front() + "`?"),
                    state_after_refusal(arguments));
       return false;
     }
@@ -167,7 +168,8 @@ bool scope_fits(const Desired& desired, const Arguments& arguments, Screen& scre
 bool stays_here(const Arguments& arguments) {
   const std::string& command = arguments.command;
   return command == "validate" || command == "history" || command == "sudoers" || command == "test" ||
-         (command == "provider" && arguments.word != "sync") || (command == "trace" && !arguments.live);
+         (command == "provider" && arguments.word != "sync") ||
+         (command == "trace" && !reads_live_rows(arguments));
 }
 
 /// Reports `no-nodes` if the command needs nodes or a database, and the configuration names none.
@@ -305,15 +307,19 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
       good && (may_confirm || screen.findings_for_programs()) && arguments.command != "validate";
   screen.hold(std::move(loaded.diags));
   // These commands look up the endpoints of checks in the live rows themselves.
-  if (good && (arguments.command == "verify" || arguments.live))
+  if (good && (arguments.command == "verify" || reads_live_rows(arguments)))
     screen.withdraw(assumed_endpoints(*loaded.desired));
   if (!more_may_come) screen.findings({}, loaded.sources);
   if (!good) return std::nullopt;
   if (!loaded.desired->network_errors.empty())
     screen.talk("warning: the logical networks have errors and are ignored; run `kiln validate`\n");
   if (!arguments.on_failed_check.empty()) loaded.desired->safety.on_failed_check = arguments.on_failed_check;
-  if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, arguments.file, world, screen))
-    return std::nullopt;
+  std::optional<Desired> whole;
+  if (arguments.sandbox) {
+    whole = direct_at_sandbox(*loaded.desired, arguments.file, world, screen,
+                              arguments.command == "verify" || arguments.command == "trace");
+    if (!whole) return std::nullopt;
+  }
   if (!scope_fits(*loaded.desired, arguments, screen)) return std::nullopt;
   const Result<std::string> revision =
       commit.files ? Result<std::string>(commit.commit) : checkout.revision();
@@ -339,7 +345,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   desired.options.convert_without.insert(arguments.convert_without.begin(), arguments.convert_without.end());
   for (const std::string& pattern : arguments.empty_includes)
     desired.options.allowed_empty_includes.insert(config::normal_pattern(pattern));
-  return Wanted{std::move(desired), std::move(loaded.sources)};
+  return Wanted{std::move(desired), std::move(loaded.sources), std::move(whole)};
 }
 
 engine::HistorySource history_of(const Desired& desired, const World& world, Screen& screen) {

@@ -27,9 +27,15 @@ class Session : public engine::Session {
 struct Wanted {
   RunInput desired;
   std::map<std::string, std::string> sources;
+  std::optional<Desired> whole = {};  ///< with --sandbox, the configuration before it was reduced
 };
 /// The file, read and checked: findings are shown, and nothing is returned if one is an error.
 std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Screen& screen);
+
+/// Whether this is a trace through the rows of the deployment or the sandbox, not those of the configuration.
+inline bool reads_live_rows(const Arguments& arguments) {
+  return arguments.live || (arguments.sandbox && arguments.command == "trace");
+}
 
 /// Whether this is `kiln apply` with CI=true.
 bool is_pipeline_apply(const Arguments& arguments, const World& world);

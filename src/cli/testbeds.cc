@@ -80,6 +80,7 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
 Result<> check_down(const Arguments& arguments, const checks::Network& network) {
   std::set<std::string> known = checks::chassis_named_in(network.tables());
   for (const auto& [name, node] : network.desired().nodes) known.insert(name);
+  for (const auto& [name, workload] : network.desired().workloads) known.insert(workload.node);
   for (const std::string& name : arguments.down) {
     if (known.contains(name)) continue;
     const auto near = near_names(name, {known.begin(), known.end()});

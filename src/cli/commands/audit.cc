@@ -7,6 +7,7 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/remote_options.h"
+#include "cli/sandbox_target.h"
 #include "ovsdb/database_file.h"
 #include "ovsdb/leader.h"
 #include "render/diag.h"
@@ -63,8 +64,8 @@ Result<ovsdb::DatabaseContent> read_audited_remote(const RemoteSpec& spec) {
 
 std::string why_no_audit(const Arguments& arguments) {
   const RemoteSpec& remote = arguments.northbound;
-  if (remote.remotes.empty() == arguments.word.empty())
-    return "give either one database file or --northbound REMOTE";
+  if (int{!remote.remotes.empty()} + int{!arguments.word.empty()} + int{arguments.sandbox} != 1)
+    return "give either one database file, --northbound REMOTE or --sandbox";
   if (ovsdb::Remote::parse(arguments.word)) return "to audit a remote, write --northbound " + arguments.word;
   if (remote.remotes.empty() && !(remote.private_key + remote.certificate + remote.ca_cert).empty())
     return "the TLS options need --northbound";
@@ -76,16 +77,21 @@ ExitCode run_audit(const Arguments& arguments, World& world, Screen& screen) {
     screen.error(why, "");
     return ExitCode::usage;
   }
-  const bool of_file = arguments.northbound.remotes.empty();
+  const Result<RemoteSpec> remote = northbound_to_read(arguments, world);
+  if (!remote) {
+    screen.error(remote.error().text(), "");
+    return ExitCode::failed;
+  }
+  const bool of_file = remote->remotes.empty();
   const auto database = std::make_shared<const Result<ovsdb::DatabaseContent>>(
-      of_file ? read_audited_file(arguments.word, world.files) : read_audited_remote(arguments.northbound));
+      of_file ? read_audited_file(arguments.word, world.files) : read_audited_remote(*remote));
   if (!*database) {
     screen.error(database->error().text(), "");
     return ExitCode::failed;
   }
   world.discard(database);
   network::Audit audit = network::audit((*database)->tables);
-  audit.source = of_file ? arguments.word : join(arguments.northbound.remotes, ",");
+  audit.source = of_file ? arguments.word : join(remote->remotes, ",");
   audit.schema_version = (*database)->schema_version;
   if (screen.findings_for_programs() && !arguments.json)
     screen.result(
@@ -114,6 +120,8 @@ CommandSpec audit_command() {
       .options = {{"--northbound", "REMOTE",
                    "read this database instead of a file; separate several remotes with commas", nullptr,
                    take_northbound},
+                  {"--sandbox", "", "read the local sandbox; FILE is then its configuration",
+                   &Arguments::sandbox},
                   kPrivateKey,
                   kCertificate,
                   kCaCert,

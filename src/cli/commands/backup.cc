@@ -4,6 +4,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "render/backup_text.h"
 #include "render/json_text.h"
@@ -16,7 +17,9 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   Session session(wanted->desired, world, arguments, screen);
   if (!arguments.survivor.empty() && !wanted->desired.nodes.contains(arguments.survivor)) {
-    screen.error("no node `" + arguments.survivor + "` in " + arguments.file, "no backup was created");
+    screen.error(arguments.sandbox ? no_node_in_sandbox(arguments.survivor)
+                                   : "no node `" + arguments.survivor + "` in " + arguments.file,
+                 "no backup was created");
     return ExitCode::failed;
   }
   engine::BackupOf of;
@@ -60,7 +63,8 @@ CommandSpec backup_command() {
           "transfer. A failed backup leaves no directory.\n\n"
           "If a database has lost its quorum, use --survivor to read the database files of one node. "
           "Its servers need not be running.\n\nWith [northbound], copies that database through its remotes, "
-          "and the southbound database too if there is a [southbound] table.",
+          "and the southbound database too if there is a [southbound] table. A backup of a sandbox can be "
+          "restored only to a sandbox.",
       .example = "kiln backup --out /srv/backups",
       .takes_file = true,
       .options = {{"--survivor", "NODE", "back up this node's database files; needs no quorum", nullptr,
@@ -72,6 +76,7 @@ CommandSpec backup_command() {
                    take_keep},
                   {"--encrypt-to", "FILE", "encrypt to the age(1) or SSH public keys in FILE, one per line",
                    nullptr, take_text<&Arguments::age_file>},
+                  kSandbox,
                   kDiagnostics,
                   kJson,
                   kJsonInto},

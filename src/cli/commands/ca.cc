@@ -186,6 +186,7 @@ CommandSpec ca_command() {
                       kJsonInto},
           .verbs = "show|rotate|init|set",
           .needs_nodes = true,
+          .why_no_sandbox = kWorksOnCertificates,
           .run = run_ca};
 }
 

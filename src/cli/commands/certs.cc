@@ -133,6 +133,7 @@ CommandSpec certs_command() {
           .options = {kOnlyNode, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
           .words = "reissue|NODE|NAME",
           .needs_nodes = true,
+          .why_no_sandbox = kWorksOnCertificates,
           .run = run_certs};
 }
 

@@ -4,6 +4,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "render/doctor_json.h"
 #include "render/doctor_text.h"
@@ -25,6 +26,7 @@ ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
   const bool summary = !arguments.verbose && render::is_large_fleet(desired.nodes.size());
   screen.result([&] { return render::doctor_text(checkup, screen.out_style(), summary); },
                 [&] { return render::json_text(render::doctor_json(checkup)); });
+  if (checkup.verdict() != survey::Health::pass) remind_of_sandbox(arguments, screen);
   switch (checkup.verdict()) {
     case survey::Health::pass:
       return ExitCode::done;
@@ -52,7 +54,7 @@ CommandSpec doctor_command() {
               "With more than 12 nodes, the output is a summary, and -v lists everything.",
           .example = "kiln doctor --json",
           .takes_file = true,
-          .options = {kJson, kJsonInto},
+          .options = {kSandbox, kJson, kJsonInto},
           .run = run_doctor};
 }
 

@@ -1,13 +1,33 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/sandbox_target.h"
 #include "cli/screen.h"
 #include "cli/session.h"
+#include "sandbox/sandbox.h"
+#include "transport/control_sockets.h"
 #include "transport/run_script.h"
 
 namespace kiln::cli {
 namespace {
 
+Result<int> exec_in_sandbox(const Arguments& arguments, const World& world) {
+  KILN_TRY_ASSIGN(const sandbox::Sandbox found, sandbox::find(arguments.file, world.environment));
+  sandbox::Variables variables = found.variables(world.environment("PATH"));
+  variables["KILN_SANDBOX"] = found.directory;
+  return sandbox::run_in_foreground(transport::with_control_sockets(arguments.remote, found.directory),
+                                    variables);
+}
+
 ExitCode run_exec(const Arguments& arguments, World& world, Screen& screen) {
+  if (arguments.sandbox && !arguments.word.empty()) {
+    screen.error(no_node_in_sandbox(arguments.word), "");
+    return ExitCode::usage;
+  }
+  if (arguments.sandbox) {
+    const Result<int> code = exec_in_sandbox(arguments, world);
+    if (!code) screen.error(code.error().text(), "");
+    return static_cast<ExitCode>(code.value_or(255));
+  }
   Arguments of_node = arguments;
   of_node.nodes = {arguments.word};
   const std::optional<Wanted> wanted = load_wanted(of_node, world, screen);
@@ -34,9 +54,12 @@ CommandSpec exec_command() {
               "Runs the command as root, with the endpoints and certificates that the OVN tools need. "
               "`ovn-appctl -t nb` and `ovn-appctl -t sb` address the database servers.\n\n"
               "The command gets no stdin and times out after ten minutes. Its output is shown when it "
-              "ends. kiln exits with the command's exit code, or with 255 if the node is unreachable.",
+              "ends. kiln exits with the command's exit code, or with 255 if the node is unreachable.\n\n"
+              "With --sandbox, leave out NODE. The command then runs on this machine, as you, with the "
+              "variables of `kiln sandbox env`.",
           .example = "kiln exec n1 -- ovn-nbctl show",
           .takes_file = true,
+          .options = {kSandbox},
           .takes_command = true,
           .needs_nodes = true,
           .run = run_exec};

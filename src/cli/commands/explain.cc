@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/explain_resource.h"
+#include "cli/option_values.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "config/git/git_revision.h"
@@ -119,6 +120,7 @@ CommandSpec explain_command() {
               "cause, an example and the fix. Needs no FILE.",
           .example = "kiln explain chassis/n2",
           .takes_file = true,
+          .options = {kSandbox},
           .takes_step = true,
           .run = run_explain};
 }

@@ -88,6 +88,7 @@ CommandSpec fmt_command() {
       .example = "kiln fmt --check kiln.toml nodes/*.toml",
       .options = {{"--check", "", "change nothing; exit with 3 if anything would change", &Arguments::check}},
       .takes_files = true,
+      .why_no_sandbox = kReadsNoDeployment,
       .run = run_fmt};
 }
 

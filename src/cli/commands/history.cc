@@ -135,6 +135,7 @@ CommandSpec history_command() {
                       {"--local", "", "read only the local journal; contact no host", &Arguments::local},
                       {"--host-timeout", "SPAN", "how long to wait for a central node (default: 30s)",
                        nullptr, take_host_timeout},
+                      kSandbox,
                       kJson,
                       kJsonInto},
           .takes_run = true,

@@ -6,11 +6,13 @@
 #include "cli/import_text.h"
 #include "cli/option_values.h"
 #include "cli/remote_options.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "cli/write_checked.h"
 #include "config/load.h"
 #include "config/paths.h"
 #include "engine/observation/pending.h"
+#include "sandbox/sandbox.h"
 #include "survey/import_ovirt.h"
 
 namespace kiln::cli {
@@ -60,11 +62,15 @@ std::string relative_to(const std::string& path, const std::string& file) {
 
 Result<survey::Imported> from_northbound(const Arguments& arguments, World& world, Screen& screen) {
   Desired source;
-  source.northbound = arguments.northbound;
+  KILN_TRY_ASSIGN(source.northbound, northbound_to_read(arguments, world));
   Session session(source, world, arguments, screen);
   KILN_TRY_ASSIGN(survey::Imported imported,
                   survey::import_northbound(source, arguments.init.cluster, arguments.with_api,
                                             session.seams(), session.limits()));
+  if (arguments.sandbox) {
+    KILN_TRY_ASSIGN(const sandbox::Sandbox found, sandbox::find(arguments.file, world.environment));
+    imported.desired.sandbox = found.directory;
+  }
   RemoteSpec& written = imported.desired.northbound;
   for (std::string* const path : {&written.private_key, &written.certificate, &written.ca_cert})
     *path = relative_to(*path, arguments.file);
@@ -76,10 +82,13 @@ std::string why_no_source(const Arguments& arguments) {
   const RemoteSpec& remote = arguments.northbound;
   const bool of_tree = !arguments.tree.empty() || !arguments.from.empty();
   const bool of_hosts = !arguments.init.nodes.empty();
+  if (arguments.sandbox && (of_tree || of_hosts || !remote.remotes.empty()))
+    return "--sandbox cannot be used with --northbound, --host, --from or --tree";
   if (remote.remotes.empty()) {
     if (!(remote.private_key + remote.certificate + remote.ca_cert).empty())
       return "the TLS options need --northbound";
-    if (arguments.with_api) return "--api needs --northbound";
+    if (arguments.sandbox) return "";
+    if (arguments.with_api) return "--api needs --northbound or --sandbox";
     if (arguments.from == kOvirtSource)
       return of_hosts == arguments.tree.empty() ? "" : "--from ovirt-provider needs either --host or --tree";
     if (!of_tree) return of_hosts ? "" : "--host is missing; to read only a database, use --northbound";
@@ -95,8 +104,9 @@ std::string why_no_source(const Arguments& arguments) {
 /// Some settings cannot be read from the hosts, such as `[packages] files`. A plan shows whether any is
 /// missing.
 void warn_if_plan_is_not_empty(const Arguments& arguments, World& world, Screen& screen) {
-  const config::Loaded loaded = config::load(arguments.file, world.files);
+  config::Loaded loaded = config::load(arguments.file, world.files);
   if (!loaded.desired) return;
+  if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, arguments.file, world, screen)) return;
   const RunInput imported(*loaded.desired);
   Session session(imported, world, arguments, screen);
   const Facts facts =
@@ -122,8 +132,9 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
       of_tree && arguments.from == kOvirtSource
           ? survey::import_ovirt_tree(arguments.tree, arguments.init.cluster, world.files)
       : of_tree ? survey::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
-      : arguments.northbound.remotes.empty() ? from_hosts(arguments, world, screen)
-                                             : from_northbound(arguments, world, screen);
+      : arguments.northbound.remotes.empty() && !arguments.sandbox
+          ? from_hosts(arguments, world, screen)
+          : from_northbound(arguments, world, screen);
   if (!imported) {
     screen.error(imported.error().text(), "nothing was written");
     return ExitCode::failed;
@@ -194,7 +205,9 @@ CommandSpec import_command() {
            {"--northbound", "REMOTE",
             "read this database instead of hosts; separate several remotes with commas", nullptr,
             take_northbound},
-           {"--api", "", "with --northbound, also import the objects of `kiln serve`", &Arguments::with_api},
+           {"--sandbox", "", "read the logical networks of the local sandbox", &Arguments::sandbox},
+           {"--api", "", "with --northbound or --sandbox, also import the objects of `kiln serve`",
+            &Arguments::with_api},
            kPrivateKey,
            kCertificate,
            kCaCert,

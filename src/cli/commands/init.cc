@@ -143,6 +143,8 @@ CommandSpec init_command() {
            {"--ssh-known-hosts", "FILE", "the SSH known_hosts file; it need not exist yet", nullptr,
             take_init<&InitAnswers::known_hosts>},
            {"--force", "", "overwrite FILE if it exists", &Arguments::force}},
+      .why_no_sandbox =
+          "it reads no deployment; `kiln init --network` writes a configuration that needs no host",
       .run = run_init};
 }
 

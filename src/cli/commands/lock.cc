@@ -122,6 +122,7 @@ CommandSpec lock_command() {
           .takes_file = true,
           .options = {{"--reason", "TEXT", "why you break the lock; required for `break`", nullptr,
                        take_text<&Arguments::reason>},
+                      kSandbox,
                       kDiagnostics},
           .verbs = "status|break",
           .run = run_lock};

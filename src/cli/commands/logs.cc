@@ -11,6 +11,8 @@
 #include "cli/interrupt.h"
 #include "cli/log_since.h"
 #include "cli/option_values.h"
+#include "cli/sandbox_logs.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "engine/execution/runner.h"
 #include "model/logging.h"
@@ -91,6 +93,8 @@ std::vector<survey::HostLog> logs_of(const Chosen& chosen, const Desired& desire
     if (chosen.daemons.empty() || chosen.daemons.contains(std::string(daemon.name)))
       daemons.emplace_back(daemon.name);
   std::vector<survey::HostLog> hosts;
+  if (desired.mode() == Mode::sandbox)
+    hosts.emplace_back(kSandboxChassis, daemons, since_ms, static_cast<int>(most));
   for (const NodeSpec* node : desired.nodes_in_file_order())
     if (chosen.nodes.empty() || chosen.nodes.contains(node->name))
       hosts.emplace_back(node->name, daemons, since_ms, static_cast<int>(most));
@@ -135,6 +139,11 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
+  for (const std::string& word : arguments.words)
+    if (wanted->whole && wanted->whole->nodes.contains(word)) {
+      screen.error(no_node_in_sandbox(word), "");
+      return ExitCode::usage;
+    }
   const Result<Chosen> chosen = choose(arguments.words, desired);
   if (!chosen) {
     screen.error(chosen.error().text(), "");
@@ -147,17 +156,20 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
   const std::size_t most = arguments.lines > 0 ? arguments.lines : since_ms > 0 ? kMost : kNewest;
 
   Session session(desired, world, arguments, screen);
+  SandboxLogs sandbox_logs(desired.sandbox);
+  engine::Seams seams{arguments.sandbox ? sandbox_logs : session.seams().transport, world.clock, world.random,
+                      session.seams().events};
   std::vector<survey::HostLog> hosts = logs_of(*chosen, desired, since_ms, most);
   Shower shower(arguments, columns_of(hosts, *chosen), screen);
   engine::ThreadRunner runner;
-  survey::LogLines first = survey::read_logs(hosts, session.seams(), session.limits(), runner);
+  survey::LogLines first = survey::read_logs(hosts, seams, session.limits(), runner);
   keep_newest(first, most);
   shower.show(first);
   if (!arguments.follow) return first.problems.empty() ? ExitCode::done : ExitCode::failed;
 
   const Interrupts interrupts(false);
   engine::ThreadWaiter waiter;
-  survey::follow_logs(hosts, session.seams(), session.limits(), waiter, interrupts.asked(),
+  survey::follow_logs(hosts, seams, session.limits(), waiter, interrupts.asked(),
                       [&](const survey::LogLines& come) {
                         shower.show(come);
                         return world.out.stream.good();
@@ -187,6 +199,7 @@ CommandSpec logs_command() {
                    nullptr, take_since},
                   {"-n,--lines", "N", "show the newest N lines (default: 100, or 10000 with --since)",
                    nullptr, take_lines},
+                  kSandbox,
                   {"--json", "", "print one JSON object per log line", &Arguments::json}},
       .words = "NODE|DAEMON",
       .needs_nodes = true,

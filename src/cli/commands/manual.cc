@@ -45,6 +45,7 @@ CommandSpec completion_command() {
               "host.",
           .example = "source <(kiln completion bash)",
           .word = "SHELL",
+          .why_no_sandbox = kReadsNoDeployment,
           .run = run_completion};
 }
 
@@ -57,6 +58,7 @@ CommandSpec man_command() {
               "codes.",
           .example = "kiln man plan | man -l -",
           .word = "COMMAND",
+          .why_no_sandbox = kReadsNoDeployment,
           .run = run_man};
 }
 

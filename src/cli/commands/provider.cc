@@ -13,6 +13,7 @@
 #include "cli/provider_sync.h"
 #include "cli/session.h"
 #include "cli/toml_text.h"
+#include "config/checks/check_provider.h"
 #include "engine/credentials/secret_source.h"
 #include "resources/provider/provider.h"
 #include "resources/resources.h"
@@ -201,6 +202,14 @@ Result<std::string> register_with_engine(const Desired& desired, const ProviderA
                     access.ca_cert.empty() ? "its certificate" : access.ca_cert, quote(given.name));
 }
 
+/// Where `kiln serve --sandbox` listens.
+ProviderSpec as_served_in_sandbox(ProviderSpec provider) {
+  if (!config::listens_locally(provider)) provider.listen = ProviderSpec().listen;
+  provider.nodes.clear();
+  provider.host = provider.public_url = provider.public_identity_url = "";
+  return provider;
+}
+
 ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& screen) {
   const ProviderArguments& given = arguments.provider;
   const bool registers = arguments.word == "register";
@@ -209,13 +218,18 @@ ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& 
                             : given.engine_user.empty()           ? "--engine-user is missing"
                             : given.engine_password.value.empty() ? "--engine-password is missing"
                                                                   : nullptr;
+  if (registers && arguments.sandbox) {
+    screen.error("`kiln provider register` does not take --sandbox: it changes a real oVirt engine", "");
+    return ExitCode::usage;
+  }
   if (registers && wrong != nullptr) {
     screen.error(wrong, "see `kiln provider --help`");
     return ExitCode::usage;
   }
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   if (arguments.word == "sync") return sync_provider(wanted->desired, arguments, world, screen);
+  if (wanted->whole) wanted->desired.provider = as_served_in_sandbox(wanted->whole->provider);
   const Result<ProviderAccess> access = provider_access(wanted->desired, arguments, world, screen);
   const Result<std::string> text = !access     ? std::unexpected(access.error())
                                    : registers ? register_with_engine(wanted->desired, *access, given, world)

@@ -87,6 +87,7 @@ CommandSpec reboot_command() {
           .takes_file = true,
           .options = {kOnlyNode, kExclude, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
           .needs_nodes = true,
+          .why_no_sandbox = kWorksOnHosts,
           .run = run_reboot};
 }
 

@@ -119,6 +119,7 @@ CommandSpec recover_command() {
            kJsonInto},
       .needs_database = true,
       .needs_nodes = true,
+      .why_no_sandbox = "the databases of a sandbox are not clustered",
       .run = run_recover};
 }
 

@@ -8,6 +8,7 @@
 #include "cli/option_values.h"
 #include "cli/terminal.h"
 #include "engine/backup/drill.h"
+#include "engine/backup/sandbox_backup.h"
 #include "engine/carry_out.h"
 #include "engine/safety/turn.h"
 #include "render/backup_text.h"
@@ -136,12 +137,18 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
   if (desired.connects_directly() && arguments.database == Database::southbound)
-    return refuse(Error(ErrorCode::denied, "kiln does not change the southbound database of an external OVN"),
+    return refuse(Error(ErrorCode::denied, std::string("kiln does not change the southbound database of ") +
+                                               (arguments.sandbox ? "a sandbox" : "an external OVN")),
                   screen);
   const engine::Tools tools(desired);
   const Result<engine::Backup> backup = open_backup(arguments, tools, world.files);
   if (!backup) return refuse(backup.error(), screen);
-  if (backup->cluster != desired.cluster.name)
+  const bool of_sandbox = backup->cluster == desired.cluster.name + engine::kSandboxBackupSuffix;
+  if (of_sandbox && !arguments.sandbox)
+    return refuse(Error(ErrorCode::precondition,
+                        '`' + arguments.backup + "` is a backup of a sandbox: restore it with --sandbox"),
+                  screen);
+  if (!of_sandbox && backup->cluster != desired.cluster.name)
     return refuse(Error(ErrorCode::precondition, '`' + arguments.backup + "` is a backup of cluster `" +
                                                      backup->cluster + "`, but the configuration is for `" +
                                                      desired.cluster.name + '`'),
@@ -174,7 +181,8 @@ ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   screen.talk("backed up the current state to " + present->folder + '\n');
   const Result<Report> report = restoration.run();
   if (report) return terminal.end(*report);
-  screen.error(report.error().text(), "some rows may have been restored; run `kiln restore` again to resume");
+  screen.error(report.error().text(),
+               "some rows may have been restored; run the same command again to resume");
   return ExitCode::partly;
 }
 
@@ -191,7 +199,8 @@ CommandSpec restore_command() {
               "Deleted rows are recreated with their old UUIDs, changed rows are reverted, and rows added "
               "since the backup are deleted. Without --db, restores both databases, the northbound "
               "database first.\n\n"
-              "With [northbound], restores only the rows of this configuration in the northbound database.",
+              "With [northbound] or --sandbox, restores only the rows of this configuration in the "
+              "northbound database.",
           .example = "kiln restore --db nb backups/edge-20261121T213000Z",
           .takes_file = true,
           .options = {{"--db", "DB", "restore only this database: nb or sb", nullptr, take_database},
@@ -202,6 +211,7 @@ CommandSpec restore_command() {
                        &Arguments::drill},
                       {"--identity", "FILE", "the age(1) or SSH private key for an encrypted backup", nullptr,
                        take_text<&Arguments::age_file>},
+                      kSandbox,
                       kFolder,
                       kLockTimeout,
                       kDiagnostics,

@@ -140,6 +140,7 @@ CommandSpec sandbox_command() {
       .options = {kOvn},
       .verbs = "up|env|status|down|run|fetch",
       .may_take_command = true,
+      .why_no_sandbox = "it always works on the sandbox",
       .run = run_sandbox};
 }
 

@@ -18,6 +18,7 @@ CommandSpec schema_command() {
           .summary = "print the JSON Schema of the configuration, for editors",
           .detail = "The schema uses JSON Schema draft 4, which taplo supports.",
           .example = "kiln schema > schemas/kiln.schema.json",
+          .why_no_sandbox = kReadsNoDeployment,
           .run = run_schema};
 }
 

@@ -56,6 +56,7 @@ CommandSpec show_command() {
                       kMostBytes,
                       kJson,
                       kJsonInto},
+          .why_no_sandbox = "it reads only the saved plan, also one from `kiln plan --sandbox`",
           .run = run_show};
 }
 

@@ -4,6 +4,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "render/json_text.h"
 #include "render/status_json.h"
@@ -23,6 +24,7 @@ ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
   screen.progress().clear_for_result();
   screen.result([&] { return render::status_text(status, screen.out_style(), arguments.verbose); },
                 [&] { return render::json_text(render::status_json(status)); });
+  if (!status.healthy()) remind_of_sandbox(arguments, screen);
   return status.healthy() ? ExitCode::done : ExitCode::failed;
 }
 

@@ -37,6 +37,7 @@ CommandSpec sudoers_command() {
           .takes_file = true,
           .options = {kOnlyNode},
           .needs_nodes = true,
+          .why_no_sandbox = kWorksOnHosts,
           .run = run_sudoers};
 }
 

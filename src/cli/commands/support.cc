@@ -8,14 +8,29 @@
 #include "engine/tools.h"
 #include "render/doctor_text.h"
 #include "render/status_text.h"
+#include "sandbox/sandbox.h"
 
 namespace kiln::cli {
 namespace {
 
+TextMap collect_from_sandbox(const std::string& directory, const FileIo& files) {
+  constexpr std::size_t kMostOfLog = 2'000'000;  // as from a node
+  std::vector<std::string> names{"manifest"};
+  for (const std::string daemon : sandbox::kDaemons) names.push_back(daemon + ".log");
+  TextMap texts;
+  for (const std::string& name : names) {
+    const Result<std::string> text = files.read(directory + '/' + name);
+    texts["sandbox/" + name] =
+        text ? text->substr(text->size() - std::min(text->size(), kMostOfLog)) : text.error().text() + '\n';
+  }
+  return texts;
+}
+
 TextMap support_texts(const Wanted& wanted, Session& session, const World& world) {
   const RunInput& desired = wanted.desired;
   const render::Style wide{.width = 200};
-  TextMap texts = survey::collect_from_nodes(desired, session.seams(), session.limits());
+  TextMap texts = wanted.whole ? collect_from_sandbox(desired.sandbox, world.files)
+                               : survey::collect_from_nodes(desired, session.seams(), session.limits());
   texts["status.txt"] =
       render::status_text(survey::read_status(desired, session.seams(), session.limits()), wide, true);
   texts["doctor.txt"] =
@@ -48,7 +63,9 @@ ExitCode run_support(const Arguments& arguments, World& world, Screen& screen) {
                              : arguments.out;
   Session session(wanted->desired, world, arguments, screen);
   Result<> done = world.may_write(to);
-  if (done) done = pack_support(support_texts(*wanted, session, world), to, wanted->desired, world.files);
+  // Only the whole configuration names the secrets to remove.
+  const Desired& whole = wanted->whole ? *wanted->whole : static_cast<const Desired&>(wanted->desired);
+  if (done) done = pack_support(support_texts(*wanted, session, world), to, whole, world.files);
   if (!done) {
     screen.error(done.error().text(), "no archive was written");
     return ExitCode::failed;
@@ -72,7 +89,8 @@ CommandSpec support_command() {
           .options = {{"-o,--out", "FILE", "the archive to write (default: kiln-support-CLUSTER-TIME.tar.gz)",
                        nullptr, take_new_file<&Arguments::out>},
                       {"--node", "NODE", "collect logs and state from this node only; repeatable", nullptr,
-                       take_nodes<&Arguments::nodes>, true}},
+                       take_nodes<&Arguments::nodes>, true},
+                      kSandbox},
           .needs_nodes = true,
           .run = run_support};
 }

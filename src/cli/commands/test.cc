@@ -207,6 +207,8 @@ CommandSpec test_command() {
                   kMostBytes,
                   kJson,
                   kJsonInto},
+      .why_no_sandbox =
+          "it always starts a temporary sandbox; `kiln verify --sandbox` runs the checks on the running one",
       .run = run_test};
 }
 

@@ -9,6 +9,7 @@
 #include "checks/testbed.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "cli/testbeds.h"
 #include "render/json_text.h"
@@ -19,16 +20,18 @@ namespace kiln::cli {
 namespace {
 
 /// `live` receives the rows that the testbed refers to.
-Result<std::unique_ptr<checks::Testbed>> testbed_for_trace(const Desired& desired, const Arguments& arguments,
-                                                           World& world, Screen& screen,
+Result<std::unique_ptr<checks::Testbed>> testbed_for_trace(const Desired& desired, const Desired& simulated,
+                                                           const Arguments& arguments, World& world,
+                                                           Screen& screen,
                                                            std::optional<checks::LiveRows>& live) {
-  if (arguments.live) {
+  if (reads_live_rows(arguments)) {
     Session session(desired, world, arguments, screen);
     KILN_TRY_ASSIGN(live, engine::read_live_rows(desired, session.seams(), session.limits()));
   }
   KILN_TRY_ASSIGN(const checks::TestbedOptions options,
                   testbed_options(live ? live->release : desired.packages.ovn, arguments, world, screen));
-  KILN_TRY_ASSIGN(auto testbed, checks::Testbed::prepare({desired, live ? &*live : nullptr, !live}, options));
+  KILN_TRY_ASSIGN(auto testbed,
+                  checks::Testbed::prepare({simulated, live ? &*live : nullptr, !live}, options));
   KILN_TRY(check_down(arguments, testbed->network()));
   KILN_TRY(testbed->start());
   return testbed;
@@ -43,7 +46,11 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::optional<checks::LiveRows> live;
-  const auto testbed = testbed_for_trace(wanted->desired, arguments, world, screen, live);
+  const Desired& desired = wanted->desired;
+  const std::optional<Desired> simulated =
+      wanted->whole ? std::optional(with_simulated_workloads(desired, *wanted->whole)) : std::nullopt;
+  const auto testbed =
+      testbed_for_trace(desired, simulated ? *simulated : desired, arguments, world, screen, live);
   if (!testbed) {
     screen.error(testbed.error().text(), "");
     return ExitCode::failed;
@@ -57,9 +64,11 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   if (const auto rejected = (*testbed)->rejected_rows(); rejected)
     for (const health::RejectedRow& row : *rejected)
       screen.talk("warning: OVN rejects " + render::rejection_text(row) + '\n');
-  const std::string about = std::string(arguments.live ? "on a sandbox copy of the live northbound database"
-                                                       : "on the configuration") +
-                            ", with OVN " + (*testbed)->version();
+  const std::string about =
+      std::string(arguments.sandbox ? "on a copy of the northbound database of the sandbox"
+                  : arguments.live  ? "on a sandbox copy of the live northbound database"
+                                    : "on the configuration") +
+      ", with OVN " + (*testbed)->version();
   screen.result([&] { return render::trace_text(*result, about, screen.out_style()); },
                 [&] { return render::json_text(render::trace_json(*result)); });
   return result->outcome.verdict == checks::Verdict::unknown ? ExitCode::failed : ExitCode::done;
@@ -84,6 +93,8 @@ CommandSpec trace_command() {
       .takes_file = true,
       .options = {{"--live", "", "use a copy of the live northbound database instead of the configuration",
                    &Arguments::live},
+                  {"--sandbox", "", "like --live, with the northbound database of the local sandbox",
+                   &Arguments::sandbox},
                   kDown,
                   kOvn,
                   kRevision,

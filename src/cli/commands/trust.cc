@@ -61,6 +61,7 @@ CommandSpec trust_command() {
           .options = {kOnlyNode},
           .verbs = "scan",
           .needs_nodes = true,
+          .why_no_sandbox = kWorksOnHosts,
           .run = run_trust};
 }
 

@@ -36,6 +36,7 @@ CommandSpec validate_command() {
           .example = "kiln validate examples/three-nodes.toml",
           .takes_file = true,
           .options = {kRevision, kRequireClean, kAllowedSigners, kDiagnostics},
+          .why_no_sandbox = kReadsNoDeployment,
           .run = run_validate};
 }
 

@@ -16,6 +16,7 @@ CommandSpec version_command() {
           .group = CommandGroup::other,
           .summary = "print the version",
           .example = "kiln version",
+          .why_no_sandbox = kReadsNoDeployment,
           .run = run_version};
 }
 

@@ -205,6 +205,8 @@ CommandSpec vif_command() {
                        &Arguments::vdsm}},
           .words = "ARGUMENT",
           .verbs = "plug|unplug|xml|host-id",
+          .why_no_sandbox =
+              "`xml` reads only the configuration, and no VM can connect to the dummy datapath of a sandbox",
           .run = run_vif};
 }
 

@@ -336,6 +336,7 @@ CommandSpec watch_command() {
           .example = "kiln watch /srv/ovn/kiln.toml",
           .takes_file = true,
           .options = {kAllowedSigners, kOnFailedCheck, kJson, kJsonInto},
+          .why_no_sandbox = "it follows the last applied commit, and a sandbox records none",
           .run = run_watch};
 }
 
