@@ -23,10 +23,30 @@ setup() { in_time; }
 
 on_n1() { on n1 sh -c 'cd /root/site && LD_LIBRARY_PATH=/opt/kiln exec /opt/kiln/kiln "$@"' - "$@"; }
 
-@test "the tutorial for one machine works as it is written" {
-  run -0 timeout 900 python3 "$root/tests/lab/run_page.py" "$root/docs/tutorial-one-machine.md" \
-    "$root/lab/lab" exec n1 -- sh -c 'export PATH=/opt/kiln:$PATH LD_LIBRARY_PATH=/opt/kiln; exec bash'
-  [[ $output == *" blocks" ]]
+in_one() { on n1 sh -c 'cd /root/one && LD_LIBRARY_PATH=/opt/kiln exec /opt/kiln/kiln "$@"' - "$@"; }
+
+@test "the section on one machine in the guide: plan, apply, repair and destroy" {
+  on n1 sh -c 'mkdir /root/one; umask 077; head -c 24 /dev/urandom | base64 > /root/.kiln-one'
+  sed -n '/^## One machine/,/^```$/p' "$root/docs/guides/hosts.md" | sed "1,/^\`\`\`toml/d; \$d; s/192.0.2.11/$(address n1)/" |
+    on n1 sh -c 'cat > /root/one/kiln.toml'
+  run -0 in_one plan
+  shows "1 of 1 host reachable, apply will take the lock*Cannot be undone*n1 create the OVN_Northbound cluster"
+  run -0 in_one apply -y
+  shows "steps done, no differences remain, 1 check passed"
+  ping_works n1 vm1 10.1.0.12
+  run -0 on n1 ovn-nbctl show
+  shows "port ls1-vm1"
+  run -0 in_one status
+  shows "one: healthy"
+  on n1 systemctl stop ovn-controller
+  run -0 in_one plan
+  shows "~ n1 chassis/n1*1 to update"
+  run -0 in_one apply -y
+  run -0 in_one apply -y
+  shows "no changes: * resources are up to date, 1 of 1 host reachable"
+  run -0 in_one destroy --name one
+  shows "the databases are backed up in backups/one-"
+  on n1 rm -r /root/one /root/.kiln-one
 }
 
 @test "apply on the machine itself" {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 #
-# The tutorial, line by line, as a newcomer would do it.
+# The tutorial with three hosts, line by line, as a newcomer would do it.
 
 # shellcheck source=common.bash
 load common
@@ -18,6 +18,6 @@ teardown() {
 
 @test "the tutorial works as it is written" {
   cd "$root"
-  run -0 timeout 900 python3 tests/lab/run_page.py docs/tutorial.md
+  run -0 timeout 900 python3 tests/lab/run_page.py docs/tutorial-hosts.md
   [[ $output == *" blocks" ]]
 }
