@@ -160,3 +160,11 @@ nbctl() { kiln exec --sandbox -- ovn-nbctl "$@"; }
     shows "a sandbox has no nodes"
   done
 }
+
+@test "without --sandbox, the stand-ins notice a contact" {
+  run -255 kiln exec n1 -- true
+  rm contacted
+  run -1 kiln audit --northbound unix:remote.sock
+  eventually 30 test -e contacted
+  rm contacted
+}
