@@ -143,6 +143,14 @@ nbctl() { kiln exec --sandbox -- ovn-nbctl "$@"; }
   run ! grep -r s3same kiln-support
 }
 
+@test "graph and report draw the sandbox" {
+  apply --sandbox
+  run -0 kiln graph --sandbox --format dot
+  shows "router edge*kiln-sandbox-*leader of OVN_Northbound"
+  run -0 kiln report --sandbox --no-reachability
+  shows "web/web1"
+}
+
 @test "provider env leads to the provider of the sandbox" {
   printf '[provider]\nhost = "api.example.net"\n[provider.users.ann]\npassword = { env = "ANN" }\n' >> "$file"
   run -0 kiln provider env --sandbox
