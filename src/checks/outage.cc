@@ -45,6 +45,8 @@ std::string why_lost(const AffectedGateway& gateway) {
 
 }  // namespace
 
+// The chassis of the stopped nodes keeps their priorities, and reaches the sandbox's chassis by Geneve over
+// dummy bridges. No further chassis starts unless a stopped node is a candidate for a gateway.
 Outage::Outage(const sandbox::Sandbox& sandbox, ovsdb::Client& southbound, ovsdb::Client& local,
                std::vector<AffectedGateway> gateways)
     : sandbox_(sandbox), southbound_(southbound), local_(local), gateways_(std::move(gateways)) {}

@@ -41,6 +41,9 @@ void Wire::send(const std::string& interface, std::string_view bytes) {
   queued_.emplace_back(positions_.at(interface), bytes);
 }
 
+/// A barrier covers only the switch. Probes that pass through ovn-controller are followed by a packet that it
+/// must reject; once that is answered too, a missing packet is a dropped one.
+///
 /// A whole pass of the switch's main loop lies between two barriers, and each pass reads every interface.
 Result<> Wire::send_to_datapath(const Link& link, std::string_view bytes) {
   KILN_TRY(vswitchd_.call("netdev-dummy/receive", {link.device.name, hexadecimal(bytes)}));

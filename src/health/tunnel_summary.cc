@@ -66,6 +66,8 @@ const Uuid* summarise_port(const ovsdb::Row& port, const ovsdb::Table& interface
 
 }  // namespace
 
+// The rows still cross the network. To avoid that, each host would have to compare its own tunnels and send
+// only the differences.
 void summarise_tunnels(Facts& facts, const HostName& host, std::size_t fewest_ports) {
   const auto* ports = facts.seen<RowsSeen>(host, resources::ports_look());
   const auto* interfaces = facts.seen<RowsSeen>(host, resources::interfaces_look());

@@ -204,6 +204,7 @@ std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context
   return held;
 }
 
+// This is a pass over the finished plan, so that no resource needs to know about rollouts.
 void order_rollout(Plan& plan, const Context& context) {
   const RiskyChanges risky = risky_changes(plan, context);
   if (risky.size() < 2) return;

@@ -147,6 +147,8 @@ class Uplink {
                 {{"type", "snat"}, {"external-ip", spec_.address()}, {"logical-ip", network}});
   }
 
+  /// Each becomes a static route. Unlike OVN's `redistribute` option, those appear in the plan, and behave
+  /// the same in OVN 25.03 and 26.03.
   std::set<std::string> advertised(const BgpSpec& bgp) const {
     std::set<std::string> prefixes = bgp.advertises("connected") ? connected() : std::set<std::string>{};
     if (bgp.advertises("nat"))
@@ -222,7 +224,12 @@ class Uplink {
 
 /// Lets packets without a route reach the policies of the node's gateway router, where those of an uplink
 /// with a fallback are rerouted and all others are dropped. A static default route would override a learned
-/// one; a route by source address is the only kind that ranks lower (docs/concepts/bgp.md).
+/// one; a route by source address is the only kind that ranks lower.
+///
+/// In OVN 25.03 to 26.03, the flow of that route has priority 0, like the flow that drops unrouted packets.
+/// OpenFlow does not define which wins. Open vSwitch picks the route: it searches the subtable with the
+/// highest priority first, and the route shares its subtable with the uplink router's default routes
+/// (priority 4). tests/lab/bgp.bats depends on this.
 void catch_unrouted(Expansion& to, const std::string& node) {
   const std::string gateway = bgp_router(node);
   const std::string key = gateway + '/' + kNoRoute;

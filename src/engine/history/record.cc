@@ -71,6 +71,8 @@ Result<> record_in_northbound(RunRecord record, const Plan& plan, const Desired&
 
 }  // namespace
 
+// The record contains the plan's id and result, so writing it cannot be a step of that plan. It is written
+// after the verification, while the run still holds the lock. A killed run leaves no record.
 void record_run(const Plan& plan, const Report& report, const Desired& desired, const std::string& command,
                 Session& session, Observer& observer) {
   if (!session.lease() || !session.lease()->lost_to().empty() || report.mutations == 0) return;

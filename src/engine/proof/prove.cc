@@ -60,6 +60,8 @@ void keep_changes_of(const Plan& saved, Plan& now) {
 
 /// A fresh observation: what it differs in, and what does not work, is what remains. Daemons that were just
 /// started may still be about to.
+/// Rows are read again instead of being monitored during the writes, which would cost the server as much as a
+/// complete read.
 Planned look_again(const RunInput& desired, Seams& seams, const Limits& limits, Waiter& waiter,
                    Report& report, const Plan* saved) {
   RecoveryTimer timer(seams.clock.monotonic());

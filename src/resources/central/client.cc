@@ -10,7 +10,8 @@
 
 // Kind `client/<node>`: plain `ovn-nbctl`, `ovn-sbctl` and `ovn-trace` work on this node, whichever member
 // leads. A wrapper in /usr/local/bin comes before the package's program in PATH and gives it endpoints and
-// certificate.
+// certificate. The plain command uses the local socket, and waits forever if that server is a follower. An
+// environment variable could give the endpoints too, but not every kind of shell session would have it.
 
 namespace kiln::resources {
 namespace {

@@ -158,6 +158,7 @@ class Bridge : public Resource {
   /// Whoever knew the address at another MAC, as of a bridge that was there before, would send there until he
   /// forgets it: Open vSwitch, for its tunnels, after 15 minutes. The kernel tells all neighbours when the
   /// MAC of a link is set, be it to what it was (ip-sysctl: arp_notify, ndisc_notify).
+  /// With tunnels over IPv6, Open vSwitch ignores the announcement.
   std::string announce_line() const {
     const bool is_v6 = spec_.address.find(':') != std::string::npos;
     return "ExecStart=-/bin/sh -c 'echo 1 >/proc/sys/net/" +
@@ -177,6 +178,8 @@ class Bridge : public Resource {
 
   /// Bound to ovs-vswitchd: a userspace bridge's link goes and comes with the daemon, and its address with
   /// it.
+  /// It has no ExecStop=, so a kernel bridge keeps its address while ovs-vswitchd restarts. `systemctl reload
+  /// openvswitch-switch` leaves the unit stopped with its address in place, and the next apply starts it.
   std::string unit_text(bool announces = true) const {
     const std::string what = spec_.address.empty() ? "port" : "address";
     std::string text = file_header(cluster_, id().text()) + "[Unit]\nDescription=kiln: " + what +

@@ -33,6 +33,9 @@
 #include "resources/rows/owned.h"
 #include "resources/steps.h"
 
+// A move sets no `activation-strategy`, so the new chassis carries traffic as soon as it has the port's
+// flows.
+
 namespace kiln::resources {
 namespace {
 

@@ -25,6 +25,7 @@ constexpr const char* kClosedType = "none";  ///< not a type that Open vSwitch k
 
 }  // namespace
 
+// The datapath makes each link that it has open promiscuous, so that flag shows a stale socket.
 bool must_reopen(const WorkloadSpec& workload, const ovsdb::Row& interface, const Facts& facts) {
   const auto* host = facts.seen<HostSeen>(workload.node, HostLook{});
   const LinkSeen* link = host == nullptr ? nullptr : host->find_link(workload.attach);

@@ -98,6 +98,8 @@ class ProviderResource : public Resource {
     state[kProcessAttribute] = std::string(!seen.answers()  ? "does not answer"
                                            : seen.is_loaded ? "answers"
                                                             : "runs with older files");
+    // The unit records the digests of its files when it starts. A plan therefore notices a run that was
+    // killed between writing the files and restarting the unit.
     for (const auto& [path, digest] : seen.digests)
       if (texts_.contains(path) || path.starts_with(std::string(kProviderDirectory) + "/secret-"))
         state[path] = std::string(is_current(path, digest, facts) ? "current" : "differs");
