@@ -212,6 +212,7 @@ std::string json_schema() {
               {"title", "kiln"},
               {"description", "The configuration of an OVN deployment that kiln manages."}};
   schema.update(SchemaWriter::schema_of(desired, false, find_shared_table({})));
+  schema.erase("anyOf");  // An included file or a module needs no table at all.
   return schema.dump(2) + '\n';
 }
 

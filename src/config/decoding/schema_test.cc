@@ -41,6 +41,8 @@ TEST(Schema, is_of_draft_4_and_complete) {
   const auto schema = nlohmann::json::parse(json_schema());
   EXPECT_EQ(schema.at("$schema"), "http://json-schema.org/draft-04/schema#");
   expect_complete(schema, "");
+  EXPECT_FALSE(schema.contains("required") || schema.contains("anyOf"))
+      << "an included file has no [cluster]";
   const auto& node = schema.at("properties").at("nodes").at("additionalProperties");
   EXPECT_EQ(node.at("anyOf").front().at("required"), nlohmann::json::array({"address"}));
   EXPECT_EQ(node.at("properties").at("ssh").at("properties").at("port").at("default"), 22);
