@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
+#include <set>
 
 #include "base/text.h"
 #include "config/decoding/format.h"
@@ -21,13 +23,19 @@ constexpr std::string_view kWildcards = "*?[";
 
 class Includer {
  public:
-  Includer(const FileIo& files, Diags& diags) : files_(files), diags_(diags) {}
+  Includer(const FileIo& files, Diags& diags, EmptyModules empty_modules)
+      : files_(files),
+        diags_(diags),
+        skips_empty_(empty_modules == EmptyModules::skipped),
+        modules_([this](const std::string& path, const Span& from,
+                        Diags& found) { return read_module(path, from, found); },
+                 diags) {}
 
   /// `from`: where the file is included, unknown for the first one.
   void add(const std::string& path, const Span& from) {
     const auto open = std::ranges::find(chain_, path, &Link::file);
     if (open != chain_.end()) return refuse_cycle(path, from);
-    if (document_.sources.contains(path)) return;
+    if (!included_.insert(path).second) return;
     std::optional<Value> root = read(path, from);
     if (!root || !check_is_not_module(*root, from, diags_)) {
       document_.whole = false;
@@ -35,6 +43,8 @@ class Includer {
     }
     const std::vector<Value> patterns = take_include(*root);
     if (!drop_long_keys(*root, diags_)) document_.whole = false;
+    if (skips_empty_) modules_.drop_empty_instances(*root);
+    std::ranges::move(fixed_sources(*root), std::back_inserter(module_sources_));
     if (!take_instances(*root, instances_, document_.ranges, diags_)) document_.whole = false;
     if (!expand_ranges(*root, document_.ranges, diags_)) document_.whole = false;
     if (document_.root)
@@ -47,11 +57,10 @@ class Includer {
   }
 
   /// Adds the instances of modules that the files declare.
-  Document finish(EmptyModules empty_modules) {
-    ModuleFiles files([this](const std::string& path, const Span& from) { return read_module(path, from); },
-                      diags_);
-    ExpandedModules modules = expand_modules(
-        std::move(instances_), files, empty_modules == EmptyModules::skipped, document_.ranges, diags_);
+  Document finish() {
+    ExpandedModules modules =
+        expand_modules(std::move(instances_), modules_, skips_empty_, document_.ranges, diags_);
+    if (diags_.has_errors()) modules_.read_all(module_sources_);
     document_.whole = document_.whole && modules.is_whole;
     if (modules.is_refused) document_.root.reset();
     if (!document_.root) return std::move(document_);
@@ -67,14 +76,14 @@ class Includer {
   };
 
   /// Null after an error. Each file is read once, so all that use it see the same text.
-  const std::string* text_of(const std::string& path, const Span& from, const char* help) {
+  const std::string* text_of(const std::string& path, const Span& from, const char* help, Diags& diags) {
     if (const auto known = document_.sources.find(path); known != document_.sources.end())
       return &known->second;
     // The file that was asked for may be what a shell makes of `<(command)`.
     const auto takes = from.known() ? FileIo::Takes::regular_files : FileIo::Takes::anything;
     auto text = files_.read_start(path, kLargestFile + 1, takes);
     if (!text) {
-      Diag& diag = diags_.error("file-unreadable", from, text.error().text());
+      Diag& diag = diags.error("file-unreadable", from, text.error().text());
       const bool missing = text.error().code() == ErrorCode::not_found;
       if (!from.known() && missing) diag.help = "run `kiln init` to create a configuration";
       if (from.known() && !missing) diag.help = help;
@@ -90,7 +99,8 @@ class Includer {
     const std::string* source =
         text_of(path, from,
                 "each included path must be a readable regular file; for a directory, use a pattern such as "
-                "\"nodes/*.toml\"");
+                "\"nodes/*.toml\"",
+                diags_);
     if (source == nullptr) return std::nullopt;
     Readable readable = read_what_can_be(path, *source, diags_);
     document_.whole = document_.whole && readable.whole;
@@ -98,13 +108,12 @@ class Includer {
   }
 
   /// A part of a module may lack variables, so it is used whole or not at all.
-  std::optional<Value> read_module(const std::string& path, const Span& from) {
-    const std::string* source =
-        text_of(path, from, "`source` must be the path of one TOML file, such as \"modules/tenant.toml\"");
+  std::optional<Value> read_module(const std::string& path, const Span& from, Diags& diags) {
+    const std::string* source = text_of(
+        path, from, "`source` must be the path of one TOML file, such as \"modules/tenant.toml\"", diags);
     if (source == nullptr) return std::nullopt;
-    const std::size_t findings = diags_.size();
-    Readable readable = read_what_can_be(path, *source, diags_);
-    return diags_.size() == findings ? std::move(readable.root) : std::nullopt;
+    Readable readable = read_what_can_be(path, *source, diags);
+    return diags.empty() ? std::move(readable.root) : std::nullopt;
   }
 
   /// The strings of `include`, which then is gone from the tree.
@@ -151,7 +160,11 @@ class Includer {
 
   const FileIo& files_;
   Diags& diags_;
+  bool skips_empty_;
+  ModuleFiles modules_;
+  std::vector<Value> module_sources_;
   Document document_;
+  std::set<std::string> included_;
   MergeIndex merged_;
   std::vector<Instance> instances_;
   std::vector<Link> chain_;  ///< files being read, outermost first
@@ -165,9 +178,9 @@ std::string normal_pattern(const std::string& pattern) {
 
 Document read_document(const std::string& path, const FileIo& files, Diags& diags,
                        EmptyModules empty_modules) {
-  Includer includer(files, diags);
+  Includer includer(files, diags, empty_modules);
   includer.add(path, {});
-  return includer.finish(empty_modules);
+  return includer.finish();
 }
 
 }  // namespace kiln::config

@@ -34,14 +34,13 @@ class ModuleExpander {
   /// Appends the trees of the instances of one file, or of the whole configuration.
   void expand_all(std::vector<Instance> instances, std::vector<Value>& trees) {
     // Instances mostly repeat their errors, so more of them would only take time.
-    constexpr std::size_t kMostFindings = 5 * kMostInstances;
+    constexpr std::size_t kMostFindings = 2000;
     if (!drop_conflicting_instances(instances, diags_)) is_whole_ = false;
     for (const Instance& instance : instances) {
-      if (is_refused() || diags_.size() - findings_ > kMostFindings) {
+      if (is_refused() || (!is_whole_ && diags_.size() - findings_ > kMostFindings)) {
         is_whole_ = false;
         return;
       }
-      if (skips_empty_ && files_.is_empty(instance.path, instance.source_place)) continue;
       const bool was_whole = std::exchange(is_whole_, true);
       std::vector<Value> own;
       expand(instance, instance.name, instance.vars, own);
@@ -75,10 +74,10 @@ class ModuleExpander {
               std::vector<Value>& trees) {
     std::optional<Value> tree = is_nested_safely(instance) ? tree_of(instance, name, vars) : std::nullopt;
     if (!tree) {
-      if (!is_refused()) files_.read_used_modules(instance.path, instance.source_place);
       is_whole_ = false;
       return;
     }
+    if (skips_empty_) files_.drop_empty_instances(*tree);
     std::vector<Instance> inner;
     if (!drop_long_keys(*tree, diags_)) is_whole_ = false;
     if (!take_instances(*tree, inner, ranges_, diags_)) is_whole_ = false;

@@ -20,8 +20,8 @@ struct ExpandedModules {
   bool is_refused = false;  ///< by a cycle or a limit; `trees` is then of no use
 };
 
-/// Expands the instances, and those that their modules declare. With `skips_empty`, an instance of a module
-/// that defines nothing is not checked.
+/// Expands the instances, and those that their modules declare. With `skips_empty`, the latter are
+/// not checked if their modules define nothing.
 ExpandedModules expand_modules(std::vector<Instance> instances, ModuleFiles& files, bool skips_empty,
                                Ranges& ranges, Diags& diags);
 

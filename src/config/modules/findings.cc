@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
 #include <map>
 #include <string>
@@ -20,8 +21,25 @@ namespace {
 
 struct SharedFinding {
   Diag first;
-  std::vector<std::string> other_instances = {};
+  std::vector<const Diag*> others = {};
 };
+
+constexpr std::size_t kFewestShared = 3;
+
+std::string without_instance_name(const Diag& diag) {
+  std::string text = diag.message;
+  for (const std::string& name : split(diag.span.file.instance(), '/'))
+    for (std::size_t at = 0; (at = text.find(name, at)) != std::string::npos;) {
+      const auto is_letter = [&](std::size_t place) {
+        return place < text.size() && std::isalnum(static_cast<unsigned char>(text[place])) != 0;
+      };
+      if (is_letter(at - 1) || is_letter(at + name.size()))
+        ++at;
+      else
+        text.erase(at, name.size());
+    }
+  return text;
+}
 
 void add_instance_notes(Diag& diag, const std::vector<std::string>& others) {
   for (Note& note : diag.notes)
@@ -56,13 +74,26 @@ Diags merge_instance_findings(const Diags& diags) {
     if (is_new)
       kept.push_back({diag});
     else
-      kept[at->second].other_instances.push_back(diag.span.file.instance());
+      kept[at->second].others.push_back(&diag);
   }
   Diags merged;
   for (auto& [diag, others] : kept) {
-    std::ranges::sort(others, natural_less);
-    add_instance_notes(diag, others);
+    // In only a few instances, the cause is rather a value of each than the module.
+    const bool are_few = others.size() < kFewestShared;
+    std::vector<std::string> names;
+    std::vector<Diag> different;
+    for (const Diag* other : others)
+      if (are_few && without_instance_name(*other) != without_instance_name(diag))
+        different.push_back(*other);
+      else
+        names.push_back(other->span.file.instance());
+    std::ranges::sort(names, natural_less);
+    add_instance_notes(diag, names);
     merged.add(std::move(diag));
+    for (Diag& other : different) {
+      add_instance_notes(other, {});
+      merged.add(std::move(other));
+    }
   }
   return merged;
 }

@@ -114,6 +114,8 @@ bool take_instances(Value& root, std::vector<Instance>& instances, Ranges& range
     const auto of_range = former_vars.find(entry.key);
     instance.former = {spec.moved, of_range == former_vars.end() ? instance.vars : of_range->second,
                        spec.places.at("moved")};
+    for (Entry& variable : instance.former->vars.entries)
+      if (variable.value.text == instance.name) variable.value.text = spec.moved;
   }
   return is_complete;
 }

@@ -15,7 +15,7 @@ struct Instance {
   /// The instance as it was before `moved`.
   struct Former {
     std::string name;
-    Value vars;
+    Value vars;  ///< a value that is the name of the instance is the previous name here
     Span place;  ///< of `moved`
   };
 

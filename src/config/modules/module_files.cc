@@ -47,44 +47,56 @@ const Value* fixed_source(const Entry& instance) {
 
 ModuleFiles::File& ModuleFiles::file(const std::string& path, const Span& from) {
   const auto [known, is_new] = files_.try_emplace(path);
-  if (is_new) known->second.tree = read_(path, from);
+  if (is_new) known->second.tree = read_(path, from, known->second.findings);
   return known->second;
 }
 
 const Module* ModuleFiles::find(const std::string& path, const Span& from) {
   File& found = file(path, from);
-  if (found.tree && !std::exchange(found.is_decoded, true)) {
-    Value tables = *found.tree;
-    const bool has_valid_keys = drop_long_keys(tables, diags_) && check_top_level_keys(tables, diags_);
-    std::optional<std::vector<Variable>> variables = take_variables(tables, diags_);
-    if (variables && has_valid_keys) found.module = Module{std::move(*variables), std::move(tables)};
+  if (std::exchange(found.is_decoded, true)) return found.module ? &*found.module : nullptr;
+  for (const Diag& diag : found.findings.all()) diags_.add(diag);
+  if (!found.tree) return nullptr;
+  Value tables = *found.tree;
+  const bool has_valid_keys = drop_long_keys(tables, diags_) && check_top_level_keys(tables, diags_);
+  std::optional<std::vector<Variable>> variables = take_variables(tables, diags_);
+  if (!variables || !has_valid_keys) return nullptr;
+  return &found.module.emplace(Module{std::move(*variables), std::move(tables)});
+}
+
+void ModuleFiles::read_all(const std::vector<Value>& sources, int depth) {
+  for (const Value& source : sources) {
+    File& found = file(beside(source.text, source.span.file), source.span);
+    if (found.tree && depth < kDeepestModule && !std::exchange(found.has_read_used, true))
+      read_all(fixed_sources(*found.tree), depth + 1);
   }
-  return found.module ? &*found.module : nullptr;
 }
 
-void ModuleFiles::read_used_modules(const std::string& path, const Span& from, int depth) {
-  File& found = file(path, from);
-  const Entry* modules = found.tree ? found.tree->find("modules") : nullptr;
-  if (modules == nullptr || depth >= kDeepestModule || std::exchange(found.has_read_used, true)) return;
-  for (const Entry& instance : modules->value.entries)
-    if (const Value* source = fixed_source(instance))
-      read_used_modules(beside(source->text, path), source->span, depth + 1);
+void ModuleFiles::drop_empty_instances(Value& root) {
+  for (Entry& entry : root.entries)
+    if (entry.key == "modules")
+      std::erase_if(entry.value.entries, [&](const Entry& instance) { return is_empty(instance, 0); });
 }
 
-bool ModuleFiles::is_empty(const std::string& path, const Span& from, int depth) {
-  File& found = file(path, from);
-  if (found.is_empty) return *found.is_empty;
-  if (!found.tree || depth >= kDeepestModule) return false;
-  const auto uses_empty_module = [&](const Entry& instance) {
-    const Value* source = fixed_source(instance);
-    return source != nullptr && is_empty(beside(source->text, path), source->span, depth + 1);
-  };
+bool ModuleFiles::is_empty(const Entry& instance, int depth) {
+  const Value* source = fixed_source(instance);
+  if (source == nullptr || depth >= kDeepestModule) return false;
+  File& found = file(beside(source->text, source->span.file), source->span);
+  if (found.is_empty || !found.tree) return found.is_empty.value_or(false);
   found.is_empty = false;  // for a module that uses itself
+  const auto is_empty_instance = [&](const Entry& inner) { return is_empty(inner, depth + 1); };
   found.is_empty = std::ranges::all_of(found.tree->entries, [&](const Entry& entry) {
     return entry.key == "variables" ||
-           (entry.key == "modules" && std::ranges::all_of(entry.value.entries, uses_empty_module));
+           (entry.key == "modules" && std::ranges::all_of(entry.value.entries, is_empty_instance));
   });
   return *found.is_empty;
+}
+
+std::vector<Value> fixed_sources(const Value& root) {
+  std::vector<Value> sources;
+  if (const Entry* modules = root.find("modules"))
+    for (const Entry& instance : modules->value.entries)
+      if (const Value* source = fixed_source(instance)) sources.push_back(*source);
+  return sources;
 }
 
 bool check_is_not_module(const Value& root, const Span& included_at, Diags& diags) {

@@ -173,9 +173,30 @@ TEST(Modules, moved_renames_the_tables_that_are_named_after_the_instance) {
   EXPECT_THAT(shown(loaded(files).diags), ::testing::Each(::testing::Not(HasSubstr("moved"))));
 }
 
+TEST(Modules, moved_follows_a_variable_that_has_the_name_of_the_instance) {
+  EXPECT_EQ(expanded("moved = 'o'\nvars.v = 'a'", "variables.v.type = 'string'\n[routers.'${v}']"),
+            "{routers={a={moved='o'}}}");
+}
+
+TEST(Modules, the_different_errors_of_a_few_instances_are_all_shown) {
+  const Files files{{"kiln.toml",
+                     "modules.'t[1-2]' = { source = 'm.toml', vars.v = 'x' }\n"
+                     "modules.t3 = { source = 'm.toml', vars.v = 'y' }"},
+                    {"m.toml", "variables.v.type = 'string'\n[switches.'${name}']\nsubnet = '${v}'"}};
+  EXPECT_THAT(shown(loaded(files).diags),
+              ElementsAre(HasSubstr("[switches.t1] is `x`"), HasSubstr("[switches.t3] is `y`")));
+}
+
+TEST(Modules, a_description_in_a_range_may_have_braces) {
+  EXPECT_EQ(expanded({{"kiln.toml", "modules.'t[1-2]' = { source = 'm.toml', description = '{ticket}' }"},
+                      {"m.toml", ""}}),
+            "{}");
+}
+
 TEST(Modules, moved_that_cannot_be_followed_is_reported) {
   EXPECT_THAT(expanded("moved = 'o'", "[routers.'${name}']\nmoved = 'x'"), HasSubstr("moved-twice"));
   EXPECT_THAT(expanded("moved = 'b'\n[modules.b]\nsource = 'm.toml'", ""), HasSubstr("moved-and-there"));
+  EXPECT_THAT(expanded("moved = 'o'", "[routers.r]"), HasSubstr("renames nothing"));
   EXPECT_THAT(expanded("moved = 'o'", "[workloads.'${name}']"), HasSubstr("cannot rename [workloads.o]"));
   EXPECT_THAT(expanded("moved = 'o'", "[switches.'${name}'.ports.p]\n[switches.o.ports.q]"),
               HasSubstr("other tables"));
@@ -214,9 +235,9 @@ TEST(Modules, a_cycle_or_a_limit_is_the_only_finding) {
 }
 
 TEST(Modules, errors_in_instances_of_networks_do_not_hide_the_nodes) {
-  const auto despite = [](const std::string& module) {
+  const auto despite = [](const std::string& module, const std::string& keys = "") {
     const Files files{{"kiln.toml", std::string("cluster.name = 'edge'\nca.passphrase.env = 'P'\n") +
-                                        in_memory::kNode + "[modules.'t[1-3]']\nsource = 'm.toml'"},
+                                        in_memory::kNode + "[modules.'t[1-3]']\nsource = 'm.toml'\n" + keys},
                       {"m.toml", "[variables]\nnet.type = 'string'\n[modules.i]\nsource = 'n.toml'\n"},
                       {"n.toml", module}};
     const SourceFiles sources(files);
@@ -225,6 +246,8 @@ TEST(Modules, errors_in_instances_of_networks_do_not_hide_the_nodes) {
   const Desired without_networks = despite("[switches.'${name}']\n").value_or(Desired{});
   EXPECT_EQ(without_networks.nodes.size(), 1);
   EXPECT_EQ(without_networks.network_errors.size(), 1);
+  for (const char* const keys : {"enable = false", "moved = 't1'", "[modules.'u[2-1]']\nsource = 'm.toml'"})
+    EXPECT_TRUE(despite("[switches.'${name}']\n", keys)) << keys;
   EXPECT_FALSE(despite("[nodes.'${name}']\n")) << "the nodes of the instances are unknown";
 }
 

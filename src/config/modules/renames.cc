@@ -90,6 +90,7 @@ class InstanceRenames::Comparison {
 
 void InstanceRenames::add(const std::vector<Value>& trees, const std::vector<Value>& former_trees,
                           const Span& place, Diags& diags) {
+  const std::size_t known = renames_.size() + diags.size();
   bool corresponds = trees.size() == former_trees.size();
   for (std::size_t at = 0; corresponds && at < trees.size(); ++at)
     corresponds = Comparison(*this, place, diags).compare(trees[at], former_trees[at], nullptr, "");
@@ -98,6 +99,11 @@ void InstanceRenames::add(const std::vector<Value>& trees, const std::vector<Val
         .error("bad-value", place,
                "with the name in `moved`, the module has errors or other tables, so kiln cannot rename them")
         .help = "check the previous name, or set `moved` on the tables of the module instead";
+  if (renames_.size() + diags.size() == known)
+    diags
+        .warning("ignored-setting", place,
+                 "`moved` renames nothing, because no table is named after the instance")
+        .help = "if a variable changes the names, set `moved` on the tables of the module instead";
 }
 
 void InstanceRenames::apply(Value& root, Diags& diags) const {

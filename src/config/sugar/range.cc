@@ -132,6 +132,15 @@ std::expected<std::string, std::string> fill(std::string_view body, const Turn& 
   return hex ? fmt::format("{:02x}", number) : std::to_string(number);
 }
 
+/// True if the text has a `{` that starts no placeholder.
+bool has_other_braces(std::string_view text, const Turn& turn) {
+  for (std::size_t open = text.find('{'); open != std::string_view::npos; open = text.find('{', open + 1)) {
+    const std::size_t close = text.find('}', open);
+    if (close == std::string_view::npos || !fill(text.substr(open + 1, close - open - 1), turn)) return true;
+  }
+  return false;
+}
+
 class Expander {
  public:
   Expander(Ranges& ranges, Diags& diags) : ranges_(ranges), diags_(diags) {}
@@ -223,6 +232,10 @@ class Expander {
       if (!fill_in(item, turn)) return false;
     for (Entry& entry : value.entries) {
       ranges_.octets += entry.key.size();
+      if (entry.key == "description" && has_other_braces(entry.value.text, turn)) {
+        ranges_.octets += entry.value.text.size();
+        continue;
+      }
       if (!fill_in(entry.value, turn)) return false;
     }
     return true;
