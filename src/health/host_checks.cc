@@ -283,6 +283,7 @@ void check_moved(const NodeSpec& node, const Facts& facts, Diags& diags) {
 
 /// What was renamed would be deleted and made anew, without what others have written to it.
 void check_renamed(const Context& context, Diags& diags) {
+  std::set<Span> of_instances;
   for (const RowKind* kind : catalog::row_kinds()) {
     if (std::ranges::all_of(context.desired.rows_of(*kind),
                             [](const auto& row) { return row.second.moved.empty(); }))
@@ -290,13 +291,18 @@ void check_renamed(const Context& context, Diags& diags) {
     const OwnedRows& rows = rows_in(context, *kind);
     if (rows.unwanted.empty()) continue;
     const std::string& lost = rows.unwanted.begin()->first;
-    for (const auto& [key, row] : context.desired.rows_of(*kind))
-      if (!row.moved.empty() && !row_of(context, row))
-        diags
-            .warning("moved-from-nothing", row.places.at("moved"),
-                     "`moved` names " + std::string(kind->called) + " `" + row.moved +
-                         "`, which does not exist, and `" + lost + "` will be deleted")
-            .help = "if you renamed `" + lost + "`, write moved = \"" + lost + '"';
+    for (const auto& [key, row] : context.desired.rows_of(*kind)) {
+      if (row.moved.empty() || row_of(context, row)) continue;
+      const Span& place = row.places.at("moved");
+      const bool is_of_instance = place.file.instance() != row.places.self.file.instance();
+      if (is_of_instance && !of_instances.insert(place).second) continue;
+      diags
+          .warning("moved-from-nothing", place,
+                   "`moved` names " + std::string(kind->called) + " `" + row.moved +
+                       "`, which does not exist, and `" + lost + "` will be deleted")
+          .help = is_of_instance ? "check the previous name of the instance"
+                                 : "if you renamed `" + lost + "`, write moved = \"" + lost + '"';
+    }
   }
 }
 
