@@ -84,6 +84,8 @@ nbctl() { kiln exec --sandbox -- ovn-nbctl "$@"; }
   nbctl --wait=sb acl-add web to-lport 2000 icmp4 drop
   run -1 kiln verify --sandbox
   shows "ping vm1 to vm2*denied"
+  run -1 kiln status --sandbox
+  shows "ping vm1 to vm2*it has failed since"
   run -0 --separate-stderr kiln trace --sandbox vm1 vm2 icmp
   shows "unmanaged ACL*icmp4*denied"
   run -0 --separate-stderr kiln trace vm1 vm2 icmp

@@ -40,10 +40,12 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
     return ExitCode::failed;
   }
   std::vector<StepReport>& checks = *results;
+  // An apply to a sandbox leaves the checks out, unless they guard it.
+  const bool is_unrecorded = simulated && !desired.safety.guards_changes();
   // The user may have no right to write, and the result is the same without the record.
   if (!checks.empty())
     static_cast<void>(engine::record_checks(simulated ? *simulated : static_cast<const Desired&>(desired),
-                                            checks, false, session.seams(), session.limits()));
+                                            checks, is_unrecorded, session.seams(), session.limits()));
   // An apply skips the checks of a stopped guest. Here they are the question, and the answer is no.
   for (StepReport& check : checks)
     if (check.status == StepStatus::skipped) check.status = StepStatus::failed;
