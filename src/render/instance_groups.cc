@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -27,26 +28,38 @@ constexpr std::string_view kRuleWords[] = {
     "false",   "from",  "icmp",   "icmp4", "icmp6", "ingress", "inport", "ip",   "ip4",    "ip6",
     "outport", "pass",  "reject", "sctp",  "src",   "tcp",     "to",     "true", "udp"};
 
+/// A guess at the instance of a change.
+struct InstanceGuess {
+  std::string instance;  ///< "" if the change is compared as it is
+  std::size_t name = 0;  ///< in Comparable::names
+  std::size_t words = 0;
+  bool is_prefix = false;  ///< letters may follow it, as in "acmeapp"
+  std::string key = {};    ///< equal for the changes of a group
+};
+
 bool is_name_letter(char letter) {
   return std::isalnum(static_cast<unsigned char>(letter)) != 0;
 }
 
 /// The position of the instance as whole words. OVN's names have `_` for `-`.
-std::size_t find_instance(std::string_view text, std::string_view instance, std::size_t from = 0) {
+std::size_t find_instance(std::string_view text, const InstanceGuess& guess, std::size_t from = 0) {
+  const std::string_view instance = guess.instance;
   const auto folded = [](char letter) { return letter == '_' ? '-' : letter; };
   for (std::size_t at = from; at + instance.size() <= text.size(); ++at) {
     const std::size_t end = at + instance.size();
-    if ((at == 0 || !is_name_letter(text[at - 1])) && (end == text.size() || !is_name_letter(text[end])) &&
+    if ((at == 0 || !is_name_letter(text[at - 1])) &&
+        (end == text.size() || !is_name_letter(text[end]) ||
+         (guess.is_prefix && std::isalpha(static_cast<unsigned char>(text[end])) != 0)) &&
         std::ranges::equal(text.substr(at, instance.size()), instance, {}, folded, folded))
       return at;
   }
   return std::string_view::npos;
 }
 
-std::string without_instance(const std::string& text, const std::string& instance,
+std::string without_instance(const std::string& text, const InstanceGuess& guess,
                              const AddressOwners& owners) {
   const auto has_instance = [&](const std::string& name) {
-    return find_instance(name, instance) != std::string::npos;
+    return find_instance(name, guess) != std::string::npos;
   };
   std::string named;
   std::size_t done = 0;
@@ -60,18 +73,10 @@ std::string without_instance(const std::string& text, const std::string& instanc
     done = at + address.size();
   }
   named += text.substr(done);
-  for (std::size_t at = 0; (at = find_instance(named, instance, at)) != std::string::npos; ++at)
-    named.replace(at, instance.size(), 1, '\2');
+  for (std::size_t at = 0; (at = find_instance(named, guess, at)) != std::string::npos; ++at)
+    named.replace(at, guess.instance.size(), 1, '\2');
   return named;
 }
-
-/// A guess at the instance of a change.
-struct InstanceGuess {
-  std::string instance;  ///< "" if the change is compared as it is
-  std::size_t name = 0;  ///< in Comparable::names
-  std::size_t words = 0;
-  std::string key = {};  ///< equal for the changes of a group
-};
 
 /// The words of a name. A number belongs to the word before it: "tenant-07".
 std::vector<std::pair<std::size_t, std::size_t>> word_bounds(const std::string& name) {
@@ -87,11 +92,18 @@ std::vector<std::pair<std::size_t, std::size_t>> word_bounds(const std::string& 
   return words;
 }
 
-/// The instance of the module if a name has it; otherwise each run of a few words, the shortest first.
+/// The instances of modules that a name has; otherwise each run of a few words, the shortest first.
 std::vector<InstanceGuess> instance_guesses(const Comparable& change) {
   constexpr std::size_t kMostWords = 3;
-  const std::string outer = change.instance.substr(0, change.instance.find('/'));
   std::vector<InstanceGuess> guesses;
+  for (const std::string& instance : split(change.instance, '/'))
+    for (std::size_t name = 0; name < change.names.size(); ++name) {
+      const std::string& text = change.names[name];
+      const bool is_word = find_instance(text, {.instance = instance}) != std::string::npos;
+      if (std::ranges::count(kRuleWords, instance) == 0 && (is_word || text.starts_with(instance)))
+        guesses.push_back({.instance = instance, .name = name, .words = 1, .is_prefix = !is_word});
+    }
+  if (!guesses.empty()) return guesses;
   for (std::size_t name = 0; name < change.names.size(); ++name) {
     const auto words = word_bounds(change.names[name]);
     for (std::size_t first = 0; first < words.size(); ++first)
@@ -100,7 +112,6 @@ std::vector<InstanceGuess> instance_guesses(const Comparable& change) {
             change.names[name].substr(words[first].first, words[last].second - words[first].first);
         if (std::ranges::count(kRuleWords, run) > 0) continue;
         guesses.push_back({.instance = std::move(run), .name = name, .words = last - first + 1});
-        if (guesses.back().instance == outer) return {guesses.back()};
       }
   }
   std::ranges::stable_sort(guesses, {}, &InstanceGuess::words);
@@ -108,12 +119,12 @@ std::vector<InstanceGuess> instance_guesses(const Comparable& change) {
   return guesses;
 }
 
-std::string key_without_instance(const Comparable& change, const std::string& instance,
+std::string key_without_instance(const Comparable& change, const InstanceGuess& guess,
                                  const AddressOwners& owners) {
   std::string key;
   for (std::vector<std::string> field : change.fields) {
-    if (!instance.empty())
-      for (std::string& text : field) text = without_instance(text, instance, owners);
+    if (!guess.instance.empty())
+      for (std::string& text : field) text = without_instance(text, guess, owners);
     std::ranges::sort(field);
     for (const std::string& text : field) key += std::to_string(text.size()) + ':' + text;
     key += ';';
@@ -124,6 +135,28 @@ std::string key_without_instance(const Comparable& change, const std::string& in
 std::string without_digits(std::string key) {
   std::erase_if(key, [](char letter) { return letter >= '0' && letter <= '9'; });
   return key;
+}
+
+/// The change without its names, numbers and addresses. The words of rules and the lengths of prefixes stay.
+std::string outline_of(const Comparable& change) {
+  const auto is_in_value = [](char letter) {
+    return is_name_letter(letter) || letter == '.' || letter == ':' || letter == '-' || letter == '_';
+  };
+  std::string outline;
+  for (const std::vector<std::string>& field : change.fields) {
+    for (const std::string& text : field)
+      for (auto at = text.begin(); at != text.end();) {
+        const auto start = std::find_if(at, text.end(), is_in_value);
+        outline.append(at, start);
+        at = std::find_if_not(start, text.end(), is_in_value);
+        const std::string_view word(start, at);
+        const bool is_length =
+            outline.ends_with('/') && word.find_first_not_of("0123456789") == std::string::npos;
+        outline += is_length || std::ranges::count(kRuleWords, word) > 0 ? word : "_";
+      }
+    outline += ';';
+  }
+  return outline;
 }
 
 using KeyCounts = std::unordered_map<std::string, std::size_t>;
@@ -147,12 +180,13 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
   KeyCounts counts;
   for (const Comparable& change : changes)
     for (InstanceGuess& guess : guesses.emplace_back(instance_guesses(change))) {
-      guess.key = key_without_instance(change, guess.instance, owners);
+      guess.key = key_without_instance(change, guess, owners);
       ++counts[guess.key];
     }
   struct Found {
     std::vector<std::pair<std::string, std::size_t>> members;  // with their names
     std::string shape;
+    std::string outline;
   };
   std::vector<Found> found;
   KeyCounts positions;
@@ -160,13 +194,20 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
   for (std::size_t at = 0; at < changes.size(); ++at) {
     const InstanceGuess& guess = best_guess(guesses[at], counts);
     const auto [position, is_new] = positions.try_emplace(guess.key, found.size());
-    if (is_new) found.push_back({.members = {}, .shape = without_digits(guess.key)});
+    if (is_new)
+      found.push_back(
+          {.members = {}, .shape = without_digits(guess.key), .outline = outline_of(changes[at])});
     Found& group = found[position->second];
     group.members.emplace_back(changes[at].names.empty() ? "" : changes[at].names[guess.name], at);
     ++shapes[group.shape];
   }
-  std::ranges::stable_sort(
-      found, {}, [&](const Found& group) { return std::pair(group.members.size(), shapes.at(group.shape)); });
+  // Many groups with one outline are one common change, whose values differ between the instances.
+  std::map<std::pair<std::string, std::size_t>, std::size_t> outlines;
+  for (const Found& group : found) outlines[{group.outline, group.members.size()}] += group.members.size();
+  std::ranges::stable_sort(found, {}, [&](const Found& group) {
+    const std::size_t size = group.members.size();
+    return std::tuple(size, outlines.at({group.outline, size}), shapes.at(group.shape));
+  });
   std::vector<InstanceGroup> groups;
   for (Found& one : found) {
     std::ranges::stable_sort(one.members, natural_less, &std::pair<std::string, std::size_t>::first);
@@ -179,10 +220,11 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
   return groups;
 }
 
-std::string other_instances_text(const std::vector<std::string>& names) {
+std::string other_instances_text(const std::vector<std::string>& names, bool are_identical) {
   if (names.size() < 2) return "";
-  return fmt::format("the same in {} ({} in all)", name_ranges({names.begin() + 1, names.end()}),
-                     names.size());
+  return fmt::format("{} in {} ({} in all)",
+                     are_identical ? "the same" : "likewise, with their own names and addresses,",
+                     name_ranges({names.begin() + 1, names.end()}), names.size());
 }
 
 }  // namespace kiln::render

@@ -29,11 +29,12 @@ struct InstanceGroup {
 /// all other names and addresses must be the same.
 ///
 /// The smallest groups come first. Among groups of one size, those come last that differ from many others
-/// only in numbers.
+/// only in names, numbers and addresses.
 std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& changes,
                                              const std::map<std::string, AddressOwner>& owners);
 
-/// "the same in t02-db..t20-db (20 in all)" has every name but the first. "" for a single name.
-std::string other_instances_text(const std::vector<std::string>& names);
+/// "the same in t02-db..t20-db (20 in all)" has every name but the first. "" for a single name. Unless the
+/// values `are_identical`, it says that each has its own.
+std::string other_instances_text(const std::vector<std::string>& names, bool are_identical);
 
 }  // namespace kiln::render

@@ -77,7 +77,12 @@ std::vector<AccessRow> access_rows(const Plan& plan, AccessChange::Effect effect
     for (std::size_t at = 0; at < (grouped ? 1 : group.members.size()); ++at)
       rows.push_back(row_of_access(plan, *changes[group.members[at]]));
     if (!grouped) continue;
-    rows.back().others = one_line(other_instances_text(group.names));
+    const AccessChange& first = *changes[group.members.front()];
+    const bool are_identical = std::ranges::all_of(group.members, [&](std::size_t at) {
+      const AccessChange& other = *changes[at];
+      return std::tie(other.key, other.before, other.after) == std::tie(first.key, first.before, first.after);
+    });
+    rows.back().others = one_line(other_instances_text(group.names, are_identical));
     rows.back().count = group.members.size();
   }
   return rows;

@@ -130,8 +130,8 @@ std::string updates_html(const Plan& plan, const ChangeList& changes) {
     for (const EqualChanges& equal : equal_changes(plan, same)) {
       std::vector<std::string> names;
       for (const Change* change : equal.changes) names.push_back(change->id.name);
-      html +=
-          change_html(plan, *equal.changes.front(), shared_change(equal), other_instances_text(names), true);
+      html += change_html(plan, *equal.changes.front(), shared_change(equal),
+                          other_instances_text(names, equal.are_identical), true);
     }
   return html;
 }
