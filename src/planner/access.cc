@@ -16,6 +16,8 @@
 #include "model/id.h"
 #include "model/row.h"
 #include "model/state.h"
+#include "network/model.h"
+#include "ovsdb/value.h"
 #include "planner/access_parts.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/owned.h"
@@ -103,8 +105,23 @@ std::optional<ChangedRow> AccessReview::rows_of(const RowKind& kind, const Chang
     row.after.emplace(*spec);
     if (change.verb != Verb::create && seen != nullptr) uuid = resources::row_of(context, *spec);
   }
-  if (uuid) row.before.emplace(kind, seen->rows().at(*uuid), *uuid, nullptr, &context.desired);
+  if (!uuid) return row;
+  row.before.emplace(kind, seen->rows().at(*uuid), *uuid, nullptr, &context.desired);
+  if (renamed.empty() || kind.find_key("match") == nullptr) return row;
+  const std::string match = renamed.in_match(row.before->text("match"));
+  if (match == row.before->text("match")) return row;
+  ovsdb::Row& columns = renamed_rows.emplace_back(seen->rows().at(*uuid));
+  columns["match"] = match;
+  row.before.emplace(kind, columns, *uuid, nullptr, &context.desired);
+  row.follows_rename = row.after && match_covers(match, row.after->text("match")) &&
+                       match_covers(row.after->text("match"), match);
   return row;
+}
+
+bool AccessReview::drops_by_default() const {
+  const auto wanted = context.desired.global.options.find("default_acl_drop");
+  return (wanted != context.desired.global.options.end() && wanted->second == "true") ||
+         resources::live_model(context).global_option("default_acl_drop") == "true";
 }
 
 AccessChange& AccessReview::add(std::string subject, std::string key, const Span& span) {
@@ -121,10 +138,11 @@ bool affects_access(std::string_view path) {
                               [&](std::string_view start) { return path.starts_with(start); });
 }
 
-std::vector<std::string_view> access_attributes(const Change& change) {
+std::vector<std::string_view> access_attributes(const ChangedRow& row) {
   std::vector<std::string_view> paths;
-  for (const AttributeChange& attribute : change.attributes)
-    if (affects_access(attribute.path)) paths.emplace_back(attribute.path);
+  for (const AttributeChange& attribute : row.change->attributes)
+    if (affects_access(attribute.path) && !(row.follows_rename && attribute.path == "match"))
+      paths.emplace_back(attribute.path);
   return paths;
 }
 

@@ -30,22 +30,28 @@ bool is_denying(const network::Row& filter) {
   return filter.text("action") == "drop" || filter.text("action") == "reject";
 }
 
+/// `default_acl_drop` applies only to the switches that have an ACL.
+bool may_be_last_acl(const AccessReview& review, const ChangedRow& row) {
+  const RowKind& kind = *row.before->kind;
+  if (!catalog::is_acl(kind) || !review.drops_by_default()) return false;
+  const Desired& desired = review.context.desired;
+  const RowSpec* holder = desired.find(kind.parent(), std::string(row.change->id.parent()));
+  return holder == nullptr || desired.rows_in(*holder, kind).empty();
+}
+
 /// True if the change certainly admits nothing new. `pass`, `reroute` and `jump` can do either.
-bool only_closes(const ChangedRow& row) {
+bool only_closes(const AccessReview& review, const ChangedRow& row) {
   if (!row.before) return is_denying(*row.after);
-  if (!row.after) return is_allowing(*row.before);
-  for (const std::string_view path : access_attributes(*row.change))
+  if (!row.after) return can_only_allow(review, *row.before) && !may_be_last_acl(review, row);
+  for (const std::string_view path : access_attributes(row))
     if (path != "match" && path != "action") return false;
   const std::string& old_match = row.before->text("match");
   const std::string& new_match = row.after->text("match");
   if (is_denying(*row.after))
-    return is_allowing(*row.before) || old_match == new_match ||
-           (is_denying(*row.before) && match_covers(new_match, old_match));
-  return is_allowing(*row.after) && !row.change->touches("action") && match_covers(old_match, new_match);
-}
-
-AccessChange::Effect effect_of_filter(const ChangedRow& row) {
-  return only_closes(row) ? AccessChange::Effect::closes : AccessChange::Effect::opens;
+    return can_only_allow(review, *row.before) || old_match == new_match ||
+           match_covers(new_match, old_match);
+  return can_only_allow(review, *row.after) && !row.change->touches("action") &&
+         match_covers(old_match, new_match);
 }
 
 /// A match, taken apart into the lists of constants that it compares with `==` and the remaining text.
@@ -75,6 +81,24 @@ MatchConstants constants_of_match(const std::string& text) {
   return parts;
 }
 
+/// Whether any router policy does more than allow or drop.
+class Redirects {
+ public:
+  explicit Redirects(const resources::Context& context) {
+    const RowKind& kind = catalog::router_policy();
+    const auto note = [&](const network::Row& policy) {
+      any_ = any_ || !(is_allowing(policy) || is_denying(policy));
+    };
+    for (const auto& [key, spec] : context.desired.rows_of(kind)) note(spec);
+    if (const RowsSeen* seen = resources::rows_seen(context.facts, kind))
+      for (const auto& [uuid, row] : seen->rows()) note({kind, row});
+  }
+  explicit operator bool() const { return any_; }
+
+ private:
+  bool any_ = false;
+};
+
 /// Whether more entries in an address set can admit more traffic, and whether fewer can.
 struct SetUse {
   bool allows = false;
@@ -82,7 +106,7 @@ struct SetUse {
 };
 using SetUses = std::map<std::string, SetUse>;
 
-void add_set_uses(const network::Row& filter, SetUses& uses) {
+void add_set_uses(const AccessReview& review, const network::Row& filter, SetUses& uses) {
   const std::string& text = filter.text("match");
   const match::Parsed parsed = text.contains('$') ? match::parse(text) : match::Parsed();
   if (!parsed.expression) return;
@@ -91,18 +115,20 @@ void add_set_uses(const network::Row& filter, SetUses& uses) {
       if (constant.kind != match::Constant::Kind::address_set) continue;
       const bool is_inverted = leaf.negated != (leaf.op == match::Operator::not_equal);
       SetUse& use = uses[constant.name];
-      use.allows = use.allows || !(is_inverted ? is_allowing(filter) : is_denying(filter));
-      use.denies = use.denies || !(is_inverted ? is_denying(filter) : is_allowing(filter));
+      const bool allows = can_only_allow(review, filter);
+      use.allows = use.allows || !(is_inverted ? allows : is_denying(filter));
+      use.denies = use.denies || !(is_inverted ? is_denying(filter) : allows);
     }
 }
 
 /// By the rows of the configuration and those of the database, including unmanaged ones.
-SetUses uses_of_sets(const resources::Context& context) {
+SetUses uses_of_sets(const AccessReview& review) {
+  const resources::Context& context = review.context;
   SetUses uses;
   for (const RowKind* kind : {&catalog::acl(), &catalog::switch_acl(), &catalog::router_policy()}) {
-    for (const auto& [key, spec] : context.desired.rows_of(*kind)) add_set_uses(spec, uses);
+    for (const auto& [key, spec] : context.desired.rows_of(*kind)) add_set_uses(review, spec, uses);
     if (const RowsSeen* seen = resources::rows_seen(context.facts, *kind))
-      for (const auto& [uuid, row] : seen->rows()) add_set_uses({*kind, row}, uses);
+      for (const auto& [uuid, row] : seen->rows()) add_set_uses(review, {*kind, row}, uses);
   }
   for (const auto& [key, rule] : context.desired.rows_of(catalog::nat()))
     for (const char* const name : {"allowed-ext-ips", "exempted-ext-ips"})
@@ -128,6 +154,14 @@ bool is_allowing(const network::Row& filter) {
   return filter.text("action").starts_with("allow");
 }
 
+bool can_only_allow(const AccessReview& review, const network::Row& filter) {
+  // Traffic that is no longer stateless is tracked, which admits its replies.
+  if (!is_allowing(filter) || filter.text("action") == "allow-stateless") return false;
+  if (filter.kind != &catalog::router_policy()) return true;
+  // A policy that allows also keeps its traffic from those below it, which may send it elsewhere.
+  return !*review.context.cached<Redirects>([&] { return Redirects(review.context); });
+}
+
 bool match_covers(const std::string& wide, const std::string& narrow) {
   if (wide == narrow) return true;
   const match::Parsed outer = match::parse(wide);
@@ -138,7 +172,7 @@ bool match_covers(const std::string& wide, const std::string& narrow) {
 void add_filter_change(AccessReview& review, const ChangedRow& row, const std::string& subject,
                        const std::string& key) {
   const bool is_update = row.before && row.after;
-  if (is_update && access_attributes(*row.change).empty()) return;
+  if (is_update && access_attributes(row).empty()) return;
   WrittenValues before = row.before ? written_values(*row.before) : WrittenValues();
   WrittenValues after = row.after ? written_values(*row.after) : WrittenValues();
   for (const auto& [name, value] : WrittenValues(before))
@@ -147,18 +181,17 @@ void add_filter_change(AccessReview& review, const ChangedRow& row, const std::s
       after.erase(name);
     }
   AccessChange& change = review.add(subject, key, row.change->span);
-  change.effect = effect_of_filter(row);
+  if (only_closes(review, row)) change.effect = AccessChange::Effect::closes;
   if (row.before) change.before = {inline_table(before)};
   if (row.after) change.after = {inline_table(after)};
-  const bool is_complete =
-      before != after && access_attributes(*row.change).size() == row.change->attributes.size();
+  const bool is_complete = before != after && access_attributes(row).size() == row.change->attributes.size();
   if (!is_update || is_complete) change.resources = {row.change->id};
 }
 
 void add_generated_filter_change(AccessReview& review, const ChangedRow& row, const std::string& subject,
                                  const std::string& key) {
   const bool is_only_match =
-      row.before && row.after && row.change->attributes.size() == 1 && row.change->touches("match");
+      row.before && row.after && access_attributes(row) == std::vector<std::string_view>{"match"};
   const MatchConstants before =
       is_only_match ? constants_of_match(row.before->text("match")) : MatchConstants();
   const MatchConstants after =
@@ -177,7 +210,7 @@ void add_generated_filter_change(AccessReview& review, const ChangedRow& row, co
     change.after = gained_elements(list);
     if (denies ? are_within(change.before, change.after) : are_within(change.after, change.before))
       change.effect = AccessChange::Effect::closes;
-    change.resources = {row.change->id};
+    if (row.change->attributes.size() == 1) change.resources = {row.change->id};
   }
 }
 
@@ -187,7 +220,7 @@ void add_address_set_access(AccessReview& review) {
   for (const Change& set : review.changes_of(kind.name)) {
     const auto entries = std::ranges::find(set.attributes, "addresses", &AttributeChange::path);
     if (set.verb == Verb::remove || entries == set.attributes.end()) continue;
-    if (!uses) uses = uses_of_sets(review.context);
+    if (!uses) uses = uses_of_sets(review);
     const auto known = uses->find(set.id.name);
     const bool is_new = set.verb == Verb::create;
     const SetUse use = known == uses->end() ? SetUse{.allows = !is_new, .denies = false} : known->second;

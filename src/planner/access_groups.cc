@@ -1,7 +1,10 @@
 #include <algorithm>
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -21,7 +24,8 @@
 namespace kiln::planner {
 namespace {
 
-/// The names of the live ports, unless the plan deletes them.
+/// The names of the live ports, unless the plan deletes them. With `default_acl_drop`, also a deleted port
+/// may take the last ACL from its switch.
 std::vector<std::string> remaining_ports(const AccessReview& review, const std::vector<Uuid>& uuids) {
   const RowKind& kind = catalog::logical_switch_port();
   const RowsSeen* seen = resources::rows_seen(review.context.facts, kind);
@@ -32,7 +36,8 @@ std::vector<std::string> remaining_ports(const AccessReview& review, const std::
       continue;
     }
     const network::Row port(kind, seen->rows().at(uuid), uuid, nullptr, &review.context.desired);
-    if (review.verb_of(kind, port.marked_key()) != Verb::remove) names.push_back(port.label());
+    if (review.verb_of(kind, port.marked_key()) != Verb::remove || review.drops_by_default())
+      names.push_back(port.label());
   }
   return names;
 }
@@ -77,13 +82,37 @@ bool add_deleted_group(AccessReview& review, const ChangedRow& group, const std:
   return describes_acls;
 }
 
+/// Where groups filter traffic, a new port that is in none of them is open.
+void add_ungrouped_ports(AccessReview& review) {
+  const Desired& desired = review.context.desired;
+  const RowKind& kind = catalog::logical_switch_port();
+  const auto changes = review.changes_of(kind.name);
+  const bool has_filters =
+      !desired.rows_of(catalog::acl()).empty() || !review.changes_of(catalog::acl().name).empty();
+  if (!has_filters || std::ranges::count(changes, Verb::create, &Change::verb) == 0) return;
+  std::unordered_set<std::string_view> members;
+  for (const auto& [name, group] : desired.rows_of(catalog::port_group()))
+    if (!desired.rows_in(group, catalog::acl()).empty())
+      members.insert(group.texts("ports").begin(), group.texts("ports").end());
+  std::map<std::string_view, std::size_t> positions;  // in AccessReview::found, by switch
+  for (const Change& change : changes) {
+    if (change.verb != Verb::create || members.contains(change.id.name)) continue;
+    const RowSpec* port = desired.find(kind, change.id.name);
+    if (port == nullptr || !port->text("type").empty()) continue;
+    const auto [position, is_new] = positions.try_emplace(port->parent, review.found.size());
+    if (is_new) review.add("switch " + port->parent, "ports that no group filters", change.span);
+    review.found[position->second].after.push_back(port->name);
+  }
+}
+
 }  // namespace
 
 void add_group_access(AccessReview& review) {
+  add_ungrouped_ports(review);
   std::map<std::string, std::vector<ChangedRow>> acls;  // by port group
   for (const Change& change : review.changes_of(catalog::acl().name))
     if (std::optional<ChangedRow> row = review.rows_of(catalog::acl(), change))
-      acls[std::string(change.id.parent())].push_back(*row);
+      acls[review.renamed.port_group(std::string(change.id.parent()))].push_back(*row);
   const auto groups = review.changes_of(catalog::port_group().name);
   if (acls.empty() && groups.empty()) return;
   for (const Change& change : groups)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <optional>
 #include <span>
 #include <string>
@@ -13,6 +14,8 @@
 #include "model/state.h"
 #include "model/trouble.h"
 #include "network/row.h"
+#include "ovsdb/value.h"
+#include "planner/renamed_names.h"
 #include "resources/context.h"
 
 /// What the files that find the access changes of a plan share.
@@ -24,8 +27,10 @@ class RuleReader;
 /// A change with the row that it starts from and the row that it leads to.
 struct ChangedRow {
   const Change* change;
-  std::optional<network::Row> before;  ///< nothing if the row is created
+  std::optional<network::Row> before;  ///< nothing if the row is created; its match has the new names
   std::optional<network::Row> after;   ///< nothing if the row is deleted
+
+  bool follows_rename = false;  ///< the match differs only in the names that the plan changes
 
   const network::Row& any() const { return after ? *after : *before; }
 };
@@ -35,6 +40,8 @@ struct AccessReview {
   const Plan& plan;
   const resources::Context& context;
   std::vector<AccessChange> found = {};
+  RenamedNames renamed{plan};
+  mutable std::deque<ovsdb::Row> renamed_rows = {};  ///< for ChangedRow::before
 
   /// Includes deferred changes.
   std::span<const Change> changes_of(std::string_view kind) const;
@@ -42,6 +49,8 @@ struct AccessReview {
   Verb verb_of(const RowKind& kind, std::string_view key) const;
   /// Nothing if the change is deferred, or if a saved plan names a row that no longer exists.
   std::optional<ChangedRow> rows_of(const RowKind& kind, const Change& change) const;
+  /// True if `default_acl_drop` is or becomes set. A switch that loses its last ACL then drops nothing.
+  bool drops_by_default() const;
   /// Adds an opening change without values. The reference is valid until the next call.
   AccessChange& add(std::string subject, std::string key, const Span& span);
 };
@@ -49,7 +58,7 @@ struct AccessReview {
 /// False for an attribute that has no influence on which traffic passes, such as `log`.
 bool affects_access(std::string_view path);
 /// The attributes of the change for which affects_access() is true.
-std::vector<std::string_view> access_attributes(const Change& change);
+std::vector<std::string_view> access_attributes(const ChangedRow& row);
 
 /// The elements of `from` that `to` lacks, and the reverse. A value that is not a set has no elements.
 std::vector<std::string> lost_elements(const AttributeChange& attribute);
@@ -62,6 +71,8 @@ std::string access_key(const RowKind& kind, const Change& change);
 
 /// True for `allow`, `allow-related` and `allow-stateless`.
 bool is_allowing(const network::Row& filter);
+/// True if no traffic is admitted because an allowing filter matches less, or is deleted.
+bool can_only_allow(const AccessReview& review, const network::Row& filter);
 /// True if the matches prove that `wide` has every packet of `narrow`.
 bool match_covers(const std::string& wide, const std::string& narrow);
 

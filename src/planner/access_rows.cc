@@ -216,7 +216,8 @@ class RowReview {
     const RowKind& kind = catalog::logical_switch_port();
     if (change.touches("port_security") || verb_of_parent(kind, change) == Verb::create) return;
     if (const RowSpec* port = desired_.find(kind, change.id.name);
-        port != nullptr && port->places.has("port-security"))
+        port != nullptr && (port->places.has("port-security") ||
+                            std::ranges::count(network::address_entries(*port), "unknown") > 0))
       review_.add("port " + change.id.name, "port-security", port->places.at("port-security")).after = {
           "false"};
   }
@@ -230,9 +231,19 @@ class RowReview {
            });
   }
 
+  /// The addresses of a peering's link are derived from the names of its routers.
+  bool follows_rename(const Change& change, const AttributeChange& attribute) const {
+    if (review_.renamed.empty() || !attribute.from || !attribute.to) return false;
+    if (attribute.path == "peer" || attribute.path == "options:router-port")
+      return review_.renamed.port(to_text(*attribute.from)) == to_text(*attribute.to);
+    return !change.shorthand.empty() && change.id.own_name().starts_with("peer.") &&
+           (attribute.path == "networks" || attribute.path == "nexthop");
+  }
+
   bool attribute_opens(const RowKind& kind, const Change& change, const AttributeChange& attribute) const {
     if (attribute.path == resources::kUnmanagedAcls) return true;
     if (&kind == &catalog::port_group()) return false;  // add_group_access() has its ports.
+    if (follows_rename(change, attribute)) return false;
     if (attribute.path == "enabled") return attribute.to != AttributeValue(false);
     if (&kind == &catalog::logical_switch_port() &&
         (attribute.path == "addresses" || attribute.path == "port_security")) {

@@ -82,7 +82,7 @@ class SideReview {
   void describe() {
     const bool changes_mode = old_default_ != nullptr && new_default_ != nullptr;
     for (const ChangedRow* acl : updates_)
-      if (changes_mode && access_attributes(*acl->change) == std::vector<std::string_view>{"priority"})
+      if (changes_mode && access_attributes(*acl) == std::vector<std::string_view>{"priority"})
         implied_.push_back(acl);
       else if (!add_dns_change(*acl))
         add_generated_filter_change(review_, *acl, subject(), key_of_update(*acl));
@@ -165,6 +165,7 @@ class SideReview {
 
   /// An edited rule is a deleted and a created ACL. They are paired by what the edit kept.
   void add_rules() {
+    if (!review_.renamed.empty()) drop_renamed_rules();
     pair_by([](const SecurityRule& rule) {
       std::vector<std::string> peers = rule.peers;
       std::ranges::sort(peers);
@@ -178,6 +179,23 @@ class SideReview {
       if (!one.is_paired) add_rule(nullptr, &one);
     for (RuleOfAcl& one : old_)
       if (!one.is_paired) add_rule(&one, nullptr);
+  }
+
+  /// The name of a rule's ACL has its peers, so renaming a peer may recreate the ACL.
+  void drop_renamed_rules() {
+    std::erase_if(new_, [&](const RuleOfAcl& one) {
+      const network::Row& after = *one.acl->after;
+      const auto same = std::ranges::find_if(old_, [&](const RuleOfAcl& other) {
+        const network::Row& before = *other.acl->before;
+        return before.number("priority") == after.number("priority") &&
+               config::RuleServices(other.rule).words == config::RuleServices(one.rule).words &&
+               match_covers(before.text("match"), after.text("match")) &&
+               match_covers(after.text("match"), before.text("match"));
+      });
+      if (same == old_.end()) return false;
+      old_.erase(same);
+      return true;
+    });
   }
 
   template <typename KeyOf>
@@ -238,6 +256,16 @@ class SideReview {
     }
   }
 
+  /// The rules of an audited group are below the default drop of a port's other groups. Enforced ones are
+  /// above.
+  bool shares_members() const {
+    const Desired& desired = review_.context.desired;
+    const RowSpec* own = desired.find(catalog::port_group(), std::string(new_default_->change->id.parent()));
+    return own == nullptr || std::ranges::any_of(own->texts("ports"), [&](const std::string& key) {
+             return desired.find(catalog::logical_switch_port(), key)->texts("security-groups").size() > 1;
+           });
+  }
+
   /// The default rule tells the mode. Both directions have one, so the mode is described with the ingress.
   void add_default() {
     const bool audits = group_.mode == "audit";
@@ -256,8 +284,9 @@ class SideReview {
     if (old_default_ != nullptr) implied_.push_back(old_default_);
     if (side_ == "ingress" && (audits || old_default_ != nullptr)) {
       const auto low_drop = [&] { return HasLowDrop(review_.context.facts); };
-      AccessChange& change = add("mode", group_.places.at("mode"),
-                                 !audits && !review_.context.cached<HasLowDrop>(low_drop)->value);
+      const bool closes =
+          !audits && !review_.context.cached<HasLowDrop>(low_drop)->value && !shares_members();
+      AccessChange& change = add("mode", group_.places.at("mode"), closes);
       if (old_default_ != nullptr) change.before = {toml_string(audits ? "enforce" : "audit")};
       change.after = {toml_string(group_.mode)};
     }

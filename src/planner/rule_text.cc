@@ -182,19 +182,24 @@ std::optional<SecurityRule> RuleReader::read(const SecurityGroupSpec& group, std
     rule->peers = named_peers(group, name, rule->peers);
     return rule;
   }
-  rule->peers = split(name.substr(at + label.size()), ',');
-  for (std::string& peer : rule->peers) peer = with_slash(peer);
+  std::vector<std::string> peers = split(name.substr(at + label.size()), ',');
+  for (std::string& peer : peers) peer = with_slash(peer);
+  rule->peers = std::ranges::count(peers, "") == 0 ? peers : named_peers(group, name, rule->peers);
   return rule;
 }
 
-/// The name of an ACL has `_` for the `/` of a network or a port.
+/// The name of an ACL has `_` for the `/` of a network or a port. Returns "" if it is not certain which one.
 std::string RuleReader::with_slash(const std::string& peer) const {
   if (peer.starts_with('@') || peer.starts_with('$') || desired_.workloads.contains(peer)) return peer;
+  if (!peer.contains('_')) return peer;
+  std::vector<std::string> readings;
   for (std::size_t at = peer.find('_'); at != std::string::npos; at = peer.find('_', at + 1))
-    if (peer.find('_', at + 1) == std::string::npos ||
-        desired_.find(catalog::logical_switch(), peer.substr(0, at)) != nullptr)
-      return peer.substr(0, at) + '/' + peer.substr(at + 1);
-  return peer;
+    readings.push_back(peer.substr(0, at) + '/' + peer.substr(at + 1));
+  if (readings.size() == 1 || peer.ends_with("_*")) return readings.back();
+  std::erase_if(readings, [&](const std::string& key) {
+    return desired_.find(catalog::logical_switch_port(), key) == nullptr;
+  });
+  return readings.size() == 1 ? readings.front() : "";
 }
 
 std::string RuleReader::peer_of_set(const std::string& name) const {

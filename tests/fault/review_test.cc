@@ -17,6 +17,7 @@
 #include "model/trouble.h"
 #include "render/golden_for_test.h"
 #include "render/html.h"
+#include "render/instance_groups.h"
 #include "render/line.h"
 #include "render/plan_access.h"
 #include "render/plan_markdown.h"
@@ -178,6 +179,89 @@ TEST(Review, shows_one_opened_rule_before_a_change_in_every_tenant) {
   }
 }
 
+TEST(Review, shows_the_opened_rule_first_where_the_other_tenants_cannot_be_grouped) {
+  const Edit own_network{R"(from = "@NAME-web")", R"(from = "198.18.OUT.0/24")"};
+  EXPECT_THAT(rows_of(Applied(company(4, own_network))
+                          .plan(company(4, {own_network.first, R"(from = "198.19.OUT.0/24")"}, 4,
+                                        {"198.19.OUT.0/24", "0.0.0.0/0"})))
+                  .front(),
+              HasSubstr("0.0.0.0/0"));
+  const auto joined = [](const std::string& text) {
+    return edited(text, {{"t01", "acme"},
+                         {"t02", "globex"},
+                         {"t03", "zeta"},
+                         {"-web", "web"},
+                         {"-app", "app"},
+                         {"-db", "db"}});
+  };
+  EXPECT_THAT(rows_of(Applied(joined(company(3)))
+                          .plan(joined(company(3, {"8080", "8081"}, 3,
+                                               {R"(from = ["@NAME-app", "@NAME-db"], )", ""}))))
+                  .front(),
+              testing::EndsWith("-> { tcp = 5432 }"));
+}
+
+TEST(Review, groups_the_instances_that_a_module_declares) {
+  for (const char* const separator : {"-", ""}) {
+    std::vector<render::Comparable> changes;
+    for (const std::string tenant : {"acme", "globex", "zeta"}) {
+      const std::string name = tenant + separator + "app";
+      changes.push_back({.names = {name}, .instance = "prod/" + tenant, .fields = {{name}, {'@' + name}}});
+    }
+    EXPECT_EQ(render::group_by_instance(changes, {}).size(), 1U) << separator;
+  }
+}
+
+TEST(Review, of_a_rename_has_only_the_rule_that_changes_with_it) {
+  std::vector<Edit> edits{{"t01", "shop"},
+                          {"[routers.shop]", "[routers.shop]\nmoved = 't01'"},
+                          {"[load-balancers.shop]", "[load-balancers.shop]\nmoved = 't01'"}};
+  for (const std::string table : {"switches", "security-groups"})
+    for (const std::string tier : {"web", "app", "db"}) {
+      const std::string header = fmt::format("[{}.shop-{}]", table, tier);
+      edits.emplace_back(header, fmt::format("{}\nmoved = 't01-{}'", header, tier));
+    }
+  // The fake hosts do not keep allocated addresses.
+  const std::string before =
+      edited(company(1), {{R"("web[1-3]" = {)", "web1 = { ip = '10.1.1.9', mac = '02:00:00:00:00:01',"},
+                          {"app1 = {", "app1 = { ip = '10.1.2.9', mac = '02:00:00:00:00:02',"},
+                          {"db1 = {", "db1 = { ip = '10.1.3.9', mac = '02:00:00:00:00:03',"}});
+  Applied applied(before);
+  EXPECT_THAT(rows_of(applied.plan(edited(before, edits))), IsEmpty());
+  edits.emplace_back("tcp = 443 }", "tcp = [80, 443] }");
+  EXPECT_THAT(rows_of(applied.plan(edited(before, edits))),
+              ElementsAre("opens security group shop-web, ingress: { tcp = 443 } -> { tcp = [80, 443] }"));
+}
+
+TEST(Review, counts_a_stricter_setting_as_opening_where_other_rows_make_it_so) {
+  const std::string network =
+      "[nodes.n1]\naddress = '192.0.2.11'\n[routers.r]\n[switches.s]\nsubnet = '10.1.0.0/24'\nrouter = 'r'\n";
+  const std::string acl = "acls.a = { direction = 'to-lport', priority = 5, match = 'tcp', action = ";
+  const std::string policies =
+      "[routers.r.policies]\nb = { priority = 1, match = 'ip4', action = 'reroute', nexthops = ['10.1.0.9'] "
+      "}\n";
+  const std::vector<Edit> cases{
+      {"ports.a.security-groups = ['g', 'h']\n[security-groups]\nh = {}\ng.ingress = [{ tcp = 22 }]\n",
+       "g.mode = 'audit'"},
+      {"", acl + "'allow-stateless' }"},
+      {"[global]\noptions.default_acl_drop = 'true'\n",
+       "[switches.s.acls]\n" + acl.substr(5) + "'allow-related' }"},
+      {policies, "a = { priority = 5, match = 'tcp', action = 'allow' }"}};
+  for (const auto& [kept, removed] : cases)
+    EXPECT_THAT(rows_of(Applied(network + kept + removed).plan(network + kept)),
+                testing::AllOf(Not(IsEmpty()), testing::Each(testing::StartsWith("opens "))))
+        << removed;
+}
+
+TEST(Review, reads_the_old_rule_of_names_with_underscores) {
+  const std::string tables =
+      "[nodes.n1]\naddress = '192.0.2.11'\n[switches.a]\n[switches.a_b]\nsubnet = '10.1.0.0/24'\nports.x_1 = "
+      "{}\n"
+      "[security-groups.g]\ningress = [{ from = ['a_b/*', 'a_b/x_1'], tcp = 22 }]\n";
+  EXPECT_THAT(rows_of(Applied(tables).plan(edited(tables, {{"22", "23"}}))),
+              ElementsAre(HasSubstr(R"(ingress: { from = ["a_b/*", "a_b/x_1"], tcp = 22 } ->)")));
+}
+
 TEST(Review, groups_only_tenants_that_are_equal) {
   Applied applied(company(5));
   const Edit common{R"({ from = "@NAME-web", tcp = 8080 })",
@@ -187,9 +271,10 @@ TEST(Review, groups_only_tenants_that_are_equal) {
                                            {"NET.3.0/24\"]", "NET.2.0/23\"]"},
                                            {"NET.3.0/24\"]", "NET.1.0/24\"]"},
                                            {"[\"@NAME-web", "[\"@t01-web"}})
-    EXPECT_THAT(rows_of(applied.plan(company(5, common, 3, odd))),
-                ElementsAre(testing::StartsWith("opens security group t03-app"),
-                            testing::EndsWith("; the same in t02-app, t04-app, t05-app (4 in all)")))
+    EXPECT_THAT(
+        rows_of(applied.plan(company(5, common, 3, odd))),
+        ElementsAre(testing::StartsWith("opens security group t03-app"),
+                    testing::EndsWith("own names and addresses, in t02-app, t04-app, t05-app (4 in all)")))
         << odd.second;
   // The rule that every web group gets is odd in a database group.
   EXPECT_THAT(rows_of(applied.plan(company(5, {"[{ tcp = 443 }", "[{ tcp = 80 }, { tcp = 443 }"}, 3,
@@ -225,8 +310,8 @@ TEST(Review, has_the_same_groups_in_every_format_and_in_a_saved_plan) {
   render::expect_golden("plan/review/opened.md", render::plan_markdown(plan, {1, {}}));
   const std::string html = render::plan_html(plan, {1, {}}, Desired(), nullptr, "now");
   const std::string open = html.substr(0, html.find("<details"));
-  EXPECT_LT(open.find("<code>{ tcp = 5432 }</code>"), open.find("the same in t02-app..t05-app"));
-  EXPECT_THAT(open, testing::AllOf(HasSubstr("the same in t02-app..t05-app"), HasSubstr(">Risks</h2>")));
+  EXPECT_LT(open.find("<code>{ tcp = 5432 }</code>"), open.find("in t02-app..t05-app"));
+  EXPECT_THAT(open, testing::AllOf(HasSubstr("in t02-app..t05-app"), HasSubstr(">Risks</h2>")));
   const auto saved =
       render::read_saved_plan(render::saved_plan_text({plan, {1, {}}, "kiln.toml", {}, "now"}));
   ASSERT_TRUE(saved.has_value());
@@ -305,9 +390,11 @@ TEST(Review, tells_each_kind_of_change_that_opens_from_those_that_close) {
       {{R"(["db"])", R"(["db", "web"])"}, {"opens security group web, ports:  -> s/b"}},
       {{R"(ip = "10.1.0.10")", R"(ip = "10.1.0.10", port-security = false)"},
        {"opens port s/a, port-security: true -> false"}},
-      {{"ports.b =", "ports.c = {}\nports.b ="}, {}},
+      {{"ports.b =", "ports.c.security-groups = \"web\"\nports.b ="},
+       {"opens security group web, ports:  -> s/c"}},
+      {{"ports.b =", "ports.c = {}\nports.b ="}, {"opens switch s, ports that no group filters:  -> c"}},
       {{"ports.b =", "ports.c = { port-security = false }\nports.b ="},
-       {"opens port s/c, port-security:  -> false"}},
+       {"opens port s/c, port-security:  -> false", "opens switch s, ports that no group filters:  -> c"}},
       {{"{25, 587}", "25"},
        {R"(opens switch s, acls.no-smtp: { action = "drop", match = "tcp.dst == {25, 587}" } -> { action = "drop", match = "tcp.dst == 25" })"}},
       {{"{25, 587}", "{25, 465, 587}"},

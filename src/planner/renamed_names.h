@@ -1,0 +1,28 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "model/plan.h"
+
+namespace kiln::planner {
+
+/// The names that a plan changes, of the rows that other rows refer to by name: ports, port groups and
+/// address sets. A reference that only follows such a rename changes no traffic.
+class RenamedNames {
+ public:
+  explicit RenamedNames(const Plan& plan);
+
+  bool empty() const { return names_.empty(); }
+  /// Each of these returns its argument with the new names.
+  std::string port(const std::string& name) const { return find('"', name); }
+  std::string port_group(const std::string& name) const { return find('@', name); }
+  std::string in_match(const std::string& text) const;
+
+ private:
+  std::string find(char sign, const std::string& name) const;
+
+  std::map<std::string, std::string> names_;  ///< by the old name, after the sign that it has in a match
+};
+
+}  // namespace kiln::planner
