@@ -45,7 +45,7 @@ schema = json.load(sys.stdin)
 tables = {name: table.get("properties") for name, table in schema["properties"].items()}
 del tables["cluster"]["adopt"]
 tables["central"]["count"]["type"] = "string"
-tables["ca"]["mode"]["enum"].remove("provided")
+tables["ca"]["mode"]["anyOf"][0]["enum"].remove("provided")
 tables["ssh"]["port"]["type"] = ["integer", "string"]
 tables["ssh"]["added"] = tables["ssh"]["needed"] = {"type": "string"}
 schema["properties"]["ssh"]["required"] = ["needed", "user"]

@@ -29,7 +29,8 @@ void replace_name_placeholder(Value& value, const std::string& name, std::size_t
   std::string text;
   std::string_view rest = value.text;
   for (std::size_t at = rest.find(kPlaceholder); at != std::string_view::npos; at = rest.find(kPlaceholder)) {
-    if ((octets += name.size()) > kMostOctets) return;
+    octets += name.size();
+    if (octets > kMostOctets) return;
     text.append(rest.substr(0, at)).append(name);
     rest.remove_prefix(at + kPlaceholder.size());
   }
