@@ -68,6 +68,20 @@ class Painter {
     if (status.facts) add_unmanaged(network::Model(resources::northbound_rows(*status.facts), &desired_));
   }
 
+  /// A new port marks its own switch, and not all those that have members of its groups.
+  void mark_all(const std::map<ResourceId, Verb>& verbs) {
+    const auto is_new = [&](const std::string& port) {
+      const auto found = verbs.find({catalog::logical_switch_port().name, port});
+      return found != verbs.end() && found->second == Verb::create;
+    };
+    for (const auto& [id, verb] : verbs) {
+      const RowSpec* group =
+          id.kind == catalog::port_group().name ? desired_.find(catalog::port_group(), id.name) : nullptr;
+      if (group == nullptr || verb != Verb::update || std::ranges::none_of(group->texts("ports"), is_new))
+        mark(id, verb);
+    }
+  }
+
   void mark(const ResourceId& id, Verb verb) {
     if (verb == Verb::defer) return;
     if (const RowKind* kind = row_kind_of(id)) {
@@ -349,10 +363,10 @@ std::string Picture::Box::marked_title() const {
 Picture make_picture(const Desired& desired, const survey::Status* status, const Plan* plan) {
   Painter painter(desired);
   if (status) painter.add_found(*status);
+  std::map<ResourceId, Verb> planned;
   if (plan)
-    for (const Change& change : plan->changes) painter.mark(change.id, change.verb);
-  if (!plan && status)
-    for (const auto& [id, verb] : status->pending.verbs) painter.mark(id, verb);
+    for (const Change& change : plan->changes) planned.emplace(change.id, change.verb);
+  painter.mark_all(!plan && status ? status->pending.verbs : planned);
   return std::move(painter).finish();
 }
 

@@ -94,6 +94,15 @@ TEST(PictureOverview, changed_dhcp_options_mark_the_router_of_their_switch) {
               testing::Contains("~ router t3: 2 switches"));
 }
 
+TEST(PictureOverview, a_new_member_of_a_common_group_marks_only_its_own_router) {
+  survey::Status status;
+  status.pending.verbs = {{{"logical-switch-port", "db3/a"}, Verb::create},
+                          {{"port-group", "all"}, Verb::update}};
+  const std::string toml = peered_tenants(20) + "port-groups.all.ports = ['db3/a', 'db4/a']\n";
+  EXPECT_THAT(box_texts(draw_overview(picture_of(toml, status), {}).picture),
+              testing::Contains("~ router t3: 2 switches"));
+}
+
 TEST(PictureOverview, merges_routers_that_have_no_neighbour_in_common) {
   std::string ring;
   std::string pairs;
