@@ -187,6 +187,7 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
     std::vector<std::pair<std::string, std::size_t>> members;  // with their names
     std::string shape;
     std::string outline;
+    bool is_repeat = false;
   };
   std::vector<Found> found;
   KeyCounts positions;
@@ -208,6 +209,11 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
     const std::size_t size = group.members.size();
     return std::tuple(size, outlines.at({group.outline, size}), shapes.at(group.shape));
   });
+  // After its first few groups, such a change waits for all others.
+  constexpr std::size_t kMostInFront = 2;
+  std::map<std::pair<std::string, std::size_t>, std::size_t> seen;
+  for (Found& group : found) group.is_repeat = ++seen[{group.outline, group.members.size()}] > kMostInFront;
+  std::ranges::stable_sort(found, {}, &Found::is_repeat);
   std::vector<InstanceGroup> groups;
   for (Found& one : found) {
     std::ranges::stable_sort(one.members, natural_less, &std::pair<std::string, std::size_t>::first);

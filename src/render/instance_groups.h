@@ -29,7 +29,7 @@ struct InstanceGroup {
 /// all other names and addresses must be the same.
 ///
 /// The smallest groups come first. Among groups of one size, those come last that differ from many others
-/// only in names, numbers and addresses.
+/// only in names, numbers and addresses, and all but two of those follow the larger groups.
 std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& changes,
                                              const std::map<std::string, AddressOwner>& owners);
 

@@ -62,9 +62,8 @@ void add_access(const Plan& plan, AccessChange::Effect effect, std::size_t room,
   }
   std::string text = fmt::format("#### {}\n\n", access_heading(effect));
   if (left_out > 0)
-    text += fmt::format(
-        "**NOT SHOWN: {} of these did not fit in this comment. Run `kiln plan` to review them.**\n\n",
-        count_of(left_out, "change", "changes"));
+    text += fmt::format("**NOT SHOWN: {} did not fit in this comment. Run `kiln plan` to review them.**\n\n",
+                        count_of(left_out, "change", "changes"));
   if (!lines.empty()) text += fenced(lines);
   if (!comment.add(text) && effect == AccessChange::Effect::opens) comment.end(text);
 }
